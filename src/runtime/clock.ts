@@ -39,14 +39,17 @@ const LONGEST_TIMEOUT_MS = 0x7fff_ffff;
 const platformSetTimeout = /* @__PURE__ */ unfaked(globalThis, "setTimeout");
 const PlatformDate = /* @__PURE__ */ unfaked(globalThis, "Date");
 
-/** The lead of fake timers over `performance.now()`. */
+/** How far fake timers have advanced the clock beyond `performance.now()`. */
 let aheadMs = 0;
 
 function monotonicMs(): number {
   return performance.now() + aheadMs;
 }
 
-/** The function behind each stand-in of a simulation. Between runs a stand-in only calls it, and so is no fake. */
+/**
+ * Maps each wrapper that simulations install around a global, such as `setTimeout`, to the original. Between runs a
+ * wrapper only calls the original, so it does not count as a fake.
+ */
 export const originals: WeakMap<object, object> = new WeakMap();
 
 function isFaked(current: object, platforms: object): boolean {
@@ -67,19 +70,22 @@ export function isTimeReal(): boolean {
   return clock === realClock && !areTimersFaked() && !isFaked(globalThis.Date, PlatformDate);
 }
 
-/** The difference between the two clocks that counts as none: `Date.now()` is rounded, and so is the origin. */
+/**
+ * Smaller differences between the two clocks are ignored, because `Date.now()` and the time origin are both rounded.
+ */
 const SKEW_TOLERANCE_MS = 10;
 let knownSkewMs = 0;
 let skewCheckedAt = 0;
 
 /**
- * The lead of `Date.now()` over `wallTime()`. It is 0 until the machine sleeps or its clock is corrected, and constant
- * between such events.
+ * How far `Date.now()` is ahead of `wallTime()`. It is 0 until the machine sleeps or its clock is corrected, and
+ * constant between such events.
  */
 export function skewMs(): number {
   if (!isTimeReal()) return 0;
   if (Date.now() === skewCheckedAt) return knownSkewMs;
-  // The thread may be descheduled between two readings, so the date is read between two of the other clock.
+  // The OS may pause this thread between two readings, which would look like skew. So the date is compared with one
+  // reading of the other clock before it and one after it.
   const beforeMs = wallMs();
   skewCheckedAt = Date.now();
   const afterMs = wallMs();
@@ -110,7 +116,7 @@ class RealTimer implements ClockTimer {
     return true;
   }
 
-  // The platform's timer stays as it is, and is armed again for the rest when it fires.
+  // Leaves the platform's timer running. When that fires too early, `#elapsed` arms it again for the remaining time.
   postpone(delayMs: number): boolean {
     if (!this.pending || clock !== realClock || this.#isFake || areTimersFaked()) return false;
     const dueMs = monotonicMs() + delayMs;
@@ -156,7 +162,10 @@ const realClock: Clock = {
 };
 
 let clock: Clock = realClock;
-/** `clock.now` for `coarseSecond`. Every wait needs that, and `clock` would bring the timers into its bundle. */
+/**
+ * The same as `clock.now`. Every wait needs `coarseSecond`, and if that referred to `clock`, every bundle would include
+ * the timers.
+ */
 let readClock: () => number = monotonicMs;
 /** Real timers that came due while another clock was installed. */
 let overdue: RealTimer[] = [];
@@ -217,8 +226,9 @@ class NeverTimer implements ClockTimer {
 export let second = -1;
 let asked = false;
 /**
- * The first waits of a program all read the clock. V8 leaves out a call that it has not seen while it warms up, and would
- * discard the compiled code of every goroutine when `second` first expires.
+ * The first waits of a program bypass the cache, so that V8 sees the call of `coarseSecond` while it warms up.
+ * Otherwise it would compile `park` without that call, and discard the compiled code of every goroutine when `second`
+ * first expires.
  */
 let uncachedReads = 64;
 let stopTicking: (() => void) | null = null;
@@ -235,8 +245,8 @@ export function coarseSecond(): number {
   return second;
 }
 
-// Reading `second` leaves no trace, so it is reset every second and the next reader starts the update again.
-// If nobody has read it for a second, the timer stops.
+// The timer should stop when nobody needs the time, but a read of `second` cannot be detected. So each tick resets it,
+// which makes the next reader call `coarseSecond`. If nobody has done so for a second, the timer stops.
 function tick(): void {
   second = -1;
   if (!asked) {

@@ -1,5 +1,7 @@
 /**
- * Timers for a date. The platform's timers measure durations, and on most systems stand still while the machine sleeps.
+ * Timers that fire at a date. The platform's timers measure durations, and on most systems stand still while the
+ * machine sleeps. So a timer for noon would be an hour late after an hour's sleep. This file checks the system's clock
+ * every second, and restarts the timers if it has jumped.
  *
  * Invariants:
  * - A timer fires once the system's clock has reached its date: not before, and at most a second late after a jump.
@@ -15,14 +17,17 @@ export function untilDate(dateMs: number): number {
   return dateMs - skewMs() - wallTime();
 }
 
-/** Calls `fire` at `dateMs`, a time as returned by `Date.now()`. `leftMs` is `untilDate(dateMs)`, which callers have. */
+/**
+ * Calls `fire` at `dateMs`, a time as returned by `Date.now()`. `leftMs` is `untilDate(dateMs)`, which callers have
+ * already computed.
+ */
 export function startDateTimer(dateMs: number, leftMs: number, fire: () => void): ClockTimer {
   const canJump = isTimeReal() && !isolatesRequests;
   return canJump ? new DateTimer(dateMs, leftMs, fire) : startTimer(leftMs, fire);
 }
 
 const WATCH_MS = 1000;
-/** The timers that are due later than the next look at the clock. */
+/** The timers that are due later than the next check of the clock. */
 const watched: DateTimer[] = [];
 let stopWatching: (() => void) | null = null;
 

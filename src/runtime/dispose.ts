@@ -8,7 +8,7 @@
 
 for (const name of ["dispose", "asyncDispose"]) {
   if (name in Symbol) continue;
-  // Writable, so that a polyfill which loads later and assigns without asking does not throw.
+  // Writable, so that a polyfill which loads later and assigns unconditionally does not throw.
   const value = Symbol.for(`Symbol.${name}`);
   Reflect.defineProperty(Symbol, name, { value, writable: true, configurable: true });
 }

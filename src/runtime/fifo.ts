@@ -3,7 +3,7 @@
  *
  * Invariants:
  * - Adding and removing take amortised constant time.
- * - A removed value is not kept alive, and an empty queue does not keep the room of a burst.
+ * - A removed value is not kept alive, and an empty queue releases a ring that a burst has made large.
  */
 
 const LARGEST_IDLE_RING = 4096;

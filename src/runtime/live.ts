@@ -1,11 +1,17 @@
 /**
- * The list of this thread's live goroutines, and the count of the aged ones (aging.ts): how many are alive, and
- * how many were garbage-collected because nothing could wake them.
+ * Tracks this thread's live goroutines, for `NumGoroutine`, dumps and leak reports.
+ *
+ * Goroutines start in a doubly linked list. When that grows long, most of them leave it and are held weakly
+ * (diagnostics/weak-references.ts), so that those which nothing can wake are garbage-collected. A collected goroutine
+ * can no longer be inspected, so weakly held ones are counted by Kind: their name, start location and wait reason.
+ * Suppose that a Kind had 50 goroutines, 10 have ended since, and only 30 are found after a collection. Then 10 have
+ * leaked.
+ *
+ * A world is the set of goroutines of the real program, or of one simulation.
  *
  * Invariants:
  * - A goroutine is listed from the call of `go` until it ends.
- * - A record's `newer` is null exactly when its goroutine has ended. For an aged goroutine (aging.ts) it is
- *   the Kind.
+ * - A record's `newer` is null exactly when its goroutine has ended. For a weakly held goroutine it is the Kind.
  * - Ids increase in list order and are never reused within a world.
  * - A simulation has a world of its own, with its own list and ids. Goroutines that outlive it are in no list
  *   and no longer affect anything outside.
@@ -50,14 +56,14 @@ class Kind implements Live {
   }
 }
 
-/** The aged goroutines of a world. */
+/** The weakly held goroutines of a world. */
 class WeaklyHeld {
   readonly #refs: WeakRef<Live>[] = [];
   readonly #kinds: Map<string, Kind> = new Map();
   #alive = 0;
   #countedIn = 0;
 
-  /** Records `g` as aged; it has already left the list of live goroutines. */
+  /** Records `g` as weakly held; it has already left the list of live goroutines. */
   add(g: Live, reason: string | undefined, started: string | undefined): void {
     const key = `${g.name}\n${reason}\n${started}`;
     let kind = this.#kinds.get(key);
@@ -85,13 +91,13 @@ class WeaklyHeld {
     this.#alive--;
   }
 
-  /** The number of aged goroutines that are alive. */
+  /** The number of weakly held goroutines that are alive. */
   get alive(): number {
     this.count();
     return this.#alive;
   }
 
-  /** The aged goroutines that are alive. */
+  /** The weakly held goroutines that are alive. */
   list(): Live[] {
     return this.#refs
       .map((ref) => ref.deref())
@@ -140,7 +146,7 @@ class WeaklyHeld {
 let list: Live = emptyList();
 let count = 0;
 let weaklyHeld = new WeaklyHeld();
-/** The length of the list at which goroutines start to age. */
+/** The length of the list at which goroutines start to be held weakly. */
 let weakenAt = OLDEST_KEPT + 2 * BATCH;
 let lastId = 0;
 let numbers: Map<string, number> = new Map();
@@ -231,7 +237,7 @@ export function liveGoroutines(): AnyGoroutine[] {
   return old.length === 0 ? all.reverse() : all.concat(old).sort((a, b) => a.id - b.id);
 }
 
-/** Ages goroutines between the BATCH newest and the OLDEST_KEPT oldest. */
+/** Switches to weak references for all goroutines but the BATCH newest and the OLDEST_KEPT oldest. */
 function weaken(): void {
   weakenAt = count + BATCH;
   countCollections();
@@ -252,11 +258,15 @@ function weaken(): void {
     }
     g = older;
   }
-  // Aged goroutines stay in a queue that many share, such as that of a context. The starts must pay for walking it.
+  // Weakly held goroutines stay in a queue that many share, such as that of a context, so `findWaitReasons` visits them
+  // every time. The more it has visited, the longer the next pass is put off, which bounds the cost per start.
   weakenAt = count + Math.max(BATCH, (waiters + count) >> 2);
 }
 
-/** Adds the wait reasons of the goroutines that may age to `reasons`. Returns the number of waiters that it has visited. */
+/**
+ * Adds the wait reasons of the goroutines that may be weakened to `reasons`. Returns the number of waiters that it has
+ * visited.
+ */
 function findWaitReasons(reasons: Map<AnyGoroutine, string>): number {
   let waiters = 0;
   for (const queue of recentQueues()) {

@@ -76,8 +76,8 @@ export abstract class Operation<T> implements Iterable<Parked> {
   }
 
   /**
-   * Operations are not promises: `await` is rejected at compile time and at run time. By the two callbacks, linters take
-   * an operation for a thenable, and report a forgotten `yield*`.
+   * Operations are not promises: `await` is rejected at compile time and at run time. The two callbacks make linters
+   * treat an operation as a thenable, so that they report a forgotten `yield*`.
    */
   // biome-ignore lint/suspicious/noThenProperty: it stands here to make `await` fail.
   then(this: never, _yieldStarInAGenerator: () => never, _orAwaitTheMethod: () => never): never {

@@ -7,7 +7,7 @@
 
 import { node } from "./platform/host.ts";
 
-/** The number of warnings after which there are no more, in case the names come from data. */
+/** Limits the number of warnings, in case the names come from data. */
 const MAX_WARNINGS = 100;
 let warned: Set<string> | undefined;
 
@@ -28,7 +28,7 @@ export function warnOfUnknown(caller: string, options: object, known: readonly s
 }
 
 function warn(caller: string, options: object, name: string, known: readonly string[]): void {
-  // The fields of a user's context are no options.
+  // A user's own context may be passed as options, and its other fields are not misspelt options.
   if ("deadline" in options && "err" in options && known.includes("signal")) return;
   const text = `${caller}: the option "${name}" is unknown and has no effect; the options are ${known.join(", ")}`;
   warnOnce(text, "GOROUTINE_KIT_UNKNOWN_OPTION");
@@ -62,7 +62,7 @@ function isSignal(value: object): boolean {
   return "aborted" in value && "addEventListener" in value;
 }
 
-/** Emits a warning of the process, unless it has had this text. */
+/** Emits a warning of the process, unless one with this text has been emitted before. */
 export function warnOnce(text: string, code: string): void {
   warned ??= new Set();
   if (warned.has(text) || warned.size >= MAX_WARNINGS) return;

@@ -1,7 +1,11 @@
 /**
- * Parking and readying. Every wait in the package goes through `park` and every wake-up through `ready`.
- * Goroutine dumps, the deadlock report, the leak check, virtual time and seeded schedules are all built on
- * these two functions.
+ * The scheduler suspends and resumes goroutines. Every wait in the package goes through `park` and every wake-up
+ * through `ready`. Goroutine dumps, the deadlock report, the leak check, virtual time and seeded schedules are all
+ * built on these two functions.
+ *
+ * Suppose that A receives from an empty channel. The channel makes a waiter for A, and parks it in its queue. When B
+ * sends, the channel dequeues the waiter, stores the value in it, and calls `ready`. If A is an async function, that
+ * resolves the promise which A awaits. If A is a generator, it joins the run queue (runqueue.ts).
  *
  * Invariants:
  * - A ready waiter is in exactly one place: resolved, in the run queue, or postponed.
@@ -81,7 +85,7 @@ export function postponedPromise<T>(value: T): Promise<T> {
 }
 
 /**
- * Calls `wake` now, or in the next slice if this one is over. For promise jobs that wake a generator goroutine, which
+ * Calls `wake` now, or in the next slice if this one is over. For microtasks that wake a generator goroutine, which
  * the run queue counts only in batches.
  */
 export function withinSlice(wake: () => void): void {
@@ -117,7 +121,7 @@ function reportParked(w: Waiter, queue: WaitQueue): void {
 
 /** Parks an async function at the end of `queue`, with `value` to hand over, if any. */
 export function parkAsync<T>(queue: WaitQueue, mode: WakeMode, value?: unknown): Promise<T> {
-  // Not by `asyncWaiter`, whose pair V8 allocates where it does not inline the call.
+  // This repeats `asyncWaiter`, because V8 would allocate the object that it returns wherever the call is not inlined.
   let resolve: unknown;
   const promise = new Promise<T>((settled) => {
     resolve = settled;
@@ -192,7 +196,7 @@ let postponedOutside: Wakeable[] = [];
 let runnableOutside: Runnable[] = [];
 let onPostponed: ((w: Wakeable) => void) | null = null;
 
-/** Calls `listener` when a goroutine, or an operation that did not wait, is postponed; null ends that. */
+/** Calls `listener` when a goroutine, or an operation that did not wait, is postponed; null removes the listener. */
 export function watchPostponed(listener: ((w: Wakeable) => void) | null): void {
   onPostponed = listener;
 }
@@ -213,7 +217,7 @@ export function endSimulation(): void {
   endSimulatedSlices();
 }
 
-/** Reports whether nothing is ready once promise jobs have run: all goroutines are waiting. */
+/** Reports whether nothing is ready once microtasks have run: all goroutines are waiting. */
 export function isIdle(): boolean {
   return postponed.length === 0 && runQueueLength() === 0;
 }

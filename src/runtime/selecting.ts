@@ -3,8 +3,9 @@
  * `select` itself so that reports can describe a parked select.
  *
  * Invariants:
- * - The waiter of a case has the mode CALL and refers to the select that it belongs to. If other threads can
- *   also end the wait, the mode is CLAIM, and whoever wants to ready it must first win the wait.
+ * - The waiter of a case has the mode CALL and refers to the select that it belongs to. If the select also has a case
+ *   on a shared channel, another thread could fire that case at the same moment. The mode is then CLAIM, and whoever
+ *   wants to ready the waiter must first call `claim`, which succeeds for only one of them.
  * - The first case to be readied wins. `fired` removes all other waiters from their queues synchronously, so
  *   the losing cases leave no trace.
  * - A select that has ended references nothing and returns to the pool; nobody else refers to it.

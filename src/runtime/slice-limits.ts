@@ -17,7 +17,8 @@ export const STARTS_PER_READING = 24;
 export const OPERATIONS_PER_ISOLATED_SLICE = 4096;
 
 export const GRACE_MS = 100;
-// A long slice may be a long computation, but also a pause of the process, which must not use up the whole grace.
+// The grace is the extra time under fake timers. A long slice may mean that the OS paused the process, which must not
+// use up the whole grace.
 export const MOST_GRACE_PER_SLICE_MS = 10;
 // A loop that only polls reaches this limit much sooner.
 export const GRACE_OPERATIONS = 100_000;

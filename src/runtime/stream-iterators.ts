@@ -1,6 +1,6 @@
 /**
- * Iterators over Node and Web streams that can be left at any time. The streams' own iterators put `return` behind a
- * pending `next`, so a quiet stream would stay open.
+ * Iterators over Node and Web streams that can be left at any time. With a stream's own iterator, `return` waits for a
+ * pending `next`, so a stream that delivers no data would never be released.
  *
  * Invariant: `return` releases the stream at once, and a pending `next` then ends without an error.
  */

@@ -1,20 +1,22 @@
 /**
- * Time slices keep the event loop responsive. Promise jobs run before timers and I/O, so goroutines that keep
+ * Time slices keep the event loop responsive. Microtasks run before timers and I/O, so goroutines that keep
  * waking each other would otherwise block the process forever.
  *
  * Terms:
  * - A time slice, or slice, is the time between two visits to the platform's macrotask queue.
- * - The credit is the number of operations that may complete before the clock is read again.
- * - A call is a run of a user's code by this package. It may take any time, whatever the operations before it took, so
- *   the clock is also read after every few calls.
- * - The grace is the extra time that a slice gets under fake timers. A fake clock advances when the event loop turns, so
- *   it would overtake goroutines that wait for the next slice.
+ * - Reading the clock is slow, so it is read only once per stride, a number of operations that adapts to their speed.
+ *   The credit is the number of operations left until the next reading.
+ * - A call is one invocation of a user's function by this package. It may be slow even if the operations before it were
+ *   fast, so the clock is also read after every few calls.
+ * - The grace is the extra time that a slice gets under fake timers. A fake clock advances with each iteration of the
+ *   event loop, so it would overtake goroutines that wait for the next slice.
  *
  * Invariants:
  * - A slice that exceeds SLICE_MS ends: `spend` returns false until a macrotask starts the next slice, and the
  *   refused operations complete in that slice.
- * - Under fake timers, a slice ends only once the grace is used up. There is no new grace until the event loop has turned
- *   without a slice ending, or the timers are faked anew. So a goroutine that never stops delays the clock only once.
+ * - Under fake timers, a slice ends only once the grace is used up. There is no new grace until an iteration of the
+ *   event loop has passed without a slice ending, or the timers are faked anew. So a goroutine that never stops delays
+ *   the clock only once.
  * - Where requests are isolated (platform/host.ts) there are no slices, because the clock does not advance while
  *   code runs. Instead, `spend` returns false once every OPERATIONS_PER_ISOLATED_SLICE operations, and only that operation
  *   takes a macrotask.
@@ -114,7 +116,8 @@ function checkClock(): boolean {
   else if (sinceCheckMs < SLICE_MS / 4 && slice.stride < LARGEST_STRIDE) slice.stride <<= 1;
   if (hasTime(nowMs)) {
     if (graceTimers !== undefined) graceOperations -= slice.stride;
-    // Only the grace outlasts so long an interval. The next operation shows whether it was a pause or a slow goroutine.
+    // After so long an interval, only the grace can have kept the slice going. Read the clock again at the next
+    // operation, to learn whether the process was paused or the goroutine is slow.
     slice.credit = sinceCheckMs > MOST_GRACE_PER_SLICE_MS ? 0 : slice.stride;
     return true;
   }
@@ -171,7 +174,10 @@ export function beginSimulatedSlices(takesSteps: boolean): void {
   slice.credit = 0;
 }
 
-/** Starts a slice in a simulation that keeps the real order. After so many `operations`, each asks `allows`. */
+/**
+ * Starts a slice in a simulation that keeps the real order. Once `operations` have completed, each further one asks
+ * `allows` whether the slice may go on.
+ */
 export function nextSimulatedSlice(operations: number, allows?: () => boolean): void {
   goesOn = allows;
   slice.credit = operations;

@@ -186,7 +186,7 @@ export class WaitQueue {
     w.queue = null;
   }
 
-  /** Called only by the registry, when it sweeps this queue out. */
+  /** Called only by the registry, when it prunes this queue. */
   unlist(): void {
     this.#listedIn = null;
   }
@@ -203,7 +203,7 @@ function shiftFrom(queue: WaitQueue, first: Waiter): Waiter | null {
 
 // Only WaitQueues list themselves. The registry cannot name this class, since that would be an import cycle.
 
-/** The queues that may hold a waiter, without the aged ones. */
+/** The queues that may hold a waiter, without the weakly held ones. */
 export function recentQueues(): readonly WaitQueue[] {
   return occupied as WaitQueue[];
 }

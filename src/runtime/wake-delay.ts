@@ -83,7 +83,10 @@ function readyDelayed(w: Waiter, delay: WakeDelay): void {
   });
 }
 
-/** Reports whether delayed waiters will resume, or have since the last call. A simulation must then await more jobs. */
+/**
+ * Reports whether delayed waiters will resume, or have since the last call. A simulation must then await more
+ * microtasks.
+ */
 export function hasDelayedWakeUps(): boolean {
   const has = watching || hasRunDry;
   hasRunDry = false;

@@ -1,21 +1,26 @@
 /**
- * The announcement of a cancellation, which ends its waits one by one. A queue that advanced after the first of them
- * would serve waiters that the same cancellation has yet to reach.
+ * Cancellation batches keep a queue from serving a waiter that is about to be cancelled.
  *
- * Invariant: a step runs when the outermost announcement ends, before the call that has cancelled returns.
+ * One cancellation ends its waits one by one. Suppose that A waits for a semaphore with a signal, and that B waits
+ * behind it with a context derived from that signal. B's request would fit, but A's does not. If the semaphore served
+ * its queue as soon as A was cancelled, B would get a permit just before the same cancellation reached it. So the
+ * cancellation runs as a batch, and the semaphore passes that step to `afterCancelBatch`, which defers it until all the
+ * waits have ended.
+ *
+ * Invariant: batches may nest. A deferred step runs when the outermost batch ends, before the cancelling call returns.
  */
 
 let depth = 0;
 const steps: (() => void)[] = [];
 
-/** Begins an announcement. Call `endCancelBatch` in a `finally` block. */
+/** Begins a cancellation batch. Call `endCancelBatch` in a `finally` block. */
 export function beginCancelBatch(): void {
   depth++;
 }
 
 export function endCancelBatch(): void {
   try {
-    // Still within the announcement, so that steps which cause further steps do not nest.
+    // The batch is still open here, so a step that causes further steps queues them instead of recursing.
     while (depth === 1 && steps.length > 0) for (const step of steps.splice(0)) step();
   } finally {
     depth--;

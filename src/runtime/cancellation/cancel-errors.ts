@@ -1,9 +1,9 @@
 /**
- * Recognition of errors that mean a cancellation or a deadline. It goes by names, so it also knows the errors of the
- * platform, of other realms, and of other threads and copies of this package.
+ * Tells errors that only report a cancellation or a deadline from real failures. It compares names instead of classes,
+ * so it also recognises the errors of the platform, of other realms, and of other threads and copies of this package.
  */
 
-/** The message of the AbortError with which a function makes `retry` give up, which is no cancellation. */
+/** The message of `retry`'s own AbortError, which means "give up" and, despite its name, is not a cancellation. */
 export const GIVEN_UP = "retry: given up";
 
 /** Reports whether `test` holds for `error` or for an error that it wraps. Cycles and any depth are allowed. */
@@ -48,7 +48,7 @@ export function endingOf(error: unknown): "cancel" | "deadline" | undefined {
   if (isDeadline(error)) return "deadline";
   const name = nameOf(error);
   if (name !== "CanceledError" && name !== "AbortError") return undefined;
-  // Node throws an AbortError for any reason, which is its cause.
+  // Node throws an AbortError whatever the signal's reason, even a timeout, and puts the reason in `cause`.
   return someCause(error, isDeadline) ? "deadline" : "cancel";
 }
 
@@ -79,7 +79,8 @@ const ONLY_CANCELLED =
 /**
  * The meaning of an error that cancelled work has thrown:
  * - "cancellation": it only says that the work was cancelled, in the words of this package or of another library.
- * - "doubtful": it counts as a cancellation, but also has a timeout of its own, or a part that is a failure.
+ * - "doubtful": it is ambiguous. It counts as a cancellation, but also contains a timeout that the context did not
+ *   cause, or a part that may be a real failure.
  * - "failure": anything else.
  */
 export type Verdict = "cancellation" | "doubtful" | "failure";
@@ -87,14 +88,14 @@ export type Verdict = "cancellation" | "doubtful" | "failure";
 /**
  * Judges an error that work has thrown after it was cancelled.
  *
- * @param reasons the error of its context, and the cause if that is no failure of the work itself.
+ * @param reasons the error of the work's context and, unless the work's own failure cancelled it, the context's cause.
  */
 export function judge(error: unknown, reasons: readonly unknown[]): Verdict {
   if (reasons.includes(error)) return "cancellation";
   const isCancelled = (part: unknown) =>
     (part !== undefined && reasons.includes(part)) || looksCancelled(part) || saysCancelled(part);
   if (!consistsOf(error, isCancelled)) {
-    // The server's language may hide the reason of a cancelled query.
+    // PostgreSQL uses this code for its own timeouts too. Only the message tells them apart, and it may be translated.
     const mayBeRequested = codeOf(error) === QUERY_CANCELED && !/timeout/.test(String(error));
     return mayBeRequested || hasCancelledPart(error) ? "doubtful" : "failure";
   }
@@ -104,7 +105,7 @@ export function judge(error: unknown, reasons: readonly unknown[]): Verdict {
   return hasDeadline(error) && !reasons.some(hasDeadline) ? "doubtful" : "cancellation";
 }
 
-/** Reports whether `test` holds for `error`, or else in this way for each error that it wraps. */
+/** Reports whether `error` passes `test`, or wraps only errors that do, directly or by this same rule. */
 function consistsOf(error: unknown, test: (error: unknown) => boolean): boolean {
   const found = new Set([error]);
   let hasPassed = false;
@@ -123,7 +124,7 @@ function consistsOf(error: unknown, test: (error: unknown) => boolean): boolean 
 function hasCancelledPart(error: unknown): boolean {
   const parts = new Set([error]);
   for (const part of parts) {
-    // A SuppressedError has a failed clean-up beside the error that began it, so each must be a cancellation.
+    // A SuppressedError joins the error of a cleanup with the original error, so both must contain a cancellation.
     if (nameOf(part) === "SuppressedError") {
       const { error: ofCleanUp, suppressed } = part as Record<string, unknown>;
       parts.add(ofCleanUp).add(suppressed);

@@ -1,12 +1,13 @@
 /**
- * CancelSignals: the form in which waits see an AbortSignal or a context.
+ * A CancelSignal is a cheap substitute for an AbortSignal. Waits listen to one, whether they were given a context or an
+ * AbortSignal.
  *
  * Adding a listener to a platform AbortSignal costs more than a whole wait, takes time proportional to the listeners it
  * has, and makes Node warn about a leak from the eleventh on. The listeners of a CancelSignal form a linked list.
  *
  * Invariants:
  * - This package adds at most one listener to an AbortSignal. It removes it when nobody waits, at the latest once the
- *   pending promise jobs have run.
+ *   pending microtasks have run.
  * - On abort, listeners are called once, in the order in which they were added.
  */
 
@@ -112,11 +113,15 @@ export abstract class CancelSignal {
   protected end(): void {}
 }
 
-/** Once a signal has lost its last wait this often, it counts as busy: another wait is likely to follow at once. */
+/**
+ * Suppose that a loop calls `ch.recv(signal)` again and again. Adding and removing the platform's listener for each
+ * wait would be slow. So once a signal has lost its last waiter this many times, it counts as busy, and the listener
+ * stays until the pending microtasks have run.
+ */
 const BUSY = 16;
 
 /**
- * The follower that became busy last, until the pending promise jobs have run. It is found without a look-up, which is slow
+ * Caches the follower that became busy last, until the pending microtasks have run. That saves a look-up, which is slow
  * on Node 20, where no two AbortSignals have the same shape.
  */
 const busy: { follower: Follower | null } = { follower: null };
@@ -133,7 +138,7 @@ class Follower extends CancelSignal {
   readonly #isPlain: boolean;
   readonly #hasTimeout: boolean;
   #hasWaits = false;
-  /** Counts up to BUSY. At BUSY, the listener stays on the AbortSignal until the pending promise jobs have run. */
+  /** How often the last waiter has left, up to BUSY. At BUSY, the listener stays on the AbortSignal. */
   #ends = 0;
   #stopAwaiting: (() => void) | null = null;
   readonly #onAbort = (): void => {

@@ -34,7 +34,10 @@ const ready = scheduler.ready;
 const INTERCEPTED = waiters.INTERCEPTED;
 const CALL_FAILURE = waiters.CALL_FAILURE;
 
-/** The `resume` of an interruptible waiter. It leads `firstUncancelled` to the wait, which saves a field in every waiter. */
+/**
+ * The `resume` function of an interruptible waiter. `firstUncancelled` finds the Interruptible through its `wait`, so
+ * that waiters need no extra field for it.
+ */
 interface Resumer extends Interceptor {
   wait?: Interruptible;
 }
@@ -77,7 +80,7 @@ class Interruptible implements Listener, WakeUp {
     if (this.interrupt(reason)) fail(this.#waiter, reason);
   }
 
-  /** Ends the wait if its signal has aborted, although that has not called it yet. Returns whether it has. */
+  /** Ends the wait if its signal has aborted but has not called this listener yet. Returns whether it did. */
   abortIfDue(): boolean {
     if (this.#signal?.aborted !== true) return false;
     this.#signal.remove(this);
@@ -108,8 +111,11 @@ export function cancelWith(w: Waiter, signal: CancelSignal, onCancel?: () => voi
 }
 
 /**
- * Returns the first waiter of `queue`, after ending the waits before it whose signals have aborted. An earlier listener
- * of such a signal may release a lock, which they must not get. It sees only waits that have an `onCancel`.
+ * Returns the first waiter of `queue`, after cancelling any at the front whose signals have already aborted.
+ *
+ * Suppose that B waits for a mutex with a signal, and that an earlier listener of the same signal unlocks the mutex.
+ * B's own listener has not run yet, so B is still queued, but it must not get the lock. Only waits that have an
+ * `onCancel` are checked.
  */
 export function firstUncancelled(queue: WaitQueue): Waiter | null {
   if (queue.first?.mode === INTERCEPTED) abortDue(queue);

@@ -79,8 +79,8 @@ export interface Observer {
    */
   leaked?(leak: GoroutineLeak): void;
   /**
-   * `error` is thrown to nobody, because it came from work that had been given up: a goroutine of an errgroup after its
-   * `await using` block, a call of a stopped `map`, or a stopped source.
+   * `error` was dropped, because it came from abandoned work: a goroutine of an errgroup after its `await using` block,
+   * a call of a stopped `map`, or a stopped source.
    */
   suppressed?(error: unknown): void;
   /** A wait begins. */

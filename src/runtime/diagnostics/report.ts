@@ -4,9 +4,9 @@
  * Invariants:
  * - Every live goroutine appears once. Every parked wait appears once, with its goroutine if known, otherwise
  *   in a separate section.
- * - A wait is attributed to a goroutine only if that is certain: always for generators, for async functions
- *   up to their first await, while tracing and by a probe (wait-stacks.ts). Only in a program at rest does the last
- *   one go by elimination.
+ * - A wait is attributed to a goroutine only if that is certain. It always is for a generator. For an async function,
+ *   it is certain before the first await, while tracing, or if a probe finds the goroutine (wait-stacks.ts).
+ * - In a program at rest, a single unattributed wait goes to the only async goroutine that has none, by elimination.
  */
 
 import { coarseSecond } from "../clock.ts";
@@ -69,7 +69,10 @@ export function snapshot(isAtRest = true): Snapshot {
   return snapshotOf(liveGoroutines(), parkedWaits(), isAtRest);
 }
 
-/** Groups waits by goroutine. With `byElimination`, a single wait that is left goes to the single goroutine without one. */
+/**
+ * Groups waits by goroutine. With `byElimination`, if exactly one wait has no goroutine and exactly one async goroutine
+ * has no wait, the two are paired.
+ */
 export function snapshotOf(
   live: readonly AnyGoroutine[],
   found: readonly FoundWait[],

@@ -56,7 +56,7 @@ export async function stacks(): Promise<string> {
 
 /** Like `snapshot`, with the stacks that can be found. Elimination applies only where probes do not work. */
 export async function locatedSnapshot(isAtRest = false): Promise<Snapshot> {
-  // A simulation would count the promise jobs of the probes as steps of the program.
+  // A simulation would count the microtasks of the probes as steps of the program.
   if (sched.simulated) return snapshot(isAtRest);
   const [live, waits] = [liveGoroutines(), parkedWaits()];
   const located = await locateWaits(live, waits);

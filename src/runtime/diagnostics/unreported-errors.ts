@@ -1,9 +1,9 @@
 /**
  * Reports errors that nobody has asked for, much like unhandled rejections.
  *
- * A rejected promise must be handled in the same turn of the event loop, but an errgroup or a source of a channel
- * may be asked long after it has failed. So its error is reported only when it is garbage-collected or the process exits.
- * The comment on `GroupOptions` in csp/sync/errgroup.ts has the rule for which errors count.
+ * A rejected promise must be handled in the same iteration of the event loop, but an errgroup or a source of a channel
+ * may be asked long after it has failed. So its error is reported only when it is garbage-collected or the process
+ * exits. The comment on `GroupOptions` in csp/sync/errgroup.ts has the rule for which errors count.
  *
  * Invariants:
  * - An error is reported at most once, and never after `noteWait`.
@@ -42,7 +42,8 @@ export function noteFailure(holder: object, failure: Failure, heading: string): 
   if (sched.simulated || unreported.has(failure) || typeof FinalizationRegistry !== "function")
     return;
   const { error } = failure;
-  // Reads the stack now: until then, an error keeps the objects on its call stack alive, the holder among them.
+  // Format the stack now. Until it is read, an error keeps the objects on its call stack alive, so the holder could
+  // never be collected.
   const stack = error instanceof Error ? error.stack : undefined;
   const text = `${heading}:\n${stack ?? textOf(error)}`;
   const print = () => {
@@ -70,7 +71,7 @@ function watch(holder: object, failure: Failure, pending: Report): void {
   holders.register(holder, failure, failure);
 }
 
-/** The number of warnings after which there are no more, since their texts come from data. */
+/** Limits the number of warnings. Their texts come from errors, so there may be any number of different ones. */
 const MOST_WARNINGS = 100;
 let warned: Set<string> | undefined;
 
@@ -107,12 +108,12 @@ function take(failure: Failure): Report | undefined {
 
 let taken: WeakSet<object> | undefined;
 
-/** Reports whether `noteTaken` was called with `error`. True also for a primitive, which leaves no trace. */
+/** Reports whether `noteTaken` was called with `error`. True also for a primitive, which cannot be tracked. */
 export function wasTaken(error: unknown): boolean {
   return Object(error) !== error || taken?.has(error as object) === true;
 }
 
-/** Records that the program has taken `error` from elsewhere than its holder. */
+/** Records that the program has obtained `error` other than through its holder, such as from `cause(ctx)`. */
 export function noteTaken(error: unknown): void {
   if (Object(error) === error) (taken ??= new WeakSet()).add(error as object);
   for (const failure of (sched.simulated ? unreportedInSimulation : unreported).keys())
@@ -125,7 +126,7 @@ function report(failure: Failure): void {
 
 let suppressions: DiagnosticsChannel | undefined;
 
-/** Passes an error to the observers that nobody else gets. */
+/** Publishes a dropped error to the observers and on the diagnostics channel `goroutine-kit:suppressed`. */
 export function suppress(error: unknown): void {
   observed.watch?.suppressed(error);
   suppressions ??= diagnosticsChannel("goroutine-kit:suppressed");

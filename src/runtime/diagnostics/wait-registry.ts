@@ -1,10 +1,10 @@
 /**
- * The registry of waits, which reports read: the queues that hold a waiter, and the numbers of the objects that are
- * waited on. A simulation is a world of its own, and has its own registry.
+ * Reports must find every parked wait, so this registry lists the queues that hold a waiter. It also numbers the
+ * objects that are waited on, as in `chan 7`. Each simulation has its own registry.
  *
  * Invariants:
- * - Every queue that holds a waiter is listed. Empty queues are swept out later.
- * - If there are very many queues, most of them are aged (aging.ts).
+ * - Every queue that holds a waiter is listed. Empty queues are pruned later.
+ * - If there are very many queues, most of them are held weakly (weak-references.ts).
  */
 
 import type { AnyGoroutine } from "../running.ts";
@@ -24,14 +24,17 @@ export interface ListedQueue {
   unlist(): void;
 }
 
-/** The listed queues that have not aged. The identity of the array tells a queue whether it is listed in this world. */
+/**
+ * The listed queues that are held strongly. A queue remembers the array that it was added to, and so can tell whether
+ * it is listed in the current world: the real program, or a simulation.
+ */
 export let occupied: ListedQueue[] = [];
 let pruneAt = 64;
-/** Aged queues. Each stays here until it is collected, whether or not it holds a waiter. */
+/** The weakly held queues. Each stays here until it is collected, whether or not it holds a waiter. */
 let weaklyHeld: WeakRef<ListedQueue>[] = [];
 /**
- * The number of newest queues that do not age. It is larger than for goroutines, whose wait reasons must
- * still be known when they age.
+ * The number of newest queues that stay strongly held. It is larger than for goroutines, because live.ts reads a
+ * goroutine's wait reason from these queues when it starts to hold the goroutine weakly.
  */
 const YOUNG = 4 * BATCH;
 let lastId = 0;
@@ -43,9 +46,8 @@ export function list(queue: ListedQueue): ListedQueue[] {
   return occupied;
 }
 
-// A sweep takes time proportional to the length of the list and at least doubles the number of additions
-// before the next one. So listing a queue takes amortised constant time, and at most half of a long list is
-// stale.
+// Pruning takes time proportional to the length of the list and at least doubles the number of additions before the
+// next one. So listing a queue takes amortised constant time, and at most half of a long list is stale.
 function prune(): void {
   let kept = 0;
   for (const queue of occupied) {
@@ -57,14 +59,16 @@ function prune(): void {
   pruneAt = nextPruneAt();
 }
 
-// Goroutines that alternate between a few queues each must not have them swept out and listed again all the time.
+// A goroutine that alternates between a few queues leaves most of them empty at any moment. The factor 8 keeps those
+// from being pruned and listed again all the time.
 function nextPruneAt(): number {
   return Math.max(64, occupied.length * 2, Math.min(occupied.length * 8, YOUNG));
 }
 
 /**
- * Ages the queues between the OLDEST_KEPT oldest and the YOUNG newest, except those in which the oldest goroutines
- * wait, because `main` is one of them. Whoever can wake a waiter also references its queue.
+ * Switches to weak references for all queues but the OLDEST_KEPT oldest and the YOUNG newest. Queues in which the
+ * oldest goroutines wait are exempt too, because `main` is one of those. This is safe because whoever can wake a waiter
+ * also references its queue.
  */
 function weaken(): void {
   const young = occupied.length - YOUNG;
@@ -84,15 +88,16 @@ function weaken(): void {
 const weakeningListeners: ((queue: ListedQueue) => void)[] = [];
 
 /**
- * Calls `listener` before a queue ages. A listener that refers weakly to whoever can wake the waiters of that queue must
- * keep them alive from then on.
+ * Calls `listener` just before a queue becomes weakly held, after which the registry no longer keeps its waiters alive.
+ * For example, a context must then be held strongly by its parent, which can still wake the waiters of its done
+ * channel.
  */
 export function beforeWeakening(listener: (queue: ListedQueue) => void): void {
   weakeningListeners.push(listener);
 }
 
 afterCollection(() => {
-  // Also in a quiet program, since an empty queue keeps its channel and the values in its buffer alive.
+  // Prune even if no queues are being added, since an empty queue keeps its channel and the buffered values alive.
   if (mayWeaken()) prune();
   weaklyHeld = weaklyHeld.filter((ref) => ref.deref() !== undefined);
 });

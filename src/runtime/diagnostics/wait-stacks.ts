@@ -1,9 +1,15 @@
 /**
  * Finds the goroutine and the stack of each wait, without tracing.
  *
- * V8 builds an async stack trace by following the promises that depend on the running function. A probe is an async
- * function whose result would resolve a parked promise, so its stack trace is that of the wait. A marker is a function
- * that awaits the end of a goroutine, and so adds a last frame with the goroutine's id as its name.
+ * A parked waiter holds only the `resolve` function of a promise, which does not say who awaits it. But V8 builds an
+ * async stack trace by following the promises that depend on the running function, and this file exploits that:
+ * - A probe is an async function whose result would resolve the parked promise. So a stack trace taken inside the probe
+ *   lists the functions that await that promise.
+ * - A marker is an async function that awaits the end of a goroutine, and is named after it. So it adds a last frame,
+ *   such as `goroutine 7`, to each trace that passes through that goroutine.
+ *
+ * Suppose that goroutine 7 runs `worker`, which awaits `jobs.recv()`. The probe's trace then has the frames `worker`
+ * and `goroutine 7`, which give both the source line and the owner of the wait.
  *
  * Invariants:
  * - A probe never returns and nothing refers to it, so it neither ends nor delays a wait, and is garbage-collected.
@@ -98,7 +104,7 @@ function mark(end: unknown, id: number): void {
   void marker?.(end);
 }
 
-/** Probes a wait that has only a marker, which shows whether stack traces have the expected form. */
+/** Probes a dummy promise that only a marker awaits, to check that stack traces have the expected form. */
 function trialFrames(): Promise<string[]> {
   let resume!: Resume;
   mark(new Promise((resolve) => (resume = resolve)), 0);

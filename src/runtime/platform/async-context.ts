@@ -1,4 +1,7 @@
-/** Async contexts, in which goroutines run and by which they are followed across awaits. */
+/**
+ * Wrappers for `node:async_hooks`. They let a goroutine run in the async context of its starter, and let the runtime
+ * tell which goroutine is running after an `await`.
+ */
 
 import { asyncHooks, attempt, node } from "./host.ts";
 
@@ -10,7 +13,7 @@ export interface AsyncScope {
   runInAsyncScope<R>(fn: () => R, self?: unknown): R;
 }
 
-// Node's default is a dictionary, whose properties are slow to read.
+// Passed explicitly because Node's default options object is a V8 dictionary, whose properties are slow to read.
 const SCOPE_OPTIONS = { requireManualDestroy: false };
 
 /** Captures the caller's async context; null on a platform without them. */
@@ -18,7 +21,7 @@ export const captureScope: () => AsyncScope | null =
   attempt(() => {
     const { AsyncResource } = asyncHooks as NonNullable<typeof asyncHooks>;
     const capture = () => new AsyncResource("goroutine", SCOPE_OPTIONS);
-    // Only a class that works returns the function. Imitations of Node have one that throws.
+    // Try the class once before relying on it: imitations of Node have one that throws.
     return capture().runInAsyncScope(() => capture);
   }) ?? (() => null);
 
@@ -36,7 +39,7 @@ export interface AsyncLocal<T> {
   get(): T | undefined;
   /** Sets the value for the rest of the running code and everything it awaits. Returns false in workerd, which cannot. */
   enter(value: T | undefined): boolean;
-  /** Ends its cost for each promise, until the next `run`. */
+  /** Stops tracking, and so removes the overhead on every promise, until the next `run`. */
   disable(): void;
 }
 

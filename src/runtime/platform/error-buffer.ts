@@ -1,9 +1,12 @@
 /**
- * Memory through which worker threads report failures to the main thread. A worker gets no event when the process
- * exits, so it posts the text of an unreported error in advance, and takes that back if somebody asks for the error.
+ * The shared error buffer, through which worker threads report failures to the main thread.
+ *
+ * An error that nobody has handled must be printed when the process exits, but a worker gets no event then. So the
+ * worker posts the error's text in this buffer in advance, and withdraws it if the program handles the error after all.
+ * At exit, the main thread prints whatever is still posted.
  *
  * Invariants:
- * - `POSTED` counts every text that has not been taken back, also those for which no slot was free.
+ * - `POSTED` counts every text that has not been withdrawn, including those for which no slot was free.
  * - The first word of a slot is 0 if it is free, `WRITING` while its text is incomplete, and then the text's length.
  * - A worker's output passes through the main thread, and is lost if that exits first. So a text that the worker prints
  *   stays, with SENT added to its length, until the main thread has seen it pass.
@@ -24,10 +27,10 @@ export function newErrorBuffer(): Int32Array {
   return new Int32Array(new SharedArrayBuffer(4 * BUFFER_WORDS));
 }
 
-/** A text on the board. Call one of its methods, once. */
+/** A text in the shared error buffer. Call one of its methods, once. */
 export interface SharedError {
   withdraw(): void;
-  /** Leaves it to `withdrawPrinted` of the main thread. Call this before the text is printed. */
+  /** Keeps the text posted until the main thread sees it in the worker's output. Call this before printing it. */
   handOver(): void;
 }
 

@@ -1,4 +1,7 @@
-/** The empty event loop, which means a deadlock unless a signal or a timeout may still wake the program. */
+/**
+ * Detects that the event loop has run empty. That means a deadlock, unless a signal, a timeout or another thread may
+ * still wake the program.
+ */
 
 import { otherThreads } from "../threads.ts";
 import { attempt, node, realTimer } from "./host.ts";

@@ -126,7 +126,7 @@ function workersErrorBuffer(): Int32Array {
   return (rawStartData() as { failureFlag: Int32Array }).failureFlag;
 }
 
-/** The memory in which worker threads report failures (failure-board.ts). Each gets it in its start data. */
+/** The memory in which worker threads report failures (error-buffer.ts). Each gets it in its start data. */
 export function sharedFailureFlag(): Int32Array {
   if (!isMainThread) return workersErrorBuffer();
   if (mainErrorBuffer !== undefined) return mainErrorBuffer;

@@ -5,8 +5,8 @@
  * - Outside this folder, the runtime uses neither `process`, `setImmediate` nor `MessageChannel`.
  * - Features that a platform lacks, such as an exit status or signals in a browser, have a fallback in this folder, so
  *   callers need no special cases.
- * - A name proves no ability. Pages have polyfills of `process`, test runners fake timers, and sandboxes have functions
- *   that throw. None of these makes an import fail; test/workers/hosts lists them.
+ * - A global that exists may still not work. Pages have polyfills of `process`, test runners fake timers, and sandboxes
+ *   have functions that throw. None of these makes an import fail; test/workers/hosts lists them.
  */
 
 export type NodeProcess = typeof globalThis.process;
@@ -22,17 +22,17 @@ export function attempt<T>(use: () => T): T | undefined {
 
 /**
  * True if each request has its own promises, timers and I/O, which end with it, although all requests share
- * this thread. This is so in Cloudflare's workerd. A request cannot rely on another's timers or promise jobs
+ * this thread. This is so in Cloudflare's workerd. A request cannot rely on another's timers or microtasks
  * there, and clocks do not advance while code runs.
  */
 export const isolatesRequests: boolean = globalThis.navigator?.userAgent === "Cloudflare-Workers";
 
-// Any `process`, or none. Some bundlers would add a polyfill for the bare name.
+// The global `process`, real or not, if there is one. Some bundlers would add a polyfill for the bare name.
 const given = globalThis.process;
 
 /**
  * The process of Node, Bun or Deno. Undefined where `process` is only an imitation, which can neither end nor tell
- * when the promise jobs have run: workerd's, or a polyfill. Polyfills lack its class name or its functions.
+ * when the microtasks have run: workerd's, or a polyfill. Polyfills lack its class name or its functions.
  */
 export const node: NodeProcess | undefined =
   !isolatesRequests &&
@@ -71,7 +71,8 @@ export function fakeClock(): unknown {
  * if the timers are real, even if a spy or a tracing library wraps them.
  */
 export function fakeTimers(): unknown {
-  // Each `enable` of one mock installs the same global function again, but makes a new promise form.
+  // Each `enable` of a node:test mock installs the same global `setTimeout` again, but a new one in
+  // `node:timers/promises`. So only the latter tells one test from the next.
   return (globalThis.setTimeout as MaybeFake)?.name === "bound #createTimer"
     ? node?.getBuiltinModule("node:timers/promises").setTimeout
     : fakeClock();

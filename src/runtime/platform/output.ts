@@ -1,4 +1,4 @@
-/** Reports, files, and the standard streams of all threads. */
+/** Writes reports and files, and makes sure that the output of all threads is flushed before the process exits. */
 
 import { hasOtherThreads, isMainThread } from "../threads.ts";
 import { attempt, fileSystem, node, realTimer } from "./host.ts";
@@ -35,8 +35,8 @@ export function flushOutput(done: () => void): void {
     flush();
     return;
   }
-  // Other threads print through this one, which forwards their output within two turns of its event loop, or as soon
-  // as its own has drained.
+  // Other threads print through this one, which forwards their output within two iterations of its event loop, or as
+  // soon as its own has drained.
   const takeRest = () => {
     for (const stream of streams) takeWithoutDraining(stream);
     macrotask(flush);
@@ -55,7 +55,7 @@ const FLUSH_CHECK_MS = 20;
  * empty write tells that, but a logger that has wrapped `write` may drop it. So the stream's buffer is watched too.
  */
 function flusherOf(stream: NodeJS.WriteStream): (done: () => void) => void {
-  // Such a wrapper would only add its prefix to the empty text.
+  // A wrapper that takes no callback is not sent the empty write: it would never call back, and might print its prefix.
   const takesNoCallback = stream.write.length === 1;
   return (done) => {
     let isDone = false;

@@ -1,5 +1,6 @@
 /**
- * Tracking of the listeners of an AbortSignal, which the platform does not report.
+ * Tracks whether an AbortSignal has listeners, which the platform does not report. A context without a cancel function
+ * needs to know, because it must stay alive only while somebody listens (csp/context/listened-context.ts).
  *
  * Invariants:
  * - A listener for "abort" counts from `addEventListener` or `onabort` until it is removed.

@@ -1,5 +1,9 @@
 /**
- * Signals of the process.
+ * Listens for OS signals on behalf of `notifyContext`, and ignores their duplicates.
+ *
+ * Suppose that the user presses Ctrl-C under `npm start`. The terminal sends SIGINT to the whole process group, and npm
+ * forwards its own copy too. If the program stops listening after the first, as it should, the copy would kill it in
+ * the middle of its shutdown.
  *
  * Invariants:
  * - For COPIES_MS after a signal was caught, its copies from other processes do not end this one.
@@ -31,7 +35,7 @@ const COPIES_MS = 500;
 const ignored = new Map<string, () => void>();
 let unwatchKill: (() => void) | undefined;
 
-/** Keeps `signal` from ending the process for COPIES_MS, without keeping that alive. */
+/** Keeps `signal` from ending the process for COPIES_MS, without keeping the process alive. */
 function ignoreCopies(signal: string): void {
   if (ignored.has(signal)) return;
   if (ignored.size === 0) unwatchKill = attempt(() => watchKill(node as NodeProcess));

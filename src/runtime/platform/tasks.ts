@@ -1,4 +1,4 @@
-/** Callbacks for later: in a macrotask, after the promise jobs, after a garbage collection, and every second. */
+/** Callbacks for later: in a macrotask, after the microtasks, after a garbage collection, and every second. */
 
 import { attempt, isolatesRequests, node, realTimer, unfaked } from "./host.ts";
 
