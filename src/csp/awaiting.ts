@@ -32,9 +32,9 @@ export function awaiting<T>(promise: PromiseLike<T>, cancel?: Cancel): Operation
 }
 
 /**
- * Parks `w` in `queue` until `promise` settles, and resumes it with the outcome. If anything else can wake
- * `w`, `queue` must be used for this wait only: the queue of `w` tells whether it still waits for this
- * promise.
+ * Parks `w` in `queue` until `promise` settles, and resumes it with the outcome. When the promise settles, `w` counts
+ * as still waiting for it if it is still in `queue`. So if anything else can wake `w`, never park it in `queue` again:
+ * the old promise would end the new wait.
  */
 export function parkUntilSettled(w: Waiter, queue: WaitQueue, promise: PromiseLike<unknown>): void {
   park(w, queue);

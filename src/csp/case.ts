@@ -3,10 +3,12 @@
  *
  * Invariants:
  * - `recv(ch)` and `send(ch, v)` do nothing until they are selected or performed.
- * - A select calls `isReady` on each case, then `complete` on a ready one or `enqueue` on all of them, and
- *   nothing else on this thread runs in between. Other threads do run and may take the waiter that made a
- *   case ready; `complete` then returns false.
- * - Remote cases get `attempt` instead, which checks and completes in one step.
+ * - A select calls `isReady` on each case, then `complete` on a ready one or `enqueue` on all of them, and nothing else
+ *   on this thread runs in between. Other threads do run, however. Suppose that a receive is ready because a second
+ *   select waits to send, and that this select also has a case on a shared channel. Another thread may fire that case
+ *   first, and `complete` then returns false.
+ * - A case is remote if its channel is not under this thread's control, like one in shared memory. A select calls
+ *   `attempt` on such a case instead, which checks and completes in one step.
  */
 
 import type { Cancel } from "../runtime/cancellation/cancel.ts";

@@ -1,5 +1,6 @@
 /**
- * Support for other kinds of channels in `recv`, `send` and `recvOk`, such as those shared between threads.
+ * Lets `recv`, `send` and `recvOk` accept foreign channels: those that are not instances of `Channel`, such as the
+ * channels shared between threads and the streams of a pipeline.
  *
  * Invariant: a foreign channel has the property FOREIGN and makes its own cases. This folder knows nothing
  * else about it.

@@ -36,7 +36,7 @@ export type GoroutineBody =
   | string
   | symbol;
 
-/** The method that functions of worker threads have. */
+/** The key of the method by which `go` recognises and starts a function that runs on a worker thread. */
 export const START_REMOTE: unique symbol = Symbol.for(nameForCopies("ship"));
 
 /** A function whose goroutines run on another thread. */
@@ -103,7 +103,7 @@ export function Goexit(): never {
  */
 export function Gosched(): Promise<void> {
   resumeDelayed();
-  // Ready goroutines are already in the microtask queue, or the job that runs them is.
+  // Ready goroutines are already in the microtask queue, or the microtask that runs them (the pump) is.
   return completed();
 }
 

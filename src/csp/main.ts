@@ -58,7 +58,8 @@ export function main(fn: () => GoroutineBody): void {
   let hasFailed = false;
   const stopWatching = onEventLoopEmpty((isBlocked) => {
     stopWatching();
-    // The program has handled the uncaught exception. A deadlock report would hide it.
+    // `main` has thrown, and the program survived because it handles uncaught exceptions. A deadlock report would hide
+    // the real error.
     if (hasFailed) return exit(exitStatus() || STATUS_FAILED);
     exitWithDeadlock(deadlockReport, isBlocked);
   });
@@ -79,7 +80,8 @@ function runThen(
   finish: () => void,
   fail: (error: unknown) => never,
 ): GoroutineFunction {
-  // Reports show the name. Bundlers keep that of a method, but rename a function that shadows another.
+  // Reports show this function's name, which must be `main`. It is a method because bundlers keep the names of methods,
+  // but rename a function that shadows another.
   const named = {
     main(this: void) {
       let body: GoroutineBody;

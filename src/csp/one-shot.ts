@@ -3,7 +3,8 @@
  * once and stays ready.
  *
  * Invariants:
- * - A promise gets one reaction, however often it is waited for, because reactions cannot be removed.
+ * - `then` is called once on a promise, however often it is waited for, because its callbacks cannot be removed.
+ *   Otherwise a loop that selects on a long-lived promise would leak a callback in every iteration.
  * - A signal has a listener only while somebody waits.
  */
 
@@ -25,7 +26,7 @@ export function oneShotCase<T>(source: unknown): Case<T> | null {
 
 const promiseCases = new WeakMap<PromiseLike<unknown>, Case<unknown>>();
 
-/** Returns the one case of `promise`. */
+/** Returns the case of `promise`, which is the same object each time. */
 export function promiseCase<T>(promise: PromiseLike<T>): Case<T> {
   let found = promiseCases.get(promise);
   if (found === undefined) {

@@ -23,7 +23,7 @@ interface Receivable<T> {
 export class ChanIterator<T> implements ChannelIterator<T> {
   readonly #channel: Receivable<T>;
   #hasReturned = false;
-  /** The last wait of `next`. Waits end in their order, so if it has ended, so have the others. */
+  /** The waiter of the latest `next` that parked. Waits end in order, so if it has ended, so have the earlier ones. */
   #lastWait: Waiter | null = null;
 
   constructor(channel: Receivable<T>) {
@@ -43,7 +43,8 @@ export class ChanIterator<T> implements ChannelIterator<T> {
 
   #park(): Promise<IteratorResult<T, undefined>> {
     const { recvq } = this.#channel;
-    // Until a value comes, the iterator's previous wait stands in its place, so `return` need not search the queue.
+    // Several calls of `next` may be pending at once. A waiter's `value` is unused until it receives one, so it links
+    // to the iterator's previous waiter. `return` follows these links instead of searching the queue.
     const previous = this.#lastWait?.queue ? this.#lastWait : null;
     const result = parkAsync<IteratorResult<T, undefined>>(recvq, ITERATION, previous);
     this.#lastWait = recvq.last;
@@ -56,7 +57,8 @@ export class ChanIterator<T> implements ChannelIterator<T> {
     return Promise.resolve({ value: undefined, done: true });
   }
 
-  // A `for await` loop has none when it is left, but a stream that reads the channel has, if it is destroyed.
+  // Ends the pending calls of `next`. A `for await` loop has none when it exits, but a stream that reads the channel
+  // may be destroyed in the middle of a read.
   #endWaits(recvq: WaitQueue): void {
     const waits: Waiter[] = [];
     for (let w = this.#lastWait; w?.queue; w = w.value as Waiter | null) waits.push(w);

@@ -55,7 +55,10 @@ export class EventLimitError extends RangeError {
 const DEFAULT_EVENTS = 65_536;
 const MAX_EVENTS = 16_777_216;
 
-/** The copies of waits and channels. Each has one, since a trace connects their events by identity. */
+/**
+ * Copies waits and channels, so that events do not keep the originals alive. Each is copied only once, because a trace
+ * connects its events by identity.
+ */
 class Copies {
   readonly #waits = new WeakMap<WaitInfo, WaitInfo>();
   readonly #channels = new WeakMap<WaitedOn, WaitedOn>();

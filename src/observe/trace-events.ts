@@ -127,7 +127,9 @@ class Trace {
     this.#push(name, "E", id, ms);
   }
 
-  /** Opens a slice from the start of the trace where the ring no longer holds, or never held, how `g` began. */
+  /**
+   * If the recording lacks the event that began the current slice of `g`, opens that slice at the start of the trace.
+   */
   #requireOpen(g: GoroutineInfo, name: string, on?: readonly string[]): void {
     if (!this.#open.has(g.id)) this.#begin(g, name, this.#startMs, on);
   }

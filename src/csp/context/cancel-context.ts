@@ -1,15 +1,19 @@
 /**
  * A context that can be cancelled: Go's `cancelCtx`.
  *
+ * Unlike in Go, a parent refers to its children weakly, so that a child which was dropped without being cancelled can
+ * be garbage-collected. But suppose that a goroutine waits in `ch.recv(child)`, and that nothing else refers to the
+ * child. Cancelling the parent must still end that wait. So whatever depends on the end of a context takes a hold on it
+ * (`holdAlive`), which makes the references from all its ancestors strong.
+ *
  * Invariants:
  * - It ends once; `err` and `cause` do not change after that.
  * - No user code sees a tree partly ended. First every context in it is ended, parents before children, and its done
  *   channel closed, which runs no user code yet. Then the signals are aborted, whose listeners run at once.
  * - An ended context has no children and no parents.
- * - Parents refer to a child weakly, so that a context that was dropped without being cancelled can be collected. The
- *   reference is strong while anything depends on the end of the child: a wait that it cancels, a wait for its done
- *   channel that has aged (runtime/aging.ts; younger ones are held by their queues), or its AbortSignal, which may
- *   have listeners. (A done channel and a CancelSignal refer to their context.)
+ * - A context is held by a wait that it can cancel, and by its AbortSignal, which may have listeners. A wait for its
+ *   done channel takes a hold only once the registry holds that queue weakly (runtime/diagnostics/weak-references.ts).
+ *   Until then, the registry keeps the channel alive. (A done channel and a CancelSignal refer to their context.)
  * - `err`, `done` and `signal` agree. If the context or one above it has a `Poll`, each of them calls that first.
  * - Contexts of several copies of this package form one tree, so members that one context uses of another are not
  *   private.
@@ -40,7 +44,7 @@ closedDone.close();
 
 /** Keeps a context alive as long as its done channel. */
 const contextOfDone = new WeakMap<object, CancelContext>();
-/** The contexts that are held because a wait for their done channel has aged. */
+/** The contexts that are held because the wait queue of their done channel is only weakly held. */
 const keptByDone = new WeakSet<CancelContext>();
 beforeWeakening(({ on }) => {
   const ctx = contextOfDone.get(on);
@@ -95,7 +99,8 @@ export class CancelContext extends DerivedContext {
   override err(): Error | undefined {
     if (this.#err === undefined) this.#poll?.(true);
     const err = this.#err;
-    // Not at its end: most contexts are cancelled after their work, and nobody sees the error.
+    // Restore the shared error on its first read, not when the context ends: most contexts are cancelled after their
+    // work is done, and nobody reads their error.
     if (err !== undefined && !this.#isErrRead) {
       this.#isErrRead = true;
       restore(err);
@@ -138,7 +143,8 @@ export class CancelContext extends DerivedContext {
       if (this.#poll !== null) polledSignal(signal, () => this.err());
       if (this.#err === undefined) this.keepAliveFor(signal);
     }
-    // Also for a listener of another context in the tree, which may run before this one is announced.
+    // A listener of another context in the tree may read this signal before `announceEnd` has reached this context. The
+    // signal must already be aborted then.
     if (this.#err !== undefined) this.#abort(this.#controller);
     return this.#controller.signal;
   }
@@ -185,7 +191,7 @@ export class CancelContext extends DerivedContext {
     const poll = parent.endPoll;
     if (poll !== null) this.addPoll(poll);
     this.#ref ??= new ChildRef<CancelContext>(this);
-    // Not `push`, which would reserve room for 17.
+    // Not `push`, for which V8 would reserve room for 17 elements.
     const others = this.#cancelParents;
     this.#cancelParents = others.length === 0 ? [parent] : [...others, parent];
     parent.childContexts ??= new Children();
@@ -211,7 +217,10 @@ export class CancelContext extends DerivedContext {
     return this.#controller !== null;
   }
 
-  /** True for a context that nobody may ever cancel. Another thread that has received it does not hold it. */
+  /**
+   * True for a context that may never be cancelled, like that of a call of `map`. Sending it to another thread does not
+   * take a hold on it.
+   */
   get isLoose(): boolean {
     return false;
   }
@@ -340,7 +349,7 @@ class ContextSignal extends CancelSignal {
   }
 }
 
-/** Returns the innermost context that can be cancelled, of any copy and version, that `ctx` is or is derived from. */
+/** Returns the nearest cancellable context, of any copy and version, that `ctx` is or is derived from. */
 export function nearestCancellableOfAnyCopy(
   ctx: Context,
 ): CancellableView<CancelContext> | undefined {

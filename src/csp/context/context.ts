@@ -4,10 +4,11 @@
  * Invariants:
  * - `background()` and `todo()` are never cancelled. Their done channel is never closed; Go's is nil, which is the same
  *   to a receiver. So `done()` is a channel for every context, and `NEVER` identifies the one that is never closed.
- * - Values and deadlines are looked up from the innermost context outwards, without recursion, so the depth is not
+ * - Values and deadlines are looked up from a context up through its ancestors, without recursion, so the depth is not
  *   limited. Keys are compared by identity (`Object.is`).
- * - A context serves as the options of other libraries' functions. So `signal` is its only enumerable property, and the
- *   names of internal members have several words: Node's timers would read a member `ref`, and its streams one named `end`.
+ * - A context can be passed as the options of other libraries' functions, as in `fetch(url, ctx)`. So `signal` is its
+ *   only enumerable property, and internal members have compound names that cannot be mistaken for options: Node's
+ *   timers would read a member `ref`, and its streams one named `end`.
  */
 
 import { CancelSignal, ownCancelSignal, signalOf } from "../../runtime/cancellation/cancel.ts";
@@ -141,7 +142,9 @@ export function todo(): Context {
   return theTodo;
 }
 
-/** The key under which a context returns the `CancellableView` of the CancelContext that it is or is derived from. */
+/**
+ * `ctx.value(nearestCancellableKey)` returns a view of the nearest cancellable context: `ctx` itself or an ancestor.
+ */
 export const nearestCancellableKey: unique symbol = Symbol.for(nameForCopies("CancelContext"));
 
 export abstract class DerivedContext implements Context {
@@ -223,7 +226,7 @@ export abstract class DerivedContext implements Context {
     return false;
   }
 
-  /** Its own value for `key`, which it knows. */
+  /** Returns its own value for `key`. Called only if `hasOwnValue(key)` is true. */
   protected ownValue(_key: unknown): unknown {
     return undefined;
   }

@@ -125,7 +125,8 @@ export function withDeadlineCause(
   const above = asContext("withDeadline", parent);
   const parentMs = above.deadline() ?? Number.POSITIVE_INFINITY;
   if (dateMs === Number.POSITIVE_INFINITY) return withCancel(above);
-  // It has a timer even if the parent's deadline is earlier, since a change of the clock may reverse that.
+  // The context gets a timer even if the parent's deadline is earlier, since a change of the clock may reverse their
+  // order.
   const ctx = parentMs < dateMs ? new CancelContext(above) : new DateContext(above, dateMs);
   propagate(ctx);
   expire(ctx, untilDate(dateMs), cause, dateMs);
@@ -173,7 +174,7 @@ export function withTimeoutCause(
   const dueMs = wallTime() + timeoutMs;
   const source = deadlineSourceOf(above);
   const isLater = endsBefore(source, dueMs);
-  // Two timeouts keep their order, so the later one needs no timer.
+  // If the parent's deadline is earlier and cannot move, the parent always ends first, so the child needs no timer.
   if (isLater && !mayMove(source)) return withCancel(above);
   const ctx = isLater ? new CancelContext(above) : new TimeoutContext(above, dueMs);
   propagate(ctx);
@@ -193,7 +194,10 @@ function mayMove(ctx: Context): boolean {
   return !(ctx instanceof TimeoutContext) && ctx.value(MOVABLE_DEADLINE) !== undefined;
 }
 
-/** The key for which a context has a value if its deadline may move, so that later ones below it need their own timers. */
+/**
+ * A context has a value for this key if its deadline may move, as a date does when the clock is set. Its descendants
+ * then need their own timers, even if their deadlines are later.
+ */
 export const MOVABLE_DEADLINE: object = {};
 
 /** Ends `ctx` in `delayMs`, or at `dateMs` if that is given. Returns the timer, unless `ctx` has ended. */
@@ -213,7 +217,8 @@ export function expire(
   return timer;
 }
 
-// Workers exist to compute without a pause, in which no timer fires.
+// Code on a worker thread often computes without yielding, so the timer cannot fire. The context therefore also checks
+// the clock whenever it is asked whether it has ended.
 function pollTimer(
   ctx: CancelContext,
   timer: ClockTimer,

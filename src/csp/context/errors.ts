@@ -62,7 +62,7 @@ removeStacks();
 
 let isRemovalDue = false;
 
-/** Removes, after the pending promise jobs, the stacks that users of an aborted signal write into the two errors. */
+/** Removes, after the pending microtasks, the stacks that users of an aborted signal write into the two errors. */
 export function removeStacksSoon(): void {
   if (canFixStack || isRemovalDue) return;
   isRemovalDue = true;

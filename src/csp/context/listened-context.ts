@@ -1,5 +1,9 @@
 /**
- * Contexts that have no cancel function, so that a long-lived parent must not keep them for the mere use of their signal.
+ * A context that is kept alive only while its signal has listeners.
+ *
+ * An ordinary context is held by its parents from the first use of its `signal` until it is cancelled. Some contexts
+ * have no cancel function, such as those of the calls of `map`, and would pile up under a long-lived parent. So this
+ * kind counts the listeners of its signal instead.
  *
  * Invariant: such a context lives as long as its AbortSignal does, and its parents hold it while that has listeners.
  */

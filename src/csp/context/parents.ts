@@ -1,5 +1,5 @@
 /**
- * The ways in which a context follows something else: a parent (Go's `propagateCancel`), or an AbortSignal.
+ * Makes a context end when its parent does (Go's `propagateCancel`), or when an AbortSignal is aborted.
  *
  * Invariants:
  * - A parent that cannot end costs nothing.
@@ -8,8 +8,8 @@
  *   used or, if it has none, a goroutine waits until the parent or the child has ended.
  * - However many contexts are made from a signal, they add one listener to it, which does not keep them alive: they
  *   are children of one context that belongs to the signal. The reason of the signal is their cause.
- * - Nobody can cancel a context that joins a signal and a parent. So neither keeps it alive alone, unless something
- *   waits for it or listens to it.
+ * - The context of `contextFromSignal(signal, parent)` has no cancel function, and would leak under a long-lived
+ *   parent. So neither the signal nor the parent keeps it alive alone, unless something waits for it or listens to it.
  */
 
 import { type Cancel, signalOf } from "../../runtime/cancellation/cancel.ts";
@@ -106,8 +106,9 @@ class JoinedContext extends ListenedContext {
 }
 
 /**
- * The context of the signal of a ListenedContext. Its listener is never removed, so that does not hold the listened
- * context; whatever holds this context does.
+ * The context that is made from a ListenedContext's own signal. It never removes its listener from that signal, so
+ * counting the listener would keep the ListenedContext alive for good. Instead, holds on this context are passed on to
+ * it.
  */
 class OwnSignalContext extends JoinedContext {
   readonly #listened: readonly [CancelContext];
@@ -141,7 +142,8 @@ function contextOf(signal: AbortSignal): CancelContext {
   if (signal.aborted) end();
   else if (listened === undefined) signalOf(signal).addEventListener("abort", end);
   else listenUnwatched(signal, end);
-  // The own property is that of `polledSignal`: reading it calls the listener if the signal is due to abort.
+  // Only a signal from `polledSignal` has its own `aborted`. Reading that aborts the signal if it is due, which calls
+  // `end`.
   if (Object.hasOwn(signal, "aborted")) ctx.addPoll(() => void signal.aborted);
   return ctx;
 }

@@ -1,8 +1,9 @@
 /**
- * Tells whether the program's own listener takes an emitter's error, which then needs no report.
+ * A source reports an error that nobody has handled. This file tells whether the program has handled an emitter's error
+ * with an `error` listener of its own. Such an error is called taken, and needs no report.
  *
- * Invariant: in doubt, an error is not taken. Libraries listen to the streams that they hand out, such as the body of a
- * response, so of all streams only sockets and files count.
+ * Invariant: if it is unclear whose listener it is, the error is not taken. Libraries listen to the streams that they
+ * hand out, such as the body of a response, so among streams only sockets and files count.
  */
 
 type Listener = (...args: unknown[]) => void;

@@ -10,8 +10,9 @@
  * - An error is not swallowed: it rejects `done`, which a receiver may await long afterwards. If nobody has by the
  *   time that it is garbage-collected or the process exits, the error is printed and sets the exit status.
  *   That of an emitter is not, if a listener of the program has taken it.
- * - Stopping excuses only two kinds of error, which go to the observers instead: the cancellation that it causes, and an
- *   earlier failure that no receiver has reached, which a loop over the origin would not have met either.
+ * - Once a source is stopped, two kinds of error go to the diagnostics channel `goroutine-kit:suppressed` instead of
+ *   being printed. One is the cancellation that stopping causes. The other is an earlier failure that no receiver has
+ *   reached: a loop that read the origin directly, and stopped at the same value, would not have seen it either.
  * - A source that has ended has no listeners left.
  */
 
@@ -68,7 +69,9 @@ export interface Origin {
   stop?(reason: unknown): unknown;
 }
 
-/** A source, with the methods for its origin. */
+/**
+ * The implementation of Source. Its origin, which is the stream, iterable or emitter, calls `send`, `end` and `fail`.
+ */
 export class Feed<T, O extends Origin = Origin> implements Source<T> {
   readonly #channel: Channel<T>;
   readonly #outcome = new Outcome();
@@ -237,8 +240,9 @@ class WatchedPromise extends Promise<void> {
 }
 
 /**
- * The `done` of a source. A receiver awaits it after its loop, when a plain promise would long have been an unhandled
- * rejection. Its error is reported only if the promise never gets a handler, and stopping does not excuse it.
+ * The `done` of a source. A receiver awaits it only after its loop, by which time a plain promise would have caused an
+ * unhandled rejection. So its error is reported only if the promise never gets a handler, and the error is not one of
+ * the two kinds that stopping suppresses.
  */
 class Outcome {
   #settle: { resolve(): void; reject(error: unknown): void } | null = null;

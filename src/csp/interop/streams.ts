@@ -1,9 +1,9 @@
 /**
  * Converts Web Streams to channels and back.
  *
- * Both pass values on with backpressure, and both end. But a channel carries no error, and its receiver cannot cancel
- * it. As in Go, these stand beside the channel: a promise for the error (`done`, of an errgroup or a Source) and a
- * function for the cancellation (such as that of `withCancelCause`).
+ * Streams and channels both pass values on with backpressure, and both can end. But a channel carries no error, and its
+ * receiver cannot cancel it. So, as in Go, these travel separately: the error in a promise (`done`, of an errgroup or a
+ * Source), and the cancellation through a function (such as that of `withCancelCause`).
  *
  *   stream closes             -> channel is closed
  *   stream errors             -> channel is closed, `done` rejects with the error

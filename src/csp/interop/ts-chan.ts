@@ -131,8 +131,8 @@ function addSender<T>(channel: Channel<T>, callback: SenderCallback<T>): boolean
   if (!channel.recvq.empty || channel.len < channel.cap) {
     const value = callback(undefined, true);
     if (channel.offer(value)) return false;
-    // Another thread has ended the wait of the only receiver. The value has been taken from the callback, so it waits
-    // itself.
+    // Another thread has just ended the wait of the only receiver. The value cannot be given back to the callback, so
+    // it is parked as a sender of its own.
     const w = new CallbackWaiter(null, () => {});
     w.value = value;
     park(w, channel.sendq);

@@ -1,12 +1,17 @@
 /**
  * `broadcast`: gives each of several readers every value of one source.
  *
+ * An overflow policy is meant for slow readers. But suppose that the source produces 100 values without pausing, and
+ * that a fast reader has room for 10. Its buffer would overflow only because it had no chance to run. So the source
+ * waits for a reader that was recently waiting for a value, but only until the next idle point (idle-point.ts). A
+ * reader that has made no room by then counts as slow, and the policy applies.
+ *
  * Invariants:
  * - One goroutine reads the source, from the first receive of any reader on, or at once with `keepOpen`.
  * - Each value goes to all who have subscribed at that moment, in one step.
  * - A reader has at most `capacity` values to receive, or one more while the source waits for it.
- * - With `overflow`, the source waits only for readers that were waiting since the last lull (lull.ts), until the next.
- *   The source of a latest-value broadcast (capacity 1, "dropOldest") never waits.
+ * - With `overflow`, the source waits only for readers that were waiting since the last idle point, and only until the
+ *   next. The source of a latest-value broadcast (capacity 1, "dropOldest") never waits.
  * - It ends once: with the source, when it is stopped or cancelled or, without `keepOpen`, when its last reader has
  *   left. The source is released then, and later readers get only the error, if there was one.
  */
@@ -49,7 +54,8 @@ export interface BroadcastOptions {
    * is stopped or cancelled. Values that come while nobody has subscribed are dropped, so the source should be one that
    * waits for events, such as a channel. False by default.
    *
-   * If the source fails while nobody has subscribed, its error goes to the observers.
+   * If the source fails while nobody has subscribed, its error goes to the diagnostics channel
+   * `goroutine-kit:suppressed`.
    */
   readonly keepOpen?: boolean | undefined;
   /** Ends the broadcast, like the argument `cancel`. If both are given, either does. */

@@ -1,6 +1,10 @@
 /**
- * The contexts of the calls of `map` and `retry`. A result may depend on the context of its call, as a Response does on the signal
- * of its `fetch`, so success must not cancel that.
+ * The contexts that `map` and `retry` pass to each call.
+ *
+ * Suppose that a call returns `fetch(url, ctx)`. The body of the Response is read later, and still depends on
+ * `ctx.signal`. So success must not cancel the context, and cancelling the caller's context should still abort the
+ * body. But a long-lived caller cannot keep the context of every finished call, or it would leak. Most of this file
+ * decides how long to keep one alive.
  *
  * Invariants:
  * - A context ends with the caller's context. That of `map` also ends when the calls are cancelled before its result was
@@ -76,6 +80,7 @@ function isAsyncIterable(value: unknown): boolean {
   return typeof value === "object" && value !== null && Symbol.asyncIterator in value;
 }
 
+/** A context that has no cancel function and may never end, so it must be garbage-collected once nothing needs it. */
 class LooseContext extends ListenedContext {
   /** True during its call, which does not count towards MOST_KEPT. */
   isRunning = false;
@@ -84,7 +89,7 @@ class LooseContext extends ListenedContext {
   #isKept = false;
   /** The sets of `keptCalls` to which it was last added. */
   #keptIn: readonly Set<LooseContext>[] = NO_SETS;
-  /** Makes its result stop keeping it alive; null unless that does so only for its listeners. */
+  /** Drops the result's reference to this context. Null unless that reference is needed only for counted listeners. */
   #leaveResult: (() => void) | null = null;
 
   override get isLoose(): boolean {
@@ -223,7 +228,10 @@ export class CallContexts {
 export class AttemptContext extends LooseContext {
   readonly #timer: ClockTimer | undefined;
   readonly #dueMs: number;
-  /** The caller's signal while this context listens to it. To follow a signal for good would leave a listener on it. */
+  /**
+   * The caller's signal, which this context listens to during the attempt. Becoming a child of the signal's context
+   * would leave a listener on it for good, so that is put off until the signal aborts or the result needs it.
+   */
   readonly #signal: CancelSignal | undefined;
   readonly #follow: () => void;
 

@@ -1,4 +1,6 @@
-/** Contexts among the values of type Cancel, which can also be AbortSignals. */
+/**
+ * The functions of this folder can be cancelled by a context, an AbortSignal, or both at once. This file combines them.
+ */
 
 import { type Cancel, type CancelSignal, signalOf } from "../../runtime/cancellation/cancel.ts";
 import { untilDate } from "../../runtime/date-timer.ts";
@@ -33,7 +35,7 @@ export class Cancellation {
     return this.#context;
   }
 
-  /** Like `context`, but makes none for a single signal, which would keep its listener. */
+  /** Like `context`, but returns a single signal as it is, because a context would leave a listener on it for good. */
   get either(): Cancel | undefined {
     return this.#signals.length === 2 ? this.context : (this.#cancel ?? this.#option);
   }

@@ -1,9 +1,11 @@
 /**
- * A lull: the moment at which all that was ready has run, and only timers and I/O can wake anything.
+ * Detects an idle point: a moment at which everything that was ready has run, so that only timers and I/O can wake
+ * anything. `broadcast` uses it to tell a reader that is slow from one that has not had a chance to run. It works by
+ * polling the scheduler.
  *
  * Invariants:
  * - It comes before the next timer or I/O callback, unless the scheduler has ended a time slice meanwhile.
- * - In a program that is never idle, it is declared after a limited number of rounds.
+ * - In a program that is never idle, it is declared after a limited number of polls.
  * - In a simulation it takes no time, and comes before `allBlocked` returns.
  */
 
@@ -12,7 +14,7 @@ import { afterMicrotasks, macrotask } from "../../runtime/platform/tasks.ts";
 import { sched } from "../../runtime/running.ts";
 import { isIdle } from "../../runtime/scheduler.ts";
 
-/** A round is a time slice or, in a simulation that takes steps, about one step. */
+/** The limits on polls. There is one poll per time slice or, in a simulation that takes steps, about one per step. */
 const MOST_SLICES = 8;
 const MOST_STEPS = 1000;
 
@@ -26,7 +28,7 @@ export class IdlePoint {
     this.#onIdle = onIdle;
   }
 
-  /** Calls `onIdle` at the next lull, once however often this is called before. */
+  /** Calls `onIdle` once at the next idle point, however often this is called until then. */
   expect(): void {
     this.#polls = 0;
     this.#wasIdle = false;
@@ -35,7 +37,7 @@ export class IdlePoint {
     this.#nextPoll(afterMicrotasks);
   }
 
-  /** Records progress that the scheduler does not show, so the current round is no lull. */
+  /** Records progress that the scheduler does not show, so that the previous poll no longer counts as idle. */
   interrupt(): void {
     this.#wasIdle = false;
   }
@@ -47,7 +49,7 @@ export class IdlePoint {
   }
 
   readonly #check = (): void => {
-    // Idle twice in a row, since a wake-up may be put off until the promise jobs have run, as by `process.nextTick`.
+    // Idle twice in a row, since a wake-up may be put off until the microtasks have run, as by `process.nextTick`.
     const isQuiet = isIdle() && (this.#wasIdle || sched.stepping);
     this.#wasIdle = isIdle();
     if (isQuiet || ++this.#polls > (sched.stepping ? MOST_STEPS : MOST_SLICES)) {

@@ -18,7 +18,8 @@ import { type Output, Stream } from "./stream.ts";
 
 /**
  * Passes on the values of `source`, and fails with an IdleTimeoutError if the next one, or the end, takes more than
- * `timeoutMs` milliseconds. The time runs from the moment you ask for a value, so a slow reader is no silence.
+ * `timeoutMs` milliseconds. The time runs from the moment you ask for a value, so a slow reader does not cause a
+ * timeout.
  *
  * Give it the context of the request. Some clients end their stream without an error when that is cancelled, and this
  * stream throws nevertheless. Cancel the context afterwards: an async generator cannot be released in the middle of a read.
@@ -62,7 +63,8 @@ function* passOnInTime<T>(
 ): Generator<Parked, boolean, unknown> {
   let next = reader.tryNext(ctx);
   if (next === undefined) {
-    // In two halves: after a reader has blocked the event loop, timers fire before the data that has arrived is read.
+    // Suppose that a reader blocks the event loop for longer than the timeout, while data arrives. Timers run before
+    // I/O, so a single timer would fire before that data is read. With two halves, I/O gets to run in between.
     let timer = startTimer(timeoutMs / 2, () => {
       timer = startTimer(timeoutMs / 2, onSilence);
     });

@@ -1,6 +1,6 @@
 /**
  * Pipelines: concurrent work on the values of iterables and channels, with limits, rates and retries. These functions
- * return a Stream, which is a channel, and an array for those who await it.
+ * return a Stream, which can be received from like a channel, or awaited for an array of all its values.
  */
 
 export { type Overflow, OverflowError, OverflowPolicyError } from "../overflow.ts";

@@ -21,7 +21,7 @@ export interface MapOptions {
    * all errors. True by default.
    *
    * The errors are kept until the end, so with an endless source, catch them in your function. If the stream is stopped
-   * or cancelled, they go to the observers.
+   * or cancelled, they go to the diagnostics channel `goroutine-kit:suppressed`.
    */
   readonly stopOnError?: boolean | undefined;
   /**
@@ -68,7 +68,7 @@ export type Mapper<T, R> = (
  * cancels the other calls and, once they have ended, is thrown to the receiver.
  *
  * The stream also waits for calls that ignore their context, and so does leaving the loop. Errors that it does not
- * throw go to the observers.
+ * throw go to the diagnostics channel `goroutine-kit:suppressed`.
  *
  * @param cancel ends the stream: the calls are cancelled, and the results fail with the signal's reason.
  * @throws {ConcurrencyError} if `limit` is neither a whole number from 1 nor Infinity.

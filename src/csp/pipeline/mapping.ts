@@ -4,10 +4,11 @@
  * Invariants:
  * - One goroutine reads the source and starts the calls, in order, at most `limit` at a time. The call of a generator
  *   function runs as a goroutine of its own.
- * - In order, at most `2 * limit` values are between the source and the receiver, or any number if all results are
- *   awaited at once.
+ * - If the results are ordered, at most `2 * limit` values are between the source and the receiver, or any number if
+ *   all results are awaited at once.
  * - The first error cancels the calls. The run ends once they have ended and the finished results are delivered.
- * - An error that the stream will not throw goes to the observers, unless it is the cancellation itself.
+ * - An error that the stream will not throw goes to the diagnostics channel `goroutine-kit:suppressed`, unless it is
+ *   the cancellation itself.
  */
 
 import { signalOf } from "../../runtime/cancellation/cancel.ts";
@@ -40,7 +41,7 @@ export interface Plan<T> {
   readonly stopOnError: boolean;
 }
 
-/** The state of a call in progress. It serves one call after another. */
+/** The state of one call in progress. When the call ends, the lane goes to a free list, and a later call reuses it. */
 interface Lane<T, R> extends Completion {
   value: T | undefined;
   ctx: CallContext | null;
@@ -54,14 +55,14 @@ export class Mapping<T, R> {
   readonly #out: Output<R>;
   readonly #contexts: CallContexts;
   /**
-   * A context costs more than a call. So a function that declares only the value gets the common one, unless its first
-   * call asks for a signal all the same, as `fetch` does.
+   * Whether each call gets its own context. Creating one costs more than a call, so a function that declares only one
+   * parameter gets the shared `#contexts.all`, unless its first call reads the signal anyway, as `fetch` does.
    */
   #takesContext: boolean;
   /** Null if all results are awaited at once; `#collected` has them then. */
   readonly #results: Results<R> | null;
   readonly #collected: (R | typeof SKIPPED)[] = [];
-  /** All lanes. Nothing else may be keeping the contexts of their calls alive. */
+  /** All lanes. This may be the only reference that keeps the contexts of running calls alive. */
   readonly #lanes: Lane<T, R>[] = [];
   readonly #free: Lane<T, R>[] = [];
   readonly #errors: unknown[] = [];
@@ -130,7 +131,7 @@ export class Mapping<T, R> {
   }
 
   // For a receiver that takes results as fast as they come, one wake-up per result would cost more than the calls. So
-  // while it has enough left, the next calls begin only once the promise jobs have run.
+  // while it has enough left, the next calls begin only once the microtasks have run.
   #wake(): void {
     if (this.#waiting.empty || (this.#isReading && !this.#hasRoom)) return;
     const hasEnough =
@@ -218,7 +219,7 @@ export class Mapping<T, R> {
 
   #callFailed(value: T, error: unknown): void {
     if (this.#failure !== null) {
-      // One failure aborts many calls, which is no news to observers.
+      // One failure aborts many calls, and their cancellation errors are not worth publishing.
       if (this.#isStopped || endingOf(error) !== "cancel") this.#suppress(error);
     } else if (this.#plan.stopOnError) this.#fail(error);
     else {

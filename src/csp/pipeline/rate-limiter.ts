@@ -37,9 +37,12 @@ const ROUNDING_NS = 100;
 /** The value of a waiter in the queue. */
 interface Ticket {
   readonly n: number;
-  /** Its number in the order of all waits. */
+  /** The sequence number of the wait. */
   readonly number: number;
-  /** The limiter's `#reserved`, less the tokens behind this wait that belong to no other wait. */
+  /**
+   * The limiter's `#reserved` minus this is the number of tokens taken behind this wait that no waiter owns: those of
+   * later reservations, and of cancelled waits that could not return theirs.
+   */
   reservedBefore: number;
 }
 
@@ -200,7 +203,8 @@ export class RateLimiter {
     this.#awaited -= n;
     if (reservedBefore === this.#reserved) this.#tokens += n;
     else {
-      // Its time stays unused: if the others moved, one could get the time of the reservation behind it.
+      // A reservation was made behind this wait, and its time is fixed. So the tokens are not returned: later waiters
+      // would move up, and one of them could get the same time as the reservation.
       for (let w = this.#waiters.first; w !== null; w = w.later) {
         const other = w.value as Ticket;
         if (other.number > number) break;

@@ -1,5 +1,6 @@
 /**
- * The results of `map` on their way to a receiver that takes them one by one.
+ * Buffers the results of `map` for a receiver that takes them one by one. Calls may finish out of order, so each result
+ * has an entry that holds its place in the queue.
  *
  * Invariants:
  * - Results are delivered in the order of their entries.

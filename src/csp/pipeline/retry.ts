@@ -145,7 +145,7 @@ export function retryOperation<T>(
   });
 }
 
-// Goroutines wait here for functions of the other kind.
+// An async caller waits here for a generator function, and a generator for a promise.
 const called = new WaitQueue("retry", { describe: () => "" });
 
 /** Decides whether there is another attempt, and when. */

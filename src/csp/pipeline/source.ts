@@ -1,12 +1,13 @@
 /**
- * Sources: channels and iterables from which streams are made.
+ * Gives the functions of this folder one way to read and release their source, which may be a channel, a stream or any
+ * iterable.
  *
  * Invariants:
  * - `return` is called on an iterator that was not read to its end, so that its `finally` blocks run.
  * - A pending `next()` of an iterator cannot be cancelled: it is abandoned, and its value is dropped.
  * - A stream is stopped when its reader is closed; any other channel stays as it is.
  * - Closing releases a Node or Web stream at once, even if it is quiet or was never read.
- * - A promise in an array or a set is no unhandled rejection while it waits to be read.
+ * - A promise in an array or a set does not cause an unhandled rejection while it waits to be read.
  */
 
 import { cancellable } from "../../runtime/cancellation/cancel.ts";
@@ -66,7 +67,10 @@ export function channelOf<T>(caller: string, source: Source<T>): RecvChan<T> {
   });
 }
 
-/** Emits the next value; false if there is none. A loop with the value in a variable would keep it while it waits. */
+/**
+ * Emits the next value, or returns false if there is none. It is a separate generator because a variable in the
+ * caller's loop would keep the last value alive while it waits for the next.
+ */
 export function* passOn<T>(
   reader: Reader<T>,
   out: Output<T>,
@@ -106,7 +110,7 @@ class ChannelReader<T> implements Reader<T> {
   }
 }
 
-// A source that never waits would not notice otherwise.
+// A source that never waits would otherwise never notice that `ctx` has ended.
 function checkEnded(ctx: Context): void {
   const error = ctx.err();
   if (error !== undefined) throw error;

@@ -62,7 +62,10 @@ export interface Input {
 /** Emits the values of a stream, and returns when there are no more. `ctx` ends when the stream is stopped. */
 export type Producer<T> = (out: Output<T>, ctx: Context) => Generator<Parked, void, unknown>;
 
-/** Completes at once. In a loop that may never wait it counts the rounds, so that timers and I/O still run. */
+/**
+ * An operation that does nothing but count towards the time slice. A loop that may never wait performs it in each
+ * iteration, so that timers and I/O still run.
+ */
 export const counted: Operation<void> = operation<void>(() => true);
 
 /**
@@ -116,7 +119,10 @@ export class Stream<T>
   /** An error in releasing the sources of a stopped stream, for the one who waits for its end. */
   #releaseError: Failure | null = null;
   #whole: Promise<T[]> | null = null;
-  /** Gets the first error if the stream is stopped before a receiver has got that. Null once nothing can be lost. */
+  /**
+   * Called with the first error if the stream is stopped before any receiver has seen it. Null once no error can be
+   * lost.
+   */
   #onLost: ((error: unknown) => void) | null;
 
   /** @internal */

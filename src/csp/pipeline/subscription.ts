@@ -1,5 +1,5 @@
 /**
- * One reader of a `broadcast`: the values that it has yet to receive, and their way into its stream.
+ * One reader of a `broadcast`. It buffers the values that the reader has yet to receive, and feeds them to its stream.
  *
  * Invariants:
  * - It collects values from its creation on, although its stream starts only with the first receive.
@@ -33,7 +33,7 @@ export interface Publisher<T> extends WaitedOn {
 export class Subscription<T> {
   /** The stream that it feeds, which is made after it. */
   stream: Stream<T> | null = null;
-  /** The broadcast's count of lulls when a value last found the reader waiting. */
+  /** The broadcast's count of idle points (idle-point.ts) when a value last found the reader waiting. */
   waitedAt = -1;
   readonly #publisher: Publisher<T>;
   readonly #values = new Fifo<T>();

@@ -1,7 +1,9 @@
 /**
- * Calls a function of any kind (async, generator or plain) from either kind of goroutine, and waits for its
- * result. Also operations that wait more than once, as such a call may. (A generator would work with `yield*`, but `await`
- * would accept it too and do nothing.)
+ * `Once`, `withLock` and `retry` take a function that may be async, a generator or plain, and their caller may be an
+ * async function or a generator. This file makes the call and waits for its result in each combination.
+ *
+ * It also has `steps`, which makes an operation that waits more than once. A bare generator would work with `yield*`
+ * too, but awaiting it by mistake would silently do nothing, whereas awaiting an operation throws.
  *
  * Invariants:
  * - The calling goroutine calls the function at once, and gets what it returns or throws.

@@ -25,7 +25,7 @@ export interface Completion {
   readonly returned: (value: unknown) => void;
   /** The function threw `error`, which is GOEXIT if it called Goexit. */
   readonly threw: (error: unknown) => void;
-  /** True if both are epilogues (goroutine.ts), which only count the end. */
+  /** True if both are exit callbacks (runtime/goroutine.ts), which only record that the goroutine has ended. */
   readonly isExitCallback?: boolean;
 }
 

@@ -7,7 +7,8 @@
  * - The first error cancels the group's context before the failed goroutine counts as ended.
  * - A cancellation, thrown after that context has ended, never hides another error. Any other error makes `wait` or
  *   the disposal throw, or is reported (runtime/diagnostics/unreported-errors.ts).
- * - If no failure is thrown, the first doubtful cancellation (runtime/cancellation/cancel-errors.ts) is thrown or gets a warning.
+ * - An ambiguous error counts as a cancellation but may be a failure (runtime/cancellation/cancel-errors.ts). If no
+ *   failure is thrown, the first ambiguous error is thrown or gets a warning.
  * - After the block of an `await using`, no goroutine of the group runs or starts.
  */
 
@@ -141,7 +142,7 @@ export class Group<R = void> implements WaitedOn, AsyncDisposable {
   #failure: GroupFailure | null = null;
   /** Like `#failure`, but only of the errors since `wait` last threw. The disposal throws it, or it is reported. */
   #unhandled: GroupFailure | null = null;
-  /** The first doubtful cancellation since `wait` last threw, unless there is a failure to throw. */
+  /** The first ambiguous error since `wait` last threw, unless there is a failure to throw. */
   #ambiguous: Failure | null = null;
   /** The heading under which `#unhandled` is reported. */
   #heading = UNAWAITED;
@@ -232,8 +233,8 @@ export class Group<R = void> implements WaitedOn, AsyncDisposable {
    * A Group made with `new` has no context, so it only waits. If the block throws too, JavaScript joins both errors in
    * a SuppressedError.
    *
-   * @throws (as a rejection) the first error in the group that is no cancellation, unless `wait` has thrown it. That
-   *   includes an error of a goroutine that cleans up after it was cancelled.
+   * @throws (as a rejection) the first error in the group that is not a cancellation, unless `wait` has thrown it. That
+   * includes an error of a goroutine that cleans up after it was cancelled.
    */
   async [Symbol.asyncDispose](): Promise<void> {
     this.#cancel?.();
@@ -328,7 +329,8 @@ export class Group<R = void> implements WaitedOn, AsyncDisposable {
     this.#unhandled = unhandled;
     const displaced = unhandled === failure ? previous : failure;
     if (displaced !== null && displaced.error !== unhandled.error) this.#suppress(displaced.error);
-    // Also for the same error again: a goroutine that throws `cause(ctx)` has not handled it.
+    // Record the failure again if the same error is rethrown. Reading `cause(ctx)` marked it as handled, but a
+    // goroutine that throws that cause has not handled it.
     if (!unhandled.isCancellation && Object.is(unhandled.error, error))
       noteFailure(this, unhandled, this.#heading);
     if (!unhandled.isCancellation) this.#settleAmbiguous(false);
@@ -356,7 +358,8 @@ export class Group<R = void> implements WaitedOn, AsyncDisposable {
     const verdict = judge(error, [ended]);
     if (isOwnFailure || verdict === "cancellation") return verdict;
     const byCause = judge(error, [ended, cause]);
-    // Unless it has come from `cause(ctx)`, a goroutine may have failed with it, and cancelled the parent on its way out.
+    // The error matches the context's cause. If the program has read `cause(ctx)`, the goroutine presumably rethrew
+    // that. Otherwise it may have really failed, and cancelled the parent with its own error before throwing it.
     return verdict === "failure" && byCause !== "failure" && !wasTaken(cause)
       ? "doubtful"
       : byCause;

@@ -1,7 +1,8 @@
 /**
  * The results of locking and acquiring, which release at the end of a block: `using` replaces Go's `defer`.
  *
- * Invariant: each acquisition has its own, which releases once. A shared one would release the next holder's lock.
+ * Invariant: each acquisition gets its own guard or permit, which releases at most once. If they shared one, disposing
+ * of it twice would release the next holder's lock.
  */
 
 import "../../runtime/dispose.ts";
@@ -38,7 +39,7 @@ export class Permit implements Disposable {
   // A permit is also the value of the waiter that asks for it, which saves an object for each wait.
   /** The priority of the request. @internal */
   readonly priority: number;
-  /** The number of the request in the order of all. @internal */
+  /** The sequence number of the request. @internal */
   readonly arrival: number;
   #semaphore: { release(weight: number): void } | null;
 

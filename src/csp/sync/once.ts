@@ -5,8 +5,9 @@
  * - Only the first function given to a Once is ever called.
  * - Callers that arrive while it runs wait for it to end. So when `do` returns, the function has returned,
  *   thrown or called Goexit.
- * - The three functions release theirs after its call, so that it and what it refers to can be garbage-collected. Every
- *   call has the same outcome: the same value (the same promise, if the function is async) or the same error.
+ * - `onceFunc`, `onceValue` and `onceValues` drop their function after calling it, so that it and what it refers to can
+ *   be garbage-collected. Every call has the same outcome: the same value (the same promise, if the function is async)
+ *   or the same error.
  */
 
 import {

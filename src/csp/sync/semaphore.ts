@@ -5,8 +5,8 @@
  * - Nothing is acquired that would make `held` exceed `size`. Only `resize` can do that.
  * - Waiters are served by priority, and equals in FIFO order. While the first one does not fit, none behind it is
  *   served, so small requests cannot starve large ones.
- * - Requests for more than `size` wait in a queue of their own, where they block nobody. After `resize` they move
- *   there when they are first in line; at a size of 0 the line stays as it is, so that a pause costs nothing.
+ * - Requests for more than `size` wait in a separate queue, where they block nobody. If `resize` makes a queued request
+ *   too large, it moves there when it reaches the front. At a size of 0 nothing moves, so that pausing is cheap.
  */
 
 import {
@@ -109,7 +109,8 @@ export class Semaphore implements WaitedOn {
    * @throws {WeightError} (as a rejection) if `weight` is not a non-negative integer.
    */
   acquire(weight?: number, cancel?: Cancel): Promise<Permit>;
-  // The priority is for `withLock`, which calls RANKING first. A subclass may pass on a third argument of its own.
+  // `withLock` passes a priority as a hidden third argument, after it has called RANKING. Until then the argument is
+  // ignored, because a subclass may pass on a third argument that means something else.
   acquire(weight = 1, cancel?: Cancel, third = 0): Promise<Permit> {
     const priority = third === 0 || this.#waiters.constructor === WaitQueue ? 0 : third;
     if (!isWeight(weight)) return Promise.reject(new WeightError("acquire", weight));
@@ -207,7 +208,7 @@ export class Semaphore implements WaitedOn {
     return isOversized ? this.#oversized : this.#waiters;
   }
 
-  /** Queues all waiters again in the order of their arrival, with `waiters` as the line. */
+  /** Queues all waiters again in the order of their arrival, with `waiters` as the main queue. */
   #requeue(waiters: WaitQueue): void {
     const all: Waiter[] = [];
     for (const queue of [this.#waiters, this.#oversized]) queue.drain((w) => all.push(w));

@@ -6,7 +6,7 @@
  * - A call runs in a goroutine of its own, so one caller can be cancelled while the others keep waiting. (Go
  *   runs it in the first caller's goroutine.)
  * - All callers get the same outcome: a value, an error or a Goexit.
- * - An error for which no caller is left goes to the observers.
+ * - An error for which no caller is left goes to the diagnostics channel `goroutine-kit:suppressed`.
  * - A call of `doContext` that has lost its last caller is cancelled and forgotten in one step, so nobody joins it.
  */
 
@@ -57,7 +57,8 @@ export type Result<V> =
 /**
  * A class of work in which duplicate calls are suppressed: concurrent calls with the same key run only once.
  *
- * If a call fails after all its callers have left, its error goes to the observers.
+ * If a call fails after all its callers have left, its error goes to the diagnostics channel
+ * `goroutine-kit:suppressed`.
  *
  * @example
  * ```ts

@@ -123,7 +123,7 @@ function check(locker: unknown, fn: unknown, options: LockOptions | Cancel | und
   );
   if (!ranks || priority === undefined) return { isSemaphore, weight, cancel: signal };
   if (typeof priority !== "number" || Number.isNaN(priority)) {
-    // No error, since the options of a `fetch`, whose priority is a string, may serve as these.
+    // Only a warning, because a caller may reuse the options of a `fetch`, whose `priority` is a string.
     warnOnce(
       `withLock: the option "priority" has no effect, since ${describe(priority)} is not a number`,
       "GOROUTINE_KIT_UNKNOWN_OPTION",
@@ -134,7 +134,7 @@ function check(locker: unknown, fn: unknown, options: LockOptions | Cancel | und
   return { isSemaphore, weight, priority, cancel: signal };
 }
 
-/** False for a signal or a context, and for what is no object, which the wait itself refuses. */
+/** False for a signal or a context. Also false for a value that is not an object, which the wait itself rejects. */
 function areOptions(options: LockOptions | Cancel | undefined): options is LockOptions {
   if (options?.constructor === Object || has(options, "weight")) return true;
   // A browser's TaskSignal has a string as its `priority`.
@@ -143,7 +143,7 @@ function areOptions(options: LockOptions | Cancel | undefined): options is LockO
 
 let queue: WaitQueue | undefined;
 
-/** The queue in which goroutines wait for functions of the other kind. */
+/** The queue in which an async caller waits for a generator function, or a generator for a promise. */
 function callers(): WaitQueue {
   return (queue ??= new WaitQueue("withLock", { describe: () => "" }));
 }

@@ -1,7 +1,7 @@
 /**
  * Go's `time.AfterFunc`: calls a function after a delay, in a goroutine of its own.
  *
- * Invariant: each setting starts the function once, unless it is stopped or reset first.
+ * Invariant: each call of `afterFunc` or `reset` starts the function once, unless it is stopped or reset first.
  */
 
 import "../../runtime/dispose.ts";

@@ -1,8 +1,10 @@
 /**
  * The current time, as Go's `time.Now`.
  *
- * Go's `Time` has two readings: the system's clock for dates, and a monotonic one for durations. A number has room for
- * one. So `now` is the monotonic clock plus the forward jumps of the system's clock, and `since` takes these out again.
+ * Go's `Time` holds two readings: the system's clock for dates, and a monotonic one for durations. A JavaScript number
+ * holds only one, which must serve both purposes. So `now` is the monotonic clock plus the forward jumps of the
+ * system's clock, and `since` subtracts those again. Suppose that the machine sleeps for an hour after `start = now()`.
+ * Then `now()` jumps by an hour, so it is still a valid date, but `since(start)` does not count that hour.
  *
  * Invariants:
  * - `now` is never behind `Date.now()`, on whose scale deadlines are.
@@ -79,7 +81,9 @@ export function until(timeMs: number): number {
   return leftMs;
 }
 
-/** Warns, where a program may take a result of `now` for a date, if the two differ. */
+/**
+ * Warns if `now` has been used and is ahead of `Date.now()`. Called where its result may have been passed as a date.
+ */
 export function warnIfNowIsNoDate(): void {
   if (!isUsed) return;
   currentTime();

@@ -2,8 +2,8 @@
  * Go's `time.Ticker` and `time.Tick`: send the time on a channel at regular intervals.
  *
  * Invariants:
- * - Ticks are due at whole intervals from the last setting. A late tick does not delay the next ones, and missed ticks
- *   are not made up for (Go's `runtime/time.go`).
+ * - Ticks are due at whole intervals from the start or the last `reset`. A late tick does not delay the next ones, and
+ *   missed ticks are not made up for (Go's `runtime/time.go`).
  * - The channel holds at most one tick. While a slow receiver has not taken it, others are dropped.
  * - `stop` and `reset` remove a tick that was not received, as in Go 1.23 and later.
  */

@@ -1,8 +1,9 @@
 /**
- * The form in which a context that can be cancelled presents itself to other copies of the package, of any version.
+ * Lets a context of this version be the parent of one from any other copy of the package, even an old one.
  *
- * Copies before 0.3 use the members `ref`, `children`, `hold` and `release` of a parent. A context must not have them
- * itself, since Node would read some as options.
+ * Copies before 0.3 expect a parent to have the members `ref`, `children`, `hold` and `release`. A context must not
+ * have them itself, because it may be passed to Node as options, and Node would read some of them. So other copies get
+ * this adapter instead when they look up the nearest cancellable context.
  *
  * Invariant: a child of such a copy keeps its parent alive no longer than a child of this one would.
  */
@@ -12,7 +13,7 @@ import type { RecvChan } from "../../chan-types.ts";
 
 /** The members that all versions have. */
 export interface CancellableView<Own> {
-  /** Missing before 0.3, whose contexts present themselves. */
+  /** Missing before 0.3, whose contexts return themselves instead of an adapter. */
   readonly context?: Own;
   readonly cause: unknown;
   done(): RecvChan<never>;
@@ -34,7 +35,7 @@ interface OldReleaseChildren {
 
 const adapters = new WeakMap<Adapted, CrossVersionAdapter>();
 
-/** Returns the one face of `context`. */
+/** Returns the cross-version adapter of `context`, which is the same object each time. */
 export function adapterOf(context: Adapted): CancellableView<Adapted> {
   const adapter = adapters.get(context) ?? new CrossVersionAdapter(context);
   adapters.set(context, adapter);
@@ -71,8 +72,8 @@ class CrossVersionAdapter implements CancellableView<Adapted> {
     const cancelAll = (): void => {
       for (const child of children.list()) child.cancel(this.err(), this.cause);
     };
-    // A listener would keep the context alive, and a step must not run user code. So the step adds the listener, just
-    // before the signal fires.
+    // Adding the listener now would keep the context alive. Calling `cancelAll` from `atEnd` would run user code, which
+    // is forbidden there. So the `atEnd` callback adds the listener, just before the signal fires.
     this.context.atEnd(() => this.context[ownCancelSignal].addEventListener("abort", cancelAll));
   }
 
