@@ -100,6 +100,6 @@ export class SharedSend<T> extends SharedCase<T, void> {
   }
 
   protected override start(g: Goroutine): boolean {
-    return this.on.sending.perform(g, this.on.stage(this.value), { cancel: this.cancel });
+    return this.on.sending.perform(g, this.on.bring(this.value), { cancel: this.cancel });
   }
 }

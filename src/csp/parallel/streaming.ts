@@ -181,7 +181,7 @@ class RemoteGenerator implements AsyncIterator<unknown, unknown, unknown> {
     const { channel } = this.#link;
     let waiter = 0;
     packThrown(error, (packed) => {
-      waiter = channel.stage(["throw", packed] satisfies Request);
+      waiter = channel.bring(["throw", packed] satisfies Request);
     });
     return channel.sending.enter(waiter, undefined);
   }

@@ -85,7 +85,7 @@ function* sendAll<T>(channel: SharedChannel<T>, values: ArrayLike<T>): Generator
       sent = sendSlots(channel, own, 0, total);
       if (sent < total) own = part.slice(0, total * SLOT_WORDS); // others use `part` meanwhile
       while (sent < total) {
-        yield channel.stageSlot(own, sent++ * SLOT_WORDS);
+        yield channel.bringSlot(own, sent++ * SLOT_WORDS);
         sent += sendSlots(channel, own, sent, total);
       }
     } finally {

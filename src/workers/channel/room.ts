@@ -26,7 +26,7 @@ interface Sender<T> {
   readonly agent: Agent;
   readonly address: number;
   readonly sending: BlockingOp<void>;
-  stage(value: T): number;
+  bring(value: T): number;
 }
 
 /** Tries at intervals to pack `value`, and then sends it. */
@@ -42,7 +42,7 @@ export async function sendWhenRoom<T>(
     if (refused) return refused;
     if (isClosed(channel.agent.heap.words, channel.address)) throw new SendOnClosedError();
     try {
-      return channel.sending.enter(channel.stage(value), cancel && { cancel });
+      return channel.sending.enter(channel.bring(value), cancel && { cancel });
     } catch (error) {
       if (!isTemporary(error) || performance.now() >= giveUpAtMs) throw error;
     }

@@ -246,7 +246,7 @@ export class SharedChannel<T> implements WaitedOn, Handle, AsyncIterable<T> {
   }
 
   /** Packs `value` into a waiter, and returns the waiter for use with `sending`. @internal */
-  stage(value: T): number {
+  bring(value: T): number {
     const { slots, thread } = this.agent;
     const waiter = thread.waiter();
     try {
@@ -258,8 +258,8 @@ export class SharedChannel<T> implements WaitedOn, Handle, AsyncIterable<T> {
     return waiter;
   }
 
-  /** Like `stage`, for the packed value at `at`, which belongs to the waiter from now on. @internal */
-  stageSlot(values: Int32Array, at: number): number {
+  /** Like `bring`, for the packed value at `at`, which belongs to the waiter from now on. @internal */
+  bringSlot(values: Int32Array, at: number): number {
     const { thread } = this.agent;
     const waiter = thread.waiter();
     copySlot(values, at, thread.words, entryOf(waiter) + VALUE);
@@ -273,7 +273,7 @@ export class SharedChannel<T> implements WaitedOn, Handle, AsyncIterable<T> {
    * @throws {CannotCrossError, SharedMemoryError} if `value` cannot be sent to another thread.
    */
   trySend(value: T): boolean {
-    const waiter = this.stage(value);
+    const waiter = this.bring(value);
     return (
       sendNow(this.agent, this.address, waiter) ||
       this.sending.tryNow(waiter, () => false) !== false
@@ -317,7 +317,7 @@ export class SharedChannel<T> implements WaitedOn, Handle, AsyncIterable<T> {
    * @throws {CannotCrossError, SharedMemoryError} if `value` cannot be sent to another thread.
    */
   sendSync(value: T): void {
-    const waiter = this.stage(value);
+    const waiter = this.bring(value);
     const { agent, address } = this;
     if (mayBlock && this.cap === 0) {
       const outcome = begin(agent.thread, address, send, waiter);
@@ -370,7 +370,7 @@ export class SharedChannel<T> implements WaitedOn, Handle, AsyncIterable<T> {
     if (refused) return refused;
     let waiter: number;
     try {
-      waiter = this.stage(value);
+      waiter = this.bring(value);
     } catch (error) {
       return isTemporary(error) ? sendWhenRoom(this, value, cancel) : Promise.reject(error);
     }
