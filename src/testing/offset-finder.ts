@@ -46,13 +46,13 @@ function isRunnablePostponed(): boolean {
 
 /**
  * Facts about a program that make more offsets count. Once a run has shown one, it applies to all later runs.
- * - `"sees epilogues"`: the program can tell whether its exit callbacks have run.
- * - `"queues jobs at once"`: a synchronous step (a start, or a step of a generator) queues visible microtasks.
+ * - `"sees exit callbacks"`: the program can tell whether its exit callbacks have run.
+ * - `"queues microtasks at once"`: a synchronous step (a start, or a step of a generator) queues visible microtasks.
  */
-export type Traits = Set<"sees epilogues" | "queues jobs at once">;
+export type Traits = Set<"sees exit callbacks" | "queues microtasks at once">;
 
-/** How a step begins: in a microtask (`"job"`), synchronously, or among the microtasks of the previous step. */
-export type Beginning = "job" | "at once" | "overlap";
+/** How a step begins: in a microtask (`"microtask"`), synchronously, or among the microtasks of the previous step. */
+export type Beginning = "microtask" | "at once" | "overlap";
 
 export class OffsetFinder {
   /** True if there may be offsets that were not found. */
@@ -75,7 +75,7 @@ export class OffsetFinder {
 
   /** Starts to count microtasks. Returns a function that stops it. */
   start(): () => void {
-    const countsExitCallbacks = this.#traits.has("sees epilogues");
+    const countsExitCallbacks = this.#traits.has("sees exit callbacks");
     const stop = watchPromises({
       init: (promise, parent) => {
         this.#createdInStep.add(promise);
@@ -90,7 +90,7 @@ export class OffsetFinder {
     this.hasMissed = stop === undefined;
     collectExitCallbacks(this.#exitCallbacks);
     return () => {
-      if (this.#exitCallbacks.areSeen) this.#traits.add("sees epilogues");
+      if (this.#exitCallbacks.areSeen) this.#traits.add("sees exit callbacks");
       collectExitCallbacks(null);
       stop?.();
     };
@@ -104,7 +104,7 @@ export class OffsetFinder {
     enqueueMicrotask(() => {
       // Don't count this marker microtask.
       this.#microtasks--;
-      if (--this.#visible > 0) this.#traits.add("queues jobs at once");
+      if (--this.#visible > 0) this.#traits.add("queues microtasks at once");
     });
   }
 
@@ -112,8 +112,8 @@ export class OffsetFinder {
   follow(beginning: Beginning, hasTicks: () => boolean, done: () => void): void {
     // The batches before which another goroutine was ready.
     const open: number[] = [];
-    const isOvertaken = this.#traits.has("queues jobs at once") && isRunnablePostponed();
-    let visible = beginning === "job" ? 0 : 1;
+    const isOvertaken = this.#traits.has("queues microtasks at once") && isRunnablePostponed();
+    let visible = beginning === "microtask" ? 0 : 1;
     /** The number of batches up to the last visible microtask that another step may precede. */
     let lastBusy = 0;
     this.#createdInStep.clear();
@@ -131,7 +131,7 @@ export class OffsetFinder {
       if (microtasks > 0) return startBatch(batches);
       for (const batch of open) {
         if (batch >= lastBusy && !hasTicks()) break;
-        if (beginning === "at once") this.#traits.add("queues jobs at once");
+        if (beginning === "at once") this.#traits.add("queues microtasks at once");
         if (MICROTASKS + batch < TICKS) this.#found(MICROTASKS + batch);
         else this.hasMissed = true;
       }

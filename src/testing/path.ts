@@ -30,7 +30,7 @@ export const SEARCHES: readonly Search[] = [
   { order: "steps", caller: "goroutine" },
   { order: "real", caller: "goroutine" },
   { order: "overlap", caller: "goroutine" },
-  { order: "real", caller: "promise job" },
+  { order: "real", caller: "microtask" },
   { order: "real", caller: "callback" },
   ...CALLERS.map((caller) => ({ order: "real" as const, caller, pauses: PAUSES })),
 ];

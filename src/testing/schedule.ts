@@ -29,7 +29,7 @@ export type Order = "steps" | "overlap" | "real";
  * The code that calls the program in the real order. It decides what follows the program's first lines: the goroutines
  * that they have started, their microtasks, or their ticks. A callback is a timer, an immediate, a tick or an event.
  */
-export const CALLERS = ["goroutine", "promise job", "callback"] as const;
+export const CALLERS = ["goroutine", "microtask", "callback"] as const;
 export type Caller = (typeof CALLERS)[number];
 
 /** Each order has a range of seeds, and the real order has one for each caller. */

@@ -284,7 +284,7 @@ export class Simulation<T> {
       }
     }
     if (last === null) this.#drain();
-    else this.#awaitOffset(last === "resumption" ? "job" : "at once");
+    else this.#awaitOffset(last === "resumption" ? "microtask" : "at once");
   }
 
   /** Goes on after the offset that follows a step. */

@@ -71,7 +71,7 @@ export function groupsUnder(paths: readonly string[]): SourceGroup[] {
 
 /**
  * Compares two folders with corresponding files: a group for each file name that both have, and a last group with all
- * files of both if their names differ. Empty if one of the folders does not exist.
+ * files of both. Empty if one of the folders does not exist.
  */
 export function pairedGroups(left: string, right: string): SourceGroup[] {
   if (!existsSync(left) || !existsSync(right)) return [];

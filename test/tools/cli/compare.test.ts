@@ -96,8 +96,8 @@ describe("the ledgers of a cluster", () => {
 
   it("pass only with the same commands, once each and in the same order", async () => {
     await check([a1, b1, a2], [a1, b1, a2]);
-    await expect(check([a1, b1, a2], [b1, a1, a2])).rejects.toThrow("a ledger of 3");
+    await expect(check([a1, b1, a2], [b1, a1, a2])).rejects.toThrow("3 commands, ");
     await expect(check([a2, a1, b1])).rejects.toThrow("2 out of order");
-    await expect(check([a1, b1, a2, a2])).rejects.toThrow("a ledger of 4");
+    await expect(check([a1, b1, a2, a2])).rejects.toThrow("4 commands, ");
   });
 });

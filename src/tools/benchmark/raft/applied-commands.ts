@@ -124,7 +124,7 @@ function putWord(bytes: Uint8Array, at: number, word: number): void {
 
 /** A node has not applied exactly the confirmed commands, or differs from the other nodes. */
 class AppliedCommandsError extends Error {
-  override readonly name = "LedgerError";
+  override readonly name = "AppliedCommandsError";
 }
 
 const TIMEOUT_MS = 20_000;
@@ -144,7 +144,7 @@ export async function settled(
   for (const { count, disorder, sum } of found)
     if (count !== expected || disorder > 0 || sum !== first?.sum)
       throw new AppliedCommandsError(
-        `a ledger of ${count}, ${disorder} out of order, of sum ${sum}, ` +
+        `${count} commands, ${disorder} out of order, of sum ${sum}, ` +
           `where ${expected} and sum ${first?.sum} are right`,
       );
 }
