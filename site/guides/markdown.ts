@@ -70,7 +70,12 @@ function tableOf(
   const heads = header.map(({ text, tokens }, i) =>
     text === "" ? "<td></td>" : `<th${classOf(i)}>${render(tokens)}</th>`,
   );
-  const cells = rows.map((row) => row.map(({ tokens }) => render(tokens)));
+  // A figure stays on one line with its unit.
+  const cells = rows.map((row) =>
+    row.map(({ tokens }, i) =>
+      align[i] === "right" ? render(tokens).replace(/^([\d.,]+) /, "$1\u00a0") : render(tokens),
+    ),
+  );
   const body = cells.map(
     (row) =>
       `<tr>${row.map((cell, i) => `<td${classOf(i)}${labelOf(heads[i] ?? "")}>${cell}</td>`).join("")}</tr>`,

@@ -170,7 +170,7 @@ class Playground {
       { type: "button", class: failed ? "failed" : "", style: `--part:${(count / seeds) * 100}%` },
       html("b", {}, String(count)),
       html("code", {}, text.replaceAll("\n", " ⏎ ") || "prints nothing"),
-      html("small", {}, `${isReal ? "the order of a real run · " : ""}show seed ${seed}`),
+      html("small", {}, `${isReal ? "a real run gives this · " : ""}show seed ${seed}`),
     );
     button.addEventListener("click", () => this.#show(seed));
     return html("li", {}, button);

@@ -25,7 +25,12 @@ function termsOf(word: string): string[] {
 function weightOf({ href, area, title }: Entry): number {
   if (href.startsWith("guides/changelog.")) return 0.2;
   if (area !== "API") return 1;
-  return title.includes(".") ? 0.4 : 0.8;
+  return title.includes(".") ? 0.3 : 0.6;
+}
+
+/** Lets "rate limiter" name the title "RateLimiter", and "timeout" the title "Timeouts". */
+function keyOf(text: string): string {
+  return wordsOf(text).join("").toLowerCase().replace(/s$/, "");
 }
 
 export class Finder {
@@ -49,8 +54,7 @@ export class Finder {
 
   #search(query: string, fuzzy: number | false): Found[] {
     const entryOf = (id: number): Entry => this.#entries[id] as Entry;
-    const isNamed = ({ title }: Entry): boolean =>
-      title.toLowerCase() === query.trim().toLowerCase();
+    const isNamed = ({ title }: Entry): boolean => keyOf(title) === keyOf(query);
     const results = this.#index.search(query, {
       processTerm: (word) => word.toLowerCase(),
       combineWith: "AND",
@@ -67,7 +71,15 @@ export class Finder {
 export function splitAtTerms(text: string, terms: readonly string[]): string[] {
   // A term has only letters and digits, so it needs no escaping.
   const longestFirst = [...terms].sort((a, b) => b.length - a.length);
-  return text.split(new RegExp(`(${longestFirst.join("|")})`, "i"));
+  const parts: string[] = [];
+  let end = 0;
+  for (const { 0: match, index } of text.matchAll(new RegExp(longestFirst.join("|"), "gi"))) {
+    // "wait" matches in `WaitGroup` and `tryWait`, but not in `await`.
+    if (/^[a-zA-Z][a-z]$/.test(text.slice(Math.max(index - 1, 0), index + 1))) continue;
+    parts.push(text.slice(end, index), match);
+    end = index + match.length;
+  }
+  return [...parts, text.slice(end)];
 }
 
 /** Returns the text around the first match, or the beginning if only the title matched. */

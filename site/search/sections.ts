@@ -6,7 +6,7 @@ import type { Area, Entry } from "./entry.ts";
 
 /** Navigation, drawings, and the Go and Python that repeat an example's TypeScript. */
 const NOT_SEARCHED =
-  "nav, svg, noscript, .chapter, .choice, .heads, .intros, .actions, .run, .clusters, .row > pre.go, .row > pre.py";
+  "nav, svg, noscript, .chapter, .choice, .key, .heads, .intros, .actions, .run, .clusters, .row > pre.go, .row > pre.py";
 
 /** Returns the entries of a page, or none if it only lists other pages, or has no text to find. */
 export function entriesOf(page: Page): Entry[] {
@@ -27,6 +27,7 @@ export function entriesOf(page: Page): Entry[] {
 
 function areaOf({ file, kind = "" }: Page): Area | undefined {
   if (file === "paper.html") return "Paper";
+  if (file === "guides/api.html") return "API";
   if (kind === "example") return "Examples";
   return kind === "guide" ? "Guides" : undefined;
 }
