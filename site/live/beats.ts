@@ -43,7 +43,7 @@ export class BeatRecorder implements Observer {
     if (routine === null) return;
     // The description of a case begins with its name.
     const cases = reason === "select" ? on.map((text) => text.replace(/:.*/, "")) : null;
-    this.#goesOver(routine, reason, cases, false);
+    this.#recordTransition(routine, reason, cases, false);
   }
 
   woken({ goroutine, reason }: WaitInfo, value: unknown): void {
@@ -51,7 +51,7 @@ export class BeatRecorder implements Observer {
     if (goroutine === null || routine === null) return;
     this.#awake.set(goroutine.id, reason);
     const locked = value instanceof Held || WITH_LOCK.has(reason);
-    this.#goesOver(routine, locked ? "has lock" : "ready", null, locked);
+    this.#recordTransition(routine, locked ? "has lock" : "ready", null, locked);
   }
 
   stepped(goroutine: GoroutineInfo | null): void {
@@ -86,7 +86,7 @@ export class BeatRecorder implements Observer {
   }
 
   /** Records a change of state, caused by the goroutine's own step or by another's. */
-  #goesOver(
+  #recordTransition(
     routine: Routine,
     next: string,
     cases: readonly string[] | null,

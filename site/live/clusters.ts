@@ -205,7 +205,7 @@ class Clusters {
       this.#playback.pass(Math.min(Math.max(now - last, 0), 100), this.#actions);
       last = now;
       for (const history of this.#histories) history.want(this.#playback.ms + AHEAD_MS);
-      if (this.#isStale) this.#retell();
+      if (this.#isStale) this.#refreshEvents();
       this.#draw();
       requestAnimationFrame(frame);
     };
@@ -252,7 +252,7 @@ class Clusters {
     set(byId("same"), "text", this.#sameSoFar());
   }
 
-  #retell(): void {
+  #refreshEvents(): void {
     this.#isStale = false;
     const [one, other] = this.#histories;
     if (one === undefined || other === undefined) return;

@@ -42,7 +42,7 @@ export function eventLogOf(moments: readonly Moment[], actions: readonly Action[
     const next = actions[i + 1];
     if (next?.atMs === action.atMs && next.kind === action.kind && action.kind !== "write")
       continue;
-    const text = partingOf(action, actions) ?? labelOf(action);
+    const text = partitionChangeOf(action, actions) ?? labelOf(action);
     events.push({ t: action.atMs, node: action.node, mark: "click", text });
   }
   return events.sort((one, other) => one.t - other.t);
@@ -140,7 +140,7 @@ function whyStepsDown({ node, term, voters }: Moment, before: Moment): string {
 }
 
 /** The split or the healing of the network by this action; null if its groups stay the same. */
-function partingOf({ kind, atMs }: Action, actions: readonly Action[]): string | null {
+function partitionChangeOf({ kind, atMs }: Action, actions: readonly Action[]): string | null {
   if (kind !== "cut" && kind !== "join") return null;
   const groups = groupsOf(linksAt(actions, atMs));
   const before = groupsOf(linksAt(actions, atMs - 1));

@@ -19,7 +19,7 @@ const LONGEST_FLIGHT_MS = 130;
 /** The time that a lost message stays visible. */
 const FADING_MS = 12;
 
-class Told {
+class Recording {
   untilMs = 0;
   readonly moments: Moment[][] = [];
   readonly beats: CountedBeat[][] = [];
@@ -62,9 +62,9 @@ export interface HistoryOptions {
 export class History {
   readonly style: Style;
   readonly #options: HistoryOptions;
-  #shown = new Told();
+  #shown = new Recording();
   /** The new run, until it has caught up. */
-  #coming: Told | null = null;
+  #pending: Recording | null = null;
   #run = 0;
   #wantedMs = 0;
 
@@ -92,12 +92,12 @@ export class History {
 
   /** The end of the computed run; 0 until a new run has caught up. */
   get untilMs(): number {
-    return this.#coming === null ? this.#shown.untilMs : 0;
+    return this.#pending === null ? this.#shown.untilMs : 0;
   }
 
   /** Starts a new run. */
   start(seed: number, actions: readonly Action[], untilMs: number): void {
-    this.#coming = new Told();
+    this.#pending = new Recording();
     this.#wantedMs = untilMs;
     this.#order({ run: ++this.#run, style: this.style, seed, actions, untilMs });
   }
@@ -114,11 +114,11 @@ export class History {
   }
 
   #take(chunk: Chunk): void {
-    const coming = this.#coming;
-    (coming ?? this.#shown).take(chunk);
-    if (coming !== null && coming.untilMs > this.#options.nowMs()) {
-      this.#shown = coming;
-      this.#coming = null;
+    const pending = this.#pending;
+    (pending ?? this.#shown).take(chunk);
+    if (pending !== null && pending.untilMs > this.#options.nowMs()) {
+      this.#shown = pending;
+      this.#pending = null;
     }
     this.#options.changed();
   }

@@ -38,8 +38,8 @@ export class TimeLine {
   }
 
   /** Marks the events of the story, as far as the run is computed. */
-  mark(story: readonly LoggedEvent[], knownMs: number): void {
-    [this.#events, this.#knownMs] = [story, knownMs];
+  mark(events: readonly LoggedEvent[], knownMs: number): void {
+    [this.#events, this.#knownMs] = [events, knownMs];
     this.#drawMarks();
   }
 

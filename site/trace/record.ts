@@ -94,7 +94,7 @@ class Timeline {
   readonly recorder = new Recorder<number>({
     turned: (raft) => this.#turned(raft.options.id, raft.role, raft.term),
     sent: now,
-    arrived: (message, sentMs) => this.#messages.push(told(message, sentMs, now())),
+    arrived: (message, sentMs) => this.#messages.push(traceMessageOf(message, sentMs, now())),
   });
   readonly #ended: RoleSpan[] = [];
   readonly #present: Map<NodeId, Omit<RoleSpan, "toMs">> = new Map();
@@ -120,7 +120,7 @@ class Timeline {
   seen(endMs: number): Pick<Trace, "roles" | "messages" | "marks"> {
     const last = [...this.#present.values()].map((span) => ({ ...span, toMs: endMs }));
     const lost = [...this.recorder.inFlight].map(([message, sentMs]) =>
-      told(message, sentMs, null),
+      traceMessageOf(message, sentMs, null),
     );
     return {
       roles: [...this.#ended, ...last],
@@ -136,7 +136,7 @@ class Timeline {
   }
 }
 
-function told(message: Message, sentMs: number, arrivedMs: number | null): TraceMessage {
+function traceMessageOf(message: Message, sentMs: number, arrivedMs: number | null): TraceMessage {
   const { from, to, kind, term } = message;
   return { from, to, kind, term, sentMs, arrivedMs, text: describeMessage(message) };
 }

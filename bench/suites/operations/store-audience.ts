@@ -27,8 +27,8 @@ async function ask({ http }: Instruction, path: string, init: RequestInit = {}):
 async function read({ body, headers }: Response, least: number): Promise<void> {
   const isEndless = headers.get("content-type") === "text/event-stream";
   let bytes = 0;
-  for await (const piece of body ?? []) {
-    bytes += piece.length;
+  for await (const chunk of body ?? []) {
+    bytes += chunk.length;
     if (isEndless && bytes >= least) break;
   }
   if (bytes < least) throw new Error(`a body has ${bytes} bytes instead of ${least} or more`);

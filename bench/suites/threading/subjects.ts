@@ -62,19 +62,19 @@ async function chanRepeatedly(size: number): Promise<number> {
 
 /** Two threads take turns incrementing a number under one lock. */
 async function conditionRepeatedly(size: number): Promise<number> {
-  const turn = new Condition(new Lock());
+  const changed = new Condition(new Lock());
   let number = 0;
   const play = async (parity: number) => {
-    using _ = await turn.acquire();
+    using _ = await changed.acquire();
     while (number < size) {
       if (number % 2 !== parity) {
-        await turn.wait();
+        await changed.wait();
         continue;
       }
       number++;
-      turn.notify();
+      changed.notify();
     }
-    turn.notify();
+    changed.notify();
   };
   const players = [0, 1].map((parity) => new Thread({ target: play, args: [parity] }));
   for (const player of players) player.start();

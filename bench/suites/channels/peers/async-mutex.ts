@@ -6,7 +6,7 @@ import { locksOnly, type Peer } from "../peer.ts";
 import { CONTENDERS } from "../workload.ts";
 
 /** Yields once when awaited. */
-const turn = Promise.resolve();
+const resolved = Promise.resolve();
 
 const uncontended: Program = async (size) => {
   const mutex = new Mutex();
@@ -26,7 +26,7 @@ const contended: Program = async (size) => {
     for (let i = 0; i < size / CONTENDERS; i++) {
       await mutex.acquire();
       const read = counter;
-      await turn;
+      await resolved;
       counter = read + 1;
       mutex.release();
     }

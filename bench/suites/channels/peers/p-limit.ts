@@ -6,7 +6,7 @@ import { locksOnly, type Peer } from "../peer.ts";
 import { CONTENDERS } from "../workload.ts";
 
 /** Yields once when awaited. */
-const turn = Promise.resolve();
+const resolved = Promise.resolve();
 
 const uncontended: Program = async (size) => {
   const exclusive = pLimit(1);
@@ -23,7 +23,7 @@ const contended: Program = async (size) => {
   let counter = 0;
   const addOne = async () => {
     const read = counter;
-    await turn;
+    await resolved;
     counter = read + 1;
   };
   const contender = async () => {
