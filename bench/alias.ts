@@ -45,7 +45,7 @@ ${namesHelp(suite)}
   --smoke, --quick run everything once on a small input to check the answers
   --json FILE      the file for the results; by default in bench/results
 `;
-  // A brief run of these scripts has all rows of the reference run.
+  // With --brief, these scripts measure the suite's rows of the reference run (REFERENCE in presets.ts).
   const benchmark = { ...(suitesOf(REFERENCE).find((each) => each.name === name) ?? suite), name };
   return runWithBriefErrors(
     { name: `bench:${name}`, help, options: OPTIONS },

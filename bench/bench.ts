@@ -1,5 +1,12 @@
 /**
- * `npm run bench`: `goroutine-kit compare` with what only a clone has: all suites, charts and earlier commits.
+ * The entry point of `npm run bench`. It runs the same comparison as the published command `goroutine-kit compare`,
+ * and adds what needs a clone of the repository: all suites, charts, and comparisons with earlier commits.
+ *
+ * A suite is a group of related benchmarks. Each benchmark is a row, and the programs that a row compares are its
+ * subjects. A round measures each subject of a row once. This file turns the arguments into a session, which is a
+ * suite with the rows selected from it (cli/options.ts), and passes that to `runSession`. CONTRIBUTING.md lists the
+ * steps that follow.
+ *
  * Exit status: 0, done; 1, a program failed; 2, invalid arguments; 130, interrupted, with the results so far saved.
  */
 
@@ -20,13 +27,16 @@ import { OPTIONS, REPORT, savedReport, sessionOf } from "./cli/options.ts";
 import { RAFT_FILE } from "./suites/small-raft/own-file.ts";
 import { SUITES, suiteNamed } from "./suites.ts";
 
-/** The parameters of all suites, so that a misplaced one gets an explanation. The first suite decides a shared name's kind. */
+/**
+ * Includes the parameters of all suites, so that one given to the wrong suite gets an explanation instead of being
+ * unknown. If two suites have a parameter of the same name, the earlier suite decides the option's type.
+ */
 const ALL_OPTIONS = {
   ...optionsOf(SUITES.flatMap(({ parameters = [] }) => parameters).reverse()),
   ...OPTIONS,
 };
 
-/** The chart library takes a while to load. */
+/** Writes the page of a run. The chart library takes a while to load, so it is imported only when needed. */
 const draw: NonNullable<Session["draw"]> = async (report, file) =>
   (await import("./report/run-page.ts")).writeRunPage(report, file);
 
@@ -77,7 +87,11 @@ function suiteIn(args: readonly string[]): string | undefined {
     : positionals.map((each) => each.split("/")[0]).find(suiteNamed);
 }
 
-/** Without a `--`, npm turns options into environment variables. Some names are also common in its own settings. */
+/**
+ * Returns an option that npm has taken for itself, if any. In `npm run bench --nodes=5`, which lacks the `--`, npm
+ * sets the environment variable `npm_config_nodes` instead of passing the option on. Names that are also common in
+ * npm's own settings prove nothing, so they are skipped.
+ */
 function optionTakenByNpm(): string | undefined {
   return Object.keys(ALL_OPTIONS).find(
     (name) =>

@@ -59,7 +59,8 @@ export function buildPrograms(signal?: AbortSignal, tree?: Tree): Promise<void> 
 }
 
 const HARNESS = [
-  // Not the commands, since the store's server is among the measured programs.
+  // This leaves out src/tools/cli. The key-value store's server is one of those commands and is itself measured, so
+  // it must come from the tree under test.
   ...readdirSync(join(ROOT, "src/tools"))
     .filter((name) => name === "benchmark" || name.endsWith(".ts"))
     .map((name) => `src/tools/${name}`),
@@ -69,7 +70,10 @@ const HARNESS = [
   "tsconfig.base.json",
 ];
 
-/** Every tree gets the working tree's harness and compiler, so two of them differ only in the measured code. */
+/**
+ * Compiles a tree, which is a copy of a commit or of the working tree. Every tree gets the working tree's harness and
+ * compiler, so two trees differ only in the measured code.
+ */
 async function compileTree(
   { folder, commit }: Tree,
   signal: AbortSignal | undefined,
@@ -95,7 +99,8 @@ async function compile(signal: AbortSignal | undefined): Promise<void> {
     await runCompiler({ folder: ROOT, commit: null }, fresh, signal);
     for (const path of readdirSync(fresh, { recursive: true, encoding: "utf8" }))
       if (path !== "package.json") await moveIntoDist(fresh, path);
-    // The manifest comes last, and dates the build.
+    // The manifest's modification time is the date of the build. It is moved last, so that an incomplete build does
+    // not look up to date.
     await utimes(join(fresh, "package.json"), began, began);
     await moveIntoDist(fresh, "package.json");
   } finally {
@@ -184,7 +189,11 @@ export async function findPython(file: string): Promise<Toolchain | Unavailable>
   return Number(minor) >= 9 ? pythonToolchain(name, file, version) : NO_PYTHON;
 }
 
-/** Windows does not tell how Python was built, and a distribution optimises its own in /usr by other means. */
+/**
+ * A Python script that prints "unoptimised" for a build without `--enable-optimizations`. It prints nothing on
+ * Windows, which does not tell how Python was built, or for a Python in /usr, which a distribution optimises by other
+ * means.
+ */
 const PRINT_IF_UNOPTIMISED =
   "import sys, sysconfig; flags = sysconfig.get_config_var('CONFIG_ARGS'); " +
   "flags and 'enable-optimizations' not in flags and sys.base_prefix != '/usr' and print('unoptimised')";

@@ -13,7 +13,7 @@ export const BUDGET_MS = 222_000;
 /** The time at which it is stopped on a slow machine, so that the report is written within four minutes. */
 export const LIMIT_MS = 233_000;
 
-/** The cost of a row that the processes of an earlier one measure too. */
+/** The cost of a row that needs no time of its own, because the processes of an earlier row measure it too. */
 const SHARED: Cost = { ms: 0, rounds: 0 };
 
 export const START: Preset<Cost> = {
@@ -36,7 +36,10 @@ function rounds(count: number, ...rows: readonly string[]): Readonly<Record<stri
   return Object.fromEntries(rows.map((row) => [row, count]));
 }
 
-/** The rounds of each row in one reference run. Two cores finish four as soon as three, unless a round needs both. */
+/**
+ * The number of rounds of each row in one reference run. On two cores, two rounds run at once, so four take no longer
+ * than three, unless a round needs both cores.
+ */
 export const REFERENCE: Preset<number> = {
   raft: {
     "commit-throughput": 12,

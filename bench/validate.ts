@@ -1,6 +1,6 @@
 /**
- * `npm run bench:validate`: tests the method on programs whose true ratio is known. Each round has three copies of the
- * goroutine Raft. Two are identical; the third commits 5 % more commands than it gets credit for.
+ * `npm run bench:validate`: tests the benchmark's method on programs whose true ratio is known. Each round has three
+ * copies of the goroutine Raft. Two are identical; the third commits 5 % more commands than it gets credit for.
  */
 
 import { join } from "node:path";

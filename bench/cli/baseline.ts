@@ -1,4 +1,8 @@
-/** Before-and-after comparisons with a commit: each of our programs takes turns with its own earlier version. */
+/**
+ * `--against COMMIT`: shows whether an edit made a program faster or slower. Two separate runs would also differ by
+ * the machine's load and temperature. So both the working tree and the commit are built, and each of our programs
+ * takes turns with its earlier version, the baseline, within the same rounds.
+ */
 
 import { statSync } from "node:fs";
 import { join } from "node:path";
@@ -18,7 +22,10 @@ import type { Session } from "../../src/tools/cli/compare/session.ts";
 import { Scratch } from "../build.ts";
 import { hasPath, missingDependencies, SMALL_RAFT } from "../harness/tree.ts";
 
-/** The stricter rule needs more rounds than usual. A failover is mostly waiting, and gains little from them. */
+/**
+ * A comparison with a baseline is judged by a stricter rule, so it needs more rounds than usual. The failover row
+ * keeps its own number, since it is mostly waiting and gains little from more.
+ */
 const ROUNDS = 10;
 
 /** Returns the hash of the commit that a git ref names, if any. */
@@ -41,7 +48,10 @@ export function commitOf(against: string): string | undefined {
   );
 }
 
-/** An edit may well change the number of messages, so the two get a ratio whatever their work. */
+/**
+ * Pairs a program with its baseline. Two programs normally get a ratio only if they did the same work. An edit may
+ * well change the number of messages, so this pair gets one regardless.
+ */
 export function pairWithBaseline(
   { name }: SubjectPlan,
   baseline: NonNullable<Pair["baseline"]>,
@@ -85,7 +95,8 @@ export function withCommit(session: Session, ref: string, commit: string): Sessi
     ? ` The suite small-raft measures your edit in ${SMALL_RAFT}.`
     : "";
   return {
-    // The name heads a table column, and titles are cut at a comma.
+    // The version's name becomes a column heading, and titles are cut at a comma. A ref that is long or has a comma
+    // is therefore replaced by its hash.
     ...interleaved(session, commit, /^[^,]{1,12}$/.test(ref) ? ref : hash),
     remarks: [
       ...(session.remarks ?? []),

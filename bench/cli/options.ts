@@ -30,7 +30,7 @@ export const OPTIONS = {
   list: "boolean",
 } as const;
 
-/** Includes the options of parameters. */
+/** The parsed command line: the options above, and the suites' parameters, such as `--nodes`. */
 export type Options = Partial<Values<typeof OPTIONS>> & Readonly<Record<string, unknown>>;
 
 /** A suite, a `suite/row`, or the files of a reader's own Rafts. */
@@ -39,7 +39,7 @@ type Target = string | readonly string[];
 /** The default of `--out`. */
 export const REPORT = "report";
 
-/** Leaves time to start and to draw the charts within 45 seconds. */
+/** The time for measuring. A default run should end within 45 seconds, including its start and its charts. */
 const BUDGET_MS = 34_000;
 
 /** @throws {UsageError} if the options cannot be measured. */
@@ -120,7 +120,10 @@ function defaultFor(saved: SavedRun | undefined, only = ""): string {
   return candidates.find((each) => each && savedRows(saved, each).length > 0)?.name ?? "raft";
 }
 
-/** Returns a row of `only` that the suite has only among its named rows. */
+/**
+ * Returns the first name in `only` that is a named row (one with fixed settings) and not also a row that takes
+ * parameters.
+ */
 function namedRowIn(suite: Suite, only = ""): string | undefined {
   const [swept, named] = [rowNames(suite), rowNames(suite.named ?? suite)];
   return only

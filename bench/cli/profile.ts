@@ -39,7 +39,7 @@ export function withProfiles(session: Session, runLength: RunLength, out: string
       const file = join(folder, `${slug(`${row.name} ${subject.name}`)}.cpuprofile`);
       try {
         mkdirSync(folder, { recursive: true });
-        // Each runs alone, or most of its profile would be the wait for its turn.
+        // Each runs alone, or most of its profile would be the wait for its next slice.
         const [outcome] = await suite.measure(runLength, [row])(
           row,
           [{ ...subject, profileTo: file }],
@@ -52,7 +52,7 @@ export function withProfiles(session: Session, runLength: RunLength, out: string
           functions: selfTimes(JSON.parse(readFileSync(file, "utf8"))),
         });
       } catch (error) {
-        // The timed rounds still count.
+        // A failed profile is only reported, so that the results of the timed rounds are kept.
         if (!signal.aborted)
           found.set(subject.name, { file, functions: [], failure: (error as Error).message });
       }
@@ -80,7 +80,8 @@ export function selfTimes({ nodes }: Pick<Profiler.Profile, "nodes">): Profile["
     hitCount = 0,
   } of nodes) {
     if (functionName === "(idle)" || hitCount === 0) continue;
-    // The last folder tells csp/node.js from threads/node.js. Two small Rafts get none, so that their functions line up.
+    // The label keeps the file's folder, to tell csp/node.js from threads/node.js. A bundled small Raft gets no file
+    // in its label, so that the same function in two such programs shares a line of the table.
     const file = url.endsWith(".bundle.mjs")
       ? ""
       : url

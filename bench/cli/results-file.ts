@@ -106,7 +106,7 @@ export function parseResults(bytes: Buffer): ResultSet {
   return { ...results, suites };
 }
 
-/** Up to 0.4.0, a summary had no mean, which is the figure that reports show. */
+/** Reports show each program's mean, which runs saved by versions up to 0.4.0 lack. This computes it for them. */
 function withMeans(row: RowResult): RowResult {
   const isOld = row.subjects.some(({ summary }) => summary && summary.mean === undefined);
   return isOld ? { ...row, subjects: answeredRow(row, []).subjects } : row;

@@ -60,7 +60,10 @@ export function savedRows(
     );
 }
 
-/** `npm start`, and `compare` up to 0.5.0, state a Raft's parameters only in the suite's setting and the rows' titles. */
+/**
+ * Recovers the parameters of a Raft row that was saved without them. `npm start`, and `compare` up to version 0.5.0,
+ * state them only in prose, so they are parsed from the suite's setting and the rows' titles.
+ */
 function withParameters(
   row: RowResult,
   { name, setting = "", rows }: SuiteResult,
@@ -90,7 +93,8 @@ export function withSavedRun(
   settings: readonly Setting[],
 ): Session {
   const { suite, rows, remarks = [] } = session;
-  // Outside the Rafts, the size of a workload depends on the effort, and the operation states it.
+  // Two rows are comparable if their keys are equal. Outside the Raft suites, the size of a workload depends on the
+  // run length. The text in `operation` states that size, so it is part of the key.
   const keyOf = (row: Omit<RowPlan, "pairs">): string =>
     [
       metricOf(row),
@@ -104,7 +108,8 @@ export function withSavedRun(
   if (saved.effort === "quick") throw refusal("is a --quick run, which measures nothing");
   if (before.size === 0)
     throw refusal(`has no measurement of ${suite.name} with at least 2 rounds`);
-  // A Raft needs only a matching setting: `--only` may select a row that the saved run lacks.
+  // For a Raft suite, any row with a matching setting is enough, since `--only` may select a row that the saved run
+  // lacks.
   const candidates = suite.sideBySide ? suite.plan("brief", "usual", settings) : rows;
   if (!candidates.some((row) => before.has(keyOf(row))))
     throw refusal(
@@ -133,7 +138,10 @@ export function withSavedRun(
   };
 }
 
-/** A file is compared with the file of the same name or, if each run has only one, with the other run's. */
+/**
+ * Finds a subject in the saved row. A user's own file is matched by its file name or, if each run has only one such
+ * file, with the other run's.
+ */
 function earlierVersion(
   subject: SubjectResult,
   row: RowResult,
@@ -157,7 +165,7 @@ function compared(suite: Suite, row: RowResult, before: RowResult | undefined): 
       kind: "cannot",
       reason: "the saved run has no matching measurement",
     } as const;
-    // Summed apart, since the two runs may have different numbers of rounds.
+    // The baseline is summarized on its own, since the two runs may have different numbers of rounds.
     return answeredRow(
       {
         ...row,

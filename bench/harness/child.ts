@@ -1,6 +1,6 @@
 /**
- * The main program of a measured Node process. It loads one peer, measures the given workloads, and prints a
- * line of JSON for each.
+ * The main program of a measured Node process. It loads one peer (a module with one library's programs),
+ * measures the given workloads, and prints a line of JSON for each.
  *
  *     node child.js --module ./peers/medium.js --effort brief "ping-pong>=80"
  *     node child.js --module ./peers/medium.js --effort quick "ping-pong>=80" spawn=80

@@ -1,4 +1,4 @@
-/** The measured process of a function suite: `node function-child.js SUITE PROGRAM --effort EFFORT`. */
+/** The measured process of a function suite: `node function-child.js SUITE PROGRAM --effort RUN_LENGTH`. */
 
 import { printResult } from "../../src/tools/benchmark/processes/slice.ts";
 import type { Functions } from "./function-suite.ts";

@@ -1,9 +1,13 @@
 /**
- * Measures a program in its own process: warms up, finds the size of a run, and measures batches of runs, one
- * per turn. Go and Python do the same (measure/measure.go, measure.py).
+ * Measures a program from inside its own process. A run is one call of the program, and its size is the amount of
+ * work in that call. One short run would mostly measure the clock and code that V8 has not yet compiled. So this file
+ * finds a size at which a run is long enough, warms the program up, and then times batches of runs.
  *
- * Invariants: the clock is monotonic, in nanoseconds, and passed in; all runs of one size must give the same
- * answer, otherwise an error is thrown at once.
+ * The compared processes must not disturb each other, so the parent lets only one of them measure at a time. Each
+ * such period is a slice, and holds one batch. Go and Python do the same (measure/measure.go, measure.py).
+ *
+ * Invariants: the clock is monotonic, in nanoseconds, and passed in; all runs of one size must give the same answer,
+ * otherwise an error is thrown at once.
  */
 
 import { setFlagsFromString } from "node:v8";
@@ -49,7 +53,7 @@ export type NextSlice = () => Promise<unknown>;
 export interface PhaseLengths {
   /** Long enough that the clock and the start of a run are negligible. */
   readonly runNs: number;
-  /** The duration of the runs in one turn. */
+  /** The duration of the runs in one slice. */
   readonly batchNs: number;
   /** The minimum warm-up time. It goes on while the program gets faster. */
   readonly warmNs: number;
@@ -78,7 +82,10 @@ export const BRIEF_PHASES: PhaseLengths = {
   enoughNs: 240e6,
 };
 
-/** The minimum number of releases, since the first ones include the cost of growing the heap. */
+/**
+ * The minimum number of times that `measureWake` parks and wakes its goroutines, since the first ones include the
+ * cost of growing the heap.
+ */
 const WAKE_BATCHES = 6;
 
 interface Run {
@@ -104,7 +111,7 @@ export async function measureOnce(
   return { size, answer, value, batches: [value] };
 }
 
-/** The clocks of a measurement, and the wait for its turn. */
+/** The clocks of a measurement, and the wait for its next slice. */
 export interface Clocks {
   readonly clock: ClockNs;
   readonly processorClock: ClockNs;

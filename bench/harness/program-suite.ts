@@ -1,9 +1,11 @@
 /**
- * The shape of a suite whose programs run workloads: channels, parallel and threading. Its folder has `child.ts` and
- * `peers/` for Node, and may have `go/` and `python/main.py`.
+ * Builds a suite from a table of workloads and a list of peers, so that suites such as channels, parallel and
+ * threading need no code of their own for planning and measuring. A workload is a task with a known answer, and
+ * becomes a row. A peer is one library or language, with a program for each workload. The suite's folder has
+ * `child.ts` and `peers/` for Node, and may have `go/` and `python/main.py`.
  *
- * Invariant: a roster imports no peer. Loading a library changes the memory and the start of a process, so each process
- * loads only its own.
+ * Invariant: the list of programs imports no peer. Loading a library changes the memory and the start of a process,
+ * so each process loads only its own.
  */
 
 import { pathToFileURL } from "node:url";
@@ -66,7 +68,7 @@ export interface ProgramSuite<Name extends string>
   takesPart(peer: string, name: Name): boolean;
   /** False if the peer is in a row only if all variants are asked for. By default, all are usual. */
   isUsual?(peer: string, name: Name, runLength: RunLength, variants: VariantSet): boolean;
-  /** The questions of a row. Those about a subject that is not in it are dropped. */
+  /** The pairs of subjects to compare in a row. A pair is dropped if the row lacks one of its subjects. */
   pairsOf(subjects: readonly SubjectPlan[]): readonly Pair[];
 }
 

@@ -100,7 +100,10 @@ function measureAllAtOnce<Name extends string>(programs: Programs<Name>): Measur
   };
 }
 
-/** Runs programs that check their own answers, and print a value for their row and for each row that it hosts. */
+/**
+ * Runs programs that check their own answers, and print a value for their row and for each row that shares its
+ * processes.
+ */
 export async function measureValues(
   starts: readonly Command[],
   signal: AbortSignal,

@@ -1,4 +1,7 @@
-/** Workloads and their sizes. Invariant: a calibrated size is always a multiple of SIZE_STEP. */
+/**
+ * Workloads and their sizes. A size is either fixed, or calibrated: each program then increases it until a run is
+ * long enough to time. Invariant: a calibrated size is always a multiple of SIZE_STEP.
+ */
 
 import type { Figure, RowPlan, RunLength } from "../../src/tools/benchmark/row.ts";
 import { ONE_OPERATION, workOf } from "../../src/tools/benchmark/work.ts";
@@ -41,7 +44,7 @@ export function oneEach(size: number): number {
   return size;
 }
 
-/** The initial size for this effort. */
+/** The initial size for this run length. */
 export function sizeFor(size: Size, runLength: RunLength): number {
   return size.kind === "calibrated" ? size.quick : size[runLength];
 }
@@ -65,7 +68,7 @@ export function workloadSizeOf<Name extends string>(
   return { name, size: sizeFor(size, runLength), mayGrow: size.kind === "calibrated" };
 }
 
-/** The work behind a sample of a program that ran this size. */
+/** The amount of work that one sample stands for, by which programs are checked to have done the same. */
 export function workOfSize(size: Size, ran: number): readonly Figure[] {
   return size.kind === "calibrated" ? ONE_OPERATION : [workOf(size.of, ran)];
 }

@@ -5,7 +5,7 @@ type Exports = Readonly<
 >;
 
 /**
- * Turns the field `exports` of the published package.json into that of one beside that copy.
+ * Rewrites the field `exports` of the published package.json, so that it points into the copy of `src`.
  *
  * @param hasSource reports whether the copy has a source file. Up to 0.8.0, each entry point's source had the path
  *   under which it is published, so that is used for one that the copy lacks.

@@ -1,4 +1,7 @@
-/** The published tables, and their places in a page. Invariant: the lines of a table are fixed, so a loss is shown like a win. */
+/**
+ * Writes the published tables, and puts them between their markers in a Markdown page. Invariant: the lines of a
+ * table are chosen in advance, so a result that we lose is shown just like one that we win.
+ */
 
 import { caveatOf } from "../../src/tools/benchmark/raft/metrics.ts";
 import { answerBetween, floorOf, rowIn } from "../../src/tools/benchmark/report/answers.ts";

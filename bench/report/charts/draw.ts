@@ -33,7 +33,7 @@ export interface Chart {
   readonly svg: string;
   /** The same for a phone, if `svg` would be too small there. */
   readonly narrowSvg?: string;
-  /** A condition that its file must state, since that is shown without the page. */
+  /** A condition of the measurement. It is drawn into the chart's SVG file, which is viewed without the page. */
   readonly footnote?: string;
 }
 
@@ -97,10 +97,10 @@ function withFootnote(svg: string, footnote: string): string {
 const ENLARGEMENT = 1.25;
 
 /**
- * The drawing as a separate file. Markdown has one picture for all screens: that for a phone.
+ * The drawing as a separate file. Markdown can show only one picture on all screens, so it gets the narrow one.
  *
- * Inkscape and librsvg do not resolve CSS variables, so the light colours are plain attributes. Browsers override them in
- * dark mode.
+ * Inkscape and librsvg do not resolve CSS variables, so the light colours are plain attributes. Browsers override
+ * them in dark mode.
  */
 export function standalone(
   { svg, narrowSvg = svg }: Pick<Chart, "svg" | "narrowSvg">,

@@ -1,4 +1,4 @@
-/** Paired ratios: for each question, a dot at its ratio and a bar for its interval, against a line at 1. */
+/** Paired ratios: for each compared pair, a dot at its ratio and a bar for its interval, against a line at 1. */
 
 import * as Plot from "@observablehq/plot";
 import { ratioText, times } from "../../../src/tools/benchmark/report/words.ts";
@@ -15,7 +15,7 @@ export interface Line {
   readonly isUndecided?: boolean;
 }
 
-/** `faster` completes "Right of 1:". Undefined if there are no lines. */
+/** `faster` completes the caption "Right of 1: ...". Returns undefined if there are no lines. */
 export function ratiosChart(
   name: string,
   title: string,

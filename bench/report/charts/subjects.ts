@@ -3,12 +3,14 @@
 import type { SubjectPlan as Subject } from "../../../src/tools/benchmark/row.ts";
 import { type ColourName, colour } from "./palette.ts";
 
-/** The colour of its idiom, or else of its side. */
+/**
+ * The colour of its style (channels or a lock) if the program is ours, or else of its side (a library or a language).
+ */
 export function colourOf(subject: Subject): string {
   return colour(colourNameOf(subject));
 }
 
-/** The colour of its idiom, in any language. */
+/** The colour of its style, in any language. */
 export function styleColourOf({ idiom: style }: Subject): string {
   return colour(style ?? "go");
 }

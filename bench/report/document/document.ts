@@ -28,7 +28,7 @@ export type Block =
   | { readonly kind: "listing"; readonly listing: Listing }
   /** Two listings, side by side if there is room. */
   | { readonly kind: "pair"; readonly listings: readonly [Listing, Listing] }
-  /** The label stands above the table, and says whose figures it has. */
+  /** The label stands above the table, and says which run its figures come from. */
   | { readonly kind: "table"; readonly table: Table; readonly label?: string | undefined }
   /** Side by side if there is room. */
   | { readonly kind: "charts"; readonly charts: readonly Chart[]; readonly caption: string }

@@ -1,5 +1,6 @@
 /**
- * The results of `npm run bench -- scale`: the figures that a search saves, and their tables.
+ * The results of `npm run bench -- scale`, which searches for the largest cluster size that passes a trial and the
+ * smallest that fails. This file has the figures that a search saves, and their tables.
  *
  * Invariant: a line of a table comes from one search, the median one, so both of its sizes were really tried.
  */
@@ -44,7 +45,7 @@ const FIGURES = {
   drops: ["failed dropped messages", ""],
 } as const satisfies Record<string, readonly [what: string, unit: Unit]>;
 
-/** Those of the failed trial are 0 if no size failed. */
+/** The figures that describe the failed trial are 0 if no size failed. */
 type Figures = Readonly<Record<keyof typeof FIGURES, number>>;
 
 export interface Limit extends Figures {

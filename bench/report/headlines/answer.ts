@@ -1,5 +1,6 @@
 /**
- * The sentences of the summary that `npm start` prints.
+ * The sentences of the summary that `npm start` prints. They are built from answers. An answer is the result of
+ * comparing two programs in a row: their ratio and a verdict.
  *
  * Invariant: each claim follows from an answer of the run. Without that answer, the sentence is empty or says why.
  */
@@ -73,7 +74,7 @@ export function causeInWords({ suites }: Run): string {
   return cause === "unknown" ? "" : `${CAUSES[cause]}.`;
 }
 
-/** The cause, and the effect of the idiom in all languages together. */
+/** The cause, and the effect of the style in all languages together. */
 export function stylesInWords({ suites }: Run): string {
   const styles = styleRatios(suites);
   if (styles.length === 0) return "";
@@ -83,7 +84,14 @@ export function stylesInWords({ suites }: Run): string {
   return `${start} 16 clients, ${speedsInWords(["channels", "run"], "a lock", cases)}`;
 }
 
-/** Returns what explains more than half of the difference between Go and Python, in both and at both ends of their intervals. */
+/**
+ * Returns the main reason why Go with channels and Python with a lock differ in speed: the runtime or the style.
+ *
+ * The style's part is its effect within one language, as a share of the whole difference on a log scale. Suppose that
+ * Go is 16 times as fast as Python, and channels are twice as fast as a lock. Then the style explains a quarter. A
+ * cause is named only if it explains more than half in both languages, and at both ends of their confidence
+ * intervals.
+ */
 function causeOf(suites: Suites): "runtime" | "style" | "unknown" {
   const styles = styleRatios(suites).filter(({ language }) => language !== "TypeScript");
   const lead = decided(suites, SMALL_RAFT, "go", "python");
@@ -117,7 +125,7 @@ export function coresInWords({ suites }: Pick<Run, "suites">): string {
   return gains && `Counting primes, ${gains}`;
 }
 
-/** The full Rafts under their usual load, and at the ends of the curve. */
+/** Compares the two full Rafts at the usual 256 clients, and at the fewest and the most that were measured. */
 export function fullRaftsInBrief(run: Run): string {
   const ratio = ratioIn(
     run.suites,

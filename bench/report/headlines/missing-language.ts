@@ -1,4 +1,7 @@
-/** The answer of a run that lacks Go or Python: that of the published run, and how to get one's own. */
+/**
+ * A machine without Go or Python cannot compare the two. The summary then quotes the published result instead, and
+ * says how to install the missing language.
+ */
 
 import { existsSync } from "node:fs";
 import { delimiter, join } from "node:path";

@@ -1,4 +1,4 @@
-/** The small Raft by language and idiom, as a table for the terminal. */
+/** The small Raft by language and style, as a table for the terminal. */
 
 import { rowIn } from "../../../src/tools/benchmark/report/answers.ts";
 import { figureOf, times } from "../../../src/tools/benchmark/report/words.ts";
@@ -19,7 +19,7 @@ export function stylesCaption({ suites }: Run): string {
   ].join(" ");
 }
 
-/** Returns the lines of a table of three languages by two idioms, its head first; none if the row has no answers. */
+/** Returns the lines of a table of three languages by two styles, its head first; none if the row has no answers. */
 export function stylesTable({ suites }: Run): readonly (readonly string[])[] {
   const row = rowIn(suites, SMALL_RAFT);
   if (row === undefined || row.answers.length === 0) return [];

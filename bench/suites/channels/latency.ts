@@ -12,7 +12,7 @@ import { LATENCY_SHARES, type Measurement } from "../../harness/measure.ts";
 import type { EndlessProgram } from "./peer.ts";
 import type { LatencyName } from "./workload.ts";
 
-/** The number of ping-pong rounds between two readings of the clock. */
+/** The number of round trips between two readings of the clock. */
 const ROUND_TRIPS_PER_CLOCK_READ = 256;
 const TIMER_MS = 1;
 

@@ -17,7 +17,7 @@ export interface Search {
 }
 
 /**
- * Runs two goroutines that ping-pong over two unbuffered channels until `stop`, called once per round,
+ * Runs two goroutines that ping-pong over two unbuffered channels until `stop`, called once per round trip,
  * returns true. Resolves to the number of wrong replies.
  */
 export type EndlessProgram = (stop: () => boolean) => Promise<number>;

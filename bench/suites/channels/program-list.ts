@@ -57,7 +57,7 @@ export const PROGRAM_LIST: readonly ProgramEntry[] = [
   go(1, "one core"),
   go(2, "two cores"),
   python,
-  // By default, every ts-chan operation may take a turn of the event loop; its unsafe mode avoids that.
+  // By default, every ts-chan operation may take an iteration of the event loop; its unsafe mode avoids that.
   library("ts-chan-unsafe", "ts-chan, unsafe", "ts-chan"),
   library("ts-chan", "ts-chan", "ts-chan"),
   library("ts-chan-try", "ts-chan, unsafe, try first", "ts-chan"),
@@ -72,7 +72,7 @@ export const PROGRAM_LIST: readonly ProgramEntry[] = [
   library("p-limit", "p-limit", "p-limit"),
 ];
 
-/** The peers that few users would write this way. */
+/** The peers that use their library in a way that few users would. Most rows have them only with `--all`. */
 export const VARIANTS: readonly string[] = PROGRAM_LIST.map(({ subject }) => subject.name).filter(
   (name) => name.endsWith("-try") || name === "go-2" || name === "ts-chan",
 );

@@ -30,7 +30,10 @@ export const channelsSuite: Suite = programSuite({
   pairsOf,
 });
 
-/** A brief run has the slowest peers in few rows, and skips most that would only say that they have no program. */
+/**
+ * Reports whether a peer is in a row by default. To save time, a brief run includes the slowest peers in only a few
+ * rows, and leaves most peers out of the rows for which they have no program.
+ */
 function isUsual(peer: string, name: WorkloadName, runLength: RunLength): boolean {
   if (name === "stream-128" && ["ours-async-try", "thi-ng-csp-try"].includes(peer)) return true;
   if (VARIANTS.includes(peer)) return false;
@@ -41,7 +44,10 @@ function isUsual(peer: string, name: WorkloadName, runLength: RunLength): boolea
   return name === "ping-pong" || (peer !== "js-csp" && peer !== "python");
 }
 
-/** Compares goroutine-kit with Go, and the others with the program of ours that waits, or tries first, as they do. */
+/**
+ * Compares each of our programs with Go. Every other library, and Python, is compared with our async program of the
+ * same kind: the one that tries each operation first, or the one that always awaits it.
+ */
 function pairsOf(subjects: readonly SubjectPlan[]): readonly Pair[] {
   return subjects.flatMap(({ name, side, substrate: deployment }): Pair[] => {
     if (side === "ours") return [{ one: name, other: REFERENCE, isClose: true }];

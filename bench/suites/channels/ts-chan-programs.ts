@@ -1,5 +1,5 @@
 /**
- * Programs for ts-chan in its default and `unsafe` modes. The unsafe mode avoids the turn of the event loop
+ * Programs for ts-chan in its default and `unsafe` modes. The unsafe mode avoids the iteration of the event loop
  * that each operation may otherwise take.
  *
  * ts-chan's type declarations import without file extensions, so they resolve to `any` under `nodenext`. The

@@ -1,6 +1,7 @@
 /**
- * The measured process for TypeScript: `child.js event-loop` or `child.js workers`. An order is `LIMIT PARTS`: count
- * the primes in so many goroutines. It prints a line for each order.
+ * The measured process for TypeScript: `child.js event-loop` or `child.js workers`. With each slice, the parent sends
+ * an instruction `LIMIT PARTS`: count the primes below LIMIT, split among PARTS goroutines. The process prints a line
+ * for each instruction.
  */
 
 import { WaitGroup } from "goroutine-kit";

@@ -1,6 +1,6 @@
 /**
- * The suite about cores: what does a computation gain if it is split in two? One process measures both ways in turn, so
- * each process gives the figures of two subjects.
+ * The suite about cores: what does a computation gain if it is split in two? Each process alternates between running
+ * the job whole and running it in two parts, so it gives the figures of two subjects, such as "go" and "go-2".
  */
 
 import { fileURLToPath } from "node:url";
@@ -53,9 +53,9 @@ function jobsOf(program: string): Jobs {
 
 const TIMEOUT_MS = 30_000;
 
-/** The first turns are the warm-up, with the short job. They start both workers, and let V8 compile on each. */
+/** The first slices are the warm-up, with the short job. They start both workers, and let V8 compile on each. */
 const WARM_SLICES = 3;
-/** The measured turns of each way. A turn is one job. */
+/** The number of measured slices for the whole job, and again for the split one. A slice runs one job. */
 const SLICES: Readonly<Record<RunLength, number>> = { quick: 1, brief: 2, full: 6 };
 
 /** A program, and the unit that it splits the work into. */
@@ -150,12 +150,12 @@ function measure(runLength: RunLength): MeasureRound {
 /** A job, and the number of parts to split it into. */
 type Slice = Job & { readonly parts: number };
 
-/** The turns of a process. A quick run has only short jobs. */
+/** The slices of a process. A quick run has only short jobs. */
 function slicesOfJobs({ short, long }: Jobs, runLength: RunLength): readonly Slice[] {
   const job = runLength === "quick" ? short : long;
   return [
     ...Array.from({ length: WARM_SLICES }, () => ({ ...short, parts: 2 })),
-    // 1 2 2 1, so that a drift favours neither.
+    // The numbers of parts go 1, 2, 2, 1, so that a steady drift in the machine's speed favours neither.
     ...Array.from({ length: 2 * SLICES[runLength] }, (_, i) => ({
       ...job,
       parts: i % 4 === 0 || i % 4 === 3 ? 1 : 2,

@@ -47,7 +47,8 @@ const PARAMETERS = [
     most: 100,
     default: 0.2,
   }),
-  // The paper's fastest trials exceed half a timeout by about 9 ms, and an election takes two writes in a row.
+  // The default of 4.5 ms is inferred from the Raft paper: its fastest trials exceed half a timeout by about 9 ms,
+  // and an election takes two disk writes in a row.
   duration({ option: "sync", help: "duration of a disk write", least: 0, most: 100, default: 4.5 }),
   count({ option: "trials", help: "crashes per range", least: 1, most: 10_000, default: 200 }),
   parameter({

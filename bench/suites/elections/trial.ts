@@ -80,7 +80,8 @@ class Trial {
 
   async #electFirstLeader(): Promise<NodeStatus | undefined> {
     const { minMs, maxMs, delayMs, syncMs } = this.#conditions;
-    // Votes keep splitting if the range is narrow next to a round of voting, so one node then gets a head start.
+    // If the range of timeouts is narrow compared with the time that a vote takes, the votes keep splitting. One node
+    // then gets a head start, so that there is a first leader to crash.
     const needsHeadStart = maxMs - minMs <= 4 * (delayMs + syncMs);
     for (const node of this.#nodes) {
       await node.start();
@@ -109,13 +110,13 @@ class Trial {
     }
   }
 
-  /** Lets one more round of heartbeats restart all timers together. Returns false if the leader has not lasted. */
+  /** Lets one more heartbeat round restart all timers together. Returns false if the leader has not lasted. */
   async #sendLastHeartbeats({ id, term }: NodeStatus): Promise<boolean> {
     const sent = chan<true>(1);
     let lastRound: number | undefined;
     this.#passes = (message) => {
       if (message.from !== id) return true;
-      // Round 0 only announces a commit.
+      // A heartbeat with round 0 is only a commit broadcast, and starts no heartbeat round.
       if (message.kind !== "heartbeat" || message.round === 0) return false;
       lastRound ??= message.round;
       sent.trySend(true);

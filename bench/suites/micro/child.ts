@@ -1,5 +1,6 @@
 /**
- * The measured process of the micro suite: `child.js EFFORT ROW...` times each case with benny, in a turn of its own.
+ * The measured process of the micro suite: `child.js RUN_LENGTH ROW...` times each case with benny, in a slice of its
+ * own.
  *
  * Invariant: benny calls a batch of BATCH operations, so its own overhead is thousandths of a nanosecond per
  * operation, even if it waits for a promise.

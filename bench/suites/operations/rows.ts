@@ -12,7 +12,10 @@ import { USES } from "./uses.ts";
 
 const THREADS = 10_000;
 
-/** Returns null for the latencies, which are the length of a turn in every commit. */
+/**
+ * Returns null for the latency workloads. They only measure the scheduler's time slice, which is the same in every
+ * commit.
+ */
 function channelRow(peer: Peer, name: WorkloadName): Row | null {
   const workload = WORKLOADS[name];
   const size = workload.size.kind === "fixed" ? workload.size.brief : SIZE;

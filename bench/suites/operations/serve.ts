@@ -1,4 +1,4 @@
-/** The measured process of the operations suite. It warms up, measures its row in turns, and prints the mean. */
+/** The measured process of the operations suite. It warms up, measures its row in slices, and prints the mean. */
 
 import { nextSlice, printResult, warmUp } from "../../../src/tools/benchmark/processes/slice.ts";
 import type { Row, Rows } from "./row.ts";

@@ -1,4 +1,7 @@
-/** The clients and the new member of store-chores.ts. Answers each order with its failure, or with "". */
+/**
+ * The process that plays the clients and the new member for store-maintenance.ts, so that their work does not delay
+ * the measured node. It answers each instruction with an error message, or with "" on success.
+ */
 
 import { setTimeout as pause } from "node:timers/promises";
 import { KvClient } from "goroutine-kit/raft/kv";

@@ -1,6 +1,7 @@
 /**
- * The longest delay of a node's event loop during each chore whose time grows with the store or with its audience. The
- * node is in this process, and its audience in another one, so that only the node's own work counts.
+ * Measures how long a key-value node blocks its event loop during each maintenance operation, such as a snapshot or a
+ * backup, whose time grows with the store or with the number of clients. The node runs in this process. Its audience
+ * (the clients and a new member) runs in another one, so that only the node's own work counts.
  */
 
 import { fork } from "node:child_process";
@@ -85,7 +86,7 @@ async function startLeader(folder: string): Promise<KvServer> {
 }
 
 /**
- * Fills a node in an empty folder, and yields its chores one after another.
+ * Fills a node in an empty folder, and yields the measurement of each maintenance operation.
  *
  * @param program the file of store-audience.ts, or of its bundle.
  */

@@ -115,7 +115,10 @@ const watching = (load: Load, watches: number): Row =>
     }),
   );
 
-/** The longest delay during any chore. scripts/raft-chores.ts prints that of each, also at the full size. */
+/**
+ * The longest delay during any maintenance operation. scripts/raft-chores.ts prints that of each, also at the full
+ * size.
+ */
 const delaying = (load: Load): Row =>
   inFolder(async (folder) => {
     // trees.ts puts it beside the measured program.

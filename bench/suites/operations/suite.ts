@@ -15,7 +15,7 @@ import type { Row } from "./row.ts";
 import { ROWS } from "./rows.ts";
 import { buildTree, PROGRAMS } from "./trees.ts";
 
-/** The row that "require" runs both ways. */
+/** The row "require" runs the program of this row twice: with the package loaded by `require`, and by `import`. */
 const REQUIRED = "generator/stream-128";
 const ALL: ReadonlyMap<string, Row> = new Map([
   ...ROWS,
@@ -25,7 +25,7 @@ const ALL: ReadonlyMap<string, Row> = new Map([
 
 const scratch = new Scratch();
 
-/** The subjects of the rows that stay within the working tree. */
+/** The rows that compare two programs of the working tree instead of two commits, with their two subjects. */
 const WITHIN: Readonly<Record<string, readonly [string, string]>> = {
   require: ["require", "import"],
   "p-map": ["map", "pMapIterable"],
@@ -55,7 +55,8 @@ function startOf(row: string, subject: SubjectPlan, runLength: RunLength, lane: 
   const format = name === "require" ? "require" : "import";
   const program = join((tree ?? scratch).folder, PROGRAMS[hasManyCores ? "parallel" : format]);
   const measured = row === "require" ? REQUIRED : name === "map" ? "map" : row;
-  // Otherwise the side that loads more modules grows V8's young generation, and looks faster.
+  // Both sides start with a large young generation. Otherwise, the side that loads more modules would make V8 grow it
+  // sooner, and look faster.
   const node = [process.execPath, "--min-semi-space-size=16"];
   const start = {
     command: [...node, program, measured, ...(runLength === "quick" ? ["once"] : [])],

@@ -12,7 +12,10 @@ export const PROGRAMS = {
   parallel: "parallel-rows.mjs",
 } as const;
 
-/** Workers import the module of their functions, so that of each of these suites stays a file of its own. */
+/**
+ * A worker thread imports the module that defines its functions. In these suites, that module (bodies/ours.ts) must
+ * therefore stay a file of its own instead of joining the bundle.
+ */
 const SUITES_WITH_BODIES = ["parallel", "everyday"];
 const bodiesApart: Plugin = {
   name: "bodies apart",

@@ -1,4 +1,4 @@
-/** The rows of the operations suite that have no counterpart in a suite. */
+/** The rows of the operations suite that do not reuse a program of another suite. */
 
 import { setImmediate } from "node:timers/promises";
 import {

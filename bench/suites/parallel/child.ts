@@ -40,8 +40,8 @@ const FULL_PHASES: PhaseLengths = {
 };
 
 /**
- * Selects the divisor of a duration: operations for nanoseconds each, or a constant for the whole job in
- * milliseconds.
+ * The harness divides the nanoseconds of a run by `operations`. A workload in ns gives its real count, for the time
+ * per operation. A workload in ms gives a million, which converts the whole run's time to milliseconds.
  */
 function measured({ size, unit }: Workload): Measured {
   return { size, operations: (count) => (unit === "ns" ? count : NS_IN_MS) };

@@ -1,7 +1,8 @@
 /**
- * Values sent between threads: numbers, bytes and small objects. Each is derived from its index when sent and
- * weighed when received, so a duplicated, lost or damaged value changes the sum. The Go and Python programs
- * do the same (go/payload.go, python/payload.py), but always create new values, since they pass references.
+ * Values sent between threads: numbers, bytes and small objects. The sender derives each from its index. The receiver
+ * reduces it to a number, its weight, and adds that to a checksum, so a duplicated, lost or damaged value changes the
+ * sum. The Go and Python programs do the same (go/payload.go, python/payload.py), but always create new values, since
+ * they pass references.
  */
 
 export const PAYLOADS = ["int", "bytes-64", "bytes-1024", "object", "mixed"] as const;

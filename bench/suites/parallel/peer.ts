@@ -2,7 +2,7 @@
  * A peer: the programs of a library, or the reasons why it has none.
  *
  * Invariants: a peer has an entry for every workload, so none is omitted silently; the first run starts the
- * threads, and later runs reuse them; values are created by the sender and weighed by the receiver.
+ * threads, and later runs reuse them; values are created by the sender and checksummed by the receiver.
  */
 
 import { type Cannot, cannot, type Program } from "../../harness/program.ts";

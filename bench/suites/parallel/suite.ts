@@ -19,7 +19,8 @@ export const parallelSuite: Suite = programSuite({
     if (name === "uneven") return ["ours-async", "piscina", "tinypool"].includes(peer);
     return !/^(go|python)-/.test(peer) || !name.endsWith("-mixed");
   },
-  // A brief run has Node's own means, Go, and for calls the best-known pool.
+  // A brief run compares ours with Node's own MessagePort and with Go, and for calls also with piscina, the
+  // best-known pool.
   isUsual(peer, name, runLength) {
     if (runLength !== "brief") return true;
     if (peer === "piscina") return /^(call|cpu|uneven|start)/.test(name);

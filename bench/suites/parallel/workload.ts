@@ -1,5 +1,5 @@
 /**
- * A thread workload: its name, its operation, its size for each effort, and the right answer, which the
+ * A thread workload: its name, its operation, its size for each run length, and the right answer, which the
  * runner checks here for all languages.
  *
  * Invariants: `expected` is pure; a calibrated size is a multiple of SELECT_CHANNELS; the last batch may be

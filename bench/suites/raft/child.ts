@@ -1,11 +1,15 @@
-/** The measured process of the Raft suite: that of `goroutine-kit compare`, with more substrates and measurements. */
+/**
+ * The measured process of the Raft suite. It runs one cluster under load, as the process of `goroutine-kit compare`
+ * does. It adds the deployments (where the nodes run: worker threads, TCP or the store's servers) and the
+ * measurements of memory and stability that only a clone has.
+ */
 
 import type { Deployment } from "../../../src/tools/benchmark/raft/cluster.ts";
 import { measureAndExit, type NewCluster } from "../../../src/tools/benchmark/raft/process.ts";
 import { heapBytes, measureMemory } from "./memory.ts";
 import { keepsLeader } from "./stable.ts";
 
-/** Returns a constructor for clusters on this substrate, and loads nothing of the others. */
+/** Returns a constructor for clusters on this deployment, and loads no code of the other deployments. */
 async function clusterOn(deployment: Deployment): Promise<NewCluster> {
   if (deployment === "event-loop") {
     const { EventLoopCluster } = await import("../../../src/tools/benchmark/raft/event-loop.ts");

@@ -78,7 +78,7 @@ export class ProcessesCluster implements Cluster {
     throw new Error("failover is not measured with processes");
   }
 
-  /** A ledger computed from all keys: each has the sequence number of its client's latest applied command. */
+  /** Counts the applied commands from the keys: each holds the sequence number of its client's latest one. */
   async tallies(): Promise<readonly Digest[]> {
     const entries = await this.#connected().list("client-", { limit: 1_000 });
     const count = entries.reduce((sum, { value }) => sum + sequenceOf(value), 0);

@@ -1,5 +1,6 @@
 /**
- * The subjects: how to start each, and which measurements it does not support. A name refers to the same
+ * The programs of the Raft suite's named rows: our two Rafts in each deployment, and those of etcd and hashicorp.
+ * Each entry says how to start the program, and which measurements it does not support. A name refers to the same
  * program in all rows.
  */
 
@@ -46,7 +47,7 @@ function ours(style: Style, deployment: Deployment): ProgramEntry {
       if (commandBytes !== COMMAND_BYTES && deployment !== "event-loop") return OTHER_PLACE;
       if ((where === "processes") !== (deployment === "processes")) return OTHER_PLACE;
       if (delayMs > 0 && deployment !== "event-loop") return NO_DELAY;
-      // A worker thread takes megabytes, and a core to be of use.
+      // A worker thread takes megabytes of memory, and is of use only if it has a core to run on.
       const manyNodes = measure === "memory" || measure === "stable" || nodes > 7;
       return manyNodes && deployment === "worker-threads"
         ? "needs a worker thread for each node"
@@ -167,7 +168,7 @@ export function startOf(
   if ("kind" in start) return start;
   const placed = config.collectors === "tuned" ? withTunedCollector(entry, start) : start;
   if (entry.side === "ours") return withFlags(placed, flags);
-  // The others have one kind of storage, and draw their own timeouts.
+  // The other libraries have only one kind of storage, and draw their own timeouts, so they do not get those flags.
   const { storage: _storage, seed, "delay-ms": _delay, ...common } = flags;
   const snapshots = { "snapshot-every": snapshotIntervalOf(Number(seed)) };
   // Both servers get the same warm-up, since it also grows their files and heaps.

@@ -18,7 +18,10 @@ import type { Pair, RunLength, SubjectPlan, VariantSet } from "../../../src/tool
 import { JSON_COMMAND_BYTES } from "./json-commands.ts";
 import { PROGRAM_LIST } from "./program-list.ts";
 
-/** Compares the idioms on each substrate, and both with the best-known Raft in Go, which must send as many messages. */
+/**
+ * Compares goroutines with threads in each deployment, and both with etcd's raft, the best-known Raft in Go. A ratio
+ * with etcd's raft requires that it sends as many messages as ours.
+ */
 const PAIRS: readonly Pair[] = [
   ...FULL_RAFT_PAIRS,
   { one: "etcd-raft", other: "csp-event-loop", hasOtherEncoding: true, isClose: true },
@@ -45,7 +48,10 @@ function clientsText(count: number): string {
   return `${count.toLocaleString("en-US")} client${count === 1 ? "" : "s"}`;
 }
 
-/** A throughput row. `detail` says how it differs from the usual cluster; without one, it is on the curve of clients. */
+/**
+ * A throughput row. `detail` says how it differs from the usual cluster; without one, the row is a point on the chart
+ * of commits by clients.
+ */
 function commits(
   name: string,
   config: Partial<ClusterConfig>,
@@ -188,8 +194,9 @@ function subjectsOf(config: ClusterConfig): readonly SubjectPlan[] {
 }
 
 /**
- * A brief run has the twins on one substrate in each row, and only the one with goroutines against etcd's server. All but
- * the default run have etcd's raft on the curve of clients.
+ * Reports whether a brief run includes a subject in a row. Such a run has our two Rafts in only one deployment per
+ * row, and compares only the one with goroutines with etcd's server. It has etcd's raft in the rows with the usual
+ * number of nodes, except for failover, unless only the main variants are asked for.
  */
 function isUsual(
   { name, substrate: deployment }: SubjectPlan,

@@ -1,6 +1,10 @@
 /**
- * The Raft suite: the two Rafts of goroutine-kit on every substrate, and those of etcd and hashicorp if installed.
- * Load, answer check and rounds are those of `goroutine-kit compare`.
+ * The Raft suite, which is the default of `npm run bench`. It compares the two Rafts of goroutine-kit in every
+ * deployment, and those of etcd and hashicorp if they are installed. The load, the check of the answers and the
+ * rounds are those of `goroutine-kit compare`.
+ *
+ * The suite has two sets of rows. The parameter sweep has rows for each setting of options such as `--nodes`. The
+ * named rows (rows.ts) have fixed settings and more programs, and are the ones that are published.
  */
 
 import { productOf } from "../../../src/tools/benchmark/parameters.ts";

@@ -44,7 +44,7 @@ export async function startProcesses(settings: ClusterSettings): Promise<readonl
 }
 
 async function serve([settings, id, ports]: [ClusterSettings, number, number[]]): Promise<void> {
-  // The channel closes however the parent ends.
+  // The IPC channel closes no matter how the parent ends, so no node outlives it.
   process.once("disconnect", () => process.exit(0));
   const peers = new Map(ports.map((port, i) => [i + 1, { host: HOST, port }]));
   const listen = peers.get(id) as Address;

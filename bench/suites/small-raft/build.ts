@@ -41,7 +41,10 @@ import { compilePython } from "./python.ts";
 
 const HOME = "bench/suites/small-raft";
 
-/** The slices of the slow programs are this much smaller, or the others would be measured only for a moment. */
+/**
+ * A slow program gets this share of the commands in each slice. With equal numbers, the slow programs would take most
+ * of the time, and the fast ones would be measured only for a moment.
+ */
 const SLOW_SHARE = 1 / 6;
 
 export interface Program {
@@ -179,12 +182,16 @@ function startOf(
     },
     flags,
   );
-  // The rules of a language get as many commands as its programs, so that their logs are equally long.
+  // A program that runs only the Raft rules gets as many commands as the other programs of its language, so that
+  // their logs are equally long.
   const share = extensionOf(file) === ".go" && name !== "go-os-threads" ? 1 : SLOW_SHARE;
   return { ...(hasManyCores ? onTwoCores(start) : start), compiles: false, share };
 }
 
-/** The small Raft is compiled sooner than the full one. Its log only grows, so its collections are long and rare. */
+/**
+ * Adapts the phases of a measurement to the small Raft. V8 optimises it sooner than the full Raft, so its warm-up is
+ * shorter. Its log only grows, which makes garbage collections long and rare, so it is measured for longer.
+ */
 export function phasesOf(usual: PhaseLengths, row: RowPlan): PhaseLengths {
   const { mayWait, delayMs } = configIn(row);
   const phases: PhaseLengths = mayWait || delayMs > 0 ? { ...usual, hasEqualTime: true } : usual;

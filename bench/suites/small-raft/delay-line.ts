@@ -1,4 +1,7 @@
-/** A network that delivers each message after a fixed delay: in order, never early, and hardly late. */
+/**
+ * A network that delivers each message after a fixed delay: in order, never early, and hardly late. A timer alone is
+ * too inexact for a delay of a millisecond. So a timer covers most of a wait, and `Atomics.wait` covers the rest.
+ */
 
 /** A timer can be this late, which would double a short delay. */
 const TIMER_ERROR_MS = 1;
@@ -19,7 +22,8 @@ export function delayLine<Message>(
   };
   const deliverDue = (): void => {
     Atomics.wait(neverNotified, 0, 0, Math.min(STEP_MS, leftMs()));
-    // A message leaves the queue afterwards, so that a reply within `deliver` starts no second wait.
+    // A message stays in the queue until `deliver` has returned. Otherwise, a reply sent from within `deliver` could
+    // find the queue empty, and start a second wait beside this one.
     for (; inFlight[0] !== undefined && leftMs() <= 0; inFlight.shift())
       deliver(inFlight[0].message);
     if (inFlight.length > 0) wait();

@@ -65,15 +65,16 @@ const deliverNow: typeof cluster.network = (message) => {
   if (cluster.deliver(message) === false) drops++;
   isDelivering = false;
 };
-// A node that handles a message within `deliver` would call its sender back in the middle of a send. Its first reply, to a
-// request for a vote, shows this, and from then on each message waits until its sender has returned.
+// Some programs handle a message synchronously within `deliver`. Suppose that A sends to B, and B replies at once.
+// Then A would handle the reply in the middle of its own send. The first such reply, to a vote request, reveals this
+// kind of program. From then on, each message is delivered in a microtask, after its sender has returned.
 const deliver: typeof cluster.network = (message) => {
   repliesInDeliver ||= isDelivering;
   if (repliesInDeliver) queueMicrotask(() => deliverNow(message));
   else deliverNow(message);
 };
 const delayed = delayMs > 0 ? delayLine(delayMs, deliver) : deliver;
-/** With the delay, V8 would need minutes to compile a node. */
+/** True during V8's warm-up, which skips the delay. With it, V8 would need minutes to optimise a node. */
 let isCompiling = false;
 cluster.network = (message) => {
   messages++;
@@ -170,7 +171,8 @@ async function finish(): Promise<{ leaderChanged: boolean }> {
   for (const id of applied.keys()) await cluster.stop(id);
   const logs = applied.map(ordered);
   const first = logs[0]?.commands ?? [];
-  // A retried command has a new index. Without one, a repeat is an entry applied twice, and must not be overlooked.
+  // A client's retry may repeat a command under a new index, so repeats are normally ignored. But if an index has
+  // failed to increase, a repeat may be one entry applied twice, so the logs are compared in full.
   const compared = hasReapplied ? applied.map(measuredPart) : logs.map(({ commands }) => commands);
   if (compared.some((commands) => !isDeepStrictEqual(commands, compared[0])))
     throw new Error("the nodes applied different commands");

@@ -17,7 +17,7 @@ import { adapt, type Language, smallRafts } from "./suite.ts";
 
 export const RAFT_FILE = /\.(m?[jt]s|go|py)$/i;
 
-/** A turn takes about 10 ms, and an election well under a second. */
+/** A slice takes about 10 ms, and an election well under a second. */
 const TIMEOUT_MS = 15_000;
 
 export interface OwnFile {
@@ -82,9 +82,10 @@ export async function ownRafts(
   return raftSweep({
     ...programs,
     ...builds,
-    // A `deliver` that waits for its receiver can deadlock within `network`. Whether it does depends on how the program
-    // sends and on the load, so only a program that has failed gets queues. TypeScript cannot wait there, and a delay
-    // is a queue already.
+    // The drivers' `network` normally calls `deliver` directly, so a `deliver` that waits for its receiver can
+    // deadlock. Whether it does depends on how the program sends and on the load. A program therefore runs without
+    // queues first, and gets them (`--queued`) only after it has failed. TypeScript needs none, since it cannot block
+    // there, and a delayed network already has a queue.
     startOf(subject, flags, config) {
       const start = builds.startOf(subject, flags, config);
       if ("kind" in start || !isOwnFile(subject) || subject.side === "ours" || config.delayMs > 0)

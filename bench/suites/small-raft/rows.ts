@@ -1,6 +1,8 @@
 /**
- * The named rows of the small Raft: the programs of examples/27-raft, in three languages and two idioms. Two more tell the kind of
- * thread from the language, two run the rules alone, and one row gives Go and Python a second core.
+ * The named rows of the small Raft. The main subjects are the six programs of examples/27-raft: three languages, each
+ * in the channel style and the lock style. Two more run Go and Python on each other's kind of thread, to separate the
+ * cost of the threads from that of the language. Another two run the Raft rules alone, and one row gives Go and
+ * Python a second core.
  */
 
 import {
@@ -55,7 +57,8 @@ const PAIRS: readonly Pair[] = [
   { one: "go-os-threads", other: "go-mutex" },
   { one: "go-os-threads", other: "python" },
   { one: "python-asyncio", other: "python-queue" },
-  // The collector's pauses are much of the rules' time, so their median latency says little about the clients in flight.
+  // These pairs are declared to do the same job. Garbage collection takes much of the time of the rules alone, so
+  // their median latency says little about how many clients are in flight.
   { one: "go-rules", other: "python-rules", isSameJob: true },
   { one: "go-rules", other: "go", isSameJob: true },
   { one: "python-rules", other: "python-asyncio", isSameJob: true },

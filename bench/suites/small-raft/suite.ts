@@ -34,7 +34,10 @@ const MAX_REPLIES = 512;
 /** A small Raft's log only grows, so in a fixed time the faster program would need more memory. */
 const MEMORY_COMMANDS = 250;
 
-/** The drivers lose no messages, and a new leader voids a round. */
+/**
+ * Adapts a cluster's settings to the small Raft. It drops `loss`, since the drivers lose no messages and a change of
+ * leader would void the round. Peak memory is measured after a fixed number of commands.
+ */
 export function adapt({ loss: _loss, ...config }: ClusterConfig, metric: string): ClusterConfig {
   return metric === "peak-memory"
     ? { ...config, delayMs: 0, commandsEach: MEMORY_COMMANDS }

@@ -90,7 +90,7 @@ export const OPERATIONS = {
   condition: { program: conditionRepeatedly, expected: (size: number) => size },
 } as const satisfies Readonly<Record<string, Operation>>;
 
-/** The operations of an idiom, by workload. */
+/** The operations of one API (goroutines or threads), by workload. */
 export type Peer = Readonly<Partial<Record<WorkloadName, Operation>>>;
 
 /** Starts and joins `count` threads that each add their number to a sum. */

@@ -95,7 +95,8 @@ async function numberFrom(
   return printed;
 }
 
-// Not by `performance.now()`, whose first use loads modules that a package may need too.
+// This avoids `performance.now()`. Its first use loads modules that a package may need too, which would hide their
+// cost.
 function timed(statement: string): string {
   return `const startNs = process.hrtime.bigint();
     ${statement}

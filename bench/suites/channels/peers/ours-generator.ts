@@ -19,7 +19,10 @@ import { CONTENDERS, GROUP } from "../workload.ts";
 
 export type Goroutine<Result> = Generator<Parked, Result, unknown>;
 
-/** Runs the main goroutine of a program until it calls `done`. A wrapper's `yield*` would be part of every wait. */
+/**
+ * Runs the main goroutine of a program until it calls `done`. The program does not return its answer, because that
+ * would need a wrapping generator, whose `yield*` would add to the cost of every wait.
+ */
 export function run(program: (done: (answer: number) => void) => Goroutine<void>): Promise<number> {
   return new Promise((resolve) => {
     go(program, resolve);

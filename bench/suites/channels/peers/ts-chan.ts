@@ -1,4 +1,4 @@
-/** ts-chan 0.6 with its defaults: each operation may take a turn of the event loop. */
+/** ts-chan 0.6 with its defaults: each operation may take an iteration of the event loop. */
 
 import { tsChanPeer } from "../ts-chan-programs.ts";
 

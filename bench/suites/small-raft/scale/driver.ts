@@ -2,8 +2,8 @@
  * Runs CLUSTERS clusters of NODES nodes of a small Raft in one process; both are environment variables. driver.go and
  * driver.py do the same.
  *
- * Each line of input is an order, and is answered with the `Counts` so far. The process exits at the end of its input, so it
- * cannot outlive its parent. trial.ts gives the orders and judges the counts.
+ * Each line of input is an instruction, and is answered with the `Counts` so far. The process exits at the end of its
+ * input, so it cannot outlive its parent. trial.ts gives the instructions and judges the counts.
  */
 
 import { createInterface } from "node:readline";
@@ -45,7 +45,7 @@ function newCluster(): Cluster {
   return cluster;
 }
 
-/** Stands in for a leader, so that the first nodes do not campaign while the others are still starting. */
+/** Fakes a leader's heartbeat, so that the first nodes do not campaign while the others are still starting. */
 function deferElection(cluster: Cluster): void {
   for (const to of cluster.nodes.keys())
     cluster.deliver({

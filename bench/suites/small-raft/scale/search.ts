@@ -1,4 +1,8 @@
-/** The search for the largest size that holds. Invariant: both reported sizes were tried. */
+/**
+ * Searches for the largest cluster size that holds, which means that it passes a trial (trial.ts). The size grows or
+ * shrinks fourfold until one size has held and another has failed, and then the range between them is bisected.
+ * Invariant: both reported sizes were tried.
+ */
 
 import type { Trial } from "../../../report/figures/scale.ts";
 

@@ -1,5 +1,6 @@
 /**
- * One trial of a size. It holds if it passes four phases, so that a slow start is not mistaken for an unstable cluster:
+ * One trial tests whether clusters of a given size work. The size "holds" if it passes four phases, which are
+ * separate so that a slow start is not mistaken for an unstable cluster:
  *
  * 1. start-up: all nodes start.
  * 2. election: every node applies its leader's first entry, and the elections stop.
@@ -27,7 +28,10 @@ export interface Counts {
 export type Instruction = "start" | "propose" | "report";
 
 export interface Driver {
-  /** Gives an order, waits a moment and takes a sample. `counts` is undefined if the process was too busy to answer. */
+  /**
+   * Sends an instruction, waits a moment and takes a sample. `counts` is undefined if the process was too busy to
+   * answer.
+   */
   poll(
     instruction: Instruction,
   ): Promise<Usage & { readonly ms: number; readonly counts: Counts | undefined }>;
