@@ -1,4 +1,4 @@
-/** The material of a report: benchmark results, code metrics, traces and sources. */
+/** The data from which the paper and a report are written: benchmark results, code metrics, traces and sources. */
 
 import { join } from "node:path";
 import type { ResultSet } from "../src/tools/benchmark/results.ts";
@@ -27,7 +27,7 @@ export interface PageData {
   readonly warn: Warn | undefined;
 }
 
-/** Collects the material for these results. */
+/** Collects the page data for these results. */
 export async function gatherPageData(
   results: ResultSet,
   warn?: Warn,

@@ -3,7 +3,10 @@
 import { rowNames, type Suite } from "../src/tools/benchmark/suite.ts";
 import { OutputFolder } from "./build/output-folder.ts";
 
-/** The paper's own charts, including those that an earlier report may have left. Its appendix adds one for each benchmark of the library. */
+/**
+ * The paper's own charts, including those that an earlier report may have left behind. Its appendix adds one for each
+ * benchmark of the library.
+ */
 const CHARTS = [
   "complexity-cognitive",
   "cores-computation",

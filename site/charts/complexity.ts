@@ -1,4 +1,4 @@
-/** A chart that compares a metric of two idioms file by file, one to the left and one to the right. */
+/** A chart that compares a metric of the two full Rafts file by file: goroutines to the left, threads to the right. */
 
 import * as Plot from "@observablehq/plot";
 import { type Chart, drawTwice, FONT_SIZE } from "../../bench/report/charts/draw.ts";

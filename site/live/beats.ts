@@ -1,6 +1,7 @@
 /**
- * Records the steps of the goroutines and threads of Raft nodes: what each waited for, what it does next, and which
- * one holds the lock.
+ * The live page shows what each goroutine or thread of a Raft node is doing. This file records that from the
+ * scheduler's events, as beats. A beat is one step of a goroutine, or a change of its state that another goroutine
+ * caused. It says what the goroutine waited for, what it does next, and whether it holds the lock.
  *
  * Invariant: goroutines are assigned to nodes by name, such as `node 3: writer`.
  */
@@ -27,7 +28,7 @@ export class BeatRecorder implements Observer {
   #step = 0;
   #stepping: Beat | null = null;
   readonly #routines: Map<number, Routine | null> = new Map();
-  /** The reason of the finished wait, by goroutine that has not run since. */
+  /** For each goroutine that has been woken but has not run yet, the reason of the wait that ended. */
   readonly #awake: Map<number, string> = new Map();
   #running: GoroutineInfo | null = null;
 
@@ -76,7 +77,11 @@ export class BeatRecorder implements Observer {
     this.#beats.push(this.#stepping);
   }
 
-  /** An operation that completes at once does not park: its goroutine is ready again, perhaps with the lock. */
+  /**
+   * Completes the beat of the step that just ran. A beat starts with `next` set to "ended", and `parked` corrects
+   * that. But an operation that completes at once does not park, so this checks whether the goroutine is ready again,
+   * perhaps with the lock.
+   */
   #endStep(): void {
     if (this.#stepping?.next === "ended" && this.#running !== null) {
       const value = readyValue(this.#running);

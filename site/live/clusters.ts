@@ -1,5 +1,8 @@
 /**
- * The script of the live clusters: two runs with one clock and one list of actions.
+ * The browser script of the live page, which shows the goroutine Raft and the threads Raft side by side. A worker
+ * simulates each cluster ahead of the time shown (worker.ts), and the page plays back both recordings with one clock.
+ * When the reader acts, for example by cutting a link, the action joins a shared list, and both clusters are
+ * simulated again from the start.
  *
  * Invariant: the URL contains the seed and the actions, so a copied link shows the same run.
  */
@@ -183,7 +186,10 @@ class Clusters {
     return this.#followed;
   }
 
-  /** Selects the node in focus, so that pressing a button again undoes its action. */
+  /**
+   * Keeps the node in focus selected. Otherwise, powering off the leader would move the focus to another node, and
+   * pressing the button again would not undo the action.
+   */
   #holdFocus(): number {
     this.#chosen = this.#focus();
     return this.#chosen;

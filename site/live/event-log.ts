@@ -1,4 +1,4 @@
-/** The events of a run in sentences, and the stories that the page offers. */
+/** Describes the events of a run in sentences, and lists the prepared scenarios that the page offers. */
 
 import { type Action, type Links, linkOf, linksAt, NODES } from "./actions.ts";
 import type { Moment } from "./recording.ts";

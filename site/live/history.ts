@@ -129,7 +129,7 @@ export class History {
     return all[countUntil(all, ({ t }) => t, ms) - 1];
   }
 
-  /** The messages on their way at `ms`. */
+  /** The messages in flight at `ms`. */
   *inAir(ms: number): Generator<Flight> {
     const { flights } = this;
     for (let i = sentUntil(flights, ms) - 1; i >= 0; i--) {

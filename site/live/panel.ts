@@ -75,7 +75,8 @@ export class Panel {
     const routines = isGo ? code.goroutines : code.threads;
     for (const { name, tip, code: lines } of routines)
       this.#addRow(list, name, name, tip, (waitsOn, leads) => codeOf(lines, waitsOn, leads));
-    // The list of goroutines lacks the owner, while that of the threads includes the main thread.
+    // `routines` lacks the owner goroutine, which the heading counts, and includes the main thread, which the heading
+    // names separately.
     const count = NUMBERS[routines.length + (isGo ? 1 : -1)] ?? "many";
     this.#heading = isGo
       ? `${count} goroutines, and one of them owns the state`

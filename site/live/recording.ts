@@ -1,4 +1,8 @@
-/** The recording of a cluster, as plain data that the worker sends in chunks. */
+/**
+ * The recording of a cluster, as plain data that the worker sends to the page in chunks. It consists of moments (the
+ * states of nodes), flights (messages), landings (their arrivals or losses) and beats (the steps of goroutines and
+ * threads).
+ */
 
 export type Style = "go" | "threads";
 
@@ -35,7 +39,7 @@ export interface Flight {
   arrivesMs: number;
   /** True if the link was already cut when it was sent. */
   readonly lost: boolean;
-  /** The time at which it was lost on its way. */
+  /** The time at which it was lost in flight. */
   goneMs?: number;
   readonly entries: number;
   readonly granted: boolean;

@@ -1,4 +1,4 @@
-/** A cluster drawn as a ring, with the role and log of each node and the messages on their way. */
+/** A cluster drawn as a ring, with the role and log of each node and the messages in flight. */
 
 import { set, svg } from "../browser/dom.ts";
 import { type Links, linkOf, NODES } from "./actions.ts";

@@ -2,10 +2,10 @@
  * Runs one cluster in virtual time, applies the reader's actions, and records it for the page.
  *
  * Invariants:
- * - A run depends only on the twin, the seed and the actions, so the page simply repeats it when an action is added.
- * - Random values that both twins must share (election timeouts, link delays) have their own random streams. Delays
+ * - A run depends only on the Raft, the seed and the actions, so the page simply repeats it when an action is added.
+ * - Random values that both Rafts must share (election timeouts, link delays) have their own random streams. Delays
  *   are not whole milliseconds, since events at the same instant would be ordered by the seed, and differently for
- *   each twin.
+ *   each Raft.
  */
 
 import { observe } from "../../src/observe/index.ts";
@@ -228,7 +228,10 @@ class ClusterRun {
 
   // ------------------------------------------------------------------------------- what is recorded
 
-  /** The node draws a value at its start, at each timeout and in each term. Its next turn records the exact deadline. */
+  /**
+   * Draws a node's election timeout, and records an estimate of its deadline. The node draws at its start, at each
+   * timeout and in each term. Its next turn records the exact deadline.
+   */
   #drawTimeout(node: number, draw: () => number): number {
     const drawn = draw();
     const timeoutMs = ELECTION_MS * (1 + drawn);
@@ -284,7 +287,7 @@ class ClusterRun {
     return flight.lost ? undefined : flight;
   }
 
-  /** Drops the messages on their way for which `isLost` is true. */
+  /** Drops the messages in flight for which `isLost` is true. */
   #lose(isLost: (flight: Flight) => boolean): void {
     const { inFlight } = this.#recorder;
     for (const [message, flight] of inFlight) {

@@ -37,7 +37,7 @@ export class TimeLine {
     set(this.#clock, "text", `${Math.floor(ms).toLocaleString("en")} ms`);
   }
 
-  /** Marks the events of the story, as far as the run is computed. */
+  /** Marks the logged events, as far as the run is computed. */
   mark(events: readonly LoggedEvent[], knownMs: number): void {
     [this.#events, this.#knownMs] = [events, knownMs];
     this.#drawMarks();

@@ -1,7 +1,7 @@
 /**
  * The worker that runs one cluster. It computes the run up to the requested time and then pauses.
  *
- * Invariant: there is one run at a time; a new order ends the previous run.
+ * Invariant: there is one run at a time; a request for a new run ends the previous run.
  */
 
 import type { Action } from "./actions.ts";

@@ -18,8 +18,8 @@ class ExcerptError extends Error {
 const LANGUAGES: Readonly<Record<string, Language>> = { ts: "typescript", go: "go", py: "python" };
 
 /**
- * The lines from the one that contains `from` up to, but not including, the one that contains `until`, or else to the end.
- * If an edit has removed either text and the material accepts warnings, the listing is the whole file.
+ * The lines from the one that contains `from` up to, but not including, the one that contains `until`, or else to the
+ * end. If an edit has removed either text and `pageData.warn` is set, the listing is the whole file.
  */
 export function linesListing(
   pageData: PageData,

@@ -80,7 +80,9 @@ function paragraphOf(text: string, runs: Runs): Block | readonly Block[] {
   }
 }
 
-/** In a report, the plain name of a chart's file belongs to the reader's run. */
+/**
+ * Returns the published chart and, in a report, the reader's beside it. The published one's file then gets a prefix.
+ */
 function chartsFor(name: string, caption: string, { published, own }: Runs): readonly Block[] {
   const ours = chartNamed(name, published);
   if (own === undefined || !(name in RUN_CHARTS)) return charts(caption, [ours]);

@@ -106,7 +106,8 @@ function start(
     },
   );
   if (isEvaluated && main !== undefined) return main();
-  // With a top-level await, the module occupies the first goroutine, so `main` needs its own.
+  // The module has not finished, as with a top-level await, or has not called `main`. It occupies the first
+  // goroutine, so `main` needs one of its own.
   return new Promise((resolve, reject) => {
     launch = (fn) => {
       detach(false);
@@ -134,7 +135,8 @@ function moduleOf(parameters: readonly string[], body: string): Module {
     return build(body);
   } catch (error) {
     if (supportsUsing()) throw error;
-    // Throws the program's own mistake, if it has one.
+    // This browser cannot parse `using`. Compiling again with `const` in its place throws any other syntax error, so
+    // that `using` is blamed only if it is the cause.
     build(body.replace(/\b(?:await +)?using(?= +[\p{ID_Continue}$]+\s*(?:=|of\b))/gu, "const"));
     throw new ProgramError(
       "this browser does not support `using` yet (Chrome 134 and Firefox 141 do): call release(), unlock() or cancel() in a finally block instead",
@@ -167,7 +169,7 @@ function consoleOf(print: (line: string) => void): object {
   return { log: write, info: write, warn: write, error: write, debug: write };
 }
 
-/** Stands in for a real-time function, and throws an explanation when it is used. */
+/** Returns a fake of a real-time function, which throws an explanation when it is used. */
 function explained(name: string): unknown {
   const refuse = (): never => {
     throw new ProgramError(`${name}: not available in virtual time; ${REAL_TIME[name]}`);

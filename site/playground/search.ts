@@ -31,7 +31,7 @@ export async function search(
   seeds: number,
   timeoutMs: number = TIMEOUT_MS,
 ): Promise<Search> {
-  // Interleaved, so that a search that runs out of time has still tried each order.
+  // Interleaved, so that a search that runs out of time has still tried each scheduling strategy.
   const all = Array.from({ length: seeds }, (_, seed) => [
     seed,
     ...furtherSeeds(seed, seed),

@@ -25,7 +25,7 @@ const NODES: readonly NodeId[] = [1, 2, 3, 4, 5];
 const BEFORE_MS = 30;
 const AFTER_MS = 25;
 
-/** Slow enough to show messages on their way. */
+/** Slow enough to show messages in flight. */
 const network = {
   dropRate: 0,
   duplicateRate: 0,

@@ -4,9 +4,9 @@ import type { NodeOptions } from "../../src/raft/node/index.ts";
 import type { Message, Raft } from "../../src/raft/rules/index.ts";
 import type { Transport } from "../../src/raft/transport/transport.ts";
 
-/** The code that keeps the records. `F` is its record of a message on its way. */
+/** The callbacks that store what is recorded. `F` is their record of a message in flight. */
 export interface Records<F> {
-  /** A node has ended a turn. */
+  /** Called when a node has ended a turn, which is one pass over its input. */
   turned(raft: Raft): void;
   /** Returns undefined for a message that cannot arrive. */
   sent(message: Message): F | undefined;
