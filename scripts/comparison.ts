@@ -95,19 +95,19 @@ async function tryPage(
   });
   const file = join(folder, "paper.html");
   await page.goto(pathToFileURL(file).href);
-  faults.push(...(await wider(page, width)), ...(await unreadable(page)));
+  faults.push(...(await widthFaults(page, width)), ...(await legibilityFaults(page)));
   await page.close();
   report(`the paper at ${width} pixels, ${colorScheme}, ${(await stat(file)).size} bytes`, faults);
 }
 
 /** Reports a page that is wider than the screen. */
-async function wider(page: Page, width: number): Promise<string[]> {
+async function widthFaults(page: Page, width: number): Promise<string[]> {
   const whole = await page.evaluate(() => document.documentElement.scrollWidth);
   return whole > width ? [`the page is ${whole} pixels wide`] : [];
 }
 
 /** Reports text in charts that is too small, and colours with too little contrast. */
-async function unreadable(page: Page): Promise<string[]> {
+async function legibilityFaults(page: Page): Promise<string[]> {
   const paper = await page.evaluate(
     () => getComputedStyle(document.documentElement).backgroundColor,
   );

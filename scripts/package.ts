@@ -78,7 +78,7 @@ function report(name: string, passed: boolean | null, output: string): void {
 }
 
 /** Returns the most informative line of a failed command's output. */
-function gist(output: string): string {
+function errorLineOf(output: string): string {
   const lines = output.split("\n").filter((line) => line.trim() !== "");
   return lines.find((line) => /error/i.test(line)) ?? lines.at(-1) ?? "no output";
 }
@@ -98,7 +98,11 @@ async function installPackage(tarball: string): Promise<string | null> {
   await writeFile(join(project, "package.json"), `{"private": true}`);
   const installed = await runCommand([...install, resolve(tarball)], project);
   if (!installed.passed && noRegistry.test(installed.output)) {
-    report("everything", null, `the npm registry does not respond: ${gist(installed.output)}`);
+    report(
+      "everything",
+      null,
+      `the npm registry does not respond: ${errorLineOf(installed.output)}`,
+    );
     return null;
   }
   if (!installed.passed) throw new Error(installed.output);
@@ -126,7 +130,7 @@ async function tryTarget({ name: target, tools, run }: Target, project: string):
   if (tools !== undefined) {
     const installed = await runCommand([...install, "--ignore-scripts", ...tools], project);
     if (!installed.passed) {
-      report(target, null, `cannot be installed: ${gist(installed.output)}`);
+      report(target, null, `cannot be installed: ${errorLineOf(installed.output)}`);
       return;
     }
   }

@@ -12,7 +12,7 @@ export function hasChanged(file: string, release: string, current: string): bool
   const paths = new Set([file]);
   for (const path of paths) {
     const [before, now] = [release, current].map((root) => textOf(join(root, path)));
-    if (essenceOf(before) !== essenceOf(now)) return true;
+    if (normalized(before) !== normalized(now)) return true;
     for (const [, relative = ""] of before?.matchAll(RELATIVE_PATH) ?? []) {
       const named = posix.join(posix.dirname(path), relative);
       if (named.startsWith("test/")) paths.add(named);
@@ -26,7 +26,7 @@ function textOf(path: string): string | undefined {
 }
 
 /** The text without tags, which only decide when a test runs, and without the line breaks that a tag causes. */
-function essenceOf(text: string | undefined): string | undefined {
+function normalized(text: string | undefined): string | undefined {
   return text
     ?.replace(/\/\/ @module-tag .*|\{\s*tags: [^{}]*\},/g, "")
     .replace(/,\s*(?=[)\]}])/g, "")

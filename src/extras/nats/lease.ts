@@ -149,7 +149,7 @@ export class NatsLeases {
     const bucket = {
       connection,
       name,
-      ...(await requests.briefly(
+      ...(await requests.retryUpTo(
         MAX_OPEN_ATTEMPTS,
         (client) => establishBucket(client, name, replicas),
         isRace,
@@ -209,7 +209,7 @@ export class NatsLeases {
     if (isKnown)
       return now() - former.sinceMs >= entry.ttlMs ? key.take(entry.revision) : undefined;
     if (!(await key.looksExpired(entry))) return undefined;
-    const { holder, revision } = await key.outwait(entry, sighting.sinceMs);
+    const { holder, revision } = await key.waitForExpiry(entry, sighting.sinceMs);
     return holder === null || revision === entry.revision ? key.take(revision) : undefined;
   }
 
@@ -328,7 +328,7 @@ class LeaseKey {
   }
 
   /** Reads the lease until it changes, or has stayed the same for its whole time. Returns the last entry. */
-  async outwait(entry: Entry, sinceMs: number): Promise<Entry> {
+  async waitForExpiry(entry: Entry, sinceMs: number): Promise<Entry> {
     const leftMs = () => sinceMs + entry.ttlMs - now();
     while (leftMs() > 0) {
       await sleep(Math.min(leftMs(), REREAD_MS));
@@ -394,7 +394,7 @@ class LeaseKey {
   }
 
   #withRetries<T>(attempt: () => Promise<T>, cancel: Cancel | undefined): Promise<T> {
-    return this.#requests.persevere(attempt, cancel, () => this.#bucket.keys.status());
+    return this.#requests.retry(attempt, cancel, () => this.#bucket.keys.status());
   }
 }
 

@@ -36,7 +36,7 @@ import {
 import { checkCount, checkName, headerOfId } from "./options.ts";
 import { Receiver, type ReceiverOptions } from "./receiver.ts";
 import { Refunds } from "./refunds.ts";
-import { isClosed, isNotFound, isUnserved } from "./refusals.ts";
+import { isClosed, isNoResponders, isNotFound } from "./refusals.ts";
 import { checkStream, consumerName, establish, type Fixed, subjectOf } from "./stream.ts";
 import { clientForAttempt, Requests } from "./waiting.ts";
 
@@ -182,13 +182,10 @@ export class NatsQueue<In, Out = In> {
         name,
         options,
       ).catch((error: Error) => {
-        if (isUnserved(error)) return error;
+        if (isNoResponders(error)) return error;
         throw error;
       });
-    const fixed = await new Requests(connection, `queue ${name}`).persevere(
-      attempt,
-      options.cancel,
-    );
+    const fixed = await new Requests(connection, `queue ${name}`).retry(attempt, options.cancel);
     if ("message" in fixed) throw fixed;
     return new NatsQueue<In, Out>(name, connection, client, manager, options, fixed);
   }
@@ -268,7 +265,7 @@ export class NatsQueue<In, Out = In> {
   /** Repeats a request until it is answered or refused. */
   #ask<T>(attempt: () => Promise<T>, cancel?: Cancel): Promise<T> {
     const probe = async () => checkStream((await this.#manager.streams.info(this.name)).config);
-    return this.#requests.persevere(attempt, cancel, probe).catch(this.#rethrow);
+    return this.#requests.retry(attempt, cancel, probe).catch(this.#rethrow);
   }
 
   readonly #rethrow = (error: unknown): never => {
@@ -336,7 +333,7 @@ export class NatsQueue<In, Out = In> {
   failed(): Promise<NatsQueue<FailedValue>> {
     let attempts = 0;
     this.#openingFailed ??= this.#requests
-      .persevere(() => this.#openFailed(attempts++))
+      .retry(() => this.#openFailed(attempts++))
       .finally(() => {
         this.#openingFailed = null;
       });
@@ -364,7 +361,7 @@ export class NatsQueue<In, Out = In> {
    */
   async status(): Promise<QueueStatus> {
     const info = await this.#requests
-      .briefly(4, async (client) =>
+      .retryUpTo(4, async (client) =>
         (await client.jetstreamManager(false)).consumers.info(this.name, consumerName),
       )
       .catch(this.#rethrow);

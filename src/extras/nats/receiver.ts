@@ -31,7 +31,7 @@ import { AttemptsError, ConnectionClosedError, PullRefusedError } from "./errors
 import { checkCount, nanos } from "./options.ts";
 import { PullSize } from "./pull-size.ts";
 import type { Refunds } from "./refunds.ts";
-import { isClosed, onDenial, pullPasses, reasonOf } from "./refusals.ts";
+import { isClosed, isTransientPull, onDenial, reasonOf } from "./refusals.ts";
 import { awaitUntil } from "./waiting.ts";
 
 /** The options of a receiver. */
@@ -320,7 +320,7 @@ export class Receiver<T> implements AsyncDisposable {
       // The notice that a request has ended can overtake its last values. Its header tells how many will never come.
       request.left -= Number(message.headers?.get("Nats-Pending-Messages") || request.left);
       this.#pull();
-    } else if (pullPasses(code, description)) this.#inBackground(() => this.#renewRequest());
+    } else if (isTransientPull(code, description)) this.#inBackground(() => this.#renewRequest());
     else this.#fail(new PullRefusedError(this.#origin.name, `${code} ${description}`));
   }
 

@@ -17,7 +17,7 @@ interface Failure {
 }
 
 /** Codes from `server/errors.json` of nats-server. Their statuses do not tell: a full disk has 503, too. */
-const passingCodes: ReadonlySet<number | undefined> = new Set([
+const transientCodes: ReadonlySet<number | undefined> = new Set([
   10004, // some servers of the cluster have not answered
   10008, // the cluster has no leader
   10118, // the servers of the stream are down
@@ -47,7 +47,7 @@ export function isRace(error: unknown): boolean {
 }
 
 /** True if nothing listens on the subject: the stream has no leader or is deleted, or JetStream is off. */
-export function isUnserved(error: unknown): boolean {
+export function isNoResponders(error: unknown): boolean {
   return rootOf(error).name === "NoResponders";
 }
 
@@ -60,16 +60,16 @@ export function isDenied(error: unknown): boolean {
   return rootOf(error).name === "PermissionViolationError";
 }
 
-export function passes(error: unknown): boolean {
+export function isTransient(error: unknown): boolean {
   const { name, message = "", status, code } = rootOf(error);
-  if (name === "TimeoutError" || isUnserved(error) || passingCodes.has(code)) return true;
+  if (name === "TimeoutError" || isNoResponders(error) || transientCodes.has(code)) return true;
   if (name === "RequestError") return message === "connection disconnected";
   // A server that stops or loses its leadership during a write has no code of its own for that.
   return status === 503 && /^raft: |(store|stream) (is )?closed/.test(message);
 }
 
 /** True if a pull request that has ended with this status may be made again, provided that the queue exists. */
-export function pullPasses(code: number | undefined, description: string): boolean {
+export function isTransientPull(code: number | undefined, description: string): boolean {
   const reasons = /leadership change|server shutdown|consumer deleted|maxwaiting/i;
   return code === 503 || (code === 409 && reasons.test(description));
 }

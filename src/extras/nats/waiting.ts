@@ -5,7 +5,7 @@ import type { NatsConnection } from "@nats-io/transport-node";
 import { chan } from "../../csp/chan.ts";
 import { sleep } from "../../csp/time/index.ts";
 import { type Cancel, signalOf } from "../../runtime/cancellation/cancel.ts";
-import { isClosed, isUnserved, passes, reasonOf } from "./refusals.ts";
+import { isClosed, isNoResponders, isTransient, reasonOf } from "./refusals.ts";
 
 /**
  * Awaits a promise of the client, which has no cancellation: `cancel` ends the wait with its reason. A later
@@ -37,7 +37,7 @@ export function clientForAttempt(connection: NatsConnection, attempt: number): J
  * The number of attempts, about ten seconds, after which a server without JetStream is reported. A server that is
  * stopping also has none for a moment.
  */
-const MAX_UNSERVED = 14;
+const MAX_NO_RESPONDERS = 14;
 
 /** The requests of one queue or lease. They fail with ConnectionClosedError, or with the refusal of server or client. */
 export class Requests {
@@ -62,19 +62,19 @@ export class Requests {
    * Makes up to `attempts` attempts, each with the client of `clientForAttempt`. A server without JetStream is
    * reported at once.
    *
-   * @param alsoPasses tells further failures after which to try again.
+   * @param isAlsoTransient tells further failures after which to try again.
    */
-  async briefly<T>(
+  async retryUpTo<T>(
     attempts: number,
     attempt: (client: JetStreamClient) => Promise<T>,
-    alsoPasses: (error: unknown) => boolean = () => false,
+    isAlsoTransient: (error: unknown) => boolean = () => false,
   ): Promise<T> {
     for (let number = 0; ; number++) {
       try {
         return await attempt(clientForAttempt(this.#connection, number));
       } catch (error) {
-        const mayPass = !isUnserved(error) && (passes(error) || alsoPasses(error));
-        if (!mayPass || number + 1 === attempts || isClosed(this.#connection))
+        const mayRetry = !isNoResponders(error) && (isTransient(error) || isAlsoTransient(error));
+        if (!mayRetry || number + 1 === attempts || isClosed(this.#connection))
           throw reasonOf(this.#connection, this.#subject, error);
       }
       await sleep(50 * 2 ** number);
@@ -86,34 +86,34 @@ export class Requests {
    *
    * @param probe asks for the stream if nothing listens on the subject, to tell an election from a deletion.
    */
-  async persevere<T>(
+  async retry<T>(
     attempt: () => Promise<T>,
     cancel?: Cancel,
     probe?: () => Promise<unknown>,
   ): Promise<T> {
-    let unserved = 0;
+    let noResponders = 0;
     for (let pauseMs = 50; ; pauseMs = Math.min(pauseMs * 2, 1000)) {
       let failure: unknown;
       try {
         return await awaitUntil(attempt(), cancel);
       } catch (error) {
-        failure = this.#passing(error, cancel);
+        failure = this.#requireTransient(error, cancel);
       }
-      if (probe !== undefined && isUnserved(failure))
+      if (probe !== undefined && isNoResponders(failure))
         failure = await awaitUntil(probe(), cancel).then(
           () => null,
-          (error: unknown) => this.#passing(error, cancel),
+          (error: unknown) => this.#requireTransient(error, cancel),
         );
-      unserved = isUnserved(failure) ? unserved + 1 : 0;
-      if (unserved > MAX_UNSERVED) throw failure;
+      noResponders = isNoResponders(failure) ? noResponders + 1 : 0;
+      if (noResponders > MAX_NO_RESPONDERS) throw failure;
       await sleep(pauseMs, cancel);
     }
   }
 
   /** Returns an error that passes, and throws for any other. */
-  #passing(error: unknown, cancel: Cancel | undefined): unknown {
-    if (cancel !== undefined && signalOf(cancel).aborted && !passes(error)) throw error;
-    if (isClosed(this.#connection) || !passes(error))
+  #requireTransient(error: unknown, cancel: Cancel | undefined): unknown {
+    if (cancel !== undefined && signalOf(cancel).aborted && !isTransient(error)) throw error;
+    if (isClosed(this.#connection) || !isTransient(error))
       throw reasonOf(this.#connection, this.#subject, error);
     return error;
   }
