@@ -1,9 +1,9 @@
 /** Errors of the key-value store and its client. */
 
 /**
- * A key, value or command is invalid. Nothing has changed. Invalid are a key or value over its limit, text with a lone
- * surrogate, and an empty key. A key that starts with a byte order mark (U+FEFF) cannot be set, but one in old data can
- * be read and deleted.
+ * A key, value or command is invalid. Nothing has changed. The cause may be a key or value over its limit, text with a
+ * lone surrogate, or an empty key. A key that starts with a byte order mark (U+FEFF) cannot be set, but one in old data
+ * can be read and deleted.
  */
 export class KvInputError extends Error {
   override readonly name = "KvInputError";

@@ -13,7 +13,7 @@ export interface KvLimits {
   readonly maxValueBytes: number;
   /**
    * The maximum size of all keys and values, in bytes, plus 256 bytes for each key. Beyond it, keys can only
-   * be deleted. Changes that are under way count too; a change that fits only without them waits for their outcome.
+   * be deleted. Changes in flight count too; a change that fits only without them waits for their outcome.
    * Default: 1 GiB.
    */
   readonly maxStoreBytes: number;

@@ -1,11 +1,14 @@
 /**
- * Limits the number of values in a queue, as counted by its senders. (A limit of the server, `max_msgs`, was found to
- * stall streams with three replicas on nats-server 2.9.)
+ * Makes `send` wait while a queue is at its capacity. The senders do the counting, because the server's own limit,
+ * `max_msgs`, can stall streams with three replicas on nats-server 2.9.
+ *
+ * The server numbers the values in sequence. Suppose that it reports 100 as the last number, with 10 values stored, so
+ * 90 have been removed. If our next send gets the number 105, we count 15 values, including those of other senders,
+ * without asking again. We learn of further removals only by asking, so the count errs on the high side.
  *
  * Invariant: the count is at least the number of values stored when this sender last heard from the server, plus its
- * own that are in transit. Values of other senders show in the sequence numbers that the server returns, so the
- * capacity is exceeded by no more than they have in transit. A sender that has not heard from the server for
- * LONGEST_PAUSE_MS, or never, asks before it sends.
+ * own values in flight. So the capacity is exceeded by no more than other senders have in flight. A sender that has not
+ * heard from the server for LONGEST_PAUSE_MS, or never has, asks before it sends.
  */
 
 import { sleep } from "../../csp/time/index.ts";
@@ -30,7 +33,7 @@ export class Backlog {
   readonly #capacity: number;
   readonly #readState: () => Promise<StreamState>;
   #lastSequence = 0;
-  /** The number of values up to the last one that had been removed when the state was read. */
+  /** The number of values that had been removed from the stream when its state was last read. */
   #removed = 0;
   #inFlight = 0;
   #reading: Promise<void> | null = null;

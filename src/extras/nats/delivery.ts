@@ -1,4 +1,12 @@
-/** Delivered values, until they are acknowledged or returned. */
+/**
+ * A value that a receiver holds until it is settled: acknowledged, returned to the queue, or moved to the failed ones.
+ *
+ * A receiver fetches values ahead of its handlers, and the server counts every delivery. Suppose that `maxAttempts` is
+ * 1 and a receiver closes with a value still in its channel. If it simply returned the value, the next delivery would
+ * be the second, and the value would fail without ever having been handled. So `giveBack` stores a copy, whose headers
+ * carry the attempts really used, and acknowledges the original. If the server is too full for a copy, it records a
+ * refund: a number of deliveries to subtract from the server's count (refunds.ts).
+ */
 
 import { headers, type Msg, type MsgHdrs } from "@nats-io/transport-node";
 import type { Cancel } from "../../runtime/cancellation/cancel.ts";
@@ -49,7 +57,7 @@ export class Delivery<T> implements Disposable {
   readonly #receiver: ReceiverLink;
   #value: T | undefined;
   #settled = false;
-  /** The server's count of deliveries, and those among them that are no attempts. */
+  /** The server's count of deliveries. */
   readonly #deliveries: number;
   #refunded: Promise<number> | null = null;
 
@@ -78,7 +86,8 @@ export class Delivery<T> implements Disposable {
   }
 
   /**
-   * As `ack`, and waits until the server has removed the value, which makes a second delivery rarer. It asks only once.
+   * As `ack`, and waits until the server has removed the value, which makes a second delivery rarer. The request is not
+   * retried.
    *
    * @param cancel ends the wait with its reason; the value may or may not have been removed.
    */
@@ -122,8 +131,8 @@ export class Delivery<T> implements Disposable {
 
   /**
    * @internal Returns a value that no handler has seen, so that this delivery does not count. The server counts every
-   * one, so a copy takes the place of the value. A full server gets a refund instead. If neither can be stored, this
-   * delivery stays unsettled.
+   * one, so a copy takes the place of the value. If the server is full, a refund is recorded instead. If neither can be
+   * stored, this delivery stays unsettled.
    */
   async giveBack(storeAgain: StoreAgain, refunds: Refunds, cancel: Cancel): Promise<void> {
     const refunded = await awaitUntil(this.deduct(refunds), cancel);

@@ -1,6 +1,7 @@
 /**
- * The changes of a lease that a machine waits for. They only shorten its wait, so it does without them if the server
- * refuses another consumer. (The client's own watch leaves its consumer on the server.)
+ * Wakes a machine that waits for a lease when the lease's key changes. This only shortens the wait, because the machine
+ * also polls, so it does no harm if the server refuses to create the consumer. The NATS client's own watch is not used,
+ * because it leaves its consumer behind on the server.
  */
 
 import { AckPolicy, DeliverPolicy, jetstream } from "@nats-io/jetstream";

@@ -2,13 +2,17 @@
  * Leases in a NATS key-value bucket: locks that one machine holds at a time, for instance as the leader, and that it
  * loses when it stops renewing them.
  *
+ * Suppose that A sends a renewal of a 10-second lease at time 0, and B reads that renewal at time 1. If no further
+ * renewal succeeds, A gives the lease up at time 9, and B takes it no earlier than time 11.
+ *
  * Invariants:
  * - A record is written only if its previous revision is the one that the writer has read. So only one of two
  *   machines gets a lease. A server that does not guarantee this is refused.
  * - A holder measures the time of its lease from before it requested the renewal, all others from when they saw the
  *   renewal. The holder also uses only nine tenths of the time, since clocks may run at different speeds. So a lease
  *   is lost before another machine can take it. Only durations decide this, never the time of day.
- * - The server drops a record at the bucket's maximum age. If that comes first, it is the holder's time.
+ * - The server drops a record at the bucket's maximum age. If that age is shorter than `ttlMs`, the holder uses it as
+ *   the duration of the lease.
  * - The token is the revision with which the lease was taken, so each later holder has a greater one.
  */
 
@@ -193,8 +197,9 @@ export class NatsLeases {
    * Takes the lease `name` if it is free: never held, released, or expired. Returns undefined if another machine may
    * hold it.
    *
-   * A lease has expired once this object has seen it unchanged for its `ttlMs`, over any number of calls. If it looks
-   * expired at the first sight, this call waits for that long, so that a program that tries only once gets it too.
+   * A lease has expired once this object has seen it unchanged for its `ttlMs`, over any number of calls. If the time
+   * of day suggests at the first call that it has expired, that call waits for `ttlMs` to make sure, so that a program
+   * that tries only once can get the lease too.
    */
   async tryAcquire(name: string, options: LeaseOptions = {}): Promise<Lease | undefined> {
     const key = new LeaseKey(this.#bucket, name, options);
@@ -256,7 +261,7 @@ export class Lease implements AsyncDisposable {
     await this.#key.free(this.#revision);
   }
 
-  /** As `release`, but the block may have closed the connection. */
+  /** As `release`, but ignores ConnectionClosedError, since the block may have closed the connection. */
   [Symbol.asyncDispose](): Promise<void> {
     return this.release().catch((error: unknown) => {
       if (!(error instanceof ConnectionClosedError)) throw error;
@@ -285,7 +290,7 @@ export class Lease implements AsyncDisposable {
   }
 }
 
-/** The part of its time that a holder uses: clocks may differ in speed by a tenth. */
+/** The fraction of a lease's duration that its holder uses, since clocks may differ in speed by a tenth. */
 const CLOCK_TOLERANCE = 0.9;
 
 /** The key of a lease, for a machine that holds it or wants to. */
@@ -355,7 +360,7 @@ class LeaseKey {
       // This machine may have written it, in a request whose answer was lost.
       const entry = await this.read(cancel);
       if (entry.holder !== this.#id) return undefined;
-      // A replica that is behind refuses a correct revision too. Others have then seen no renewal.
+      // A replica that is behind refuses even a correct revision. Nothing was written then, so wait and try again.
       if (entry.revision <= previousSeq) await sleep(50, cancel);
       else if (held) return entry.revision;
       else previousSeq = entry.revision;
@@ -372,7 +377,7 @@ class LeaseKey {
         const begunMs = now();
         revision = await this.write(revision, true, cancel);
         if (revision === undefined) return undefined;
-        // If the answer took long, the lease is renewed before it begins.
+        // If the answer took long, much of the lease has passed already, so renew it before returning it.
         if (now() - begunMs < this.heldMs / 3) return new Lease(this, revision, begunMs);
       }
     } catch (error) {

@@ -1,6 +1,7 @@
 /**
- * The size of a receiver's requests. A server closes a connection for which it has buffered more than `max_pending`,
- * 64 MB by default, and a process that computes reads nothing meanwhile.
+ * Decides how much a receiver asks for in one pull request. While a process computes, it does not read its socket, so
+ * the requested values pile up on the server. The server closes a connection for which it has buffered more than
+ * `max_pending`, 64 MB by default. So requests are limited in bytes as well as in values.
  *
  * Invariants:
  * - The receivers of a connection ask for about BYTES_OF_CONNECTION together, and each for at least one value.
@@ -19,7 +20,7 @@ const receivers: WeakMap<NatsConnection, { count: number }> = new WeakMap();
 export class PullSize {
   readonly #connection: NatsConnection;
   readonly #sharers: { count: number };
-  /** The largest value of the last request that had any, and of the present one; null if there was none. */
+  /** The size of the largest value in the last request that delivered any, and in the current one; null if none. */
   #lastBytes: number | null = null;
   #presentBytes: number | null = null;
   #minBytes = 0;

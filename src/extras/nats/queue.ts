@@ -57,8 +57,9 @@ export interface QueueOptions<In, Out = In> {
    */
   readonly maxAttempts?: number | undefined;
   /**
-   * Fixed. The time after the last sign of life from its receiver when a value is delivered again, in milliseconds:
-   * 1,000 to 3,600,000; 30,000 by default. Receivers send that sign by themselves while a value is being handled.
+   * Fixed. How long the server waits to hear from a value's receiver before it delivers the value again, in
+   * milliseconds: 1,000 to 3,600,000; 30,000 by default. Receivers send keep-alives automatically while a value is
+   * being handled.
    */
   readonly ackWaitMs?: number | undefined;
   /** Fixed. The number of servers of a cluster that store each value: 1 (the default), 3 or 5. */
@@ -174,7 +175,8 @@ export class NatsQueue<In, Out = In> {
 
     const client = jetstream(connection);
     const manager = await client.jetstreamManager(false);
-    // A server without JetStream is reported at once. It is far more often set up wrongly than just stopping.
+    // A server without JetStream is reported at once. That usually means a wrong setup, not a server that is shutting
+    // down.
     let attempts = 0;
     const attempt = async () =>
       establish(
@@ -368,7 +370,10 @@ export class NatsQueue<In, Out = In> {
     return { waiting: info.num_pending, delivered: info.num_ack_pending };
   }
 
-  /** Deletes the queue and its values from the server, for everybody, but not its `failed()` queue. It asks only once. */
+  /**
+   * Deletes the queue and its values from the server, for everybody, but not its `failed()` queue. The request is not
+   * retried.
+   */
   async delete(): Promise<void> {
     await this.#requests.once(() => this.#manager.streams.delete(this.name));
     await this.#refunds.delete();

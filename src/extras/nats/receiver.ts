@@ -9,8 +9,9 @@
  * - One request is open at a time. A request that ended in any other way than by delivering its values is not reused:
  *   its subscription is drained, so that the server sends nothing more for it.
  * - Every delivery that is not settled is kept alive, even after the receiver was closed.
- * - A value that no handler has seen costs no attempt when the receiver ends, provided that it can be stored again or refunded.
- *   That includes values on their way: with a limit on attempts, the last request is heard to its end.
+ * - A value that no handler has seen costs no attempt when the receiver ends, provided that it can be stored again or
+ *   refunded (see delivery.ts). That includes values in flight: if attempts are limited, `close` waits until the last
+ *   pull request has ended.
  * - No error escapes from work in the background. It ends the receiver, which reports it by `err` and `close`.
  */
 
@@ -72,8 +73,8 @@ interface Request {
 const HEARTBEAT_MS = 1000;
 const SILENCE_MS = 2.5 * HEARTBEAT_MS;
 /**
- * The terms of a pull request if attempts are limited. `close` must then wait for the request to expire, since it cannot
- * be cancelled. The server's notice of the expiry serves as the heartbeat.
+ * The options of a pull request if attempts are limited. `close` must then wait for the request to expire, since it
+ * cannot be cancelled. The server's message about the expiry serves as the heartbeat.
  */
 const shortRequest = { expires: nanos(HEARTBEAT_MS) };
 const longRequest = { expires: nanos(30_000), idle_heartbeat: nanos(HEARTBEAT_MS) };
@@ -317,7 +318,7 @@ export class Receiver<T> implements AsyncDisposable {
     // Newer servers send this after the last value of a request, when the next one may be open already.
     if (/batch completed/i.test(description)) return;
     if (code === 408 || (code === 409 && this.#size.adapt(description))) {
-      // The notice that a request has ended can overtake its last values. Its header tells how many will never come.
+      // The message that a request has ended can overtake its last values. Its header tells how many will never come.
       request.left -= Number(message.headers?.get("Nats-Pending-Messages") || request.left);
       this.#pull();
     } else if (isTransientPull(code, description)) this.#inBackground(() => this.#renewRequest());
@@ -344,7 +345,7 @@ export class Receiver<T> implements AsyncDisposable {
     this.#pull();
   }
 
-  // -------------------------------------------------------------------------------- what has come
+  // ----------------------------------------------------------------------------------- deliveries
 
   async #take(delivery: Delivery<T>): Promise<void> {
     const { maxAttempts } = this.#origin;
@@ -379,7 +380,7 @@ export class Receiver<T> implements AsyncDisposable {
   #afterHandler(): void {
     const sinceMs = this.#settledMs;
     this.#settledMs = now();
-    // The scheduler now reads its clock, so the next `recv` waits for timers, such as those of a lease.
+    // Make the scheduler check its time slice, so that the next `recv` lets overdue timers run, such as a lease's.
     if (this.#settledMs - sinceMs >= SLOW_HANDLER_MS) spend(Number.POSITIVE_INFINITY);
     this.#keepAliveIfDue();
   }

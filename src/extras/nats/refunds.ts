@@ -1,11 +1,16 @@
 /**
- * The deliveries that do not count as attempts, of values that a full server could not store again. The counts are in
- * a stream in the server's memory, which has a limit of its own. It is created when the first count is recorded.
+ * Keeps a value from losing an attempt when it is returned to a full server without having been handled. Normally the
+ * receiver stores a fresh copy of such a value (see delivery.ts), but a full server refuses that. The receiver then
+ * records a refund: the number of the value's deliveries that do not count as attempts. The next receiver subtracts it.
+ *
+ * The counts are kept in a stream in the server's memory, whose limit is separate from that of the disk. The stream is
+ * created when the first count is recorded.
  *
  * Invariants:
  * - A count that cannot be written or read costs attempts, but never a value.
  * - Most servers are never full. So counts are read only once the stream has been found.
- * - A count is recorded before its value is delivered again. So a look-up serves the deliveries that came before it began.
+ * - A count is recorded before its value is delivered again. So one look-up of the stream is valid for all deliveries
+ *   that arrived before it began.
  */
 
 import { JetStreamApiCodes, type JetStreamManager, StorageType } from "@nats-io/jetstream";
@@ -83,7 +88,10 @@ export class Refunds {
     return this.#lastLookUp;
   }
 
-  /** Asks for a list, since the server counts a request for a missing stream as an error of the account. */
+  /**
+   * Returns false only if the stream is known not to exist. It lists the streams instead of asking for this one, since
+   * the server counts a request for a missing stream as an error of the account.
+   */
   async #mayBeListed(): Promise<boolean> {
     if (!this.#mayList) return true;
     try {

@@ -1,6 +1,7 @@
 /**
- * The failures of the server and the client, divided into those that pass and refusals. Errors are recognized by
- * their properties, since the application may have its own copy of the client.
+ * Decides which errors of the NATS server and client are worth a retry. Transient errors, such as a timeout or a
+ * cluster without a leader, go away by themselves. Refusals, such as a missing permission, do not. Errors are
+ * recognized by their properties, since the application may have its own copy of the client.
  *
  * Invariant: only the failures listed here are retried. Any other one reaches the caller.
  */
@@ -16,7 +17,7 @@ interface Failure {
   readonly cause?: unknown;
 }
 
-/** Codes from `server/errors.json` of nats-server. Their statuses do not tell: a full disk has 503, too. */
+/** Codes from `server/errors.json` of nats-server. The status alone is not enough, since a full disk has 503 too. */
 const transientCodes: ReadonlySet<number | undefined> = new Set([
   10004, // some servers of the cluster have not answered
   10008, // the cluster has no leader

@@ -34,7 +34,8 @@ export function checkStream({ name, retention, subjects }: StreamConfig): void {
 /**
  * Creates the stream and its consumer if they do not exist, and checks them otherwise.
  *
- * @param minReplicas replaces `replicas` for a queue that follows another one: it gets more if it has fewer.
+ * @param minReplicas for a `failed()` queue, the replicas of its main queue. A stream with fewer is raised to that
+ * number.
  */
 export async function establish(
   manager: JetStreamManager,

@@ -1,4 +1,4 @@
-/** Waits for a NATS server that may be unreachable for a while. */
+/** Retries and cancellation for requests to a NATS server, which may be unreachable for a while. */
 
 import { type JetStreamClient, jetstream } from "@nats-io/jetstream";
 import type { NatsConnection } from "@nats-io/transport-node";
@@ -62,7 +62,7 @@ export class Requests {
    * Makes up to `attempts` attempts, each with the client of `clientForAttempt`. A server without JetStream is
    * reported at once.
    *
-   * @param isAlsoTransient tells further failures after which to try again.
+   * @param isAlsoTransient selects further errors after which to try again.
    */
   async retryUpTo<T>(
     attempts: number,
@@ -82,7 +82,7 @@ export class Requests {
   }
 
   /**
-   * Calls `attempt` again after each failure that passes, with pauses that grow from 50 ms to 1 s.
+   * Calls `attempt` again after each transient error, with pauses that grow from 50 ms to 1 s.
    *
    * @param probe asks for the stream if nothing listens on the subject, to tell an election from a deletion.
    */
@@ -110,7 +110,7 @@ export class Requests {
     }
   }
 
-  /** Returns an error that passes, and throws for any other. */
+  /** Returns the error if it is transient and the connection is still open. Otherwise throws. */
   #requireTransient(error: unknown, cancel: Cancel | undefined): unknown {
     if (cancel !== undefined && signalOf(cancel).aborted && !isTransient(error)) throw error;
     if (isClosed(this.#connection) || !isTransient(error))

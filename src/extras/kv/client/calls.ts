@@ -1,5 +1,9 @@
 /**
- * The requests of a client that are not finished. They survive the loss of a connection.
+ * Keeps a client's unfinished requests, so that they can be sent again when the connection is lost or the leader
+ * changes. A stream is one connection to one node.
+ *
+ * A request can be a barrier, which holds back later requests until it is lifted. A watch uses this to start before the
+ * client's next change is made (see watch.ts).
  *
  * Invariants:
  * - A request is sent once on each stream, and again after a refusal that is temporary.
@@ -127,7 +131,8 @@ export class ClientCalls {
         entry.call.deferred?.(message, reason);
         return;
       }
-      // The store may be full because an earlier attempt has succeeded.
+      // Suppose that an earlier attempt was applied and filled the store, but its answer was lost. Reporting QuotaError
+      // would wrongly say that nothing has changed. So retry while the outcome of any attempt is unknown.
       const isUnclear = reason === "quota" && entry.openAttempts > 0;
       if (reason === "busy" || reason === "unknown" || isUnclear) {
         this.#retry(response.id, entry);
@@ -188,7 +193,7 @@ export class ClientLink {
   readonly #handler: LinkHandler;
   #caller: Caller | null = null;
   #next = 0;
-  /** The leader according to the last node; null once it has been called. */
+  /** The leader that the last node named; null once we have tried to connect to it. */
   #leader: Address | null = null;
   #backoffMs: number;
   /** Runs until the next attempt to connect. */
@@ -258,7 +263,7 @@ export class ClientLink {
     this.#caller = null;
     this.lastError = reason;
     if (this.#closed || !this.#handler.wanted()) return;
-    // The leader is called without delay, unless nodes keep naming each other and none answers a request.
+    // Connect to a named leader without delay, unless nodes keep naming each other and none answers a request.
     const delayMs = this.#backoffMs * (0.5 + randomUnit() / 2);
     const immediately = this.#leader !== null && this.#backoffMs === this.#options.minBackoffMs;
     this.#backoffMs = Math.min(2 * this.#backoffMs, this.#options.maxBackoffMs);

@@ -1,6 +1,8 @@
 /**
- * The changes of a client, each of which is made only once (thesis 6.3). The client has a session with the
- * cluster, in which each change keeps its serial number however often it is sent.
+ * Makes sure that each change of a client is applied only once (Raft thesis, 6.3). If an answer is lost, the client
+ * must send the change again without knowing whether it was applied. So the client opens a session with the cluster and
+ * gives each change a serial number, which stays the same however often it is sent. The cluster answers a repeated
+ * number with the stored answer.
  *
  * Invariants:
  * - `#changes` is sorted by serial number, so its first element is the first unanswered change.
@@ -27,7 +29,7 @@ export class ClientSession {
   #lastSerial = 0;
   /** Changes without a serial number, in the order of the requests. */
   readonly #waiting: RequestedChange[] = [];
-  /** The number of them that come from an expired session, at the front. */
+  /** The number of changes at the front of `#waiting` that were put back because their session expired. */
   #returned = 0;
   /** Unanswered changes by serial number. */
   readonly #changes: Map<number, ChangeCall> = new Map();
@@ -42,7 +44,7 @@ export class ClientSession {
     this.#advance();
   }
 
-  /** Withdraws a change. One that was already sent is still made. */
+  /** Withdraws a change. One that was already sent is not withdrawn, and may still be made. */
   withdraw(change: RequestedChange): void {
     if (this.#dequeue(change)) return;
     const call = [...this.#changes.values()].find((each) => each.change === change);

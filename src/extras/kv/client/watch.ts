@@ -4,8 +4,9 @@
  * Invariants:
  * - On each node, it starts after the last change that it received, or after the last version up to which the
  *   previous node reported no other changes. So no change is lost or repeated.
- * - A watch from now on holds the client's later requests until its first version is known. So it returns their
- *   changes, and every change that their reads have not seen.
+ * - A watch without a starting version holds back the client's later requests until that version is known. Otherwise,
+ *   in `watch(keys); set(key, value)`, the set could be applied first, and the watch would miss it. So the watch
+ *   returns the changes of those requests, and every change that their reads have not seen.
  * - It fails if it has not started after the timeout, or if nodes keep refusing it for that long. Once started, it
  *   outlasts any time in which no node can be reached, such as a restart of the whole cluster.
  */
@@ -36,7 +37,7 @@ export function startWatch(
   let refused: { readonly forMs: number; readonly lastMs: number } | null = null;
   /** The id of the request for the first version, if a busy node has refused the watch. */
   let versionCall: number | null = null;
-  /** True while an attempt is under way that leaves the first version to the node. */
+  /** True while a watch request is in flight that lets the node choose the starting version. */
   let isStartOpen = false;
   const timeOut = (reason: string) => feed.fail(new KvTimeoutError("watch", timeoutMs, reason));
   const starting = startTimer(timeoutMs, () => timeOut(calls.lastError));
@@ -91,7 +92,9 @@ export function startWatch(
   return feed;
 }
 
-/** Requests the current version of the store, which nodes of version 0.1 do not tell. Returns the id of the request. */
+/**
+ * Requests the current version of the store, which nodes of release 0.1 do not report. Returns the id of the request.
+ */
 function readVersion(calls: ClientCalls, onVersion: (version: number | null) => void): number {
   // The answer to any list has the version of the store. This prefix almost never matches a key.
   const list = { prefix: "\0", from: "", limit: 1, consistency: "quorum", inPages: true } as const;

@@ -1,12 +1,14 @@
 /**
- * The server's side of a client's stream.
+ * The server's side of the connection to one `KvClient`. It answers requests and sends the changes of watches. It also
+ * applies backpressure, so that a client that sends too fast or reads too slowly cannot exhaust the node.
  *
  * Invariants:
  * - If requests in progress reach MAX_OUTSTANDING in number or MAX_OUTSTANDING_BYTES in size, the stream is
  *   not read until some are answered. Changes of a watch stay in their feed while the client does not read.
  * - Once MAX_BUFFERED_BYTES of answers wait for the client, the stream is not read either, and reads are not
  *   answered, until the client has taken them.
- * - All streams together pass on about a thousand requests in one time slice, and one more each.
+ * - All streams together handle about a thousand requests in one time slice. After that, each handles one more and then
+ *   pauses until a later slice.
  * - The watches of a stream end with it.
  * - With each ping, a watch that is up to date reports the node's version. If its keys rarely change, the
  *   client can still continue on another node from a recent version.
@@ -46,7 +48,7 @@ export class ClientConnection implements ValueHandler {
   readonly #feeds: Map<number, ChangeFeed | null> = new Map();
   #outstanding = 0;
   #outstandingBytes = 0;
-  /** The size of the answers since the last look at the stream's buffer. Watches limit their changes themselves. */
+  /** The size of the answers sent since the stream's buffer was last checked. Watches limit their changes themselves. */
   #answerBytes = 0;
   /** Resolves when the client has taken its answers; null while it keeps up. */
   #stall: Promise<void> | null = null;

@@ -1,13 +1,13 @@
 /**
- * The requests of one HTTP connection. A client may send several without waiting for the responses, and Node passes
- * them on as they arrive.
+ * Runs the requests of one HTTP connection in order. A client may send several without waiting for the responses
+ * (pipelining), and Node passes them on as they arrive. Without this queue, a GET could overtake the PUT before it.
  *
  * Invariants:
  * - A request is performed only after the one before it has been answered (RFC 9112, 9.3.2). So a connection holds one
- *   response at a time, however slowly its client reads. Malformed bytes wait for their answer in the same way.
+ *   response at a time, however slowly its client reads. The error response to malformed bytes waits in the same way.
  * - No request is performed after a response that closes the connection (RFC 9112, 9.6).
- * - The connection is not read while its requests exceed MAX_REQUESTS or MAX_BODY_BYTES. So the time for a request
- *   to arrive does not run out while earlier ones are being answered.
+ * - The connection is not read while its requests exceed MAX_REQUESTS or MAX_BODY_BYTES. That can delay a request
+ *   through no fault of the client, so none is refused as late while earlier ones are being answered.
  */
 
 /** The parts of Node's socket and response that are needed here. */
@@ -45,7 +45,10 @@ export class Pipeline {
   readonly #socket: Socket;
   /** Resolves when all requests so far have ended. */
   #last: Promise<void> = Promise.resolve();
-  /** The latest request until it has ended, with the end of those before it. Only this one can be incomplete. */
+  /**
+   * The newest request, and a promise for the end of those before it; null once all have ended. Only this request can
+   * still be arriving.
+   */
   #latest: { readonly response: ServerResponse; readonly earlier: Promise<void> } | null = null;
   /** The number of all requests, and of those that have not ended. */
   #added = 0;
@@ -103,7 +106,7 @@ export class Pipeline {
     return this.#last;
   }
 
-  /** Sends a response to bytes that are no request, after those to the requests before them, and closes. */
+  /** Answers malformed bytes once all earlier requests have been answered, and then closes the connection. */
   async refuse(response: string): Promise<void> {
     // Node reports the same error for each further chunk of the malformed bytes.
     if (this.#isRefused) return;

@@ -175,7 +175,8 @@ function isLoopback({ host }: Address): boolean {
 // A command can only require one version, or that the key is absent: nodes of version 0.1 would not apply another
 // kind of condition, and so diverge. Any other precondition is decided on the version that a read returns.
 //
-// Invariant: such a change requires the version that it was decided on, so the decision and the change are atomic.
+// Invariant: the command then requires the version that was read, so the check and the change are atomic. Suppose that
+// `If-Match: "3", "5"` finds version 5. The command requires version 5, and fails if another change came first.
 
 /** Any version of a key that exists, or one of these versions. An absent key has version 0. */
 type Tags = "*" | readonly number[];
@@ -249,7 +250,8 @@ export function changeIf(
   const holds = (version: number) => failedHeader(preconditions, version) === null;
   return serialized(service, operation.key, async () => {
     let version = (await service.get(operation.key, "quorum"))?.version ?? 0;
-    // The command is sent in any case, because the session may already have an answer to it.
+    // Send the command even if the precondition fails, because this may be a retry whose answer the session has stored.
+    // If it is not, `noVersion`, which no key has, makes the command fail.
     if (session !== null)
       return send({ kind: "version", version: holds(version) ? version : noVersion });
     for (let attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
@@ -267,7 +269,7 @@ export function changeIf(
 /** The latest unfinished change of `serialized`, by node and key. */
 const lastChanges: WeakMap<KvService, Map<string, Promise<KvAnswer>>> = new WeakMap();
 
-/** Runs the changes of one key one after another, so that they do not outdate each other's reads. */
+/** Runs the changes of one key one after another, so that none invalidates the version that another has just read. */
 async function serialized(
   service: KvService,
   key: string,
@@ -312,7 +314,7 @@ export function headDenialOf(
 
 /**
  * Marks a request that was forwarded by another node, so that it is not forwarded again. Its value is the id of that
- * node's cluster, or "1" if the node does not tell.
+ * node's cluster, or "1" if that node gives no id.
  */
 export const forwardedHeader = "raft-passed-on";
 

@@ -1,5 +1,5 @@
 /**
- * The HTTP server of a node. No other file of the store imports modules of node.
+ * The HTTP server of a node. No other file of the store imports `node:` modules.
  *
  * Invariants:
  * - A request is authorised before its body is read. The size of the body and the time to receive it are
@@ -331,7 +331,7 @@ export class HttpServer {
     return () => clearInterval(timer);
   }
 
-  /** Sends a watch. An id is sent alone at the start, and every PROGRESS_MS if there are no changes. */
+  /** Sends a watch. An event with only an id tells the version, at the start and every PROGRESS_MS while idle. */
   async #sendChanges(
     response: ServerResponse,
     { status, headers }: HttpResponse,

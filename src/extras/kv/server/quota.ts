@@ -1,8 +1,11 @@
 /**
- * The room that changes take in the quota while they are under way. A change that fits only without them waits for
- * their outcome instead of being refused, since they may replace values, or fail.
+ * Keeps concurrent changes from exceeding the store's quota together. A change counts towards the size of the store
+ * only once it is applied, so it reserves its bytes while it is in flight.
  *
- * Invariant: changes pass in the order of their arrival, so those of one client keep their order.
+ * Suppose that 10 MB are free, A has reserved 8, and B needs 5. B is not refused yet, because A may fail or merely
+ * replace a value. B waits for A's outcome, and is refused only if the applied changes alone leave too little room.
+ *
+ * Invariant: changes are admitted in the order of their arrival, so those of one client keep their order.
  */
 
 import { Fifo } from "../../../runtime/fifo.ts";

@@ -49,8 +49,8 @@ export interface KvServerOptions {
   /** `newNode` from `goroutine-kit/raft/csp` or `goroutine-kit/raft/threads`. */
   readonly makeNode: (options: NodeOptions<KvAnswer>) => RaftNode<KvAnswer>;
   /**
-   * The storage for the log and the snapshots. A DiskStorage gets each snapshot in pieces, so only memory limits the size
-   * of the store. Any other gets it as one array, which has at most 4 GiB on Node 20.
+   * The storage for the log and the snapshots. A DiskStorage gets each snapshot in chunks, so only memory limits the
+   * size of the store. Any other gets it as one array, which has at most 4 GiB on Node 20.
    */
   readonly storage: Storage | (Storage & ClusterMemory);
   /** The address to listen at for other nodes and for `KvClient`. */
@@ -155,7 +155,7 @@ export class KvServer {
     const { id, cluster = "goroutine-kit", peers, tls, token } = options;
     const isGuarded = options.exposure === "insecure" || (tls !== undefined && token !== undefined);
     checkExposure([options.listen, options.http], isGuarded);
-    // The peers found the cluster together. If each left itself out, there could never be a leader.
+    // The nodes in `peers` are the first voters. If each left itself out, there could never be a leader.
     if (options.membership === "founder" && !peers.has(id))
       throw new OptionError(`peers has no address for node ${id}, which founds the cluster`);
     const service = () => (this.#listening === null ? null : this.#reachable(this.#listening));
@@ -356,7 +356,7 @@ export class KvServer {
   }
 }
 
-/** Returns the store for a storage that may take a state only as one array, as those written for version 0.1 do. */
+/** Wraps the store so that each snapshot is one array, since a storage written for release 0.1 takes no chunks. */
 function capturedWhole(store: KvStore): StateMachine<KvAnswer> {
   return {
     apply: (command, index) => store.apply(command, index),

@@ -5,7 +5,7 @@
  *
  * Invariants:
  * - Commands are validated before they are appended to the log.
- * - Changes that are under way count towards the quota.
+ * - Changes in flight count towards the quota.
  * - The cluster gets its id before it answers the first change.
  * - After a restart, no local read says that a key is absent until the store has every change that it had before.
  */
@@ -263,7 +263,7 @@ export class KvService {
   }
 
   /**
-   * @internal Runs a query once the store is current. One round of the node can confirm thousands of reads, so some
+   * @internal Runs a query once the store is current. One heartbeat round can confirm thousands of reads, so some
    * wait for a later time slice. They then see a later state, which is just as linearizable.
    *
    * @param key the only key that the query reads; undefined for a list.
@@ -337,7 +337,7 @@ export class KvService {
     return this.node.changeMembership([{ kind: "addVoter", node }]);
   }
 
-  /** Adds a new node. Its address comes first, so that no failure leaves a learner that nobody can call. */
+  /** Adds a new node. Its address comes first, so that no failure leaves a learner without an address. */
   async #addLearner(node: NodeId, address: string): Promise<Configuration> {
     await this.#setAddress(node, address);
     try {
@@ -359,7 +359,7 @@ export class KvService {
     try {
       await this.#setAddress(node, null);
     } catch (error) {
-      // This node may no longer lead. An address that remains does no harm, since only members are called.
+      // This node may no longer lead. An address that remains does no harm, since nodes connect only to members.
       if (!(error instanceof RefusedError || error instanceof OutcomeUnknownError)) throw error;
     }
   }
@@ -375,7 +375,7 @@ export class KvService {
   }
 
   /**
-   * Returns a backup of the store, in pieces. It contains every change that was answered before the call.
+   * Returns a backup of the store, in chunks. It contains every change that was answered before the call.
    * Throws the errors of `RaftNode.read`.
    */
   async backup(): Promise<AsyncIterable<Uint8Array>> {

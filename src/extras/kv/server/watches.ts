@@ -3,8 +3,9 @@
  * there are watches, the node proves with linearizable reads that it is up to date.
  *
  * Invariants:
- * - A watch starts after such a read, unless its watcher stays with this node and names a version that it has.
- *   An EventSource that is refused during an election would never try again.
+ * - A watch starts after such a read, unless its client cannot move to another node (as over HTTP) and names a version
+ *   that this node has. Such a client is served at once, because an EventSource that is refused during an election
+ *   would never try again.
  * - All watches fail once no read has succeeded for MAX_CUT_OFF_TIMEOUTS election timeouts, or the node has stopped.
  */
 
@@ -21,7 +22,7 @@ import type { KvStore } from "../store/store.ts";
 /** The number of election timeouts after which watches fail: enough for an election with one split vote. */
 const MAX_CUT_OFF_TIMEOUTS = 5;
 
-/** A watcher that continues from one node to the next. It does not wait for an election. */
+/** A client that can move its watch to another node. During an election it is refused instead of kept waiting. */
 export interface RoamingWatcher {
   /** The cluster that it has watched so far. */
   readonly clusterId: string | undefined;
@@ -34,8 +35,8 @@ let starting: WorkSlice | null = null;
 const CHANGES_PER_STEP = 32;
 
 /**
- * Passes each change of a feed to `send`, which must not modify it, and returns a promise while its client is behind.
- * Yields to the event loop now and then. Throws the error of the feed.
+ * Passes each change of a feed to `send`, which must not modify it. If the client is behind, `send` returns a promise,
+ * and the next change waits for it. Yields to the event loop now and then. Throws the error of the feed.
  */
 export async function sendChanges(
   feed: ChangeFeed,

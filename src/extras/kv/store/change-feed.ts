@@ -1,8 +1,11 @@
 /**
- * The changes that one watch returns.
+ * The queue of changes between a store and the reader of one watch. A slow reader must neither hold up the store nor
+ * make the queue grow without limit.
  *
- * A feed on a node is either live, and queues what is pushed, or behind, and reads pages of the node's history. It is
- * behind at its start, after a snapshot, and when its queue overflows. A client's feed has no history.
+ * A feed on a node is therefore in one of two states. While it is live, the store pushes each change into its queue.
+ * While it is behind, it ignores pushes, and instead reads pages from the node's history of recent changes until it has
+ * caught up. It is behind at its start, after a snapshot is restored, and when its queue overflows. A feed in a client
+ * has no history, so it fails if its queue overflows.
  *
  * Invariants:
  * - Versions increase, starting above the one that was passed to the constructor. `push` ignores a change that the

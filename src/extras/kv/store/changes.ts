@@ -1,5 +1,6 @@
 /**
- * The feeds of a key-value store, and the history behind them.
+ * Distributes the changes of a store to its watches, each of which has a feed (change-feed.ts). It also keeps a history
+ * of recent changes, so that a watch can start from an earlier version or catch up after falling behind.
  *
  * Invariants:
  * - A feed returns each change of its keys after its first version once and in order, or fails. This also
@@ -19,7 +20,7 @@ export interface ChangesLimits extends HistoryLimits {
 
 type FeedsByName = Map<string, Set<ChangeFeed>>;
 
-/** The number of references to changes of a batch that all feeds together may queue beyond their limits. */
+/** How many changes all feeds together may queue beyond their limits during a batch (see BATCH_MS in change-feed.ts). */
 const MAX_BATCH_REFERENCES = 1 << 22;
 
 export class Changes {
@@ -212,7 +213,7 @@ export class History {
   }
 
   /**
-   * Returns the next changes of the keys after a version, and whether later ones may be kept. Returns null if some
+   * Returns the next changes of the keys after a version, and whether the history may have more. Returns null if some
    * have been dropped.
    */
   page(keys: Keys, after: number): { changes: Change[]; hasMore: boolean } | null {

@@ -1,5 +1,6 @@
 /**
- * The encoding of a store's state for snapshots. It consists of frames whose first value is their kind:
+ * Encodes and decodes an image: the whole state of a store, as saved in snapshots and backups. An image consists of
+ * frames whose first value is their kind:
  *
  *   head | entries ... | sessions ... | changes ... | undone | end
  *
@@ -41,7 +42,8 @@ export interface KvImage {
 const format = "goroutine-kit kv 1";
 /**
  * The maximum number of items in a frame, and the size of their keys and values at which it is full. A node saves one
- * frame in each round of the event loop. With smaller ones, a snapshot falls behind the writes and the log piles up.
+ * frame in each iteration of the event loop. With smaller ones, a snapshot falls behind the writes and the log piles
+ * up.
  */
 const BATCH_LENGTH = 4_096;
 const BATCH_BYTES = 4 << 20;
@@ -270,7 +272,7 @@ export interface Backup {
   readonly version: number;
 }
 
-/** Yields a backup in pieces. `state` is the image of the store. */
+/** Yields a backup in chunks. `state` is the image of the store. */
 export async function* encodeBackup(
   { nonce, version }: Backup,
   state: AsyncIterable<Uint8Array>,
@@ -288,8 +290,9 @@ export async function* encodeBackup(
 }
 
 /**
- * Reads a backup of any size from its pieces, and passes the image of the store to `restore`. What that has made may
- * be used only once this has resolved. Throws SnapshotFormatError if the backup is damaged, or is not a backup.
+ * Reads a backup of any size from its chunks, and passes the image of the store to `restore`. The checksum comes last,
+ * so do not use the restored state until this function has resolved. Throws SnapshotFormatError if the backup is
+ * damaged, or is not a backup.
  */
 export async function decodeBackup(
   chunks: AsyncIterable<Uint8Array>,

@@ -1,7 +1,12 @@
 /**
- * The entries of a store in key order. They are divided into ranges, each packed into a slab outside the JavaScript
- * heap. Large values stay in arrays of their own, since a slab is copied whenever it grows or splits.
- * A capture copies no entries: it shares all ranges that the map does not change afterwards.
+ * A sorted map for the entries of a store. Millions of entries would fill the JavaScript heap as objects, and copying
+ * them all for a snapshot would stall the node.
+ *
+ * So the keys are divided into ranges, and each range is packed into a slab: a byte buffer outside the heap. Large
+ * values stay in arrays of their own, since a slab is copied whenever it grows or splits.
+ *
+ * A capture is a frozen view of the map for a snapshot. It copies no entries, but shares the ranges copy-on-write: the
+ * first write to a range after a capture clones its list of offsets, and the capture keeps the old list.
  *
  * Invariants:
  * - Range n has the keys from `#starts[n]` up to, but not including, `#starts[n + 1]`. `#starts[0]` is "".

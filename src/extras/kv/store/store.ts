@@ -336,7 +336,7 @@ export class KvStore implements StateMachine<KvAnswer> {
   }
 
   async *#encode(image: KvImage, appliedBytes: number): AsyncGenerator<Uint8Array, void, void> {
-    // With a queue of its own, a snapshot does not wait behind clients, while the log piles up.
+    // A snapshot gets a queue of its own. If it waited behind the clients' work, the log would pile up meanwhile.
     yield* encodeImage(image, new WorkQueue());
     this.#savedBytes = Math.max(this.#savedBytes, appliedBytes);
   }
@@ -352,8 +352,8 @@ export class KvStore implements StateMachine<KvAnswer> {
   }
 
   /**
-   * Like `restore`, for a snapshot in pieces, which may be larger than any one array. A node calls this method. If a
-   * subclass overrides only `restore`, the node's pieces are joined and passed to that.
+   * Like `restore`, for a snapshot in chunks, which may be larger than any one array. A node calls this method. If a
+   * subclass overrides only `restore`, the node's chunks are joined and passed to that.
    */
   async restoreFrom(chunks: AsyncIterable<Uint8Array> | Iterable<Uint8Array>): Promise<void> {
     const base = KvStore.prototype;
