@@ -24,7 +24,7 @@ interface Manifest {
 }
 
 const names = {
-  // The shell has no windows to draw, which saves a quarter of the time of the site's tests.
+  // The headless shell comes first. It draws no windows, which saves a quarter of the time of the site's tests.
   chromium: [
     "chromium-headless-shell",
     "chromium",

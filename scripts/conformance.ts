@@ -1,7 +1,7 @@
-// `npm run conformance`: runs the tests named after Go's own programs and tests. Prints for each name whether
-// it holds, in which kinds of goroutines, and why some do not apply. Exits with 0 if every name holds. `--
-// --report FILE` evaluates an existing JSON report of vitest instead of running the tests, and leaves out the sections
-// whose folder that run has left out.
+// `npm run conformance`: runs the tests named after Go's own programs and tests. For each Go test, it prints whether
+// our ports of it pass ("hold") with each kind of goroutine, or why it does not apply. Exits with 0 if all of them
+// hold. `-- --report FILE` evaluates an existing JSON report of vitest instead of running the tests, and leaves out the
+// sections whose folder that run has left out.
 
 import { existsSync } from "node:fs";
 import { mkdtemp, readFile, rm } from "node:fs/promises";

@@ -1,5 +1,6 @@
-// Prints the longest delay of a node's event loop, the time and the peak memory of each of its chores: with two million
-// small keys, with large values up to the quota, and with a tenth of each. Every load gets a process of its own.
+// Measures how much each maintenance operation disturbs a node of the store: the longest delay of its event loop, the
+// time taken and the peak memory. The loads are two million small keys, large values up to the quota, and a tenth of
+// each. Every load gets a process of its own.
 
 import { spawnSync } from "node:child_process";
 import { mkdtemp, rm } from "node:fs/promises";

@@ -54,7 +54,8 @@ await checkout.install(current);
 const results = await checkout.test((await checkout.testFiles()).filter(isSelected));
 const typeErrors = await checkout.typeErrors();
 
-// Only a failure needs a comparison: it counts if the test can pass through public names at all.
+// A test may fail merely because it uses an internal name. So run the files with failures again, against the release's
+// own package. A failure counts only if the test passes there.
 await checkout.install(checkout.tarball);
 const differences = brokenTests(await checkout.test(suspectFiles(results)), results);
 const ownTypeErrors = await checkout.typeErrors();

@@ -4,7 +4,7 @@
 import { readArguments, wholeNumber } from "../src/tools/cli/command-line.ts";
 import { seeded, soak } from "../test/workers/soak/soak.ts";
 
-/** The number of threads to kill in one scene. A scene ends early if a channel breaks. */
+/** The number of threads to kill in one run (a `scene`). A run ends early if a channel breaks. */
 const KILLS = 20;
 const CAPACITIES = [0, 1, 64] as const;
 

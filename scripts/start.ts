@@ -117,7 +117,7 @@ async function writePaper(
   display: Display,
   output: Output,
 ): Promise<number> {
-  // Loaded only now, since the first answer would wait for them.
+  // Loaded only now, so that loading them does not delay the first result.
   const { gatherPageData } = await import("../site/page-data.ts");
   const { reportFiles } = await import("../site/report.ts");
   const table = stylesTable(results);

@@ -3,7 +3,8 @@
 // Invariants:
 // - A run that fails without a failed test, because of a file that does not load, an uncaught error or no tests at all,
 //   counts as one failure.
-// - A test that is left to another part (test/selection.ts) is not counted, provided that the other part will find it.
+// - The tests are divided into parts, such as quick and long (test/selection.ts). A test that belongs to another part
+//   is not counted. If that part would not find it, this run fails.
 // - In CI, a long test that could not run has failed. The other parts have failed if they print a warning or a stack
 //   trace, which a newcomer would take for a fault.
 

@@ -1,4 +1,5 @@
-// The names that the package offers, as the compiler sees them: exports, and their members, inherited ones included.
+// Lists the package's public names, so that tests can detect a removal. The compiler supplies them: all exports, and
+// their members, inherited ones included.
 
 import { readFileSync } from "node:fs";
 import { join } from "node:path";

@@ -1,11 +1,13 @@
-// Joins compiled modules into one chunk for each layer, so that all entry points share one runtime. Rollup does it,
-// since esbuild turns each top-level `const` into a `var`, and both it and Rolldown export getters from CommonJS,
-// which make each use of an import a call.
+// Joins compiled modules into one chunk for each layer, so that all entry points share one runtime. It uses Rollup,
+// because esbuild turns each top-level `const` into a `var`, and because esbuild and Rolldown both export getters from
+// CommonJS, which turn each use of an import into a function call.
 
 import { dirname, isAbsolute, relative, resolve, sep } from "node:path";
 import { type Plugin, rollup } from "rollup";
 
-/** The chunk of a module is the first that matches its path. src/runtime/panic.ts knows the name of the core. */
+/**
+ * The chunk of a module is the first that matches its path. src/runtime/panic.ts depends on the name of the core chunk.
+ */
 const CHUNKS: readonly (readonly [name: string, paths: RegExp])[] = [
   // On its own, so that only the entry points that need it load it, and before the libraries that they import.
   ["text-codecs", /^runtime\/platform\/text-codecs$/],

@@ -1,11 +1,13 @@
-// A target of `npm run test:package`, and the attempts to use it.
+// The types and helpers of `npm run test:package`. A target is a runtime, browser or tool in which the package must
+// work. An attempt is one check in a target, such as importing the package or bundling a program.
 
 import { type Command, type Ending, runCommand } from "../command.ts";
 
 /** The folder in which a target is tested. */
 export interface Place {
   /**
-   * Has the programs, those for Node also as .cjs, and the files of test/adopters/workers and of this target.
+   * Contains the programs of test/runtimes, some also as .cjs, and the files of test/adopters/workers and of this
+   * target.
    */
   readonly folder: string;
   /** Returns the path of an installed program. */

@@ -1,4 +1,5 @@
-// The install instructions of docs/where-it-works.md, carried out from its own text with each package manager.
+// Tests the install instructions: reads the commands from docs/where-it-works.md and runs them with each package
+// manager.
 
 import { chmod, mkdir, readdir, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
@@ -80,7 +81,7 @@ async function runAll(
   return { name, passed: true, output: all };
 }
 
-/** The project lies beside that of the other targets, whose copy of the package must not be found. */
+/** Returns a folder outside the other targets' project, so that Node cannot resolve the package to their copy. */
 function projectOf(name: string, folder: string): string {
   return join(folder, "../..", name.replaceAll(/\W+/g, "-"));
 }

@@ -1,4 +1,4 @@
-// The programs of test/runtimes and the package's command, with the ends that they must have in each runtime.
+// Runs the programs of test/runtimes and the package's command in a runtime, and checks their exit status and output.
 
 import { freePorts } from "../../test/free-ports.ts";
 import type { Command } from "../command.ts";

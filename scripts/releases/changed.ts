@@ -1,4 +1,5 @@
-// Tells which tests of a release have changed since. The others run anyway, on today's sources.
+// Finds the tests of a release that differ from today's. `--changed` skips the others, since the ordinary test run
+// already covers them.
 
 import { existsSync, readFileSync } from "node:fs";
 import { join, posix } from "node:path";
@@ -8,7 +9,7 @@ const RELATIVE_PATH = /"(\.\.?\/[^"]+\.\w+)"/g;
 
 /** Reports whether `file`, or a file in `test` that it names directly or indirectly, differs between the two folders. */
 export function hasChanged(file: string, release: string, current: string): boolean {
-  // A set visits what is added to it meanwhile, and each path once.
+  // Iterating over a Set also visits the paths added during the loop, each of them once.
   const paths = new Set([file]);
   for (const path of paths) {
     const [before, now] = [release, current].map((root) => textOf(join(root, path)));

@@ -11,7 +11,10 @@ import { writeFacades } from "./facades.ts";
 const libraryTests =
   /^test\/(conformance|context|csp|interop|observe|parallel|pipeline|raft|runtime|sync|testing|threading|time)\/.*(?<!\.long|\.seeds)\.test\.ts$/;
 
-/** The tests of commands, NATS, workers and clusters, which run although they are long. Their neighbours use internal names, or take minutes. */
+/**
+ * The tests of commands, NATS, workers and clusters, which run although they are long. The other tests in those folders
+ * use internal names, or take minutes.
+ */
 const longTests: readonly RegExp[] = [
   /^test\/cli\/(command-line|examples\/command|main|metrics|raft-[\w-]+|simulate)\.test\.ts$/,
   /^test\/nats\/(lease|options|queue|refusals\.long)\.test\.ts$/,
@@ -150,7 +153,8 @@ export class Checkout {
       include: ["test", "examples", "wrong.ts"],
     };
     await writeFile(join(this.#root, "tsconfig.uses.json"), JSON.stringify(config));
-    // The compiler checks no types after an error of syntax, and a package without types would fit every use.
+    // Plant a type error, to prove that types are really checked. The compiler checks none after a syntax error, and a
+    // package without types would accept every use.
     const wrong = 'import { chan } from "goroutine-kit";\nchan<number>().send("text");\n';
     await writeFile(join(this.#root, "wrong.ts"), wrong);
     const tsc = [process.execPath, "node_modules/typescript/bin/tsc", "--pretty", "false"];

@@ -1,5 +1,6 @@
-// The facades of a release's commands. Its tests call them as functions, which are not public. So each of these starts
-// the installed package's program instead, and passes on arguments, environment, output, interruption and exit status.
+// The facades (see facades.ts) for a release's commands. The release's tests call each command as a function, but those
+// functions are not public. So each facade starts the installed package's program instead, and forwards the arguments,
+// environment, output, interruption and exit status.
 
 /** A module beside the facades. */
 export const commandModule = `

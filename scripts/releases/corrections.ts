@@ -1,5 +1,5 @@
 // The releases, and those of their tests that no longer hold. A test belongs here only if it expects a wrong result,
-// which the entry names. For any other difference, mend the package.
+// which the entry names. For any other difference, fix the package.
 
 /** From the first to the last. */
 export const releases: readonly string[] = [

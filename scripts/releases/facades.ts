@@ -1,4 +1,6 @@
-// Replaces the sources of a release by facades of the installed package, so that its tests reach only public names.
+// Lets the tests of an old release run against another version of the package. Those tests import files from src, so
+// each of these files is replaced by a facade: a module with the same exports, which re-exports the public ones from
+// the installed package. The tests can then reach only public names.
 //
 // Invariant: a facade has every export of its module. A public one comes from the package, and a constant made of
 // literals keeps its value. Any other throws when it is used, except for the commands and a few helpers of the tests.
@@ -12,7 +14,10 @@ import { commandFacades, commandModule } from "./commands.ts";
 /** The start of the error that the use of an internal name throws. */
 export const INTERNAL = "not public: ";
 
-/** Importing, extending and destructuring are no uses, since a file of tests may do so for only one of them. */
+/**
+ * The source of the fake that replaces an internal name. It throws when it is called or assigned to. Importing,
+ * extending and destructuring it do not throw, since a test file may do that for the sake of just one of its tests.
+ */
 const internalModule = `
 export function internal(name: string): any {
   function refuse(): never {
