@@ -3,7 +3,7 @@
  *
  * A rejected promise must be handled in the same iteration of the event loop, but an errgroup or a source of a channel
  * may be asked long after it has failed. So its error is reported only when it is garbage-collected or the process
- * exits. The comment on `GroupOptions` in csp/sync/errgroup.ts has the rule for which errors count.
+ * exits. The comment on `GroupOptions` in csp/sync/errgroup-options.ts has the rule for which errors count.
  *
  * Invariants:
  * - An error is reported at most once, and never after `noteWait`.
