@@ -204,17 +204,20 @@ describe.runIf(hasBrowser)("the site", () => {
     expect(Math.max(...tops) - Math.min(...tops)).toBeLessThan(40);
   });
 
-  it("keeps a guide's outline in view, and copies its programs", async () => {
+  it("keeps a guide's outline in view, and copies its commands and programs", async () => {
     const permissions = ["clipboard-read", "clipboard-write"];
     const { page } = await site.open("guides/tutorial.html", {
       ...SCREENS[0],
       permissions,
       reducedMotion: "reduce",
     });
-    await page.getByRole("button", { name: "Copy" }).first().click();
-    await page.getByText("Copied", { exact: true }).waitFor();
-    const copied = await page.evaluate(() => navigator.clipboard.readText());
-    expect(await readFile("docs/tutorial.md", "utf8")).toContain(`\`ts\n${copied}\``);
+    for (const [i, fence] of ["sh", "sh", "ts"].entries()) {
+      const button = page.locator(".actions button").nth(i);
+      await button.click();
+      await button.getByText("Copied", { exact: true }).waitFor();
+      const copied = await page.evaluate(() => navigator.clipboard.readText());
+      expect(await readFile("docs/tutorial.md", "utf8")).toContain(`\`${fence}\n${copied}\``);
+    }
     await page.locator(".outline a").nth(5).click();
     await page.waitForFunction(() => scrollY > 1000);
     expect((await page.locator(".outline").boundingBox())?.y).toBe(0);
