@@ -26,6 +26,9 @@ const CHUNKS: readonly (readonly [name: string, paths: RegExp])[] = [
  * file beside its own, be started as a program, or import a module that imports it.
  */
 const COMMAND_CHUNKS: typeof CHUNKS = [
+  ["benchmark", /^tools\/benchmark\/(?:[^/]+$|report\/)/],
+  ["benchmark-raft", /^tools\/benchmark\/raft\/(?!child$|full-rafts$)/],
+  ["checker-skeleton", /^tools\/checker\/skeleton\//],
   ["checker-judging", /^tools\/checker\/(?:faults|properties|report)\//],
   ["checker-remote", /^tools\/checker\/remote\//],
   ["metrics", /^tools\/metrics\//],

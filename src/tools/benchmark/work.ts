@@ -15,6 +15,7 @@ export const DROPS = "drops a commit";
  * near 1 if one client is served while the others starve.
  */
 export const IN_FLIGHT = "clients in flight";
+export const LEADER_CHANGES = "leader changes";
 
 /** The factor by which two amounts of the same work may differ. */
 const TOLERANCE = 1.05;

@@ -4,9 +4,9 @@ import { samplesBeside } from "../report/findings.ts";
 import type { Caveat, MetricStyle } from "../report/presentation.ts";
 import { MEAN_LATENCY } from "../report/uneven.ts";
 import type { SubjectResult } from "../results.ts";
-import { BYTES, MESSAGES } from "../work.ts";
+import { BYTES, LEADER_CHANGES, MESSAGES } from "../work.ts";
 import { isSaturated } from "./offered-load.ts";
-import { ACHIEVED, LATENESS, LEADER_CHANGES, P99_LATENCY, QUEUED, STALLS } from "./outcomes.ts";
+import { ACHIEVED, LATENESS, P99_LATENCY, QUEUED, STALLS } from "./outcomes.ts";
 
 /** The parameters of the load, which failover and idle memory do not have. */
 const LOAD_KEYS: readonly string[] = ["clients", "bytes"];

@@ -10,7 +10,15 @@ import {
   type SubjectPlan,
   type Unit,
 } from "../row.ts";
-import { BYTES, DROPS, IN_FLIGHT, MESSAGES, ONE_OPERATION, workOf } from "../work.ts";
+import {
+  BYTES,
+  DROPS,
+  IN_FLIGHT,
+  LEADER_CHANGES,
+  MESSAGES,
+  ONE_OPERATION,
+  workOf,
+} from "../work.ts";
 import { type CommitsLine, LATENCY_SHARES } from "./load.ts";
 import type { FailoverLine, MemoryLine } from "./process.ts";
 import { type ClusterConfig, configIn } from "./rows.ts";
@@ -21,7 +29,6 @@ export const ACHIEVED = "achieved rate";
 export const LATENESS = "p99 lateness";
 export const STALLS = "stalls";
 export const QUEUED = "queued delivery";
-export const LEADER_CHANGES = "leader changes";
 
 export function outcomeOf(row: RowPlan, subject: SubjectPlan, lines: readonly object[]): Measured {
   const config = configIn(row);

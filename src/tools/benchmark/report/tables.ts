@@ -1,11 +1,10 @@
 /** The tables of a suite's results. Invariant: an undecided ratio is shown only as its interval. */
 
 import { type Parameter, settingText, valueIn } from "../parameters.ts";
-import { LEADER_CHANGES } from "../raft/outcomes.ts";
 import type { Answer, RowResult, SubjectResult } from "../results.ts";
 import type { Pair, Setting, SideBySide } from "../row.ts";
 import { sum } from "../statistics.ts";
-import { BYTES, MESSAGES } from "../work.ts";
+import { BYTES, LEADER_CHANGES, MESSAGES } from "../work.ts";
 import { floorOf } from "./answers.ts";
 import {
   type Findings,
