@@ -6,7 +6,7 @@
 
 import type { Action } from "./actions.ts";
 import type { Beat, Chunk, Flight, Moment, Style } from "./recording.ts";
-import type { Order, Report } from "./worker.ts";
+import type { Report, WorkerRequest } from "./worker.ts";
 
 /** A beat with the number of steps and lock acquisitions of its node so far. */
 export interface CountedBeat extends Beat {
@@ -109,7 +109,7 @@ export class History {
     this.#order({ untilMs: this.#wantedMs });
   }
 
-  #order(order: Order): void {
+  #order(order: WorkerRequest): void {
     this.#options.worker.postMessage(order);
   }
 

@@ -9,7 +9,7 @@ import type { Chunk, Style } from "./recording.ts";
 import { runCluster } from "./run-cluster.ts";
 
 /** A request for a new run, or for more of the current one. */
-export type Order =
+export type WorkerRequest =
   | {
       readonly run: number;
       readonly style: Style;
@@ -34,7 +34,7 @@ function tell(report: Report): void {
   self.postMessage(report);
 }
 
-async function carryOut(order: Extract<Order, { readonly run: number }>): Promise<void> {
+async function carryOut(order: Extract<WorkerRequest, { readonly run: number }>): Promise<void> {
   if (run !== order.run) return;
   try {
     await runCluster({
@@ -57,7 +57,7 @@ async function carryOut(order: Extract<Order, { readonly run: number }>): Promis
   }
 }
 
-self.onmessage = ({ data }: MessageEvent<Order>) => {
+self.onmessage = ({ data }: MessageEvent<WorkerRequest>) => {
   untilMs = data.untilMs;
   if ("run" in data) {
     run = data.run;

@@ -9,7 +9,7 @@
  */
 
 import { html } from "../browser/dom.ts";
-import type { Answer, Order } from "./worker.ts";
+import type { Answer, WorkerRequest } from "./worker.ts";
 
 /** Defined by the build: the worker's code. */
 declare const PLAYGROUND_WORKER: string;
@@ -30,7 +30,7 @@ const SILENCE_MS = 5000;
 const STUCK = `The program was stopped after ${SILENCE_MS / 1000} seconds: it probably has a loop without an await, which never lets other goroutines run.`;
 
 /** Runs `order` and passes on its answers. The returned function ends the run; no answer follows it. */
-export function runInSandbox(order: Order, take: (answer: Answer) => void): () => void {
+export function runInSandbox(order: WorkerRequest, take: (answer: Answer) => void): () => void {
   const frame = html("iframe", { sandbox: "allow-scripts", srcdoc: FRAME, hidden: "" });
   const { port1, port2 } = new MessageChannel();
   let guard = 0;

@@ -4,7 +4,7 @@ import { compile, HEADER_LINES, lineOf } from "./program.ts";
 import { type Recorded, record } from "./run.ts";
 import { type Search, search } from "./search.ts";
 
-export interface Order {
+export interface WorkerRequest {
   readonly source: string;
   readonly seed: number;
   /** The number of seeds to search, as for `explore`. */
@@ -17,7 +17,7 @@ export type Answer =
   | ({ readonly kind: "outcomes" } & Search)
   | { readonly kind: "refused"; readonly reason: string; readonly line?: number | undefined };
 
-async function carryOut({ source, seed, seeds }: Order): Promise<void> {
+async function carryOut({ source, seed, seeds }: WorkerRequest): Promise<void> {
   const tell = (answer: Answer) => self.postMessage(answer);
   tell({ kind: "started" });
   try {
@@ -42,4 +42,4 @@ function syntaxLineOf(error: unknown): number | undefined {
   return line;
 }
 
-self.onmessage = ({ data }: MessageEvent<Order>) => carryOut(data);
+self.onmessage = ({ data }: MessageEvent<WorkerRequest>) => carryOut(data);

@@ -8,9 +8,9 @@ import { CPU_PARTS, WORKLOAD_NAMES, WORKLOADS } from "../../bench/suites/paralle
 
 describe("a payload", () => {
   it.each(PAYLOADS)("of %s has the expected checksum", (payload) => {
-    const { make, weigh } = KINDS[payload];
+    const { make, checksumOf } = KINDS[payload];
     let sum = 0;
-    for (let i = 0; i < 70_000; i++) sum += weigh(make(i));
+    for (let i = 0; i < 70_000; i++) sum += checksumOf(make(i));
     expect(sum).toBe(weightOf(payload, 70_000));
   });
 });

@@ -20,7 +20,7 @@ export interface SmallObject {
 /** One kind of payload. */
 export interface Kind<T> {
   make(i: number): T;
-  weigh(value: T): number;
+  checksumOf(value: T): number;
 }
 
 // Reuses one buffer, since a send copies it, and creating one costs as much as a send.
@@ -32,15 +32,16 @@ function bytes(length: number): Kind<Uint8Array> {
       made[length - 1] = i >> 8;
       return made;
     },
-    weigh: (value) => (value[0] as number) + (value[length - 1] as number) * 256 + value.length,
+    checksumOf: (value) =>
+      (value[0] as number) + (value[length - 1] as number) * 256 + value.length,
   };
 }
 
-const int: Kind<number> = { make: (i) => i, weigh: (value) => value };
+const int: Kind<number> = { make: (i) => i, checksumOf: (value) => value };
 
 const object: Kind<SmallObject> = {
   make: (i) => ({ id: i, name: "goroutine", active: true, scores: [i, 1] }),
-  weigh: ({ id, name, active, scores }) =>
+  checksumOf: ({ id, name, active, scores }) =>
     active ? id + name.length + (scores[0] as number) + (scores[1] as number) : Number.NaN,
 };
 
@@ -58,7 +59,7 @@ const mixed: Kind<Mixed> = {
     if (i % 4 === 2) return { kind: "move", to: { x: i, y: 2 } };
     return { kind: "tag", at: i, tags: ["red", "green", "blue"] };
   },
-  weigh(value) {
+  checksumOf(value) {
     if (value.kind === "ping") return value.id;
     if (value.kind === "get") return value.request + value.key.length;
     return value.kind === "move" ? value.to.x + value.to.y : value.at + value.tags.length;

@@ -79,7 +79,7 @@ export class ProcessesCluster implements Cluster {
   }
 
   /** Counts the applied commands from the keys: each holds the sequence number of its client's latest one. */
-  async tallies(): Promise<readonly Digest[]> {
+  async digests(): Promise<readonly Digest[]> {
     const entries = await this.#connected().list("client-", { limit: 1_000 });
     const count = entries.reduce((sum, { value }) => sum + sequenceOf(value), 0);
     return [{ count, disorder: 0, sum: 0 }];

@@ -75,7 +75,7 @@ export class RemoteCluster implements Cluster {
     go(() => leader.ask({ ask: "stop" }));
   }
 
-  tallies(): Promise<readonly Digest[]> {
+  digests(): Promise<readonly Digest[]> {
     return this.#askAll<Digest>({ ask: "digest" });
   }
 

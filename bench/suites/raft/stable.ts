@@ -20,7 +20,7 @@ export async function keepsLeader(cluster: Cluster): Promise<boolean> {
     await sleep(STABLE_HEARTBEATS * heartbeatMsOf(cluster.settings));
     if ((await cluster.leader()) !== first) return false;
     await cluster.propose(commandOf(0, 2));
-    await settled(() => cluster.tallies(), 2);
+    await settled(() => cluster.digests(), 2);
     return (await cluster.leader()) === first;
   } catch {
     return false;

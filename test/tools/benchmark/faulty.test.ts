@@ -59,13 +59,13 @@ it.each(["csp", "threads"] as const)(
     cluster.deaf = await awaitLeader(cluster);
     const loading = cluster.load({ isMeasured: true, clients: 4, each: 3 });
     await expect
-      .poll(async () => (await cluster.tallies()).some(({ count }) => count > 4), {
+      .poll(async () => (await cluster.digests()).some(({ count }) => count > 4), {
         timeout: 20_000,
       })
       .toBe(true);
     cluster.deaf = 0;
     expect((await loading).commits).toBe(12);
-    await settled(() => cluster.tallies(), 16);
+    await settled(() => cluster.digests(), 16);
     expect((await cluster.traffic()).elections).toBeGreaterThan(elections);
   },
 );
@@ -75,7 +75,7 @@ it("loses messages only while it is measured", async () => {
   const lostIn = async (isMeasured: boolean): Promise<number> => {
     const before = (await cluster.traffic()).messages - cluster.received;
     await cluster.load({ isMeasured, clients: 1, each: 30 });
-    await settled(() => cluster.tallies(), isMeasured ? 60 : 30);
+    await settled(() => cluster.digests(), isMeasured ? 60 : 30);
     return (await cluster.traffic()).messages - cluster.received - before;
   };
   expect(await lostIn(false)).toBe(0);
@@ -86,7 +86,7 @@ it("ends a turn in which nothing commits, and reports the stall", async () => {
   const cluster = await started({ loss: 1 });
   const loaded = await cluster.load({ isMeasured: true, clients: 4, each: 1 });
   expect(loaded).toMatchObject({ commits: 4, hasStalled: true });
-  await settled(() => cluster.tallies(), 4);
+  await settled(() => cluster.digests(), 4);
 });
 
 it("draws losses at the given rate, independently for each link", () => {

@@ -66,13 +66,13 @@ const pingPong = (size: number): Promise<number> => {
 };
 
 const stream: Abilities["stream"] = (capacity, payload) => (size) => {
-  const { weigh } = KINDS[payload];
+  const { checksumOf } = KINDS[payload];
   const credit = capacity === 0 ? 1 : capacity / 2;
   const port = start(0, "produce", payload, size, Math.max(1, capacity));
   let received = 0;
   let sum = 0;
   return until(port, (value) => {
-    sum += weigh(value);
+    sum += checksumOf(value);
     if (++received === size) return sum;
     if (received % credit === 0) port.postMessage(credit);
     return undefined;

@@ -22,11 +22,11 @@ const pingPong = async (size: number): Promise<number> => {
 };
 
 const stream: Abilities["stream"] = (capacity, payload) => async (size) => {
-  const { weigh } = KINDS[payload];
+  const { checksumOf } = KINDS[payload];
   const values = sharedChan<unknown>(capacity);
   const producing = produce(values, payload, size);
   let sum = 0;
-  for (let i = 0; i < size; i++) sum += weigh(values.tryRecv() ?? (await values.recv()));
+  for (let i = 0; i < size; i++) sum += checksumOf(values.tryRecv() ?? (await values.recv()));
   await producing;
   return sum;
 };

@@ -25,11 +25,11 @@ const pingPong = async (size: number): Promise<number> => {
 };
 
 const stream: Abilities["stream"] = (capacity, payload) => async (size) => {
-  const { weigh } = KINDS[payload];
+  const { checksumOf } = KINDS[payload];
   const values = sharedChan<unknown>(capacity);
   const producing = produceBlocking(values, payload, size);
   let sum = 0;
-  for (let i = 0; i < size; i++) sum += weigh(values.recvSync());
+  for (let i = 0; i < size; i++) sum += checksumOf(values.recvSync());
   await producing;
   return sum;
 };

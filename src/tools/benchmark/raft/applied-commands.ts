@@ -131,14 +131,14 @@ const TIMEOUT_MS = 20_000;
 
 /** Waits until all nodes have applied `expected` commands. Throws AppliedCommandsError if their digests differ. */
 export async function settled(
-  tallies: () => Promise<readonly Digest[]>,
+  digests: () => Promise<readonly Digest[]>,
   expected: number,
 ): Promise<void> {
   const endMs = performance.now() + TIMEOUT_MS;
-  let found = await tallies();
+  let found = await digests();
   while (found.some(({ count }) => count < expected) && performance.now() < endMs) {
     await sleep(1);
-    found = await tallies();
+    found = await digests();
   }
   const [first] = found;
   for (const { count, disorder, sum } of found)

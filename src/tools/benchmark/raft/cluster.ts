@@ -77,7 +77,7 @@ export interface Cluster extends Loadable {
   /** Stops the leader without waiting for it. */
   stopLeader(): void;
   /** Returns a digest of the commands that each running node has applied. */
-  tallies(): Promise<readonly Digest[]>;
+  digests(): Promise<readonly Digest[]>;
   /** Starts to count the bytes of messages. This slows the cluster, since each message must be encoded. */
   startCountingBytes(): Promise<void>;
   traffic(): Promise<TrafficWithBytes>;

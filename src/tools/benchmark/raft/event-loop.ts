@@ -79,7 +79,7 @@ export class EventLoopCluster implements Cluster {
     this.#stopping = leader.node.stop();
   }
 
-  async tallies(): Promise<readonly Digest[]> {
+  async digests(): Promise<readonly Digest[]> {
     return this.#members.map(({ appliedCommands }) => appliedCommands.digest);
   }
 

@@ -112,9 +112,9 @@ export class FaultyCluster extends EventLoopCluster {
     super.stopLeader();
   }
 
-  override tallies(): Promise<readonly Digest[]> {
+  override digests(): Promise<readonly Digest[]> {
     this.#setFaults(false);
-    return super.tallies();
+    return super.digests();
   }
 
   override async traffic(): Promise<TrafficWithBytes> {

@@ -124,7 +124,7 @@ async function measureCommits(cluster: Cluster, alone: LoadAlone): Promise<Commi
     const bytes = (await cluster.traffic()).bytes - before.bytes;
     withBytes.push({ ...line, bytes: Math.round((bytes * commits) / (clients * each)) });
   }
-  await settled(() => cluster.tallies(), proposed);
+  await settled(() => cluster.digests(), proposed);
   await cluster.stop();
   return withBytes;
 }
@@ -156,7 +156,7 @@ async function measureFailover(cluster: Cluster): Promise<FailoverLine> {
   await awaitLeader(cluster);
   await cluster.propose(commandOf(0, 2));
   const failoverMs = performance.now() - stoppedMs;
-  await settled(() => cluster.tallies(), 2);
+  await settled(() => cluster.digests(), 2);
   await cluster.stop();
   return { electMs, failoverMs };
 }
