@@ -66,9 +66,9 @@ export class DroppedTimers {
     const again = await replay();
     // State that makes a run fail cannot cause a false pass, and repeat.ts reports it.
     if ("error" in again) return;
-    const restarted = new Set(again.dropped.map(({ kind }) => kind));
+    const droppedAgain = new Set(again.dropped.map(({ kind }) => kind));
     for (const timer of unchecked)
-      if (timer.isPending && !restarted.has(timer.kind)) await this.#makeUpFor(name, timer);
+      if (timer.isPending && !droppedAgain.has(timer.kind)) await this.#makeUpFor(name, timer);
   }
 
   #missedBy(ended: Attempt<unknown>) {
@@ -92,17 +92,17 @@ export class DroppedTimers {
     else await this.#fire(name, timer, firings.longestDelayMs, 0);
   }
 
-  /** Fires a timeout at `atMs` in a run of its own. If it ends cleanly, later runs fire its kind up to `reachedMs`. */
-  async #fire(name: string, timer: Timeout, reachedMs: number, atMs: number): Promise<void> {
+  /** Fires a timeout at `atMs` in a run of its own. If it ends cleanly, later runs fire its kind up to `longestDelayMs`. */
+  async #fire(name: string, timer: Timeout, longestDelayMs: number, atMs: number): Promise<void> {
     const { kind } = timer;
     const fire = async () => {
       if (atMs > 0) await new Promise<void>((resolve) => startTimer(atMs, resolve));
       timer.fire();
     };
     const ended = await attempt(seeded(0), fire, this.#options);
-    const isRestarted = timer.isPending || ended.dropped.some((each) => each.kind === kind);
-    if (isRestarted || "error" in ended) warn(name, timer);
-    else firedAtEnd.set(kind, reachedMs);
+    const hasRestartedItself = timer.isPending || ended.dropped.some((each) => each.kind === kind);
+    if (hasRestartedItself || "error" in ended) warn(name, timer);
+    else firedAtEnd.set(kind, longestDelayMs);
   }
 }
 

@@ -173,10 +173,10 @@ export function withTimeoutCause(
   if (timeoutMs === Number.POSITIVE_INFINITY) return withCancel(above);
   const dueMs = wallTime() + timeoutMs;
   const source = deadlineSourceOf(above);
-  const isLater = endsBefore(source, dueMs);
+  const parentEndsFirst = endsBefore(source, dueMs);
   // If the parent's deadline is earlier and cannot move, the parent always ends first, so the child needs no timer.
-  if (isLater && !mayMove(source)) return withCancel(above);
-  const ctx = isLater ? new CancelContext(above) : new TimeoutContext(above, dueMs);
+  if (parentEndsFirst && !mayMove(source)) return withCancel(above);
+  const ctx = parentEndsFirst ? new CancelContext(above) : new TimeoutContext(above, dueMs);
   propagate(ctx);
   expire(ctx, timeoutMs, cause);
   return [ctx, cancelFunc(ctx)];

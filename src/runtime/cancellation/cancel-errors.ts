@@ -92,12 +92,14 @@ export type Verdict = "cancellation" | "doubtful" | "failure";
  */
 export function judge(error: unknown, reasons: readonly unknown[]): Verdict {
   if (reasons.includes(error)) return "cancellation";
-  const isCancelled = (part: unknown) =>
-    (part !== undefined && reasons.includes(part)) || looksCancelled(part) || saysCancelled(part);
-  if (!consistsOf(error, isCancelled)) {
+  const isDueToCancel = (part: unknown) =>
+    (part !== undefined && reasons.includes(part)) ||
+    hasCancelNameOrCode(part) ||
+    hasCancelMessage(part);
+  if (!consistsOf(error, isDueToCancel)) {
     // PostgreSQL uses this code for its own timeouts too. Only the message tells them apart, and it may be translated.
     const mayBeRequested = codeOf(error) === QUERY_CANCELED && !/timeout/.test(String(error));
-    return mayBeRequested || hasCancelledPart(error) ? "doubtful" : "failure";
+    return mayBeRequested || containsCancellation(error) ? "doubtful" : "failure";
   }
   // ECONNABORTED is the timeout of axios.
   const isTimeout = (part: unknown) => isDeadline(part) || codeOf(part) === "ECONNABORTED";
@@ -121,19 +123,19 @@ function consistsOf(error: unknown, test: (error: unknown) => boolean): boolean 
   return hasPassed;
 }
 
-function hasCancelledPart(error: unknown): boolean {
+function containsCancellation(error: unknown): boolean {
   const parts = new Set([error]);
   for (const part of parts) {
     // A SuppressedError joins the error of a cleanup with the original error, so both must contain a cancellation.
     if (nameOf(part) === "SuppressedError") {
       const { error: ofCleanUp, suppressed } = part as Record<string, unknown>;
       parts.add(ofCleanUp).add(suppressed);
-    } else if (!someCause(part, looksCancelled)) return false;
+    } else if (!someCause(part, hasCancelNameOrCode)) return false;
   }
   return true;
 }
 
-function looksCancelled(error: unknown): boolean {
+function hasCancelNameOrCode(error: unknown): boolean {
   if (isDeadline(error)) return true;
   try {
     const { name, message, code, constructor: kind } = error as Error & { code?: unknown };
@@ -145,7 +147,7 @@ function looksCancelled(error: unknown): boolean {
   }
 }
 
-function saysCancelled(error: unknown): boolean {
+function hasCancelMessage(error: unknown): boolean {
   try {
     const { message = error, code } = error as { message?: unknown; code?: unknown };
     if (typeof message !== "string") return false;

@@ -54,8 +54,8 @@ export function metrics(args: readonly string[], output: Output): Promise<number
 async function measured(paths: readonly string[]): Promise<Comparison[]> {
   const groups = paths.length === 0 ? usualGroups() : groupsUnder(paths);
   const comparisons = await compare(groups, await openMeasurer());
-  const together = allExamples(comparisons);
-  return together === undefined ? comparisons : [...comparisons, together];
+  const sumOfExamples = allExamples(comparisons);
+  return sumOfExamples === undefined ? comparisons : [...comparisons, sumOfExamples];
 }
 
 function usualGroups(): SourceGroup[] {

@@ -19,7 +19,7 @@ export class SessionTable {
     sessionLimits.maxResponses,
   );
   /** The sessions that were copied since the last capture. */
-  #own: WeakSet<object> = new WeakSet();
+  #unshared: WeakSet<object> = new WeakSet();
 
   /** Returns the table of a snapshot. Yields to the event loop now and then. */
   static async of(images: Iterable<SessionImage>): Promise<SessionTable> {
@@ -35,15 +35,15 @@ export class SessionTable {
   /** Must be called before a session changes. */
   own(id: number): void {
     const session = this.all.byId.get(id);
-    if (session === undefined || this.#own.has(session)) return;
+    if (session === undefined || this.#unshared.has(session)) return;
     const copy = { ...session, responses: new Map(session.responses) };
     this.all.byId.set(id, copy);
-    this.#own.add(copy);
+    this.#unshared.add(copy);
   }
 
   /** Returns the sessions of this moment, for one reader. */
   capture(): Iterable<SessionImage> {
-    this.#own = new WeakSet();
+    this.#unshared = new WeakSet();
     return imagesOf([...this.all.byId.keys()], [...this.all.byId.values()]);
   }
 }

@@ -69,9 +69,9 @@ function limitOf({ harness, timeoutMs }: Trial, entries = 0): number {
 async function expectLeader(trial: Trial): Promise<void> {
   const { history, harness, timeoutMs } = trial;
   const connected = connectedNodes(trial);
-  const wait = beginWait(trial);
+  const waitSoFar = beginWait(trial);
   const hasLeader = () =>
-    sentSince(history, Math.max(wait().fromMs, harness.now() - timeoutMs)).some(
+    sentSince(history, Math.max(waitSoFar().fromMs, harness.now() - timeoutMs)).some(
       ({ from, term, body }) =>
         body.kind === "AppendEntries" &&
         connected.some(({ id }) => id === from) &&
@@ -79,20 +79,20 @@ async function expectLeader(trial: Trial): Promise<void> {
     );
   if (await trial.until(hasLeader, limitOf(trial) / timeoutMs)) return;
   await trial.observeAll();
-  throw explainStall(history, connected, undefined, wait());
+  throw explainStall(history, connected, undefined, waitSoFar());
 }
 
 /** Waits until the client has its answer and every connected node has applied its command. */
 async function expectCommit(trial: Trial, client: Client): Promise<void> {
-  const wait = beginWait(trial);
+  const waitSoFar = beginWait(trial);
   if (await commits(trial, client)) return;
   await trial.observeAll();
-  const stall = explainStall(trial.history, connectedNodes(trial), client.command, wait());
+  const stall = explainStall(trial.history, connectedNodes(trial), client.command, waitSoFar());
   const mayBeSlowClient = stall.property === "No commit" && !client.isAcknowledged;
   if (!mayBeSlowClient) throw stall;
 
   const extraMs = EXTRA_MS[trial.harness.isVirtual ? "virtual" : "real"];
-  const deadlineMs = wait().toMs + extraMs;
+  const deadlineMs = waitSoFar().toMs + extraMs;
   // A commit that finishes long before the client's next retry is not slow, even if it had to wait for a heartbeat.
   const slowMs = Math.max(
     SLOW_COMMIT_TIMEOUTS * trial.timeoutMs,
@@ -101,9 +101,9 @@ async function expectCommit(trial: Trial, client: Client): Promise<void> {
   // A slow node may commit each attempt only after the client has given up on it. That is no bug if it works off its
   // backlog in the end, so keep waiting while commits are slow.
   for (;;) {
-    const latencyMs = commitLatency(trial.history, wait());
+    const latencyMs = commitLatency(trial.history, waitSoFar());
     if (latencyMs < slowMs) break;
-    if (wait().toMs > deadlineMs) throw overloaded(stall, latencyMs, wait());
+    if (waitSoFar().toMs > deadlineMs) throw overloaded(stall, latencyMs, waitSoFar());
     if (await trial.until(() => client.isAcknowledged, BASE_TIMEOUTS))
       return expectCommit(trial, client);
   }
@@ -146,11 +146,12 @@ function servesNewClient(trial: Trial): Promise<boolean> {
 async function expectStableLeader(trial: Trial): Promise<void> {
   const { leaders, nodes } = trial.safety;
   const latestTerm = () => Math.max(...nodes.map(({ term }) => term));
-  const wait = beginWait(trial);
+  const waitSoFar = beginWait(trial);
   const term = latestTerm();
   await trial.pause(trial.random.chance(0.05) ? 12 : 1.5);
   if (latestTerm() === term) return;
-  const isUnstable = () => leaders.size - wait().leadersBefore >= TOO_MANY_LEADERS;
-  if (await trial.until(isUnstable, BASE_TIMEOUTS)) throw repeatedElections(trial.safety, wait());
+  const isUnstable = () => leaders.size - waitSoFar().leadersBefore >= TOO_MANY_LEADERS;
+  if (await trial.until(isUnstable, BASE_TIMEOUTS))
+    throw repeatedElections(trial.safety, waitSoFar());
   await newGoal(trial)();
 }
