@@ -1,18 +1,31 @@
 /**
- * Keeps the timers that one run leaves pending from breaking the later runs of an exploration.
+ * Keeps the timers that one run leaves pending from breaking later runs. An exploration (`explore` or `exploreAll`)
+ * runs the program, which is the function under test, many times in one process. Each run has its own virtual clock,
+ * which starts at 0, and drops its pending timers when it ends. But the state of imported modules lives on.
  *
- * A run drops its pending timers when it ends. Suppose that a package caches `Date.now()`, starts a timeout to clear
- * the cache, and remembers that this timeout is pending. If the first run drops it, the package never starts another.
- * Its clock then stands still in all later runs, which may pass although they should fail.
+ * Suppose that a package caches `Date.now()`, starts a timeout of 1000 ms to clear the cache, and remembers that this
+ * timeout is pending. If run 1 drops it, the package never starts another. Its clock then stands still in all later
+ * runs, which may pass although they should fail. If run 1 ends at 300 ms, this file repairs that as follows:
+ * 1. Run 1 is repeated. A timer of the program would be started and dropped again. This one is not, so it belongs to
+ *    state outside the program.
+ * 2. It cannot simply be fired, since it might be a watchdog that exits the process. So it is only remembered.
+ * 3. Run 5 lasts 1200 ms, so the timeout should have fired during it. This file now calls its callback, in an extra run
+ *    that does nothing else. That clears the cache, and the exploration repeats run 5.
+ * 4. From then on, a run that ends with such a timeout pending calls its callback instead of dropping it (`firedAtEnd`
+ *    in event-loop.ts).
  *
- * Timers are of the same kind if their callbacks have the same name and source text. An exploration repeats a run that
- * drops a new kind of timer. If the repetition does not start that timer, it belongs to state outside the program:
- * - A timeout is fired once a run has reached it: one of its kind has fired, or a later run has outlasted it. If it
- *   neither restarts itself nor fails, its kind is fired at the end of every later run.
- * - A timer that repeats or restarts itself stays dropped, with a warning. In a later run, its function would see the
- *   objects of an earlier one and a clock that has gone back, and could fail a correct test.
+ * Step 4 is left out, with a warning, if the callback fails or starts its timer again. An interval is never fired, and
+ * gets the warning too. In a later run, the function of such a timer would see the objects of an earlier one and a
+ * clock that has gone back, and could fail a correct test.
  *
- * Invariant: a timer that no run has reached never fires. It may be a watchdog that exits the process.
+ * Terms:
+ * - Timers are of the same kind if their callbacks have the same name and source text. The kind is empty if the source
+ *   is unknown, as for a promise's `resolve`. Such timers are not checked.
+ * - A run has missed a remembered timeout if it lasted until that was due, or ended in a deadlock while that would have
+ *   kept a process alive.
+ * - A timeout is reached once a run has missed it, or if its own run has fired one of its kind with at least its delay.
+ *
+ * Invariant: a timeout that is not reached never fires.
  */
 
 import { startTimer } from "../runtime/clock.ts";
@@ -23,23 +36,30 @@ import type { Options } from "./options.ts";
 import { type Attempt, attempt } from "./run.ts";
 import { seeded } from "./switches.ts";
 
-/** The check of the runs of one exploration. */
+/**
+ * Deals with the dropped timers of one exploration. After each run, the caller first asks `hasMissed`. If so, it calls
+ * `fireMissed` and discards the run. Otherwise, if the run has passed and `hasNewKind` is true, it calls `check`.
+ */
 export class DroppedTimers {
   readonly #options: Options;
+  /** The kinds that `check` has dealt with. */
   readonly #checked = new Set<string>();
-  /** The remembered timeouts that no run has reached, each with the name of its run and its serial at that time. */
+  /**
+   * The remembered timeouts that are not reached yet. `name` is that of the run that dropped the timeout, for warnings.
+   * `serial` is the number that it had then. It gets a new one whenever its `refresh` is called.
+   */
   readonly #unreached = new Map<Timeout, { readonly name: string; readonly serial: number }>();
 
   constructor(options: Options) {
     this.#options = { ...options, transcript: null, leaks: "abandon" };
   }
 
-  /** Reports whether a run has outlasted a timeout of an earlier run, which `fireMissed` then deals with. */
+  /** Reports whether the run that has `ended` has missed a timeout of an earlier run. */
   hasMissed(ended: Attempt<unknown>): boolean {
     return this.#unreached.size > 0 && this.#missedBy(ended).length > 0;
   }
 
-  /** Fires the timeouts that a run has outlasted. They should have fired during that run, so the caller repeats it. */
+  /** Fires the timeouts that a run has missed. They should have fired during that run, so the caller repeats it. */
   async fireMissed(ended: Attempt<unknown>): Promise<void> {
     for (const [timer, { name, serial }] of this.#missedBy(ended)) {
       this.#unreached.delete(timer);
@@ -55,7 +75,10 @@ export class DroppedTimers {
     return this.#uncheckedOf(ended).length > 0;
   }
 
-  /** Checks the timers that the run called `name`, which has passed, has dropped. */
+  /**
+   * Repeats the run called `name`, which has passed, to find out which of its dropped timers belong to state outside
+   * the program. Those are the ones that the repetition neither clears nor drops again.
+   */
   async check(
     name: string,
     ended: Attempt<unknown>,
@@ -84,6 +107,14 @@ export class DroppedTimers {
     return dropped.filter(({ kind }) => kind !== "" && !this.#checked.has(kind));
   }
 
+  /**
+   * Deals with a dropped timer that belongs to state outside the program. `firings` describes the timers of its kind
+   * that fired in the run that dropped it. The cases are, in order:
+   * - It is an interval: warn.
+   * - None of its kind fired: remember it until a run misses it.
+   * - One of them started a timer, as a debounce does, or all had shorter delays, so that it is not reached: warn.
+   * - Otherwise it is reached: fire it now.
+   */
   async #makeUpFor(name: string, timer: Timeout): Promise<void> {
     const { firings, serial } = timer;
     if (timer.repeats) warn(name, timer);
@@ -92,7 +123,10 @@ export class DroppedTimers {
     else await this.#fire(name, timer, firings.longestDelayMs, 0);
   }
 
-  /** Fires a timeout at `atMs` in a run of its own. If it ends cleanly, later runs fire its kind up to `longestDelayMs`. */
+  /**
+   * Calls the callback of a timeout in an extra run, at the virtual time `atMs`. If it neither fails nor restarts the
+   * timer, each later run ends by firing its pending timeouts of this kind whose delay is at most `longestDelayMs`.
+   */
   async #fire(name: string, timer: Timeout, longestDelayMs: number, atMs: number): Promise<void> {
     const { kind } = timer;
     const fire = async () => {

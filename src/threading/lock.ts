@@ -1,5 +1,6 @@
 /**
- * Python's `threading.Lock`.
+ * Python's `threading.Lock`. The threads here are async functions that take turns on one event loop, not OS threads.
+ * So nothing can run between a test of `#locked` and the assignment that follows it.
  *
  * Invariants:
  * - No thread waits for the lock while it is unlocked.
@@ -45,6 +46,8 @@ export class Lock extends Lockable implements WaitedOn {
     if (timeoutMs !== undefined) return this.#acquireWithin(timeoutMs);
     if (this.#locked) return parkAsync(this.#queue, VALUE, new Held(this));
     this.#locked = true;
+    // The caller has the lock either way. But if the time slice is over, it resumes only in the next one, so that a
+    // loop of `acquire` calls cannot block the event loop.
     return proceed() ? Promise.resolve(new Held(this)) : postponedPromise(new Held(this));
   }
 
@@ -95,6 +98,7 @@ export class Lock extends Lockable implements WaitedOn {
 
   override [RELEASE_SAVE](): number {
     this.release();
+    // The number of times that it was acquired. Unlike an RLock, a Lock cannot be held more than once.
     return 1;
   }
 

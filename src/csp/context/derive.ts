@@ -2,9 +2,11 @@
  * The functions that derive a context from a parent: Go's `WithCancel`, `WithDeadline`, `WithValue` and their relatives.
  *
  * Invariants:
- * - An AbortSignal or a spread context serves as a parent too. It passes on its end, but no deadline and no values.
+ * - An AbortSignal serves as a parent too, and so does a copy such as `{ ...ctx }`, which has only the `signal` of the
+ *   context. Such a parent passes on its end, but no deadline and no values.
  * - A context ends at its own deadline or its parent's, whichever is earlier. Its timer is stopped when it ends.
- * - A timeout follows the monotonic clock, and a date the system's clock.
+ * - A timeout follows the monotonic clock, and a date the system's clock. The monotonic clock here is `wallTime()`,
+ *   which counts from the Unix epoch but ignores changes of the system's clock. Adding `skewMs()` turns it into a date.
  */
 
 import "../../runtime/dispose.ts";
@@ -85,7 +87,7 @@ function cancelFunc(ctx: CancelContext): CancelFunc {
  * Go's `context.Cause`: returns the reason for which `ctx` has ended, or undefined until then. It is the cause that
  * was given to the cancel function of `withCancelCause`, to `withDeadlineCause` or to `withTimeoutCause`, or the reason
  * of the AbortSignal of `contextFromSignal`, whether that ended `ctx` itself or a context above it. If there is none,
- * it is `ctx.err()`. The error of an errgroup counts as handled once this has returned it.
+ * it is `ctx.err()`. Once this has returned the error of an errgroup, that is no longer reported as unhandled.
  */
 export function cause(ctx: Context | Cancel): unknown {
   const context = asContext("cause", ctx);
@@ -121,6 +123,7 @@ export function withDeadlineCause(
   cause: unknown,
 ): [ctx: Context, cancel: CancelFunc] {
   const dateMs = toMs("withDeadline", deadline);
+  // A number may come from `now() + ms`, which is too late a date if the system's clock has been set back.
   if (typeof deadline === "number") warnIfNowIsNoDate();
   const above = asContext("withDeadline", parent);
   const parentMs = above.deadline() ?? Number.POSITIVE_INFINITY;
@@ -196,7 +199,8 @@ function mayMove(ctx: Context): boolean {
 
 /**
  * A context has a value for this key if its deadline may move, as a date does when the clock is set. Its descendants
- * then need their own timers, even if their deadlines are later.
+ * then need their own timers, even if their deadlines are later. Only the presence of a value matters: a subclass
+ * claims the key in `hasOwnValue`, and the `ownValue` that it inherits from CancelContext is never undefined.
  */
 export const MOVABLE_DEADLINE: object = {};
 
@@ -218,7 +222,8 @@ export function expire(
 }
 
 // Code on a worker thread often computes without yielding, so the timer cannot fire. The context therefore also checks
-// the clock whenever it is asked whether it has ended.
+// the clock whenever it is asked whether it has ended. `readsClock` is false if the one who asks is about to wait,
+// which lets the timer fire anyway.
 function pollTimer(
   ctx: CancelContext,
   timer: ClockTimer,
@@ -370,8 +375,8 @@ export function afterFunc(ctx: Context | Cancel, fn: () => GoroutineBody): StopF
  * The signals are intercepted until `stop` is called. Call it as soon as shutdown begins, so that a second Ctrl-C kills
  * the process. Launchers such as npm can deliver SIGINT, SIGTERM or SIGHUP twice, so a duplicate from another process is
  * ignored for half a second, even after `stop`. A signal that the program sends itself with `process.kill` is not
- * ignored; under fake timers, call it as `process.kill` rather than through a named import. Browsers and worker threads
- * receive no signals.
+ * ignored. To notice that, `process.kill` is wrapped, and under fake timers a named import of `kill` bypasses the
+ * wrapper, so write `process.kill` there. Browsers and worker threads receive no signals.
  *
  * If shutdown code blocks the event loop during that half second, signals stay ignored until the loop runs again.
  *

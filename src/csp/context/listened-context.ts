@@ -1,17 +1,24 @@
 /**
- * A context that is kept alive only while its signal has listeners.
+ * A context that its parents keep alive only while its signal has listeners.
  *
- * An ordinary context is held by its parents from the first use of its `signal` until it is cancelled. Some contexts
- * have no cancel function, such as those of the calls of `map`, and would pile up under a long-lived parent. So this
- * kind counts the listeners of its signal instead.
+ * A parent refers to its children weakly, unless something depends on their end (cancel-context.ts). An ordinary
+ * context assumes that its `signal` has listeners, so its parents hold it from the first use of that signal until it is
+ * cancelled. But some contexts have no cancel function, such as the one that the pipeline's `map` passes to each call
+ * (pipeline/call-context.ts). They would pile up under a long-lived parent, so this kind counts the listeners instead.
  *
- * Invariant: such a context lives as long as its AbortSignal does, and its parents hold it while that has listeners.
+ * Invariants:
+ * - The signal always keeps the context alive. So code that has kept only the signal can still add a listener later.
+ * - The parents also keep the context alive while the signal has listeners, since cancelling a parent must call those
+ *   even if nothing else refers to the signal.
  */
 
 import { watchListeners } from "../../runtime/platform/signal-listeners.ts";
 import { CancelContext } from "./cancel-context.ts";
 
-/** The contexts by their signals, which keep them alive. */
+/**
+ * The context of each signal. An entry keeps its context alive for as long as the signal lives. parents.ts uses it to
+ * recognise such a signal when that is given as a parent.
+ */
 export const listenedContexts: WeakMap<AbortSignal, CancelContext> = new WeakMap();
 
 export class ListenedContext extends CancelContext {

@@ -1,12 +1,21 @@
 /**
  * Detects an idle point: a moment at which everything that was ready has run, so that only timers and I/O can wake
- * anything. `broadcast` uses it to tell a reader that is slow from one that has not had a chance to run. It works by
- * polling the scheduler.
+ * anything. `broadcast` uses it to tell a reader that is slow from one that has not had a chance to run.
+ *
+ * It polls the scheduler, in one of three ways:
+ * - In a real run, it polls once the microtasks have run. If goroutines are still ready then, they wait for the next
+ *   time slice, which begins in a macrotask. So the next poll takes a macrotask too.
+ * - A simulation that takes steps (`sched.stepping`) runs one goroutine at a time, and lets the microtasks run between
+ *   steps. So it polls after the microtasks each time.
+ * - A simulation that keeps the real order begins its time slices itself, without macrotasks. So it polls with a
+ *   virtual timer of 0 ms.
  *
  * Invariants:
- * - It comes before the next timer or I/O callback, unless the scheduler has ended a time slice meanwhile.
- * - In a program that is never idle, it is declared after a limited number of polls.
- * - In a simulation it takes no time, and comes before `allBlocked` returns.
+ * - Where there is `process.nextTick`, the idle point comes before the next timer or I/O callback. The exception is a
+ *   time slice that ends meanwhile, since the event loop runs such callbacks before the remaining goroutines.
+ * - In a program that is never idle, it is declared after a limited number of polls since the latest `expect`.
+ * - In a simulation it takes no time, and comes before `allBlocked` returns, because the simulation first lets the
+ *   microtasks run and fires all timers that are due.
  */
 
 import { startTimer } from "../../runtime/clock.ts";
@@ -28,7 +37,10 @@ export class IdlePoint {
     this.#onIdle = onIdle;
   }
 
-  /** Calls `onIdle` once at the next idle point, however often this is called until then. */
+  /**
+   * Calls `onIdle` once at the next idle point, however often this is called until then. Each call restarts the count
+   * of polls.
+   */
   expect(): void {
     this.#polls = 0;
     this.#wasIdle = false;

@@ -1,7 +1,10 @@
 /**
- * Wakes a machine that waits for a lease when the lease's key changes. This only shortens the wait, because the machine
- * also polls, so it does no harm if the server refuses to create the consumer. The NATS client's own watch is not used,
- * because it leaves its consumer behind on the server.
+ * Tells a process that waits for a lease (lease.ts) when the lease's key changes, so that it can try again at once.
+ *
+ * For that, it creates a JetStream consumer: an object on the NATS server that sends this process a message for each
+ * write to the key. This only shortens the wait, because the process also polls, so it does no harm if the server
+ * refuses to create the consumer. The NATS client's own watch is not used, because it leaves its consumer behind on the
+ * server.
  */
 
 import { AckPolicy, DeliverPolicy, jetstream } from "@nats-io/jetstream";
@@ -44,6 +47,7 @@ export class Changes implements Disposable {
     };
     if (isClosed(connection)) throw new ConnectionClosedError(`lease ${this.#lease}`);
     const subscription = connection.subscribe(inbox, { callback: changed });
+    // `false` skips the request with which the client would first check that JetStream is available.
     const created = client.jetstreamManager(false).then(async ({ consumers }) => {
       await consumers.add(stream, {
         name,

@@ -1,8 +1,12 @@
 /**
- * The messages between nodes, with their validation and text. The RPCs of figure 2 (AppendEntries, RequestVote) and
- * figure 13 (InstallSnapshot) are split into requests and replies, because a pipelining leader does not wait for
- * replies. The others are pre-vote (thesis 9.6), TimeoutNow (3.10), heartbeats with read rounds and reads through a
- * follower (6.4), and the message that tells a node of its removal.
+ * The messages between nodes, with their validation and text. The RPCs of the Raft paper's figure 2 (AppendEntries,
+ * RequestVote) and figure 13 (InstallSnapshot) are split into requests and replies, because a pipelining leader does
+ * not wait for replies. The others are pre-vote (thesis 9.6), TimeoutNow (thesis 3.10), heartbeats, reads through a
+ * follower (thesis 6.4), and the message that tells a node of its removal.
+ *
+ * A heartbeat round is one heartbeat to each follower, all with the same number. When a majority has answered a round
+ * that began after a read arrived, the leader knows that it was still the leader then, and may serve the read
+ * (clients/reads.ts).
  *
  * Messages may be lost, delayed, duplicated or reordered. Raft stays safe.
  *
@@ -72,7 +76,7 @@ export interface AppendAccepted extends Envelope {
 
 /**
  * The consistency check failed: the sender's log does not match at `prevIndex`. The hint is the last position
- * at which it could (5.3).
+ * at which it could (Raft paper 5.3).
  */
 export interface AppendRejected extends Envelope {
   readonly kind: "appendRejected";
@@ -84,7 +88,7 @@ export interface AppendRejected extends Envelope {
 /**
  * A sign of life from the leader. Heartbeats are separate from appends so that replies never wait for a disk.
  * `sentMs` is a time on the leader's clock, which the reply returns; the leader computes its lease from it
- * (6.4.1). A heartbeat of round 0 only carries the commit index and is not answered.
+ * (thesis 6.4.1). A heartbeat of round 0 only carries the commit index and is not answered.
  */
 export interface Heartbeat extends Envelope {
   readonly kind: "heartbeat";
@@ -103,7 +107,7 @@ export interface HeartbeatReply extends Envelope {
 export interface SnapshotDescription {
   readonly index: number;
   readonly term: number;
-  /** The latest configuration as of `index`, and the index of its own entry (7). */
+  /** The latest configuration as of `index`, and the index of its own entry (Raft paper 7). */
   readonly configuration: Configuration;
   readonly configurationIndex: number;
 }
@@ -125,13 +129,13 @@ export interface ChunkAccepted extends Envelope {
   readonly offset: number;
 }
 
-/** Tells the receiver to start an election at once (3.10). */
+/** Tells the receiver to start an election at once (thesis 3.10). */
 export interface TimeoutNow extends Envelope {
   readonly kind: "timeoutNow";
 }
 
 /**
- * A follower asks for the leader's read index (6.4). `reader` changes with each restart of the follower, so
+ * A follower asks for the leader's read index (thesis 6.4). `reader` changes with each restart of the follower, so
  * that a reply to a request from before the restart is not mistaken for a new one.
  */
 export interface ReadRequest extends Envelope {
@@ -200,6 +204,7 @@ const shapes: Readonly<Record<Message["kind"], Readonly<Record<string, Check>>>>
   snapshotChunk: { snapshot, offset: whole, data: bytes, done: yesOrNo },
   chunkAccepted: { snapshotIndex: whole, offset: whole },
   timeoutNow: {},
+  // The id of a read is chosen by the caller of `requestRead`, which accepts any integer, even a negative one.
   readRequest: { reader: whole, id: integer },
   readReply: { reader: whole, id: integer, readIndex: whole },
   removed: { configurationIndex: whole },
@@ -304,8 +309,8 @@ function show(value: unknown): string {
 
 // -------------------------------------------------------------------------------------------- text
 
-// Messages as one line of text each, for transcripts and dumps. Different messages give different
-// lines, except that commands are shown only by their number of bytes.
+// Messages as one line of text each, for transcripts and dumps. A line shows every field, except that entries are
+// shown only by their indexes, and a chunk of a snapshot without its data and its configuration.
 
 /** Formats a message, such as `1 -> 2 append term 3: after 7 of term 2, entries 8 to 9, commit 7`. */
 export function describeMessage(message: Message): string {

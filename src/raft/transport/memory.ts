@@ -6,7 +6,8 @@
  * - All choices come from runtime/random, and all delays use the runtime's clock, so a run can be replayed
  *   from its seed.
  * - The messages of a link arrive in the order of sending, except for those chosen by `reorderRate`.
- * - Messages in transit are lost if their link is cut or their endpoint closed.
+ * - A message is lost if its link is cut when it is sent or when it arrives, or if its receiver has no open endpoint
+ *   when it arrives. A cut that is healed while the message is in transit does not affect it.
  */
 
 import { now, startTimer } from "../../runtime/clock.ts";

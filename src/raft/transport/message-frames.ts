@@ -54,7 +54,7 @@ export function weightOf(message: Message): number {
   return frameOf(valueOfMessage(message)).length;
 }
 
-/** Encodes a message as a value. */
+/** Turns a message into the list that frames.ts encodes as bytes: `[kind, from, to, term, ...fields]`. */
 export function valueOfMessage(message: Message): unknown {
   const { kind } = message;
   const value: unknown[] = [kinds.indexOf(kind), message.from, message.to, message.term];
@@ -84,6 +84,8 @@ type Fields = Record<string, unknown>;
  * @throws {ConfigurationError} if it has an invalid configuration.
  */
 export function messageOf(value: unknown, from: NodeId, limits: MessageLimits): Message {
+  // Anything but a list is malformed. Here and in the functions below, it is passed on as it is, so that `checkMessage`
+  // throws the error that describes it.
   if (!Array.isArray(value)) return checkMessage(value, from, limits);
   const [number, sender, to, term, ...rest] = value as readonly unknown[];
   const kind = kinds[number as number];

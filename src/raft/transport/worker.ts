@@ -64,6 +64,8 @@ export class WorkerTransport implements Transport {
     this.#inboxes = inboxes;
     this.#limits = limits;
     this.maxCommandBytes = limits.maxBytes;
+    // `send` copies the bytes of commands, so it may be given views of a larger buffer (rules/views.ts). That is no
+    // longer certain if a subclass or a test has replaced the method.
     registerBuiltIn(this, () => this.send === ownSend);
   }
 
@@ -128,7 +130,8 @@ const malformedErrors = [FrameError, BadInputError, LimitError];
 function messageIn(bytes: Uint8Array, limits: MessageLimits): Message | null {
   try {
     const value = valueOf(bytes);
-    // The inbox is private to this program, so the sender can be trusted.
+    // `value[1]` is the sender that the message itself names (message-frames.ts). The inbox is private to this program,
+    // so that can be trusted.
     return messageOf(value, Array.isArray(value) ? Number(value[1]) : 0, limits);
   } catch (error) {
     if (malformedErrors.some((kind) => error instanceof kind)) return null;

@@ -1,6 +1,12 @@
 /**
  * Tells errors that only report a cancellation or a deadline from real failures. It compares names instead of classes,
  * so it also recognises the errors of the platform, of other realms, and of other threads and copies of this package.
+ *
+ * There are two tests:
+ * - `endingOf` and `isCancellation` are strict. They know only a few names, such as AbortError, and suit any error.
+ * - `judge` is lenient, and is only for work that is known to have been cancelled. Suppose that an errgroup cancels a
+ *   database query or a download. The library may then throw an error of its own, which should not be reported as one
+ *   more failure. So `judge` also goes by the codes and messages of Node and of well-known libraries.
  */
 
 /** The message of `retry`'s own AbortError, which means "give up" and, despite its name, is not a cancellation. */
@@ -57,11 +63,18 @@ export function isCancellation(error: unknown): boolean {
   return someCause(error, (each) => endingOf(each) !== undefined);
 }
 
-/** The codes of Node's errors for a connection or a stream that was cut off. */
+/**
+ * The codes of Node's errors for a connection or a stream that was cut off. They count because work is often cancelled
+ * by destroying its socket or stream, and then fails with one of these.
+ */
 const CUT_OFF =
   /^(ECONNRESET|EPIPE|UND_ERR_(SOCKET|CLOSED|DESTROYED)|ERR_(STREAM_(PREMATURE_CLOSE|DESTROYED)|SOCKET_CLOSED\w*|HTTP2_INVALID_S(TREAM|ESSION)))$/;
 
-/** The code of PostgreSQL for a query that was cancelled on request, or by the server's own timeout. */
+/**
+ * The code of PostgreSQL for a query that was cancelled on request, or by the server's own timeout. Only the message
+ * tells the two apart, and it may be translated. `hasCancelMessage` recognises the English one for a request, and
+ * `judge` deals with the others.
+ */
 const QUERY_CANCELED = "57014";
 
 function codeOf(error: unknown): unknown {
@@ -80,7 +93,7 @@ const ONLY_CANCELLED =
  * The meaning of an error that cancelled work has thrown:
  * - "cancellation": it only says that the work was cancelled, in the words of this package or of another library.
  * - "doubtful": it is ambiguous. It counts as a cancellation, but also contains a timeout that the context did not
- *   cause, or a part that may be a real failure.
+ *   cause, or a part that may be a real failure. An errgroup prints a warning if it drops such an error.
  * - "failure": anything else.
  */
 export type Verdict = "cancellation" | "doubtful" | "failure";
@@ -88,7 +101,9 @@ export type Verdict = "cancellation" | "doubtful" | "failure";
 /**
  * Judges an error that work has thrown after it was cancelled.
  *
- * @param reasons the error of the work's context and, unless the work's own failure cancelled it, the context's cause.
+ * @param reasons the values with which the work was cancelled, and which it may simply have rethrown: the error of its
+ *   context, and that context's cause. The caller leaves the cause out if it is a failure of this same work, which must
+ *   not pass for a cancellation.
  */
 export function judge(error: unknown, reasons: readonly unknown[]): Verdict {
   if (reasons.includes(error)) return "cancellation";
@@ -97,7 +112,7 @@ export function judge(error: unknown, reasons: readonly unknown[]): Verdict {
     hasCancelNameOrCode(part) ||
     hasCancelMessage(part);
   if (!consistsOf(error, isDueToCancel)) {
-    // PostgreSQL uses this code for its own timeouts too. Only the message tells them apart, and it may be translated.
+    // If the message does not mention a timeout, it may be the translation of a cancellation on request.
     const mayBeRequested = codeOf(error) === QUERY_CANCELED && !/timeout/.test(String(error));
     return mayBeRequested || containsCancellation(error) ? "doubtful" : "failure";
   }
@@ -107,7 +122,10 @@ export function judge(error: unknown, reasons: readonly unknown[]): Verdict {
   return hasDeadline(error) && !reasons.some(hasDeadline) ? "doubtful" : "cancellation";
 }
 
-/** Reports whether `error` passes `test`, or wraps only errors that do, directly or by this same rule. */
+/**
+ * Reports whether every branch of `error` leads to an error that passes `test`. For example, an AggregateError that
+ * does not pass itself still counts if each of its errors passes, or has a cause that does.
+ */
 function consistsOf(error: unknown, test: (error: unknown) => boolean): boolean {
   const found = new Set([error]);
   let hasPassed = false;
@@ -123,6 +141,10 @@ function consistsOf(error: unknown, test: (error: unknown) => boolean): boolean 
   return hasPassed;
 }
 
+/**
+ * Reports whether `error` is or wraps an error with the name or code of a cancellation, perhaps among real failures.
+ * One such part is enough, except in a SuppressedError.
+ */
 function containsCancellation(error: unknown): boolean {
   const parts = new Set([error]);
   for (const part of parts) {
@@ -135,6 +157,9 @@ function containsCancellation(error: unknown): boolean {
   return true;
 }
 
+/**
+ * Reports whether the name, class or code of `error` itself suggests a cancellation, a deadline or a cut connection.
+ */
 function hasCancelNameOrCode(error: unknown): boolean {
   if (isDeadline(error)) return true;
   try {
@@ -147,6 +172,7 @@ function hasCancelNameOrCode(error: unknown): boolean {
   }
 }
 
+/** Reports whether the message of `error` itself, which may be a plain string, says that the work was cancelled. */
 function hasCancelMessage(error: unknown): boolean {
   try {
     const { message = error, code } = error as { message?: unknown; code?: unknown };

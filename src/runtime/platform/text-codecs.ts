@@ -1,7 +1,7 @@
 /**
- * TextEncoder and TextDecoder, where Node has them but the global object does not, as in Jest's jsdom. They must be
- * global, since the MessagePack and NATS libraries use them while they are imported. So an entry point that needs those
- * libraries imports this module first.
+ * Adds Node's TextEncoder and TextDecoder to the global object if they are missing there, as in Jest's jsdom. They must
+ * be global, since the MessagePack and NATS libraries use them while they are imported. So an entry point that needs
+ * those libraries imports this module first.
  */
 
 import { textCodecs } from "./host.ts";

@@ -1,6 +1,7 @@
 /**
- * `metrics`: prints the length and complexity of corresponding sources, as a table or as JSON. Exit status: 0, done;
- * 1, a source cannot be measured; 2, invalid arguments.
+ * `metrics`: prints the length and complexity of source files, as a table or as JSON. Versions of the same program are
+ * shown side by side, such as an example in each of its languages, or the two Rafts. Exit status: 0, done; 1, a source
+ * cannot be measured; 2, invalid arguments.
  */
 
 import { existsSync } from "node:fs";
@@ -58,9 +59,10 @@ async function measured(paths: readonly string[]): Promise<Comparison[]> {
   return sumOfExamples === undefined ? comparisons : [...comparisons, sumOfExamples];
 }
 
+/** Returns what is measured if no path is given: the examples and, in a clone of this repository, the two Rafts. */
 function usualGroups(): SourceGroup[] {
   const rafts = pairedGroups("src/raft/csp", "src/raft/threads");
-  // Outside a clone there are no Rafts to measure, so a missing folder of examples is reported.
+  // If there are Rafts to measure, the examples may be missing. Otherwise `groupsUnder` reports their absence.
   if (rafts.length > 0 && !existsSync("examples")) return rafts;
   return [...groupsUnder(["examples"]), ...rafts];
 }

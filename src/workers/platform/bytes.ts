@@ -1,7 +1,9 @@
 /**
- * Converts between strings and bytes, and copies bytes, in the fastest way that the platform has. It also handles the
- * Buffer of Node, Bun and Deno: a Buffer that is sent arrives as a Buffer if the receiver has that class, and
- * otherwise as a Uint8Array.
+ * Converts between strings and bytes, and copies bytes, in the fastest way that the platform has. Values that pass
+ * between threads are encoded with these functions.
+ *
+ * It also handles the Buffer of Node, Bun and Deno. A Buffer that is sent to another thread arrives as a Buffer if that
+ * thread has the class, and otherwise as a Uint8Array.
  */
 
 import { attempt } from "../../runtime/platform/host.ts";
@@ -20,6 +22,7 @@ const bufferMethods: BufferMethods | undefined = (
   globalThis as { Buffer?: { prototype: BufferMethods } }
 ).Buffer?.prototype;
 
+/** The result of `exactMethods`: undefined before its first call, then the methods, or null if they are unusable. */
 let triedMethods: BufferMethods | null | undefined;
 
 /** Returns the methods if they take shared memory and keep every character, which those of a polyfill may not. */
@@ -27,23 +30,30 @@ function exactMethods(): BufferMethods | null {
   if (triedMethods !== undefined) return triedMethods;
   const areExact = attempt(() => {
     const methods = bufferMethods as BufferMethods;
+    // `text` is a byte order mark, which a decoder may drop, and a lone surrogate, which it may replace.
     const [text, shared, copy] = [
       "\ufeff\ud800",
       new Uint8Array(new SharedArrayBuffer(6)),
       new Uint8Array(6),
     ];
     methods.ucs2Write.call(shared, text, 0, 4);
+    // This must write the bytes E9 00, which are read back below as the single two-byte character "é".
     methods.latin1Write.call(shared, "é\0", 4, 2);
+    // `fill` must copy both from and to shared memory.
     methods.fill.call(copy, shared);
     methods.fill.call(shared, copy);
-    // Under Jest, Buffer belongs to another realm.
+    // Under Jest, Buffer belongs to another realm. `copyOf` would then return bytes whose buffer fails `instanceof
+    // ArrayBuffer`.
     const isOfThisRealm = nodeBuffer?.allocUnsafeSlow(1).buffer instanceof ArrayBuffer;
     return isOfThisRealm && methods.ucs2Slice.call(shared, 0, 6) === `${text}é`;
   });
   return (triedMethods = areExact === true ? (bufferMethods as BufferMethods) : null);
 }
 
-/** The number of characters, and of bytes, from which a call of the platform is faster than JavaScript. */
+/**
+ * The number of characters, and of bytes, from which a call of the platform is faster than JavaScript. `stringOf` and
+ * `writeString` need no such threshold, since their callers in wire/ handle short strings themselves.
+ */
 const LONG_TEXT = 24;
 const MANY_BYTES = 4096;
 
@@ -52,6 +62,8 @@ const MAX_ARGUMENTS = 4096;
 
 /** Returns the string whose character codes are the bytes from `start` to `end`. */
 export function stringOf(bytes: Uint8Array, start: number, end: number): string {
+  // This does not ask `exactMethods`, whose test does not cover `latin1Slice`. The result is a string, so the realm of
+  // Buffer does not matter either.
   if (bufferMethods?.latin1Slice !== undefined)
     return bufferMethods.latin1Slice.call(bytes, start, end);
   let text = "";

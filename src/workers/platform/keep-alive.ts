@@ -1,6 +1,10 @@
 /**
  * Keeps this thread's event loop alive while it waits for another thread. Node ends a thread whose loop has nothing
- * pending, and `Atomics.waitAsync` does not count as pending. So a wait switches on a timer that does nothing.
+ * pending, and `Atomics.waitAsync` does not count as pending. So a wait switches on a timer that does nothing. On the
+ * main thread, this keeps the whole process alive.
+ *
+ * The two classes differ in whether the wait can be part of a deadlock. A KeepAlive is for a wait that another thread's
+ * program may never end, so the deadlock detector can suspend it. A Hold is for a wait that the platform will end.
  */
 
 import { realTimer } from "../../runtime/platform/host.ts";
@@ -12,7 +16,7 @@ import { node } from "./node.ts";
 const setInterval = realTimer("setInterval");
 const setTimeout = realTimer("setTimeout");
 
-/** Keeps the process alive while it is on. It is for waits on the platform, such as for a message on a port. */
+/** Keeps this thread alive while it is on. It is for waits on the platform, such as for a message on a port. */
 export class Hold {
   #handle: { ref?: () => void; unref?: () => void } | null = null;
   #isOn = false;
@@ -38,7 +42,7 @@ export class Hold {
 export class KeepAlive {
   static readonly #allOn: Set<KeepAlive> = new Set();
   static #areIdle = false;
-  // One for all, since the timer of a Hold is never cleared.
+  // All instances share one Hold. Its timer is never cleared, so a Hold for each instance would leak timers.
   static readonly #hold: Hold = new Hold();
 
   /** True if any KeepAlive of this thread is on. */
@@ -46,7 +50,7 @@ export class KeepAlive {
     return KeepAlive.#allOn.size > 0;
   }
 
-  /** If true, no KeepAlive of this thread has an effect until it is set to false again. */
+  /** Setting this to true suspends every KeepAlive of this thread, until it is set to false again. */
   static set areIdle(idle: boolean) {
     if (idle === KeepAlive.#areIdle) return;
     KeepAlive.#areIdle = idle;
@@ -66,8 +70,11 @@ const OUTPUT_ITERATIONS = 2;
 let iterationsLeft = 0;
 
 /**
- * Keeps the event loop alive until it has polled its ports once more. A worker prints through a port that keeps
- * nothing alive, and an answer in shared memory can overtake what it has printed.
+ * Keeps this thread, whose last wait has just ended, alive until its event loop has polled its ports once more.
+ *
+ * Suppose that a worker prints a line and then answers the main thread. The line travels through a port that keeps
+ * nothing alive, and the answer, in shared memory, can overtake it. If the main thread ended as soon as it had the
+ * answer, the line would be lost.
  */
 function stayForOutput(): void {
   if (node === undefined) return;

@@ -1,8 +1,14 @@
 /**
- * The client sessions of a store. They can hold millions of responses, so neither a capture nor a restore copies them
- * all in one time slice.
+ * The client sessions of a store, kept copy-on-write. They can hold millions of responses, too many to copy in one time
+ * slice when the store saves its state.
  *
- * Invariant: a session that a capture shares is replaced by a copy before it changes.
+ * That state is called an image (image.ts), and is what a snapshot or a backup contains. `capture` provides the
+ * sessions for an image. It copies only references, so the capture shares the session objects with this table, and is
+ * encoded bit by bit while further commands are applied. Suppose that one of these commands belongs to session 7. The
+ * store first calls `own(7)`, which puts a copy of that session into the table. The command changes the copy, and the
+ * capture keeps the original.
+ *
+ * Invariant: a session that a capture may share is replaced by a copy before it changes.
  */
 
 import { newSessions, type Sessions } from "../../../raft/rules/index.ts";
@@ -18,10 +24,10 @@ export class SessionTable {
     sessionLimits.maxSessions,
     sessionLimits.maxResponses,
   );
-  /** The sessions that were copied since the last capture. */
+  /** The sessions that were copied since the last capture, so that no capture refers to them. */
   #unshared: WeakSet<object> = new WeakSet();
 
-  /** Returns the table of a snapshot. Yields to the event loop now and then. */
+  /** Builds a table from the sessions of an image. Yields to the event loop now and then. */
   static async of(images: Iterable<SessionImage>): Promise<SessionTable> {
     const table = new SessionTable();
     const slice = new WorkSlice();
@@ -32,7 +38,7 @@ export class SessionTable {
     return table;
   }
 
-  /** Must be called before a session changes. */
+  /** Replaces the session by a copy, if a capture may share it. Must be called before a session changes. */
   own(id: number): void {
     const session = this.all.byId.get(id);
     if (session === undefined || this.#unshared.has(session)) return;
@@ -41,7 +47,7 @@ export class SessionTable {
     this.#unshared.add(copy);
   }
 
-  /** Returns the sessions of this moment, for one reader. */
+  /** Returns the sessions as they are at this moment. The result can be iterated only once. */
   capture(): Iterable<SessionImage> {
     this.#unshared = new WeakSet();
     return imagesOf([...this.all.byId.keys()], [...this.all.byId.values()]);

@@ -2,8 +2,9 @@
  * Options of the `raft` commands. Each can also be set by an environment variable (--data by RAFT_DATA, --tls-ca by
  * RAFT_TLS_CA); the command line takes precedence.
  *
- * Invariant: quotes and `~` in a value are taken literally, since a node may already keep its data under such a name. A
- * value that the user probably expected a shell to expand gets a warning.
+ * Quotes and `~` in a value are taken literally, with a warning if the user probably expected a shell to expand them.
+ * This must stay so for compatibility: a node that was started with the path `~/data` may have its data in a folder
+ * that is really named `~`, and would no longer find it.
  */
 
 import { existsSync, readFileSync } from "node:fs";
@@ -50,6 +51,8 @@ export function runRaftCommand<const K extends Kinds>(
         const warning = typeof value === "string" ? warningAbout(name, value) : null;
         if (warning !== null) warn(warning);
       }
+      // The token is not an option, so the loop has not seen it. RAFT_TOKEN is used only if the command has the option
+      // --token-file, and that was not given.
       if ("token-file" in values && values["token-file"] === undefined && isQuoted(token ?? ""))
         warn("RAFT_TOKEN has quotes, which count as part of the token");
       try {
@@ -169,6 +172,7 @@ const unitMs: Readonly<Record<string, number>> = {
  * @throws {UsageError}
  */
 export function durationOf(what: string, text: string): number {
+  // The lookahead allows a fraction only before a unit: `1.5s` is valid, but a bare `1.5` is not.
   const [, number, unit = "ms"] =
     /^(\d+(?:\.\d+(?= *[a-z]))?) *([a-z]+)?$/.exec(text.trim().toLowerCase()) ?? [];
   const durationMs = Number(number) * Number(unitMs[unit]);
