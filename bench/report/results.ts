@@ -221,7 +221,7 @@ export const RESULTS_SECTIONS: Sections = {
     grid(SMALL, {
       "the rules alone, in Go and in Python": ["go-rules", "python-rules"],
       "Go with a lock, on OS threads and on goroutines": ["go-os-threads", "go-mutex"],
-      "Python with a queue, on asyncio and on threads": ["python-asyncio", "python-queue"],
+      "Python with a queue, on asyncio and on OS threads": ["python-asyncio", "python-queue"],
     }),
   ),
   cores: table(

@@ -144,6 +144,7 @@ const CONCLUSIONS: readonly (readonly [quote: string, values: number[], min: num
   ["costs both Rafts most of their throughput", [CSP, THREADS].flatMap((name) => [`${FULL}-unbatched`, `${FULL}-disk`, "raft/throughput-256-clients-delayed"].map((id) => value(id, name) / value(FULL, name))), 0, 0.5],
   ["well under a millisecond", [CSP, THREADS].flatMap((name) => [10_000, 50_000, 200_000].map((rate) => value(`load/commit-latency@rate=${rate}`, name))), 0, 0.5],
   ["etcd's raft is faster at every load, though within the same class", over(CSP, "etcd-raft", FULL, `${FULL}-few`, "raft/throughput-1-clients", "raft/throughput-4096-clients", `${FULL}-tuned-gc`), 0.75, 0.97],
+  ["our threads are ahead of both", over(THREADS, "etcd-raft", "raft/throughput-1-clients"), 1.03, ANY],
   ["both Rafts slow down", [CSP, THREADS].map((name) => value("raft/throughput-4096-clients", name) / value(FULL, name)), 0, 0.97],
   ["Batching, a disk or a network nearly closes that gap", over(CSP, THREADS, FULL, `${FULL}-disk`, "raft/throughput-1-clients-delayed"), 0.95, 1.05],
   ["Go runs the same Raft several times as fast as Python", [...over("go", "python-queue", SMALL), ...over("go-mutex", "python", SMALL)], 3, 12],

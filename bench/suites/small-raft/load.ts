@@ -31,7 +31,8 @@ const { values } = parseArgs({
   },
 });
 const { idiom: style, measure } = values;
-if (style !== "csp" && style !== "threads") throw new Error(`no idiom ${style}: csp or threads`);
+if (style !== "csp" && style !== "threads")
+  throw new Error(`--idiom is ${style}; it must be csp or threads`);
 if (measure !== "commits" && measure !== "failover") {
   throw new Error(`no measure ${measure}: commits or failover`);
 }
