@@ -292,12 +292,13 @@ export function goroutineLeaks(): GoroutineLeak[] {
 /** A function that runs a goroutine on behalf of another function, whose name reports should show. */
 export interface Wrapper {
   (...args: never[]): unknown;
-  wraps?: GoroutineFunction;
+  /** Other copies of the package read this property too, so its name must stay. */
+  standsFor?: GoroutineFunction;
 }
 
 /** The name of a goroutine's function, for reports. */
 export function nameOf(fn: Wrapper): string {
-  const { name } = fn.wraps ?? fn;
+  const { name } = fn.standsFor ?? fn;
   return name === "" ? "anonymous" : name;
 }
 

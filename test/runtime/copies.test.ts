@@ -9,6 +9,7 @@ import * as hereGen from "../../src/gen.ts";
 import * as here from "../../src/index.ts";
 import { PROTOCOL, VERSION } from "../../src/runtime/copies.ts";
 import { Goroutine } from "../../src/runtime/goroutine.ts";
+import { nameOf } from "../../src/runtime/live.ts";
 import { CaseWaiter, SelectWait } from "../../src/runtime/selecting.ts";
 import { Waiter, WaitQueue } from "../../src/runtime/waiter.ts";
 import { anotherCopy, describeBeside } from "./copies.ts";
@@ -23,6 +24,11 @@ it("a copy with another protocol is rejected with an error that names both versi
   await expect(here.select({ a: incompatible.recv(incompatible.chan()) })).rejects.toThrow(both);
   expect(() => hereGen.lock(new incompatible.Mutex())).toThrow(both);
   expect(() => hereGen.wait(new incompatible.WaitGroup())).toThrow(both);
+});
+
+it("names a goroutine after the property that the wrappers of earlier copies have", () => {
+  const job = () => {};
+  expect(nameOf(Object.assign(function wrapper() {}, { standsFor: job }))).toBe("job");
 });
 
 it("VERSION equals the version in package.json", () => {

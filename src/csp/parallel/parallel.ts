@@ -196,7 +196,7 @@ function onWorkers<A extends unknown[], R>(
   call[START_REMOTE] = (args: unknown[]): GoroutineFunction => {
     const promise = start(args, false);
     const waits: Wrapper = () => promise;
-    waits.wraps = call;
+    waits.standsFor = call;
     return waits;
   };
   Object.defineProperty(call, "name", { value: name, configurable: true });

@@ -136,7 +136,7 @@ export class Stream<T>
     this.#onLost = onLost;
     this.#start = bindScope(() => {
       this.#running.add(1);
-      go(Object.assign(() => this.#run(inputs, producer), { wraps: producer }));
+      go(Object.assign(() => this.#run(inputs, producer), { standsFor: producer }));
     });
   }
 

@@ -36,7 +36,7 @@ export function goWithCompletion(
   completion: Completion,
 ): void {
   const body: Wrapper = () => run(fn, args, completion);
-  body.wraps = fn;
+  body.standsFor = fn;
   spawn(body, []);
 }
 
