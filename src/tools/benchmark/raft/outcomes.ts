@@ -61,7 +61,7 @@ export function ofCommits(line: CommitsLine, unit: Unit, clock: Clock, mayWait =
     ...(line.clients === 1 ? [] : [workOf(IN_FLIGHT, (usAt(0.5) * rate) / 1e6)]),
   ];
   const p99 = latency(P99_LATENCY, 0.99);
-  // Little's law, which holds only for a closed loop.
+  // Little's law, which holds only for a closed loop. It comes last, since a script may read the other figures by position.
   const mean = workOf(MEAN_LATENCY, (1e6 * line.clients) / commitsASecond, "us");
   const changes =
     line.elections === undefined
@@ -73,14 +73,14 @@ export function ofCommits(line: CommitsLine, unit: Unit, clock: Clock, mayWait =
       samples: [rate],
       work,
       ...(clock === "processor" && !mayWait && { coreShares: [commitsASecond / rate] }),
-      beside: [latency(MEDIAN_LATENCY, 0.5), mean, p99, ...changes],
+      beside: [latency(MEDIAN_LATENCY, 0.5), p99, ...changes, mean],
     };
   return {
     kind: "measured",
     samples: [usAt(0.5) / 1_000],
     work,
     distribution: LATENCY_SHARES.map((share) => ({ share, value: usAt(share) / 1_000 })),
-    beside: [mean, p99, ...changes],
+    beside: [p99, ...changes, mean],
   };
 }
 
