@@ -72,11 +72,11 @@ export function contentsReadme(examples: readonly Example[], citations: Citation
 
 ${LEAD}
 
-\`\`\`sh
-npm run examples -- election               # run an example, and print both styles side by side
-npm run examples -- election --lang ts,go  # choose the columns: ts, threads, go or py
-npm run examples -- philosophers           # search by keyword
-\`\`\`
+| To | Run |
+|---|---|
+| run an example, and print both styles side by side | \`npm run examples -- election\` |
+| choose the columns, from \`ts\`, \`threads\`, \`go\` and \`py\` | \`npm run examples -- election --lang ts,go\` |
+| search by keyword | \`npm run examples -- philosophers\` |
 
 In a project that has installed the package, use \`npx goroutine-kit examples\` instead. The chapters below are in reading
 order; the number of a folder only identifies it. There is also [a work queue on NATS](nats), in TypeScript and Go, which
