@@ -37,7 +37,7 @@ Takes at most four minutes. Ctrl-C keeps the results so far.
 For a quick comparison, a parameter sweep or the effect of an edit, use npm run bench.
 
   --quick      run every program once on a small input to check its answer; compares nothing
-  --reference  one run of the published figures, with more rows and peers; takes about 20 minutes
+  --reference  one run of the published figures, with more rows and peers; takes about 25 minutes
   --full       measure everything at full size; takes hours
   --all        include every program and variant in each row, with no time limit
   --only       measure only these suites or rows, for example channels,raft/commit-latency
