@@ -57,7 +57,7 @@ async function unmarked(): Promise<string[]> {
     if (!/a quick run/i.test(text)) faults.push(`${name} is not marked`);
   }
   const results = await readFile(join(folder, "results.json"), "utf8");
-  if ((JSON.parse(results) as { runLength: string }).runLength !== "quick")
+  if ((JSON.parse(results) as { effort: string }).effort !== "quick")
     faults.push("results.json is not marked");
   return faults;
 }
