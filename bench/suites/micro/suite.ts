@@ -23,6 +23,8 @@ const ROWS = [...CASES].map(
 export const microSuite: Suite = {
   name: "micro",
   title: "single operations, and the engine's own overhead",
+  // All rows, and not only the few that are published.
+  defaultRows: () => undefined,
   canProfile: () => true,
   prepare: (_rows, signal, tree) => buildPrograms(signal, tree),
   plan: () => ROWS.map((row, i) => (i === 0 ? row : { ...row, sameAs: ROWS[0] as RowPlan })),
