@@ -151,7 +151,7 @@ function stageNamed(name = "restarts"): Stage {
 function styleOf(values: Values<typeof OPTIONS>): RaftName | undefined {
   const name = readStyle(values);
   if (name === undefined || name === "csp" || name === "threads") return name;
-  throw new UsageError(`unknown style "${name}"; use --style channels or --style locks`);
+  throw new UsageError(`unknown twin "${name}"; use csp or threads, or --style channels or locks`);
 }
 
 await runIfMain(import.meta.url, simulate);

@@ -77,7 +77,7 @@ describe("simulate", () => {
     [["--seeds", "0"], /--seeds is "0"/],
     [["--seeds", "many"], /--seeds is "many"/],
     [["--from", "4294967295", "--seeds", "2"], /the largest is 4294967295/],
-    [["--twin", "python"], /unknown style "python"; use --style channels or --style locks/],
+    [["--twin", "python"], /unknown twin "python"; use csp or threads/],
     [["--transcript"], /--transcript needs --seed/],
     [["--seed", "1", "--seeds", "2"], /--seed cannot be combined/],
     [["--bugs", "--seed", "1"], /--bugs chooses its own seeds/],
