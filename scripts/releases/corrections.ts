@@ -22,6 +22,17 @@ export interface Correction {
 export const corrections: readonly Correction[] = [
   {
     wrongResult:
+      "The text for readers printed the two styles of an example far apart, and under names that the manual does not use. The JSON keeps its keys and labels.",
+    tests: {
+      c2d89dd2: [
+        "test/cli/metrics.test.ts: metrics prints a table with a line for each program of an example",
+        "test/cli/examples/command.test.ts: examples prints the sources of an example, each with its output",
+        "test/cli/examples/command.test.ts: examples prints only the sources with --source",
+      ],
+    },
+  },
+  {
+    wrongResult:
       "Correct programs were warned that an argument has no effect. These three warnings cannot be certain.",
     tests: {
       "9fcb571a": [
