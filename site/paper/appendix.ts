@@ -18,11 +18,14 @@ import { ownOrPublished } from "../../bench/report/reference-run.ts";
 import { latencyCharts } from "../../src/tools/benchmark/raft/offered-load.ts";
 import { answerBetween, rowIn } from "../../src/tools/benchmark/report/answers.ts";
 import { capitalized, withClock } from "../../src/tools/benchmark/report/words.ts";
-import type { ResultSet, Run } from "../../src/tools/benchmark/results.ts";
+import type { Run } from "../../src/tools/benchmark/results.ts";
 import { LIBRARY_SUITES } from "../report-folder.ts";
+import { chartNamed } from "./charts.ts";
+import type { Facts } from "./facts.ts";
 import { detailsOf } from "./run-details.ts";
 
-export function appendix(results: ResultSet): readonly Block[] {
+export function appendix(facts: Facts): readonly Block[] {
+  const { results } = facts.pageData;
   const { headlines, effort: runLength } = results;
   const title = heading(2, "Appendix: your run");
   if (runLength === "quick") return [title, ...detailsOf(results)];
@@ -32,6 +35,13 @@ export function appendix(results: ResultSet): readonly Block[] {
     ...detailsOf(results),
     ...everything(results),
     ...section("The libraries", [...libraries(results), ...timers(results)]),
+    ...section(
+      "Counting primes",
+      charts(
+        "Speed on two cores divided by that on one. Neither a single event loop nor Python with the GIL can run both halves at once.",
+        [chartNamed("cores-computation", facts)],
+      ),
+    ),
     ...section("Against etcd", againstEtcd(results)),
     ...section("Load and elections", sweeps(results)),
   ];

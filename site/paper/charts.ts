@@ -28,6 +28,7 @@ export const RUN_CHARTS: Readonly<Record<string, Draw>> = {
       ratiosByClients(pageData.results),
     ),
   "cores-raft": secondCore("two-cores", "The small Raft, given a second core"),
+  "cores-computation": secondCore("primes", "Counting primes, given a second core"),
 };
 
 const CODE_CHARTS: Readonly<Record<string, Draw>> = {

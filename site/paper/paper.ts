@@ -37,7 +37,7 @@ export function paperWithOwnRun(pageData: PageData): Document {
   return {
     title,
     byline: `Published run: ${origin(reference)}. Your run: ${origin(results)}.`,
-    blocks: [...warningsAbout(results), TWO_RUNS, ...blocks, ...appendix(results)],
+    blocks: [...warningsAbout(results), TWO_RUNS, ...blocks, ...appendix(new Facts(pageData))],
   };
 }
 

@@ -118,7 +118,7 @@ describe("the paper's charts", async () => {
     expect(names).toContain("channels-ping-pong");
     expect(names).toContain("channels-timer-latency");
     expect(names).toContain("raft-clients");
-    expect(names).toContain("cores-raft");
+    expect(names).toContain("cores-computation");
     expect(names).toContain("complexity-cognitive");
   });
 
