@@ -39,7 +39,7 @@ const LONGEST_TIMEOUT_MS = 0x7fff_ffff;
 const platformSetTimeout = /* @__PURE__ */ unfaked(globalThis, "setTimeout");
 const PlatformDate = /* @__PURE__ */ unfaked(globalThis, "Date");
 
-/** How far fake timers have advanced the clock beyond `performance.now()`. */
+/** The time by which fake timers have advanced the clock beyond `performance.now()`. */
 let aheadMs = 0;
 
 function monotonicMs(): number {
@@ -78,7 +78,7 @@ let knownSkewMs = 0;
 let skewCheckedAt = 0;
 
 /**
- * How far `Date.now()` is ahead of `wallTime()`. It is 0 until the machine sleeps or its clock is corrected, and
+ * The lead of `Date.now()` over `wallTime()`. It is 0 until the machine sleeps or its clock is corrected, and
  * constant between such events.
  */
 export function skewMs(): number {

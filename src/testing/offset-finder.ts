@@ -51,7 +51,7 @@ function isRunnablePostponed(): boolean {
  */
 export type Traits = Set<"sees exit callbacks" | "queues microtasks at once">;
 
-/** How a step begins: in a microtask (`"microtask"`), synchronously, or among the microtasks of the previous step. */
+/** The start of a step: in a microtask of its own, synchronously, or among the microtasks of the previous step. */
 export type Beginning = "microtask" | "at once" | "overlap";
 
 export class OffsetFinder {

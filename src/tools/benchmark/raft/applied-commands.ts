@@ -71,7 +71,7 @@ export class AppliedCommands implements StateMachine<number> {
 }
 
 /**
- * How a command is allocated: as a part of a shared buffer ("slab"), or as an array of its own ("plain"). `new
+ * The allocation of a command: a part of a shared buffer ("slab"), or an array of its own ("plain"). `new
  * Uint8Array` gives each command an ArrayBuffer, and beyond 64 bytes a block outside the heap, which costs almost as
  * much as the rest of its commit. "json" is a text from TextEncoder, which only the clusters of
  * bench/suites/raft/remote-node.ts use.

@@ -35,7 +35,7 @@ export interface PhaseLengths {
   readonly commandsEach?: number;
 }
 
-/** How the schedule treats one cluster of the group. */
+/** The schedule's settings for one cluster of the group. */
 export interface Part {
   /** False for Go and Python, which compile nothing as they run. */
   readonly compiles: boolean;

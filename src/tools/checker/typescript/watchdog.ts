@@ -6,7 +6,7 @@
 import { Worker } from "node:worker_threads";
 
 export const SPIN_LIMIT_MS = 10_000;
-/** What the process writes to standard error before it kills itself. */
+/** The text that the process writes to standard error before it kills itself. */
 export const SPINNING = "@raft-checker spinning";
 
 const WATCH = `
