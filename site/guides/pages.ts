@@ -28,6 +28,7 @@ const GROUPS: Readonly<Record<string, readonly string[]>> = {
     "testing-with-seeds",
     "observing",
     "worker-threads",
+    "shared-objects",
   ],
   Raft: ["raft", "raft-reference", "raft-exercises", "raft-checker", "raft-paper"],
   Benchmarks: ["benchmarks", "results", "benchmark-reference", "benchmark-method"],
