@@ -110,7 +110,7 @@ async function installPackage(tarball: string): Promise<string | null> {
   return project;
 }
 
-/** Checks that the package has few dependencies and no install scripts. */
+/** Checks that the package has no dependencies and no install scripts. */
 async function reportInstalled(project: string): Promise<void> {
   const lock = JSON.parse(await readFile(join(project, "package-lock.json"), "utf8")) as {
     packages: Record<string, { hasInstallScript?: boolean }>;
@@ -118,10 +118,10 @@ async function reportInstalled(project: string): Promise<void> {
   const brought = Object.entries(lock.packages).filter(([path]) => path !== "");
   const scripts = brought.filter(([, entry]) => entry.hasInstallScript === true);
   const names = brought.map(([path]) => path.replace("node_modules/", ""));
-  const few = names.length <= 4 && scripts.length === 0;
+  const isAlone = names.length === 1 && scripts.length === 0;
   report(
     `npm install adds ${names.join(", ")}`,
-    few,
+    isAlone,
     `packages with install scripts: ${scripts.length}`,
   );
 }

@@ -1,6 +1,5 @@
-/** The bundle size and the dependencies of the library, for the home page. */
+/** The bundle size of the library, for the home page. */
 
-import manifest from "../../package.json" with { type: "json" };
 import type { ResultSet } from "../../src/tools/benchmark/results.ts";
 import type { Weight } from "../front/page.ts";
 
@@ -10,5 +9,5 @@ export function weightIn({ suites }: ResultSet): Weight {
   const gzippedBytes = row?.subjects.find(({ side }) => side === "ours")?.summary?.median;
   if (gzippedBytes === undefined)
     throw new Error("the reference run has no size for bundle-select");
-  return { gzippedBytes, dependencies: Object.keys(manifest.dependencies) };
+  return { gzippedBytes };
 }

@@ -4,12 +4,10 @@ import type { Language } from "../../bench/report/document/document.ts";
 import { highlighted } from "../../bench/report/document/highlight.ts";
 import { escapeHtml, type Page } from "../layout/layout.ts";
 
-/** The package's size and dependencies. */
+/** The package's size. */
 export interface Weight {
   /** Of a browser bundle with channels, select and goroutines, minified and gzipped. */
   readonly gzippedBytes: number;
-  /** Package names. */
-  readonly dependencies: readonly string[];
 }
 
 export const FIRST_OUTPUT = "write a b c\nwrite d\nwrite e";
@@ -67,7 +65,7 @@ ${way("api/index.html", "API", "Every export of the package, by import path.")}
 <h2>Size and support</h2>
 <dl>
 <div><dt>${(weight.gzippedBytes / 1000).toFixed(1)} kB</dt><dd>minified and gzipped, for goroutines, channels and <code>select</code></dd></div>
-<div><dt>${weight.dependencies.length}</dt><dd>${weight.dependencies.length === 1 ? "dependency" : "dependencies"}: ${weight.dependencies.map((name) => `<code>${escapeHtml(name)}</code>`).join(" and ")}, which channels do not load</dd></div>
+<div><dt>0</dt><dd>dependencies</dd></div>
 <div><dt>Node 20 to 26</dt><dd>Bun, Deno, Chromium, Firefox and WebKit, each tested with the release tarball</dd></div>
 </dl>
 </section>
