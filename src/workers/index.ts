@@ -27,7 +27,12 @@ export * from "./errors.ts";
 export { makeHeap } from "./memory/heap.ts";
 export { KIND, type Kind } from "./memory/object-head.ts";
 export { cores } from "./platform/cores.ts";
-export { endThread, type HostEnd } from "./platform/host.ts";
+export {
+  endThread,
+  type HostEnd,
+  type ResourceLimits,
+  warnIfLimitsIgnored,
+} from "./platform/host.ts";
 export { KeepAlive, laterIfAlive, onLoopEmpty } from "./platform/keep-alive.ts";
 export {
   addressOf,

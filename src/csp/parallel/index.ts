@@ -11,8 +11,10 @@ export {
   TransferLostError,
   WorkerDiedError,
 } from "../../workers/errors.ts";
+export type { ResourceLimits } from "../../workers/platform/host.ts";
 export { transfer } from "../../workers/wire/transfer-list.ts";
 export { AtomicInt32, AtomicInt64 } from "./atomics.ts";
+export { GOMAXPROCS, NumCPU, recycleWorkers, shutdown, type WarmUpOptions } from "./controls.ts";
 export {
   NotAnIntegerError,
   OnMainThreadOnlyError,
@@ -23,7 +25,7 @@ export {
   TooManyCasesError,
 } from "./errors.ts";
 export { type ParallelFunction, type ParallelResult, parallel } from "./parallel.ts";
-export { GOMAXPROCS, NumCPU, shutdown } from "./pool.ts";
+export { configureWorkers, type WorkerSettings } from "./settings.ts";
 export { type SharedChan, sharedChan } from "./shared-chan.ts";
 export { SharedCond } from "./shared-cond.ts";
 export { type SharedLocker, SharedMutex } from "./shared-mutex.ts";

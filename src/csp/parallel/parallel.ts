@@ -21,6 +21,7 @@ import type { GoroutineFunction } from "../../runtime/runqueue.ts";
 import { type Agent, addressOf, bodyOf, declare, newSlot, placeOf } from "../../workers/index.ts";
 import { type RemoteFunction, START_REMOTE } from "../go.ts";
 import { type Dispatcher, WaitingCaller } from "./call.ts";
+import { type WarmUpOptions, warmUp } from "./controls.ts";
 import type { Checked } from "./crossable.ts";
 import { SimulatedWorldError } from "./errors.ts";
 import { thePool } from "./pool.ts";
@@ -62,6 +63,19 @@ export interface ParallelFunction<A extends unknown[], R> {
    * @throws (as a rejection) the reason of `cancel` once that ends.
    */
   until(cancel: Cancel, ...args: A): Promise<R>;
+  /**
+   * Starts GOMAXPROCS workers, and resolves when each has imported the function's module. It does not call the function.
+   * A worker that is computing or blocked imports the module when it next pauses.
+   *
+   * From then until `shutdown`, a worker that is terminated, is recycled or dies is replaced at once, by one that imports
+   * the module too. If a worker and two replacements in a row die during that import or before their first call, the
+   * next one starts only on demand. Warm workers do not keep the process alive.
+   *
+   * @throws (as a rejection) the error of the import, a WorkerDiedError if a worker dies first, or a ShutdownError. A
+   *   warm-up that fails does not keep workers warm.
+   * @throws {OnMainThreadOnlyError} (as a rejection) on a worker.
+   */
+  warmUp(options?: WarmUpOptions): Promise<void>;
 }
 
 /**
@@ -193,6 +207,7 @@ function onWorkers<A extends unknown[], R>(
       signal.removeEventListener("abort", abort);
     }
   };
+  call.warmUp = (options) => warmUp(fn, options);
   call[START_REMOTE] = (args: unknown[]): GoroutineFunction => {
     const promise = start(args, false);
     const waits: Wrapper = () => promise;

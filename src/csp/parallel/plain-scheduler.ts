@@ -18,10 +18,11 @@
  *   from a stalled worker, so that long-lived goroutines stay spread over workers that are still starting.
  * - A stuck worker loses its waiting calls to any worker that is not stalled, where they run before any newer calls.
  * - Blocked workers do not count towards GOMAXPROCS, just as Go starts another thread when a system call blocks one.
- * - Calls move from worker to worker, never back to the queue, where they would depend on the main thread.
+ *   Nor do draining workers, whose calls may be waiting for a later one.
+ * - Stolen calls move from worker to worker, never back to the queue, where they would depend on the main thread.
  */
 
-import { MAX_SPARE_WORKERS, Scheduler } from "./scheduler.ts";
+import { Scheduler } from "./scheduler.ts";
 import type { PoolWorker } from "./worker.ts";
 
 /** A stalled worker is stuck once the pool has received this many answers per worker since it fell behind. */
@@ -40,9 +41,10 @@ interface Lag {
   isStall: boolean;
 }
 
-const isUsable = (worker: PoolWorker): boolean => !worker.isBlocked;
+const isUsable = (worker: PoolWorker): boolean => !worker.isBlocked && !worker.isDraining;
 
 export class PlainScheduler extends Scheduler {
+  protected readonly isDedicated = false;
   readonly #lags = new WeakMap<PoolWorker, Lag>();
   /** False if the last check found no worker stalled or blocked. */
   #hasStalls = false;
@@ -77,7 +79,7 @@ export class PlainScheduler extends Scheduler {
     let least = Number.POSITIVE_INFINITY;
     let usable = 0;
     for (const worker of this.workers) {
-      if (worker.isLeaving || worker.isBlocked) continue;
+      if (!worker.isInService || worker.isBlocked) continue;
       usable++;
       const cost = this.#costOf(worker);
       if (cost >= least || !worker.hasRoom) continue;
@@ -85,9 +87,7 @@ export class PlainScheduler extends Scheduler {
       best = worker;
       least = cost;
     }
-    const { processors } = this.host;
-    const mayStart = usable < processors && this.workers.length < processors + MAX_SPARE_WORKERS;
-    return mayStart ? (this.start(false) ?? best) : best;
+    return usable < this.host.processors ? (this.start() ?? best) : best;
   }
 
   #costOf(worker: PoolWorker): number {

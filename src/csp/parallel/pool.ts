@@ -1,14 +1,15 @@
 /**
  * The pool of worker threads that run parallel goroutines. It lives on the main thread and follows each call to its
- * end. Two schedulers decide where calls run: plain-scheduler.ts and until-scheduler.ts. `GOMAXPROCS` and `shutdown`
- * control it.
+ * end. Two schedulers decide where calls run: plain-scheduler.ts and until-scheduler.ts. Programs control it
+ * through controls.ts and settings.ts.
  *
  * Invariants:
  * - Every call ends once: with its worker's answer, or with an error if it is cancelled, its worker dies or the pool
  *   is shut down. The pool keeps no reference to its result afterwards.
  * - A call begins at most once. When a worker dies, the calls that it had begun fail, and the others run elsewhere.
  * - Cancelling a call that has not begun frees its arguments, and neither starts nor ends a thread.
- * - The process stays alive exactly as long as a shutdown, or a call that is not in the background, is in progress.
+ * - The process stays alive exactly as long as a shutdown, a recycling, a warm-up, or a call that is not in the
+ *   background is in progress.
  */
 
 import "./crossable.ts";
@@ -16,7 +17,6 @@ import { describe } from "../../runtime/describe.ts";
 import { PanicError } from "../../runtime/panic.ts";
 import { throwUncaught } from "../../runtime/platform/exit.ts";
 import { writeReport } from "../../runtime/platform/output.ts";
-import { isMainThread } from "../../runtime/threads.ts";
 import {
   type Agent,
   CANCEL,
@@ -24,6 +24,7 @@ import {
   currentAgent,
   HAS_LIVE_GOROUTINES,
   type HostEnd,
+  IMPORTED,
   isCall,
   KeepAlive,
   laterIfAlive,
@@ -37,23 +38,25 @@ import {
   RUN_DEDICATED,
   RUN_NO_RESULT,
   THREW,
+  takeAnswer,
   takeBody,
   unpackError,
   VACANT,
   WorkerDiedError,
 } from "../../workers/index.ts";
 import { type Caller, Calls, type Dispatcher } from "./call.ts";
-import { OnMainThreadOnlyError, ProcessorsError, ShutdownError } from "./errors.ts";
+import { ShutdownError } from "./errors.ts";
 import { PlainScheduler } from "./plain-scheduler.ts";
 import type { Scheduler, SchedulerHost } from "./scheduler.ts";
 import type { Panic } from "./server.ts";
+import { workerSettings } from "./settings.ts";
 import { UntilScheduler } from "./until-scheduler.ts";
-import { type Call, PoolWorker, type WorkerListener } from "./worker.ts";
+import { type Call, MAX_FALSE_STARTS, PoolWorker, type WorkerListener } from "./worker.ts";
 
 /** The interval between checks of the workers while any call has not begun. */
 const CHECK_MS = 10;
-/** The number of workers that may die while they import the module of a call. After that, the call fails. */
-const MAX_FALSE_STARTS = 3;
+const UNREPORTED_ADVICE =
+  "to keep the process running when no call reports a death, pass onError to configureWorkers";
 
 class Pool implements Dispatcher, WorkerListener, SchedulerHost {
   readonly agent: Agent = currentAgent();
@@ -80,6 +83,8 @@ class Pool implements Dispatcher, WorkerListener, SchedulerHost {
 
   set processors(n: number) {
     this.#processors = n;
+    this.#plain.warmer.fill();
+    this.#until.warmer.fill();
     this.hasRoom();
   }
 
@@ -137,10 +142,19 @@ class Pool implements Dispatcher, WorkerListener, SchedulerHost {
     this.#plain.clear();
     this.#until.clear();
     for (const call of this.#calls.all()) this.#withdraw(call, new ShutdownError(call.caller.name));
-    const keepAlive = new KeepAlive();
-    keepAlive.set(true);
-    await Promise.all(workers.map(({ ended }) => ended));
-    keepAlive.set(false);
+    await stayAliveFor(Promise.all(workers.map(({ ended }) => ended)));
+  }
+
+  /** Takes all workers out of service. Resolves when they have ended. */
+  recycle(): Promise<void> {
+    const ends = [...this.#workers].map(({ ended }) => ended);
+    this.#plain.recycle();
+    this.#until.recycle();
+    return stayAliveFor(Promise.all(ends));
+  }
+
+  warmUp(fn: number, name: string, isDedicated: boolean): Promise<void> {
+    return stayAliveFor((isDedicated ? this.#until : this.#plain).warmer.warmUp(fn, name));
   }
 
   // -------------------------------------------------------------------------------------- scheduling
@@ -192,6 +206,7 @@ class Pool implements Dispatcher, WorkerListener, SchedulerHost {
     else if (kind === PANICKED) this.#panic(worker, body as Int32Array);
     else if (kind === HAS_LIVE_GOROUTINES || kind === VACANT)
       worker.hasLiveGoroutines = kind === HAS_LIVE_GOROUTINES;
+    else if (kind === IMPORTED) this.#imported(worker, received);
     else if (kind !== READY) this.#answer(worker, received);
     if (kind !== CANCEL) this.#schedulerOf(worker).schedule();
   }
@@ -204,6 +219,14 @@ class Pool implements Dispatcher, WorkerListener, SchedulerHost {
       this.#remove(call);
       call.caller.answered(answer, worker.where);
     } else if (answer.body !== null) this.agent.slots.discard(answer.body, 0);
+  }
+
+  #imported(worker: PoolWorker, { call, body }: Message): void {
+    const end = worker.imports.get(call)?.end;
+    worker.imports.remove(call);
+    if (body === null) end?.returned(undefined);
+    else if (end === undefined) this.agent.slots.discard(body, 0);
+    else takeAnswer(this.agent, message(THREW, call, body), worker.where, end);
   }
 
   // Dispatches a call that a goroutine on `worker` has made. The answer is passed back to that worker.
@@ -245,18 +268,13 @@ class Pool implements Dispatcher, WorkerListener, SchedulerHost {
       worker.load === 0 ? [] : this.#calls.all().filter((call) => call.worker === worker);
     this.#workers.delete(worker);
     this.#schedulerOf(worker).remove(worker, retried);
+    if (!wasExpected) this.#schedulerOf(worker).warmer.replace(worker, true);
     for (const call of lost) this.#withdraw(call, died(worker, call, end, loading));
     // Cancel the `until` calls that the dead worker had made, since nobody else can.
     for (const cancel of [...worker.cancels.values()]) cancel(undefined);
     this.hasRoom();
-    if (lost.length > 0) return;
-    const error = new WorkerDiedError(`worker ${worker.number} died`, reasonOf(end), end.error);
-    // No call has reported this death, so report it here. An error during startup or an import is not thrown, because
-    // it will happen again and fail the calls that need that module.
-    const wasPreparing = loading !== 0 || seen === 0;
-    if (end.error !== undefined && !wasPreparing) throwUncaught(error);
-    else if (!wasExpected && (worker.hasLiveGoroutines || (end.error !== undefined && seen !== 0)))
-      writeReport(String(error));
+    const hasFailedWarmUp = endImports(worker, end, wasExpected);
+    if (lost.length === 0 && !hasFailedWarmUp) reportEnd(worker, end, wasExpected);
   }
 
   // ---------------------------------------------------------------------------------- ends of calls
@@ -312,6 +330,44 @@ class RelayedCaller implements Caller {
   }
 }
 
+async function stayAliveFor(promise: Promise<unknown>): Promise<void> {
+  const keepAlive = new KeepAlive();
+  keepAlive.set(true);
+  try {
+    await promise;
+  } finally {
+    keepAlive.set(false);
+  }
+}
+
+/** Ends the waits of `warmUp` for a worker that has ended. Returns whether any of them has failed. */
+function endImports(worker: PoolWorker, end: HostEnd, wasExpected: boolean): boolean {
+  const waits = worker.imports.all().flatMap((each) => each.end ?? []);
+  const what = `worker ${worker.number} died while it warmed up`;
+  for (const { returned, threw } of waits) {
+    if (wasExpected) returned(undefined);
+    else threw(new WorkerDiedError(what, reasonOf(end), end.error));
+  }
+  return !wasExpected && waits.length > 0;
+}
+
+/** Reports the end of a worker, if it is a death. No call has failed because of it. */
+function reportEnd(worker: PoolWorker, end: HostEnd, wasExpected: boolean): void {
+  if (wasExpected && end.error === undefined) return;
+  const death = (note = ""): WorkerDiedError =>
+    new WorkerDiedError(`worker ${worker.number} died`, reasonOf(end) + note, end.error);
+  const { onError } = workerSettings();
+  const { loading, seen } = worker.tickets;
+  // An error during startup or an import is not thrown, because it will happen again and fail the calls that need
+  // that module.
+  const wasPreparing = loading !== 0 || seen === 0;
+  if (onError !== undefined) Promise.resolve(death()).then(onError).catch(throwUncaught);
+  else if (end.error !== undefined && !wasPreparing)
+    throwUncaught(death(` (${UNREPORTED_ADVICE})`));
+  else if (!wasExpected && (worker.hasLiveGoroutines || (end.error !== undefined && seen !== 0)))
+    writeReport(String(death()));
+}
+
 /** @param loading the address of the function whose module the worker was importing, or 0. */
 function died(worker: PoolWorker, call: Call, end: HostEnd, loading: number): WorkerDiedError {
   const doing = call.fn === loading ? "imported the module of" : "ran";
@@ -330,38 +386,4 @@ let pool: Pool | undefined;
 export function thePool(): Pool {
   pool ??= new Pool();
   return pool;
-}
-
-/**
- * Sets the maximum number of workers that run parallel goroutines and returns the previous setting, which is NumCPU()
- * at first. If `n` is less than 1, the setting does not change. Workers are started on demand; surplus workers end
- * once nothing runs on them. Calls made with `until` have a separate set of workers, with the same limit.
- *
- * @throws {ProcessorsError} if `n` is not an integer.
- * @throws {OnMainThreadOnlyError} on a worker.
- */
-export function GOMAXPROCS(n: number): number {
-  if (!Number.isSafeInteger(n)) throw new ProcessorsError(n);
-  if (!isMainThread) throw new OnMainThreadOnlyError("GOMAXPROCS");
-  const pool = thePool();
-  const before = pool.processors;
-  if (n >= 1) pool.processors = n;
-  return before;
-}
-
-/** Returns the number of cores that the process can use. A container's CPU quota counts, rounded up. */
-export function NumCPU(): number {
-  return cores();
-}
-
-/**
- * Ends all workers; resolves when they have ended. Parallel goroutines that are running or waiting to run
- * fail with a ShutdownError, so wait for them first. A parallel goroutine started later starts new workers.
- * Most programs need not call this: workers do not keep the process alive.
- *
- * @throws {OnMainThreadOnlyError} (as a rejection) on a worker.
- */
-export async function shutdown(): Promise<void> {
-  if (!isMainThread) throw new OnMainThreadOnlyError("shutdown");
-  await thePool().shutdown();
 }

@@ -5,13 +5,17 @@
  * - A call that has not begun is in the queue or on offer to one worker, from which it can be taken back.
  * - Calls leave the queue in order.
  * - A worker is retired only if it has no call and no goroutine.
+ * - Recycling replaces the workers but not the queue, so the order of calls and the limit on `until` hold across it.
  */
 
 import { Fifo } from "../../runtime/fifo.ts";
+import { Warmer } from "./warmer.ts";
 import type { Call, PoolWorker } from "./worker.ts";
 
 /** The maximum number of workers beyond GOMAXPROCS, which a scheduler starts to replace those that it cannot use. */
-export const MAX_SPARE_WORKERS = 256;
+const MAX_SPARE_WORKERS = 256;
+
+const isUnused = (worker: PoolWorker): boolean => worker.load === 0 && !worker.hasLiveGoroutines;
 
 /** The pool, as its schedulers see it. */
 export interface SchedulerHost {
@@ -25,11 +29,15 @@ export interface SchedulerHost {
 }
 
 export abstract class Scheduler {
+  protected abstract readonly isDedicated: boolean;
   protected readonly host: SchedulerHost;
+  readonly warmer: Warmer = new Warmer(this);
   protected workers: PoolWorker[] = [];
   readonly #queue = new Fifo<Call>();
   /** The number of calls in the queue that were cancelled. */
   #cancelled = 0;
+  /** False if no worker is draining. */
+  #hasDraining = false;
   /** The number of offers made so far. */
   offers = 0;
 
@@ -46,6 +54,31 @@ export abstract class Scheduler {
   /** True if any call has not begun. */
   get hasNotStarted(): boolean {
     return this.#queue.length > 0 || this.workers.some(({ tickets }) => tickets.open > 0);
+  }
+
+  get inService(): PoolWorker[] {
+    return this.workers.filter((worker) => worker.isInService);
+  }
+
+  /** Starts a worker that no call needs yet, as by `start`, unless GOMAXPROCS are in service. */
+  startAhead(): PoolWorker | undefined {
+    return this.inService.length < this.host.processors ? this.start() : undefined;
+  }
+
+  /**
+   * Takes all workers out of service. Calls that wait behind a running call return to the queue, or else each recycling
+   * would leave more threads with a backlog. Other workers keep theirs, so that calls run even if workers are recycled
+   * faster than they start.
+   */
+  recycle(): void {
+    const waiting = this.workers
+      .filter((worker) => worker.load > worker.tickets.open)
+      .flatMap((worker) => worker.notStarted().filter((call) => worker.takeBack(call)));
+    for (const call of waiting.sort((a, b) => b.order - a.order)) this.#queue.unshift(call);
+    for (const worker of this.workers) worker.isDraining = true;
+    this.#hasDraining = true;
+    this.warmer.fill();
+    this.schedule();
   }
 
   /** @throws the platform's error if there is no worker and none can be started. */
@@ -66,6 +99,7 @@ export abstract class Scheduler {
     this.#queue.clear();
     this.#cancelled = 0;
     this.workers = [];
+    this.warmer.clear();
   }
 
   /**
@@ -79,15 +113,16 @@ export abstract class Scheduler {
   }
 
   /**
-   * Starts a worker. If the platform refuses another thread, this returns undefined, and the existing workers run all
-   * calls. It throws only if there are none.
+   * Starts a worker. If there are too many, or the platform refuses another thread, this returns undefined, and the
+   * existing workers run all calls. It throws the platform's error only if there are none, or all are draining.
    */
-  protected start(isDedicated: boolean): PoolWorker | undefined {
+  protected start(): PoolWorker | undefined {
+    if (this.workers.length >= this.host.processors + MAX_SPARE_WORKERS) return undefined;
     try {
-      this.workers.push(this.host.startWorker(isDedicated));
+      this.workers.push(this.host.startWorker(this.isDedicated));
       return this.workers.at(-1);
     } catch (error) {
-      if (this.workers.length === 0) throw error;
+      if (this.workers.every((worker) => worker.isDraining)) throw error;
       return undefined;
     }
   }
@@ -122,12 +157,19 @@ export abstract class Scheduler {
     this.offers++;
   }
 
-  /** Ends workers that have no calls and no goroutines, as long as more than GOMAXPROCS workers are `usable`. */
+  /** Ends workers that have no calls and no goroutines, if they are draining or more than GOMAXPROCS are `usable`. */
   protected retire(usable: (worker: PoolWorker) => boolean): void {
+    if (this.#hasDraining) this.#retireDrained();
     if (this.workers.length <= this.host.processors) return;
-    const counted = this.workers.filter((worker) => !worker.isLeaving && usable(worker));
-    const vacant = counted.filter((worker) => worker.load === 0 && !worker.hasLiveGoroutines);
+    const counted = this.workers.filter((worker) => worker.isInService && usable(worker));
+    const vacant = counted.filter(isUnused);
     for (let surplus = counted.length - this.host.processors; surplus > 0; surplus--)
       vacant.pop()?.leave();
+  }
+
+  #retireDrained(): void {
+    const draining = this.workers.filter((worker) => worker.isDraining);
+    for (const worker of draining) if (isUnused(worker)) worker.leave();
+    this.#hasDraining = draining.length > 0;
   }
 }

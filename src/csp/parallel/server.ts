@@ -10,7 +10,8 @@
  *   it is imported do not count: each worker has its own.
  */
 
-import { liveCount, liveGoroutines, lives } from "../../runtime/live.ts";
+import { AsyncGeneratorError, YieldError } from "../../runtime/goroutine.ts";
+import { liveCount, liveGoroutines, lives, nameOf } from "../../runtime/live.ts";
 import { GOEXIT, startStack, swapPanicHandler } from "../../runtime/panic.ts";
 import type { AnyGoroutine } from "../../runtime/waiter.ts";
 import {
@@ -27,6 +28,7 @@ import {
   laterIfAlive,
   type Message,
   message,
+  onLoopEmpty,
   PANICKED,
   type Place,
   type PortableFunction,
@@ -119,7 +121,7 @@ class Server implements Dispatcher, Runner {
       threw: (error) => {
         this.#liveGoroutines.callEnds();
         if (error === GOEXIT) returned(undefined);
-        else threw(error);
+        else threw(withStreamingAdvice(error, fn));
       },
     });
   }
@@ -137,6 +139,27 @@ class Server implements Dispatcher, Runner {
     const toBody = (error: unknown): Panic => ({ id, name, started, error });
     this.#server.postError(PANICKED, 0, thrown, toBody);
   }
+}
+
+/** Rewords the runtime's errors about generators, whose advice is for `go`, which cannot stream values. */
+function withStreamingAdvice(error: unknown, fn: PortableFunction): unknown {
+  const advice = "to stream values from a worker, pass parallel an async function*";
+  if (error instanceof YieldError) return reworded(error, `${error.message}; ${advice}`);
+  if (!(error instanceof AsyncGeneratorError)) return error;
+  const name = nameOf(fn);
+  // The error may also be about a goroutine that `fn` has started and waited for.
+  if (error.message !== new AsyncGeneratorError(name).message) return error;
+  return reworded(
+    error,
+    `parallel: ${name} only returns an async generator; ${advice} itself, compiled for ES2018 or later`,
+  );
+}
+
+function reworded(error: Error, text: string): Error {
+  return Object.assign(error, {
+    stack: error.stack?.replace(error.message, () => text),
+    message: text,
+  });
 }
 
 let server: Server | undefined;
@@ -168,6 +191,11 @@ class LiveGoroutines {
 
   constructor(report: (hasLiveGoroutines: boolean) => void) {
     this.#report = report;
+    // The next check may come too late: if the main thread waits for this worker to drain, it would see a deadlock. This
+    // listener is older than the deadlock detector's, so it runs first.
+    onLoopEmpty(() => {
+      if (this.#hasLiveGoroutines) this.#check();
+    });
   }
 
   /**

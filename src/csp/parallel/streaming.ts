@@ -15,6 +15,7 @@ import { type Cancel, signalOf } from "../../runtime/cancellation/cancel.ts";
 import { sched } from "../../runtime/running.ts";
 import { isMainThread } from "../../runtime/threads.ts";
 import { KeepAlive, packThrown } from "../../workers/index.ts";
+import type { WarmUpOptions } from "./controls.ts";
 import { SimulatedWorldError } from "./errors.ts";
 import { sharedChan } from "./shared-chan.ts";
 import { SharedMutex } from "./shared-mutex.ts";
@@ -59,6 +60,8 @@ export interface ParallelGeneratorFunction<A extends unknown[], Y, R = void, N =
    * @throws (as a rejection of the pending or next step) the reason of `cancel` once that ends. A later `return` succeeds.
    */
   until(cancel: Cancel, ...args: A): AsyncGenerator<Y, R, N>;
+  /** Starts the workers, imports the function's module there and keeps them warm; see {@link ParallelFunction.warmUp}. */
+  warmUp(options?: WarmUpOptions): Promise<void>;
 }
 
 export function isAsyncGeneratorFunction(fn: unknown): fn is Source {
@@ -68,6 +71,7 @@ export function isAsyncGeneratorFunction(fn: unknown): fn is Source {
 /** The parallel function that runs a generator. */
 interface RemoteServe extends Serve {
   until(cancel: Cancel, ...args: unknown[]): Promise<unknown>;
+  readonly warmUp: (options?: WarmUpOptions) => Promise<void>;
 }
 
 /** Makes the parallel form of `fn`. `onWorkers` does the same for an ordinary function. */
@@ -87,6 +91,7 @@ export function streaming(
   }
   const stream = (...args: unknown[]) => generate(args);
   stream.until = (cancel: Cancel, ...args: unknown[]) => generate(args, { cancel });
+  stream.warmUp = call.warmUp;
   return Object.defineProperty(stream, "name", { value: call.name });
 }
 

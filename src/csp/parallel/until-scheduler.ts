@@ -5,7 +5,8 @@
  *
  * Invariants:
  * - A worker has one call at a time, and at most GOMAXPROCS workers have one. A terminated worker counts towards that
- *   limit until it has ended, or until it is overdue because it is stuck in native code.
+ *   limit until it has ended, or until it is overdue because it is stuck in native code. A draining worker counts
+ *   only while it has a call.
  * - A worker that is still busy with goroutines left by an earlier call gets a call only if there are already 2 *
  *   GOMAXPROCS workers.
  * - If such a call is cancelled, terminating the worker would kill those goroutines. So the call is *abandoned*
@@ -15,7 +16,7 @@
 
 import { writeReport } from "../../runtime/platform/output.ts";
 import { laterIfAlive } from "../../workers/index.ts";
-import { MAX_SPARE_WORKERS, Scheduler } from "./scheduler.ts";
+import { Scheduler } from "./scheduler.ts";
 import type { PoolWorker } from "./worker.ts";
 
 const HOG_MS = 5000;
@@ -23,6 +24,7 @@ const HOG_MS = 5000;
 const isVacant = (worker: PoolWorker): boolean => !worker.hasLiveGoroutines;
 
 export class UntilScheduler extends Scheduler {
+  protected readonly isDedicated = true;
   /**
    * The workers that run an abandoned call. Each has a token, by which the timer of an earlier call knows that it is
    * stale.
@@ -32,7 +34,7 @@ export class UntilScheduler extends Scheduler {
   /** Stops a cancelled call that `worker` has begun. The call must already have been released from the worker. */
   interrupt(worker: PoolWorker): void {
     if (!worker.hasLiveGoroutines) {
-      worker.terminate();
+      this.#terminate(worker);
       return;
     }
     const token = {};
@@ -47,10 +49,15 @@ export class UntilScheduler extends Scheduler {
       writeReport(
         `until: worker ${worker.number} was ended with the goroutines that earlier calls had left there: it did not pause for ${HOG_MS} ms after its call was cancelled`,
       );
-      worker.terminate();
+      this.#terminate(worker);
     };
     worker.ping();
     laterIfAlive(HOG_MS, watch);
+  }
+
+  #terminate(worker: PoolWorker): void {
+    worker.terminate();
+    this.warmer.replace(worker, false);
   }
 
   answered(worker: PoolWorker): void {
@@ -60,7 +67,10 @@ export class UntilScheduler extends Scheduler {
   protected choose(): PoolWorker | undefined {
     const { processors } = this.host;
     const serving = this.workers.filter(
-      (worker) => !this.#abandoned.has(worker) && !worker.isOverdue,
+      (worker) =>
+        !this.#abandoned.has(worker) &&
+        !worker.isOverdue &&
+        (worker.load > 0 || !worker.isDraining),
     );
     const busy = serving.filter((worker) => worker.load > 0 || worker.isLeaving);
     if (busy.length >= processors) return undefined;
@@ -70,14 +80,13 @@ export class UntilScheduler extends Scheduler {
     const vacant =
       free.find((worker) => isVacant(worker) && worker.isUpToDate) ?? free.find(isVacant);
     const usable = serving.filter((worker) => worker.load > 0 || !worker.isBlocked);
-    const mayStart =
-      usable.length < 2 * processors && this.workers.length < processors + MAX_SPARE_WORKERS;
-    return vacant ?? (mayStart ? this.start(true) : undefined) ?? free[0];
+    const mayStart = usable.length < 2 * processors;
+    return vacant ?? (mayStart ? this.start() : undefined) ?? free[0];
   }
 
   schedule(): void {
     for (const worker of this.workers) {
-      if (isVacant(worker) && this.#abandoned.delete(worker)) worker.terminate();
+      if (isVacant(worker) && this.#abandoned.delete(worker)) this.#terminate(worker);
     }
     this.offerQueued();
     for (const worker of this.workers) {

@@ -7,14 +7,16 @@
  *
  * Invariants:
  * - `load` is the number of calls that were offered to the worker and have neither ended nor been taken back.
- * - A worker that is leaving gets no more calls.
+ * - A worker that is draining or leaving gets no more calls.
  */
 
 import { throwUncaught } from "../../runtime/platform/exit.ts";
 import {
   type Agent,
+  type CallEnd,
   CallThread,
   type HostEnd,
+  IMPORT,
   laterIfAlive,
   type Message,
   message,
@@ -25,8 +27,12 @@ import {
   RUN_NO_RESULT,
   Tickets,
 } from "../../workers/index.ts";
-import type { Caller } from "./call.ts";
+import { type Caller, Calls } from "./call.ts";
 import { startServer } from "./server.ts";
+import { workerSettings } from "./settings.ts";
+
+/** The number of workers that may die in a row before they are of use, either for one call or as replacements. */
+export const MAX_FALSE_STARTS = 3;
 
 /** A call in progress. */
 export interface Call {
@@ -42,6 +48,12 @@ export interface Call {
   ticket: number;
   /** The number of workers that have died while starting up for this call, or while importing its module. */
   falseStarts: number;
+}
+
+/** A request to import a module. */
+interface Import {
+  /** Receives the outcome; undefined if nobody waits for it. */
+  readonly end: CallEnd | undefined;
 }
 
 /** Receives the events of workers. */
@@ -81,6 +93,10 @@ export class PoolWorker {
   readonly cancels: Map<number, (reason: unknown) => void> = new Map();
   /** True if it was terminated at least ENDING_MS ago. */
   isOverdue = false;
+  /** True once it has been recycled. It leaves when its calls and goroutines have ended. */
+  isDraining = false;
+  /** The imports that it has not answered. They are not calls: they cannot move, and do not count towards `load`. */
+  readonly imports: Calls<Import> = new Calls();
   #isLeaving = false;
   readonly #thread: CallThread;
   /** The calls that may not have begun, indexed by `placeOfTicket`. */
@@ -110,7 +126,14 @@ export class PoolWorker {
           hasEnded();
         },
       },
-      (channels, onEnd) => startServer(channels, `goroutine-kit ${number}`, onEnd),
+      (channels, onEnd) =>
+        startServer(
+          channels,
+          `goroutine-kit ${number}`,
+          onEnd,
+          undefined,
+          workerSettings().resourceLimits,
+        ),
       this.tickets,
     );
   }
@@ -123,9 +146,14 @@ export class PoolWorker {
     return !this.#isLeaving && this.#thread.isBlocked;
   }
 
+  /** True unless it is draining or leaving. */
+  get isInService(): boolean {
+    return !this.#isLeaving && !this.isDraining;
+  }
+
   /** True if it can be offered a call now. */
   get hasRoom(): boolean {
-    return !this.#isLeaving && !this.#thread.isFull && this.tickets.unseen < PLACES;
+    return this.isInService && !this.#thread.isFull && this.tickets.unseen < PLACES;
   }
 
   /** True if the worker has room, and has seen every offer. */
@@ -197,9 +225,12 @@ export class PoolWorker {
    * worker's event loop has run.
    */
   ping(): void {
-    const ticket = this.tickets.issue();
-    this.tickets.revoke(ticket);
-    this.post(message(PING, 0, null, 0, ticket));
+    this.post(message(PING, 0, null, 0, this.tickets.issueBlank()));
+  }
+
+  /** Has it import the module of `fn`. It is not up to date meanwhile, so the schedulers prefer workers that are warm. */
+  importModuleOf(fn: number, end?: CallEnd): void {
+    this.post(message(IMPORT, this.imports.add({ end }), null, fn, this.tickets.issueBlank()));
   }
 
   post(outgoing: Message): void {

@@ -24,6 +24,8 @@ import {
   bodyOf,
   type CallEnd,
   ENDED,
+  IMPORT,
+  IMPORTED,
   isCall,
   type Message,
   message,
@@ -119,7 +121,7 @@ export class CallServer {
   }
 
   #take(taken: Message): void {
-    if (!isCall(taken)) {
+    if (!isCall(taken) && taken.kind !== IMPORT) {
       if (taken.kind === PING) this.#tickets?.claim(taken.ticket);
       else this.#runner.onMessage?.(taken);
       return;
@@ -152,6 +154,8 @@ export class CallServer {
           this.#agent.slots.discard(body as Int32Array, 0);
           this.#threw(call, error);
         }
+        for (const { kind, call } of calls)
+          if (kind === IMPORT) this.postError(IMPORTED, call, error, (packed) => packed);
       },
     );
   }
@@ -188,7 +192,7 @@ export class CallServer {
     SETTLED.then(check, check);
   };
 
-  // Returns false if the caller has taken the call back.
+  // Returns false if the caller has taken the call back, or if the ticket is blank.
   #claim({ ticket }: Message): boolean {
     if (this.#tickets === undefined || this.#tickets.claim(ticket)) return true;
     this.#inProgress--;
@@ -203,8 +207,11 @@ export class CallServer {
   // Unpacks the arguments only now: the classes of shared objects among them may be known only once the
   // function's module has been imported.
   #begin(taken: Message, fn: PortableFunction): void {
-    if (!this.#claim(taken)) return;
     const { kind, call, body } = taken;
+    if (!this.#claim(taken)) {
+      if (kind === IMPORT) this.post(message(IMPORTED, call, null));
+      return;
+    }
     if (this.#agent.slots.isDropped(body as Int32Array, 0)) {
       this.post(message(THREW, call, body)); // the caller gets a SharedMemoryError from it
       this.#hasAnswered(call);

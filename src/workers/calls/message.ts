@@ -37,6 +37,10 @@ export const CANCEL = 10;
 export const HAS_LIVE_GOROUTINES = 11;
 /** From a worker: those goroutines have ended. No body. */
 export const VACANT = 12;
+/** To a worker: imports the module of a function without calling it. Its ticket is blank. No body. */
+export const IMPORT = 13;
+/** Answers IMPORT. If the import has failed, it has a body like that of THREW. */
+export const IMPORTED = 14;
 
 /** The largest call number. */
 export const MAX_CALLS = 0x7fff_ffff;

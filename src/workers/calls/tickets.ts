@@ -52,6 +52,14 @@ export class Tickets {
     return this.#last;
   }
 
+  /** Returns a ticket that is never open. It carries no call, but counts as unseen until the thread tries to claim it. */
+  issueBlank(): number {
+    this.#last = (this.#last + 1) | 0 || 1;
+    this.#issued = (this.#issued + 1) | 0;
+    this.#revoked = (this.#revoked + 1) | 0;
+    return this.#last;
+  }
+
   isOpen(ticket: number): boolean {
     return Atomics.load(this.#words, placeOfTicket(ticket)) === ticket;
   }
@@ -78,6 +86,11 @@ export class Tickets {
   /** The number of tickets that the thread has tried to claim. */
   get seen(): number {
     return Atomics.load(this.#words, SEEN);
+  }
+
+  /** True once the thread has begun a call. */
+  get hasClaimed(): boolean {
+    return Atomics.load(this.#words, CLAIMED) !== 0;
   }
 
   get unseen(): number {

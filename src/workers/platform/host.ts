@@ -4,6 +4,7 @@
  */
 
 import { workerEnds, workerStarts } from "../../runtime/diagnostics/diagnostics.ts";
+import { warnOnce } from "../../runtime/options.ts";
 import { noteWorkerOutput } from "../../runtime/platform/exit.ts";
 import { attempt } from "../../runtime/platform/host.ts";
 import { START_DATA } from "../../runtime/threads.ts";
@@ -24,11 +25,41 @@ export interface HostEnd {
   readonly status: number;
 }
 
+/** Limits on the memory of one worker thread, in megabytes, as for Node's `Worker`. Buffers do not count towards them. */
+export interface ResourceLimits {
+  /** The size of the main heap. */
+  readonly maxOldGenerationSizeMb?: number | undefined;
+  /** The size of the heap for recently created objects. */
+  readonly maxYoungGenerationSizeMb?: number | undefined;
+  /** The size of the range that is reserved for generated code. */
+  readonly codeRangeSizeMb?: number | undefined;
+  /** The size of the stack. */
+  readonly stackSizeMb?: number | undefined;
+}
+
+/** Warns, once, if a thread that started now would not get its resource limits. */
+export function warnIfLimitsIgnored(): void {
+  const warn = (where: string): void =>
+    warnOnce(
+      `configureWorkers: resourceLimits have no effect ${where}`,
+      "GOROUTINE_KIT_IGNORED_LIMITS",
+    );
+  if (workerThreads === undefined || "Bun" in globalThis) warn("on this platform");
+  else if (workerScriptValue("start-worker") !== undefined)
+    warn("on the workers of workersFrom; on Node, pass them to new Worker there");
+}
+
 /**
  * Starts a thread that gets `initial` as its initial data and imports `initial.entry`. `onEnd` is called once, when
  * it has ended.
  */
-export function startHost(initial: StartData, name: string, onEnd: (end: HostEnd) => void): Host {
+export function startHost(
+  initial: StartData,
+  name: string,
+  onEnd: (end: HostEnd) => void,
+  limits?: ResourceLimits,
+): Host {
+  if (limits !== undefined) warnIfLimitsIgnored();
   const reportEnd = (end: HostEnd): void => {
     if (workerEnds.hasSubscribers) workerEnds.publish({ name, ...end });
     onEnd(end);
@@ -38,7 +69,7 @@ export function startHost(initial: StartData, name: string, onEnd: (end: HostEnd
   if (start !== undefined) return startByProgram(start, initial, name, reportEnd);
   return workerThreads === undefined
     ? startInBrowser(initial, name, reportEnd)
-    : startInNode(workerThreads, initial, name, reportEnd);
+    : startInNode(workerThreads, initial, name, reportEnd, limits);
 }
 
 function portsOf({ lifeline, port }: StartData): Port[] {
@@ -200,6 +231,7 @@ function startInNode(
   initial: StartData,
   name: string,
   onEnd: (end: HostEnd) => void,
+  resourceLimits: ResourceLimits | undefined,
 ): Host {
   const transferList = portsOf(initial) as never[];
   const argv = initial.argv?.slice(2);
@@ -209,6 +241,7 @@ function startInNode(
     transferList,
     name,
     argv,
+    resourceLimits,
   });
   return watchNodeWorker(worker, onEnd);
 }

@@ -16,7 +16,7 @@ import { sharedFailureFlag } from "../../runtime/platform/exit.ts";
 import { addChild, recoverChild } from "../memory/children.ts";
 import { enrol } from "../memory/heap.ts";
 import { markEnding, setParent } from "../memory/thread-records.ts";
-import { type Host, type HostEnd, startHost } from "../platform/host.ts";
+import { type Host, type HostEnd, type ResourceLimits, startHost } from "../platform/host.ts";
 import { loaderOf, urlOf } from "../platform/modules.ts";
 import { node, watchOtherEnd } from "../platform/node.ts";
 import { startData } from "../platform/start-data.ts";
@@ -48,6 +48,7 @@ export type Start<A> = (
   name: string,
   onEnd: (end: HostEnd) => void,
   onDeath?: () => void,
+  limits?: ResourceLimits,
 ) => StartedThread;
 
 /** Reports whether a copy of the package has already declared `name` and runs it as this thread's role. */
@@ -70,7 +71,7 @@ export function role<A>(name: string, entry: string, run: (argument: A) => unkno
     // Wait until this module and those that import it have been evaluated.
     setTimeout(() => run(initial.argument as A), 0);
   }
-  return (argument, threadName, onEnd, onDeath) => {
+  return (argument, threadName, onEnd, onDeath, limits) => {
     const { heap } = currentAgent();
     if (typeof MessageChannel !== "function") throw new Error(NO_PORTS);
     const number = enrol(heap.words);
@@ -112,6 +113,7 @@ export function role<A>(name: string, entry: string, run: (argument: A) => unkno
           recoverChild(number);
           onEnd(end);
         },
+        limits,
       );
     } catch (error) {
       recoverChild(number); // it will never live

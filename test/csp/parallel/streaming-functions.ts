@@ -136,3 +136,9 @@ export const stallFromWorker = parallel(
 export const forward = parallel(import.meta.url, async function* forward(from: RecvChan<number>) {
   for await (const value of from) yield value;
 });
+
+export const returnsGenerator = parallel(import.meta.url, (): unknown => (async function* () {})());
+
+export const yieldsData = parallel(import.meta.url, function* (): unknown {
+  yield 1;
+});

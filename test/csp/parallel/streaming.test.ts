@@ -38,12 +38,14 @@ import {
   interpretHere,
   range,
   returnFunction,
+  returnsGenerator,
   type Statement,
   stall,
   stallFromWorker,
   startCount,
   whereItRuns,
   yieldFunction,
+  yieldsData,
 } from "./streaming-functions.ts";
 
 beforeAll(() => {
@@ -310,4 +312,12 @@ describe("a generator works with", () => {
     await vi.advanceTimersByTimeAsync(60_000);
     expect(await values).toBe(DeadlineExceeded);
   });
+});
+
+it.each([
+  ["returns an async generator", returnsGenerator, /parallel: .* only returns .* async function\*/],
+  ["is a plain generator of data", yieldsData, /yielded 1: .* async function\*/],
+])("advises async function* for a function that %s", async (_, fn, advice) => {
+  const text = expect.stringMatching(advice);
+  await expect(fn()).rejects.toMatchObject({ message: text, stack: text });
 });

@@ -1,0 +1,92 @@
+/** `configureWorkers`, and the settings that it stores for the pool. */
+
+import { describe } from "../../runtime/describe.ts";
+import { warnOfUnknown } from "../../runtime/options.ts";
+import { isMainThread } from "../../runtime/threads.ts";
+import {
+  type ResourceLimits,
+  type WorkerDiedError,
+  warnIfLimitsIgnored,
+} from "../../workers/index.ts";
+import { OnMainThreadOnlyError } from "./errors.ts";
+
+/** The options of {@link configureWorkers}. */
+export interface WorkerSettings {
+  /**
+   * Node's limits on the memory of each worker that starts from now on; `recycleWorkers` replaces the others. A worker
+   * that exceeds its heap dies, and the calls that it has begun fail with a WorkerDiedError.
+   *
+   * Node's `--max-old-space-size` overrides the limit on the main heap, and a single allocation far beyond that limit
+   * can still abort the process. In a browser, on Bun and with `workersFrom`, the limits only cause a warning.
+   */
+  readonly resourceLimits?: ResourceLimits | undefined;
+  /**
+   * Receives the death of a worker that no call has reported, such as by a stray rejection on an idle worker, which
+   * would otherwise end the process. An error that escapes a goroutine is a panic instead, and does not come here.
+   * An error that `onError` throws is an uncaught exception.
+   */
+  readonly onError?: ((error: WorkerDiedError) => void) | undefined;
+}
+
+const LIMITS = [
+  "maxOldGenerationSizeMb",
+  "maxYoungGenerationSizeMb",
+  "codeRangeSizeMb",
+  "stackSizeMb",
+] as const;
+
+let settings: WorkerSettings = {};
+
+export function workerSettings(): WorkerSettings {
+  return settings;
+}
+
+/**
+ * Configures the workers of parallel functions, including those of `until`. An option that is left out keeps its
+ * value, and one that is `undefined` returns to its default. The threads of `goroutine-kit/threading/os` are not affected.
+ *
+ * @throws {TypeError} if an option has the wrong type. Nothing is changed then.
+ * @throws {RangeError} if a limit is not positive and finite.
+ * @throws {OnMainThreadOnlyError} on a worker.
+ */
+export function configureWorkers(options: WorkerSettings): void {
+  if (!isMainThread) throw new OnMainThreadOnlyError("configureWorkers");
+  checkOptions("configureWorkers", "options", options, ["resourceLimits", "onError"]);
+  const { resourceLimits } = "resourceLimits" in options ? options : settings;
+  const { onError } = "onError" in options ? options : settings;
+  if (onError !== undefined && typeof onError !== "function")
+    throw new TypeError(
+      `configureWorkers: onError must be a function, but got ${describe(onError)}`,
+    );
+  settings = { onError, resourceLimits: checkedLimits(resourceLimits) };
+  if (settings.resourceLimits !== undefined) warnIfLimitsIgnored();
+}
+
+/** Returns a copy of the limits that are set, if any. Node itself would silently ignore one such as "128". */
+function checkedLimits(limits: ResourceLimits | undefined): ResourceLimits | undefined {
+  if (limits === undefined) return undefined;
+  checkOptions("configureWorkers", "resourceLimits", limits, LIMITS);
+  let copy: ResourceLimits | undefined;
+  for (const name of LIMITS) {
+    const megabytes = limits[name];
+    if (megabytes === undefined) continue;
+    if (!Number.isFinite(megabytes) || megabytes <= 0) {
+      const text = `configureWorkers: resourceLimits.${name} must be a positive finite number, but got ${describe(megabytes)}`;
+      throw typeof megabytes === "number" ? new RangeError(text) : new TypeError(text);
+    }
+    copy = { ...copy, [name]: megabytes };
+  }
+  return copy;
+}
+
+/** Throws unless the argument `name` is an object, and warns of its properties that are not `known`. */
+export function checkOptions(
+  caller: string,
+  name: string,
+  options: unknown,
+  known: readonly string[],
+): void {
+  if (typeof options !== "object" || options === null)
+    throw new TypeError(`${caller}: ${name} must be an object, but got ${describe(options)}`);
+  warnOfUnknown(caller, options, known);
+}

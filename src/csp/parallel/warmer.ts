@@ -1,0 +1,82 @@
+/**
+ * Keeps the workers of one scheduler warm, which means started, with the modules of certain functions imported.
+ *
+ * Invariants:
+ * - A function is kept warm from the success of its `warmUp` until `shutdown`. While there is none, nothing is replaced.
+ * - Each lost worker gets at most one replacement, which inherits its count of false starts. At MAX_FALSE_STARTS it gets
+ *   none, and only a call, `warmUp`, `recycleWorkers` or `GOMAXPROCS` fills its place. So restarts cannot form a loop.
+ * - Nobody waits for a replacement, so it does not keep the process alive. If it cannot start, or its import throws, the
+ *   next call meets the same error and reports it.
+ */
+
+import { attempt } from "../../runtime/platform/host.ts";
+import { ShutdownError } from "./errors.ts";
+import { MAX_FALSE_STARTS, type PoolWorker } from "./worker.ts";
+
+/** A scheduler, as its warmer sees it. */
+interface Workers {
+  readonly inService: readonly PoolWorker[];
+  startAhead(): PoolWorker | undefined;
+}
+
+export class Warmer {
+  readonly #workers: Workers;
+  /** The addresses of the functions that are kept warm. */
+  readonly #functions: Set<number> = new Set();
+  /** For each replacement, the number of its predecessors in a row that died before they were of use. */
+  readonly #falseStarts: WeakMap<PoolWorker, number> = new WeakMap();
+  #shutdowns = 0;
+
+  constructor(workers: Workers) {
+    this.#workers = workers;
+  }
+
+  /** Starts all workers, waits until they have imported the module of `fn`, and keeps it warm. */
+  async warmUp(fn: number, name: string): Promise<void> {
+    const shutdowns = this.#shutdowns;
+    let asked: readonly PoolWorker[];
+    do {
+      while (this.#startWorker());
+      asked = this.#workers.inService;
+      await Promise.all(asked.map((worker) => imported(worker, fn)));
+      if (this.#shutdowns !== shutdowns) throw new ShutdownError(`the warm-up of ${name}`);
+    } while (asked.some((worker) => worker.isDraining));
+    this.#functions.add(fn);
+    // Workers may have come or gone during the wait.
+    for (const worker of this.#workers.inService)
+      if (!asked.includes(worker)) worker.importModuleOf(fn);
+    this.fill();
+  }
+
+  /** Starts the workers that are missing. */
+  fill(): void {
+    if (this.#functions.size > 0) while (attempt(() => this.#startWorker()));
+  }
+
+  /** Replaces a worker that has died or was terminated. */
+  replace(lost: PoolWorker, hasDied: boolean): void {
+    if (this.#functions.size === 0) return;
+    const isFalseStart = hasDied && (!lost.tickets.hasClaimed || lost.imports.size > 0);
+    const falseStarts = isFalseStart ? (this.#falseStarts.get(lost) ?? 0) + 1 : 0;
+    if (falseStarts >= MAX_FALSE_STARTS) return;
+    const replacement = attempt(() => this.#startWorker());
+    if (replacement !== undefined) this.#falseStarts.set(replacement, falseStarts);
+  }
+
+  /** Stops keeping workers warm. Warm-ups in progress fail once their workers have ended. */
+  clear(): void {
+    this.#functions.clear();
+    this.#shutdowns++;
+  }
+
+  #startWorker(): PoolWorker | undefined {
+    const worker = this.#workers.startAhead();
+    for (const fn of this.#functions) worker?.importModuleOf(fn);
+    return worker;
+  }
+}
+
+/** Resolves when the worker has imported the module of `fn`, or the pool has ended it. */
+function imported(worker: PoolWorker, fn: number): Promise<unknown> {
+  return new Promise((returned, threw) => worker.importModuleOf(fn, { returned, threw }));
+}

@@ -1,0 +1,51 @@
+// Uses the pool's controls in the way that its argument names, and ends without a shutdown.
+
+import {
+  configureWorkers,
+  GOMAXPROCS,
+  isMainThread,
+  parallel,
+  recycleWorkers,
+} from "../../../../src/csp/parallel/index.ts";
+import { go, sleep } from "../../../../src/index.ts";
+import { workersFrom } from "../../../../src/worker.ts";
+
+const linger = parallel(import.meta.url, () => {
+  go(() => sleep(320).then(() => console.log("finished")));
+});
+const stray = parallel(import.meta.url, () => {
+  setTimeout(() => Promise.reject(new Error("stray")));
+});
+
+const ways: Record<string, () => Promise<void>> = {
+  async recycle() {
+    await linger.warmUp();
+    await linger();
+    await recycleWorkers();
+    console.log("recycled");
+  },
+  async stray() {
+    await stray();
+    await sleep(50_000);
+  },
+  async rethrow() {
+    configureWorkers({
+      onError() {
+        throw new Error("from onError");
+      },
+    });
+    await ways["stray"]?.();
+  },
+  async workersFrom() {
+    configureWorkers({ resourceLimits: { maxOldGenerationSizeMb: 64 } });
+    workersFrom(() => {
+      throw new Error("no more threads");
+    });
+    console.log(await stray.warmUp().catch(String));
+  },
+};
+
+if (isMainThread) {
+  GOMAXPROCS(1);
+  await ways[process.argv[2] ?? ""]?.();
+}
