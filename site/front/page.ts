@@ -2,7 +2,7 @@
 
 import type { Language } from "../../bench/report/document/document.ts";
 import { highlighted } from "../../bench/report/document/highlight.ts";
-import { escapeHtml, type Page } from "../layout/layout.ts";
+import type { Page } from "../layout/layout.ts";
 
 /** The package's size. */
 export interface Weight {
