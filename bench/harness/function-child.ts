@@ -2,7 +2,7 @@
 
 import { printResult } from "../../src/tools/benchmark/processes/slice.ts";
 import type { Functions } from "./function-suite.ts";
-import { BRIEF_PHASES, FULL_PHASES, HERE, measureOnce, measureSpeed } from "./measure.ts";
+import { BRIEF_PHASES, FULL_PHASES, HERE, measureAnySpeed, measureOnce } from "./measure.ts";
 import type { Program } from "./program.ts";
 import { oneEach, SIZE_STEP } from "./size.ts";
 
@@ -12,7 +12,7 @@ const program = programs[name] as Program;
 const workload = { size: { kind: "calibrated", quick: SIZE_STEP }, operations: oneEach } as const;
 const measured = await (runLength === "quick"
   ? measureOnce(program, workload, SIZE_STEP, HERE.clock)
-  : measureSpeed(
+  : measureAnySpeed(
       program,
       workload,
       SIZE_STEP,

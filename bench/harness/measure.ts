@@ -165,6 +165,32 @@ export async function measureSpeed(
   return { size, answer: answer as number, value: geometricMean(batches), batches, processorValue };
 }
 
+/** `measureSpeed` may need over twenty runs before its first slice, and the parent waits for only 30 seconds. */
+const SLOW_RUN_NS = 500e6;
+
+/** Like `measureSpeed`, but a program whose smallest run is slow gets one run to warm up, and one that is measured. */
+export async function measureAnySpeed(
+  program: Program,
+  workload: Measured,
+  size: number,
+  phases: PhaseLengths,
+  clocks: Clocks,
+): Promise<Measurement> {
+  const { clock, processorClock, nextSlice } = clocks;
+  const operations = workload.operations(size);
+  const first = await timed(program, size, clock);
+  if (first.elapsedNs >= SLOW_RUN_NS) {
+    await nextSlice();
+    const beganNs = processorClock();
+    const second = await measureOnce(program, workload, size, clock);
+    const processorValue = (processorClock() - beganNs) / operations;
+    refuseChangedAnswer(first.answer, second.answer, size);
+    // Otherwise the first run was slow only because it had to load or start something.
+    if (second.value * operations >= SLOW_RUN_NS) return { ...second, processorValue };
+  }
+  return measureSpeed(program, workload, size, phases, clocks);
+}
+
 type RunOnce = (size: number) => Promise<Run>;
 
 /** Repeats the program for at least `lengthNs`. */

@@ -195,11 +195,19 @@ export function judge<Name extends string>(
     return { kind: "failed", reason };
   }
   const distribution = LATENCY_SHARES.map((share, i) => ({ share, value: batches[i] as number }));
-  return {
+  const measured: Measured = {
     kind: "measured",
     samples: [clockOf(workload, subject) === "processor" ? processorValue : value],
     work: workOfSize(workload.size, size),
-    ...(clockOf(workload, subject) === "processor" && { coreShares: [processorValue / value] }),
     ...(workload.isDistribution && { distribution }),
   };
+  // A program that waits leaves its core idle, which is no sign of a busy machine.
+  if (workload.wallRow !== undefined)
+    return {
+      ...measured,
+      sharedResults: { [workload.wallRow]: { ...measured, samples: [value] } },
+    };
+  return clockOf(workload, subject) === "processor"
+    ? { ...measured, coreShares: [processorValue / value] }
+    : measured;
 }

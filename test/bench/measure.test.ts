@@ -4,6 +4,7 @@ import { describe, expect, it } from "vitest";
 import {
   type Clocks,
   FULL_PHASES,
+  measureAnySpeed,
   measureMemory,
   measureOnce,
   measureSpeed,
@@ -178,5 +179,21 @@ describe("measureMemory", () => {
     };
     const resident = () => 5_000_000 + garbage + parked * 300;
     expect((await measureMemory(park, 1_000, collect, resident)).value).toBe(300);
+  });
+});
+
+describe("a program of unknown speed", () => {
+  it("runs only twice if an operation takes 50 ms, and has both clocks", async () => {
+    const { program, sizes, clock } = programTaking(50e6);
+    const measured = await measureAnySpeed(program, pingPong, 80, FULL_PHASES, surroundings(clock));
+    expect(measured).toMatchObject({ value: 50e6, processorValue: 25e6 });
+    expect(sizes).toEqual([80, 80]);
+  });
+
+  it("gets all its batches if only its first run is slow", async () => {
+    const { program, sizes, clock } = programTaking(250);
+    const clocks = surroundings(() => clock() + (sizes.length > 0 ? 2e9 : 0));
+    const { batches } = await measureAnySpeed(program, pingPong, 80, FULL_PHASES, clocks);
+    expect(batches).toHaveLength(10);
   });
 });

@@ -40,5 +40,8 @@ it("one file and one line add a suite, which checks its answers", { timeout: 240
     },
     { program: "unbuffered", status: "measured" },
     { program: "wrong", value: "", note: expect.stringContaining("wrong answer") },
+    { program: "buffered", metric: "wall-time", clock: "wall", ratio: expect.stringMatching(/\d/) },
+    { program: "unbuffered", clock: "wall", status: "measured" },
+    { program: "wrong", value: "" },
   ]);
 });
