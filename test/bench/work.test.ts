@@ -15,12 +15,12 @@ import { differencesInWork, ONE_OPERATION, workOf } from "../../src/tools/benchm
 const messages = (each: number) => ({ work: [workOf("messages a commit", each)] });
 
 /** The work of a Raft with 16 clients and 100,000 commits in a second. */
-function raft({ messages = 400_000, drops = 0, medianUs = 150 } = {}) {
+function raft({ messages = 400_000, drops = 0, medianUs = 150, processorMs = 1_000 } = {}) {
   const line = {
     clients: 16,
     commits: 100_000,
     commitsASecond: 100_000,
-    processorMs: 1_000,
+    processorMs,
     messages,
     drops,
   };
@@ -38,6 +38,7 @@ describe("the work of two subjects", () => {
       one: { work: ONE_OPERATION },
       other: { work: ONE_OPERATION },
     },
+    { says: "done with a quarter of a core", one: raft(), other: raft({ processorMs: 250 }) },
     { says: "within 5 %", one: messages(4), other: messages(4.19) },
     {
       says: "the same but for a few drops and pauses",
@@ -122,3 +123,11 @@ describe.each(SUITES.map((suite) => suite.named ?? suite))(
     });
   },
 );
+
+it("a program that may wait gets both clocks, and its idle core is not blamed on the machine", () => {
+  const workload: Workload = { ...CHANNELS["ping-pong"], wallRow: "wall", expected: () => 1 };
+  const line = { workload: "time", size: 80, answer: 1, value: 50, processorValue: 2, batches: [] };
+  const outcome = judge(line, { ...workload, size: { kind: "calibrated", quick: 80 } }, "brief");
+  expect(outcome).toMatchObject({ samples: [2], sharedResults: { wall: { samples: [50] } } });
+  expect(outcome).not.toHaveProperty("coreShares");
+});

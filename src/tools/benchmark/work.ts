@@ -11,8 +11,8 @@ export const BYTES = "bytes a commit";
 /** Messages that found an inbox full. */
 export const DROPS = "drops a commit";
 /**
- * The median latency times the rate. By Little's law it is near the number of clients if they wait side by side, and
- * near 1 if one client is served while the others starve.
+ * The median latency times the rate, both in wall time. By Little's law it is near the number of clients if they wait
+ * side by side, and near 1 if one client is served while the others starve.
  */
 export const IN_FLIGHT = "clients in flight";
 export const LEADER_CHANGES = "leader changes";

@@ -58,7 +58,8 @@ export function ofCommits(line: CommitsLine, unit: Unit, clock: Clock, mayWait =
     ...(messages === 0 ? [] : [workOf(MESSAGES, messages / commits)]),
     ...(bytes === undefined || messages === 0 ? [] : [workOf(BYTES, bytes / commits, "B")]),
     ...(drops === undefined ? [] : [workOf(DROPS, drops / commits)]),
-    ...(line.clients === 1 ? [] : [workOf(IN_FLIGHT, (usAt(0.5) * rate) / 1e6)]),
+    // A latency is wall time, so the rate must be too.
+    ...(line.clients === 1 ? [] : [workOf(IN_FLIGHT, (usAt(0.5) * commitsASecond) / 1e6)]),
   ];
   const p99 = latency(P99_LATENCY, 0.99);
   // Little's law, which holds only for a closed loop. It comes last, since a script may read the other figures by position.
