@@ -18,7 +18,8 @@ within 45 seconds. Saves each run and its charts in "report".
 
 ${helpLine("SUITE", `${SUITES.map(({ name }) => name).join(", ")}; see --list and SUITE --help`)}
   SUITE/ROW        one row of the published results
-  FILE...          your own small Rafts (.ts, .go, .py); --lang adds examples.
+  FILE...          your own small Rafts (.ts, .go, .py); --lang adds examples,
+                   and --style channels|locks chooses their style.
                    A saved run (.json) is exported without measuring
 
 ${RAFT_PARAMETERS}
@@ -45,7 +46,7 @@ export function helpOf(suite: Suite): string {
   const { name, title, parameters = [] } = suite;
   const variants =
     name === "small-raft"
-      ? helpLine("--lang LIST", "the examples of these languages: go, ts, py")
+      ? `${helpLine("--lang LIST", "the examples of these languages: go, ts, py")}\n${helpLine("--style NAME", "channels or locks: the example beside your own files")}`
       : helpLine("--all", "include every variant of each program");
   return `usage: npm run bench -- ${name} [parameters] [options]
 

@@ -12,7 +12,9 @@ import { selectRows, withoutSuite } from "../../src/tools/cli/compare/selection.
 import { SESSION_OPTIONS, type Session } from "../../src/tools/cli/compare/session.ts";
 import { readSettings } from "../../src/tools/cli/compare/settings.ts";
 import { readRunLength } from "../../src/tools/cli/run-options.ts";
+import { readStyle } from "../../src/tools/cli/style.ts";
 import { type OwnFile, ownRafts } from "../suites/small-raft/own-file.ts";
+import type { Style } from "../suites/small-raft/program.ts";
 import { installedLanguages, smallRafts } from "../suites/small-raft/suite.ts";
 import { SUITES, suiteNamed } from "../suites.ts";
 import { commitOf, withCommit } from "./baseline.ts";
@@ -26,6 +28,7 @@ export const OPTIONS = {
   all: "boolean",
   profile: "boolean",
   lang: "string",
+  style: "string",
   small: "boolean",
   list: "boolean",
 } as const;
@@ -137,7 +140,11 @@ async function choose(
   values: Options,
 ): Promise<Pick<Session, "suite" | "remarks"> & { readonly only?: string }> {
   const { lang, only } = values;
-  if (typeof target !== "string") return chooseFiles(target, lang);
+  if (typeof target !== "string") return chooseFiles(target, values);
+  if (values.style !== undefined)
+    throw new UsageError(
+      "--style chooses the example beside your own files; elsewhere, --peers selects programs",
+    );
   const [name, ...path] = target.split("/");
   const suite = suiteNamed(name);
   const row = suite && (path.join("/") || namedRowIn(suite, only));
@@ -164,7 +171,7 @@ async function choose(
 
 async function chooseFiles(
   names: readonly string[],
-  lang: string | undefined,
+  { lang, style }: Options,
 ): Promise<Pick<Session, "suite" | "remarks">> {
   const files = new Map<string, OwnFile>();
   for (const typed of names) {
@@ -173,7 +180,15 @@ async function chooseFiles(
     files.set(path, { path, typed });
   }
   const { languages = [], remarks = [] } = lang === undefined ? {} : await installedLanguages(lang);
-  return { suite: await ownRafts([...files.values()], languages), remarks };
+  const chosen = readStyle({ style, twin: undefined }) as Style | undefined;
+  const hint =
+    files.size === 1 && !chosen && !lang
+      ? ["To choose the example, add --style channels or --style locks."]
+      : [];
+  return {
+    suite: await ownRafts([...files.values()], languages, chosen),
+    remarks: [...remarks, ...hint],
+  };
 }
 
 function refuseForeignParameters({ name, parameters = [] }: Suite, values: Options): void {

@@ -3,7 +3,9 @@
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import { sessionOf } from "../../bench/cli/options.ts";
+import { runComparison } from "../../src/tools/benchmark/comparison.ts";
 import { toCsv } from "../../src/tools/benchmark/report/csv.ts";
+import type { MeasureRound } from "../../src/tools/benchmark/row.ts";
 import { folderWith } from "../temporary-folder.ts";
 import { costing, madeUp, parseCsv } from "./made-up.ts";
 
@@ -67,4 +69,45 @@ it("several files find their baselines by name, in any order", async () => {
       .slice(0, 3)
       .map(({ verdict }) => verdict),
   ).toEqual(["", "no difference", "faster"]);
+});
+
+it.each([
+  [undefined, "channel", "TypeScript example with channels"],
+  ["locks", "lock", "TypeScript example with a lock"],
+])(
+  "with --style %s, the outputs name the %s example, whatever the file imports",
+  async (style, word, title) => {
+    const folder = folderWith({ "a.ts": 'import { Lock } from "goroutine-kit/threading";' });
+    const { screen, findings } = await madeUp(await sessionOf([join(folder, "a.ts")], { style }));
+    expect(findings.suite.title).toContain(`(${word} style)`);
+    expect(screen).toMatch(new RegExp(`your Raft +${word} style`));
+    expect(parseCsv(toCsv([findings]))[0]).toMatchObject({ baseline: title });
+  },
+);
+
+it.each([{}, { lang: "ts" }])("--style gives several files one example, with %j", async (more) => {
+  const { rows } = await session(["a.ts", "b.ts"], { style: "locks", ...more });
+  expect(rows[0]?.subjects.map(({ name }) => name)).toEqual(["yours", "yours2", "threads"]);
+});
+
+it("--style needs a known style, and files", async () => {
+  await expect(session(["a.ts"], { style: "actors" })).rejects.toThrow("must be channels or locks");
+  await expect(sessionOf("raft", { style: "locks" })).rejects.toThrow("beside your own files");
+});
+
+it.each([
+  [1, /^Kept 1 finished round of .* too few to quote\.$/],
+  [5, /^Kept 5 finished rounds of the interrupted row \(.*\)\.$/],
+])("Ctrl-C keeps %i of 50 rounds, and says so", async (finished, notice) => {
+  const { suite, rows } = await session(["a.ts"]);
+  const stop = new AbortController();
+  const measure: MeasureRound = async (row, subjects) =>
+    subjects.map((each) => costing()(row, each, 0));
+  const { notices, suites } = await runComparison(
+    { runLength: "brief", rounds: 50, lanes: 1, signal: stop.signal },
+    [{ suite: { ...suite, prepare: async () => {}, measure: () => measure }, rows }],
+    { round: ({ round }) => round > finished && stop.abort() },
+  );
+  expect(suites[0]?.rows[0]?.subjects[0]?.summary?.rounds).toBe(finished);
+  expect(notices[0]).toMatch(notice);
 });

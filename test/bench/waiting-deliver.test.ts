@@ -73,8 +73,10 @@ it("queues the messages of only those Go programs that deadlock, and says so", {
   expect(drawn.length).toBeGreaterThan(1);
   for (const text of [out, ...["csv", "markdown", "latex", ...drawn].map(read)]) {
     const words = text.replace(/(<[^>]*>|\s)+/g, " ");
-    expect(words).toContain("locking.go hung or crashed when network called deliver directly");
-    expect(words).not.toContain("spawning.go hung");
+    expect(words).toMatch(
+      /locking\.go got stuck \(.*?(deadlock!|timed out after \d+ ms)\) when network called deliver directly/,
+    );
+    expect(words).not.toContain("spawning.go got stuck");
   }
 });
 
@@ -82,7 +84,7 @@ it("measures a deliver that runs the handler under a lock in Python and TypeScri
   timeout: 200_000,
 }, async (context) => {
   await useToolchain(context, ".py");
-  const { status, err, read, statuses } = await measure(
+  const { status, out, err, read, statuses } = await measure(
     {
       // With a reentrant lock, it overflows its stack at once, which spares the test the wait for a deadlock.
       "locking.py": sourceOf("raft.py", {
@@ -104,8 +106,9 @@ it("measures a deliver that runs the handler under a lock in Python and TypeScri
   );
   expect(status, err).toBe(0);
   expect(statuses()).toEqual({ "locking.py": "quick", "locking.ts": "quick" });
-  expect(read("csv")).toContain("locking.py hung or crashed");
-  expect(read("csv")).not.toContain("locking.ts hung or crashed");
+  for (const text of [out, read("csv")])
+    expect(text).toContain("locking.py got stuck (exited with status 1: RecursionError");
+  expect(read("csv")).not.toContain("locking.ts got stuck");
 });
 
 it.for([
@@ -146,7 +149,12 @@ it.for([
 
 it("keeps the mark of a queued round when a parallel round ends without queues", () => {
   const direct: Measured = { kind: "measured", samples: [1], work: [] };
-  const queued: Measured = { ...direct, beside: [workOf("queued delivery", 1)] };
+  const queued: Measured = {
+    ...direct,
+    queuedAfter: "timed out",
+    beside: [workOf("queued delivery", 1)],
+  };
   expect(measuredJoined(queued, direct).beside).toEqual(queued.beside);
+  expect(measuredJoined(queued, direct).queuedAfter).toBe("timed out");
   expect(measuredJoined(direct, queued).beside).toEqual(queued.beside);
 });

@@ -12,8 +12,9 @@ import { shellWords } from "../../../src/tools/cli/run-options.ts";
 import { missingLanguages } from "../../harness/languages.ts";
 import { SMALL_RAFT } from "../../harness/tree.ts";
 import { PROGRAMS, smallRaftBuilds } from "./build.ts";
+import type { Style } from "./program.ts";
 import { CELLS } from "./rows.ts";
-import { adapt, type Language, smallRafts } from "./suite.ts";
+import { adapt, LANGUAGES, type Language, smallRafts } from "./suite.ts";
 
 export const RAFT_FILE = /\.(m?[jt]s|go|py)$/i;
 
@@ -34,13 +35,14 @@ export function isOwnFile({ name }: SubjectPlan): boolean {
 
 /**
  * Compares the first file with the others, and with the examples in `languages`. A single file also gets the example in
- * its own language.
+ * its own language. A `style` selects among the examples, and adds that one to any number of files.
  *
  * @throws {UsageError} if the language of a file is not installed.
  */
 export async function ownRafts(
   files: readonly OwnFile[],
   languages: readonly Language[],
+  style?: Style,
 ): Promise<Suite> {
   const missing = await missingLanguages();
   const own = files.map(({ path, typed }, i) => {
@@ -48,7 +50,7 @@ export async function ownRafts(
     if (reason !== undefined) throw new UsageError(`cannot measure ${typed}: ${reason}`);
     const isUnique = files.filter((file) => basename(file.path) === basename(path)).length === 1;
     const [title, source] = [isUnique ? basename(path) : typed, readFileSync(path)];
-    const example = exampleFor(path, source.toString());
+    const example = exampleFor(path, style);
     const subject: SubjectPlan = {
       ...example,
       name: i === 0 ? "yours" : `yours${i + 1}`,
@@ -66,42 +68,51 @@ export async function ownRafts(
   });
   const { subject: first, example } = own[0] as (typeof own)[number];
   const programs = smallRafts(languages);
-  const added = programs.subjectsOf({});
-  const needsExample = own.length === 1 && !added.includes(example);
+  const added = programs
+    .subjectsOf({})
+    .filter(({ idiom }) => style === undefined || idiom === (style === "csp" ? "go" : "threads"));
+  const needsExample = (own.length === 1 || style !== undefined) && !added.includes(example);
   const others = [
     ...own.slice(1).map(({ subject }) => subject),
-    ...(needsExample ? [{ ...example, title: `${example.title.split(" ")[0]} example` }] : []),
+    ...(needsExample
+      ? [{ ...example, title: example.title.replace(" with", " example with") }]
+      : []),
     ...added,
   ];
   const isPlain = needsExample && others.length === 1;
+  const styleName = example.idiom === "go" ? "channel" : "lock";
   const { isBuilt, ...builds } = smallRaftBuilds({
     ...PROGRAMS,
     ...Object.fromEntries(own.map(({ subject, path }) => [subject.name, { file: path }])),
   });
-  const queued = new Set<string>();
+  const queued = new Map<string, string>();
   return raftSweep({
     ...programs,
     ...builds,
     // The drivers' `network` normally calls `deliver` directly, so a `deliver` that waits for its receiver can
     // deadlock. Whether it does depends on how the program sends and on the load. A program therefore runs without
-    // queues first, and gets them (`--queued`) only after it has failed. TypeScript needs none, since it cannot block
-    // there, and a delayed network already has a queue.
+    // queues first, and gets them (`--queued`) only after it has got stuck. TypeScript needs none, since it cannot
+    // block there, and a delayed network already has a queue.
     startOf(subject, flags, config) {
       const start = builds.startOf(subject, flags, config);
       if ("kind" in start || !isOwnFile(subject) || subject.side === "ours" || config.delayMs > 0)
         return start;
-      return queued.has(subject.name)
-        ? { ...start, command: [...start.command, "--queued"], isQueued: true }
-        : { ...start, fallBack: () => queued.add(subject.name) };
+      const queuedAfter = queued.get(subject.name);
+      return queuedAfter
+        ? { ...start, command: [...start.command, "--queued"], queuedAfter }
+        : {
+            ...start,
+            fallBack: (reason) => queued.set(subject.name, queued.get(subject.name) ?? reason),
+          };
     },
-    title: `your ${first.title} beside ${isPlain ? `${SMALL_RAFT}/${PROGRAMS[example.name]?.file}` : new Intl.ListFormat("en-GB").format(others.map(({ title }) => title))}`,
+    title: `your ${first.title} beside ${isPlain ? `${SMALL_RAFT}/${PROGRAMS[example.name]?.file} (${styleName} style)` : new Intl.ListFormat("en-GB").format(others.map(({ title }) => title))}`,
     // CPU time alone would flatter a Raft that waits.
     rows: [...programs.rows, ...OTHER_CLOCK_ROWS],
     adapt: (config, metric) => ({ ...adapt(config, metric), mayWait: true }),
     subjectsOf: () => [first, ...others],
     sideBySide: {
       ...firstAgainst(first, others),
-      ...(isPlain && { sides: ["your Raft", "the example"] }),
+      ...(isPlain && { sides: ["your Raft", `${styleName} style`] }),
     },
     otherPairs: [],
     caveats: () => [],
@@ -121,10 +132,11 @@ If that passes, see "In the benchmark" in docs/raft-checker.md.`;
   });
 }
 
-function exampleFor(path: string, source: string): SubjectPlan {
-  const example =
-    { ".go": "go", ".py": "python" }[extensionOf(path)] ??
-    (/from\s*["']goroutine-kit\/threading/.test(source) ? "threads" : "csp");
+/** The default style is that of `simulate --init`: a lock in Python, and channels in the other languages. */
+function exampleFor(path: string, style: Style | undefined): SubjectPlan {
+  const language = ({ ".go": "go", ".py": "py" } as const)[extensionOf(path)] ?? "ts";
+  const hasLock = style === undefined ? language === "py" : style === "threads";
+  const example = LANGUAGES[language][hasLock ? "other" : "one"];
   return CELLS.find(({ name }) => name === example) as SubjectPlan;
 }
 

@@ -17,8 +17,8 @@ import { SMALL_RAFT } from "../../harness/tree.ts";
 import { phasesOf, smallRaftBuilds } from "./build.ts";
 import { CELLS, namedRows } from "./rows.ts";
 
-/** By the language's name in `--lang`. */
-const LANGUAGES = {
+/** By the language's name in `--lang`. The first program has channels, and the other a lock. */
+export const LANGUAGES = {
   go: { label: "Go", one: "go", other: "go-mutex" },
   ts: { label: "TypeScript", one: "csp", other: "threads" },
   py: { label: "Python", one: "python-queue", other: "python" },

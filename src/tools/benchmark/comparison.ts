@@ -126,13 +126,17 @@ export async function runComparison(
   const { runLength, rounds, limitMs, baseline, machine = thisMachine() } = request;
   const limit = limitMs === undefined ? new AbortController().signal : AbortSignal.timeout(limitMs);
   const signal = AbortSignal.any([request.signal, limit]);
-  const suites = await measureAll(plan, { ...request, signal, machine }, listener, clock).finally(
-    () => listener.end?.(),
-  );
+  const { suites, stopped } = await measureAll(
+    plan,
+    { ...request, signal, machine },
+    listener,
+    clock,
+  ).finally(() => listener.end?.());
   const notices = [
     ...(limit.aborted
       ? ["The machine was too slow to finish in time. With --rounds 3, a run has no time limit."]
       : []),
+    ...(stopped ? keptRounds(stopped) : []),
     ...(rounds !== null && rounds < MIN_ROUNDS
       ? [`The figures have fewer than ${MIN_ROUNDS} rounds. Do not quote them.`]
       : []),
@@ -163,12 +167,25 @@ export async function runComparison(
   };
 }
 
+/** States the rounds of the row during which a run was stopped, unless it has none. */
+function keptRounds({ title, subjects }: RowResult): readonly string[] {
+  const counts = subjects.flatMap(({ outcome }) =>
+    outcome.kind === "measured" ? outcome.samples.length : [],
+  );
+  if (counts.length === 0) return [];
+  const count = Math.max(...counts);
+  const warning = count < MIN_ROUNDS ? " That is too few to quote." : "";
+  return [
+    `Kept ${count} finished round${count === 1 ? "" : "s"} of the interrupted row (${title}).${warning}`,
+  ];
+}
+
 async function measureAll(
   plan: readonly SuitePlan[],
   request: ComparisonRequest & { readonly machine: Machine },
   listener: Listener,
   clock: () => number,
-): Promise<readonly SuiteResult[]> {
+): Promise<{ readonly suites: readonly SuiteResult[]; readonly stopped: RowResult | undefined }> {
   const { runLength, signal, budgetMs } = request;
   const startedMs = clock();
   const allRows = plan.flatMap(({ rows }) => rows);
@@ -186,6 +203,7 @@ async function measureAll(
     return measureRow(row, { rounds, timeMs, lanes, signal, onRound, clock }, measure);
   };
   const suites: SuiteResult[] = [];
+  let stopped: RowResult | undefined;
   for (const { suite, rows } of plan) {
     if (!signal.aborted) listener.suite?.(suite);
     const planned = await prepared(suite, rows, request);
@@ -204,6 +222,7 @@ async function measureAll(
         withSoundAnswers(suite, rowWith(row, outcomes, runLength)),
         signal,
       );
+      if (signal.aborted) stopped ??= result;
       answered.push(result);
       listener.row?.(result);
     }
@@ -217,7 +236,7 @@ async function measureAll(
       rows: answered,
     });
   }
-  return suites;
+  return { suites, stopped };
 }
 
 async function profiled(

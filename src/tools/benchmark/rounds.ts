@@ -7,7 +7,7 @@
  * - Time decides the number of rounds, and their results never do. Stopping as soon as a winner appears would
  *   invalidate the confidence intervals.
  * - The samples of a pair come from the same rounds.
- * - A subject with fewer than `least` rounds gets no figure.
+ * - An interrupted row keeps its finished rounds.
  * - A subject that is unsupported, not installed or failed is not measured again.
  * - Each round starts with a different subject.
  */
@@ -72,9 +72,7 @@ export async function measureRow(
   await Promise.all(
     Array.from({ length: needsAllCores(row) ? 1 : lanes }, (_, lane) => runLane(lane)),
   );
-  const isWhole = (outcome: Outcome): boolean =>
-    outcome.kind !== "measured" || outcome.samples.length >= rounds.least;
-  return new Map([...joined(found)].filter(([, outcome]) => isWhole(outcome)));
+  return joined(found);
 }
 
 export function needsAllCores({ needsWholeMachine, subjects }: RowPlan): boolean {
@@ -140,6 +138,7 @@ export function measuredJoined(before: Measured | undefined, now: Measured): Mea
     measuredJoined(before?.sharedResults?.[row], outcome),
   ]);
   return {
+    ...(before?.queuedAfter && { queuedAfter: before.queuedAfter }),
     ...now,
     samples: [...(before?.samples ?? []), ...now.samples],
     work: figuresJoined(before?.work ?? [], now.work),

@@ -150,7 +150,7 @@ export type Outcome =
   /** The subject has no such feature; the reason is one line. */
   | { readonly kind: "cannot"; readonly reason: string }
   | Unavailable
-  /** The run ended before the subject had its first rounds. */
+  /** The run ended before the subject had finished a round. */
   | { readonly kind: "not reached" };
 
 /** The outcome of a program that should have had a figure. */
@@ -179,6 +179,8 @@ export interface Measured {
   readonly floor?: readonly number[];
   /** Settings that the harness chose, such as the election timeout. */
   readonly derived?: readonly Figure[];
+  /** The error after which the harness passed the program's messages through queues. */
+  readonly queuedAfter?: string;
   /** The outcomes of other rows from the same processes, by their names. It is not in the results. */
   readonly sharedResults?: Readonly<Record<string, Measured>>;
 }

@@ -149,7 +149,8 @@ describe("the rounds of a row", () => {
   });
 
   it.each([
-    [3, []],
+    [1, []],
+    [3, [2, 2, 2]],
     [5, [4, 4, 3]],
   ])("leave, if round %i is interrupted, no failure and samples %j", async (last, samples) => {
     const controller = new AbortController();

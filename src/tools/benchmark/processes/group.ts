@@ -19,6 +19,8 @@ export interface Ended<Line> {
   readonly lines: readonly Line[];
   /** The reason for a failure, or an empty string. */
   readonly error: string;
+  /** Set if it made no progress: it timed out, or its runtime reported a deadlock or an endless recursion. */
+  readonly isStuck?: true;
 }
 
 /**
@@ -98,6 +100,7 @@ class MeasuredProcess<Line> {
   readonly #lines: Line[] = [];
   /** The reason it was killed or could not be started. */
   #fault: string | undefined;
+  #hasTimedOut = false;
 
   constructor(
     { command: [command = "", ...args], env }: Command,
@@ -124,7 +127,9 @@ class MeasuredProcess<Line> {
     });
     this.#ended = new Promise((resolve) => {
       this.#child.on("close", (status) => {
-        resolve({ lines: this.#lines, error: this.#fault ?? explain(status, stderr) });
+        const error = this.#fault ?? explain(status, stderr);
+        const isStuck = this.#hasTimedOut || STUCK.test(error);
+        resolve({ lines: this.#lines, error, ...(isStuck && { isStuck }) });
       });
     });
     this.isWaiting = this.#readUntilSliceRequest();
@@ -154,6 +159,7 @@ class MeasuredProcess<Line> {
 
   async #readUntilSliceRequest(): Promise<boolean> {
     const timer = setTimeout(() => {
+      this.#hasTimedOut = true;
       this.#fault = `timed out after ${this.#timeoutMs} ms`;
       this.#child.kill("SIGKILL");
     }, this.#timeoutMs);
@@ -180,6 +186,10 @@ class MeasuredProcess<Line> {
 
 /** Node's exit status for a top-level await that never settles. */
 const STATUS_NEVER_SETTLED = 13;
+
+/** The reports of Go and Python. Calls that would deadlock on a plain lock overflow the stack with a reentrant one. */
+const STUCK =
+  /^exited with status \d+: (?:fatal error: (?:all goroutines are asleep|stack overflow)|RecursionError:)/;
 
 function explain(status: number | null, stderr: string): string {
   if (status === 0) return "";

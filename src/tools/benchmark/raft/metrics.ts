@@ -75,10 +75,13 @@ const SATURATED: Caveat = {
 
 export function caveatOf(subject: SubjectResult): Caveat | undefined {
   if (isSaturated(subject)) return SATURATED;
+  // A run of 0.9.0 has no reason, and may have had a crash.
+  const reason = subject.outcome.kind === "measured" && subject.outcome.queuedAfter;
+  const trouble = reason ? `got stuck (${reason})` : "hung or crashed";
   if (samplesBeside(subject, QUEUED))
     return {
       status: "queued",
-      note: `${subject.title} hung or crashed when network called deliver directly, so the benchmark then passed its messages through a queue for each node. Its figures include this extra work`,
+      note: `${subject.title} ${trouble} when network called deliver directly, so the benchmark then passed its messages through a queue for each node. Its figures include this extra work`,
       isOfProgram: true,
     };
   return samplesBeside(subject, STALLS)?.includes(1) ? STALLED : undefined;

@@ -53,10 +53,10 @@ export type Flags = Readonly<Record<string, string | number>>;
 
 /** A process of a group. By default, it is Node, with slices of full size and no extra work (see `Part`). */
 export interface ClusterCommand extends Command, Partial<Part> {
-  /** Called if the process hangs or crashes before it prints a line. The round is then repeated with a new command. */
-  readonly fallBack?: () => void;
-  /** Set if the driver passes the messages through queues that other programs do not have. */
-  readonly isQueued?: true;
+  /** Called if the process gets stuck before it prints a line. The round is then repeated with a new command. */
+  readonly fallBack?: (reason: string) => void;
+  /** The reason, if any, why the driver passes the messages through queues that other programs do not have. */
+  readonly queuedAfter?: string;
 }
 
 /** The programs of a suite. */
@@ -100,7 +100,10 @@ function scheduleOf(
   };
 }
 
-/** Measures all subjects in alternating slices. If one of them lost its leader, all are measured again. */
+/**
+ * Measures all subjects in alternating slices. If one of them lost its leader or needs its fallback, the round is
+ * repeated, but without those that have failed: a second try would hide a rare crash.
+ */
 async function runRound(
   row: RowPlan,
   wanted: readonly RowPlan[],
@@ -111,13 +114,16 @@ async function runRound(
   const { loads, phases } = scheduleOf(row, wanted, clusters);
   const folder =
     config.storage === "disk" ? await mkdtemp(join(clusters.scratch, "goroutine-kit-logs-")) : null;
+  const failed = new Map<SubjectPlan, Outcome>();
   try {
     for (let attempt = 1; ; attempt++) {
       const flags: Flags = {
         ...flagsOf({ ...config, clients: Math.max(...loads) }, attempt),
         ...(folder === null ? {} : { folder }),
       };
-      const plans = subjects.map((subject) => pinnedStart(subject, flags, config, lane, clusters));
+      const plans = subjects.map(
+        (subject) => failed.get(subject) ?? pinnedStart(subject, flags, config, lane, clusters),
+      );
       const starts = plans.filter((plan) => "command" in plan);
       const parts = starts.map((start) => ({ compiles: true, share: 1, planted: 0, ...start }));
       const schedule = config.measure === "commits" ? slicesOf(parts, loads, phases) : undefined;
@@ -127,15 +133,22 @@ async function runRound(
         signal,
         schedule,
       );
-      const fallBacks = starts.flatMap(({ fallBack }, at) =>
-        ended[at]?.lines.length === 0 ? (fallBack ?? []) : [],
-      );
-      if (fallBacks.length > 0 && !signal.aborted) {
-        for (const fallBack of fallBacks) fallBack();
+      const failures = ended.map((each) => failureIn(each, clusters.runLength));
+      let hasFallenBack = false;
+      for (const [at, start] of starts.entries()) {
+        const [{ isStuck, lines }, failure] = [ended[at] as Ended<Line>, failures[at]];
+        if (!failure || failure.isVoid) continue;
+        const { reason } = failure;
+        if (start.fallBack && isStuck && lines.length === 0) {
+          start.fallBack(reason);
+          hasFallenBack = true;
+        } else
+          failed.set(subjects[plans.indexOf(start)] as SubjectPlan, { kind: "failed", reason });
+      }
+      if (hasFallenBack && !signal.aborted) {
         attempt--;
         continue;
       }
-      const failures = ended.map((each) => failureIn(each, clusters.runLength));
       const isLossy = config.measure === "failover" && (config.loss ?? 0) > 0;
       if (!isLossy && failures.some((failure) => failure?.isVoid) && attempt < ATTEMPTS) continue;
       return plans.map((plan, i) => {
@@ -169,9 +182,9 @@ async function runRound(
   }
 }
 
-function withQueuesMarked(outcome: Measured, { isQueued }: ClusterCommand): Measured {
-  return isQueued
-    ? { ...outcome, beside: [...(outcome.beside ?? []), workOf(QUEUED, 1)] }
+function withQueuesMarked(outcome: Measured, { queuedAfter }: ClusterCommand): Measured {
+  return queuedAfter
+    ? { ...outcome, queuedAfter, beside: [...(outcome.beside ?? []), workOf(QUEUED, 1)] }
     : outcome;
 }
 

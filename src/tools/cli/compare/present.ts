@@ -59,6 +59,7 @@ export async function present(report: readonly Findings[], outlets: Outlets): Pr
   if (isQuick) display.block(renderRight(results));
   else for (const findings of report) print(findings, outlets);
   display.lines([
+    ...(isQuick ? report.flatMap(({ programNotes }) => programNotes) : []),
     ...(due.length < exports.length
       ? ["No export was written, because nothing was measured."]
       : []),
