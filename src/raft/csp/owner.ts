@@ -146,7 +146,8 @@ export class Owner<Answer> {
    */
   #yieldIfDue(): void {
     const [raft, ch] = [this.#raft, this.#channels];
-    const hasBatch = this.#first !== null && hasRoom(raft);
+    const hasCommands = this.#first !== null || this.#pending.proposals.forwarding?.isDue;
+    const hasBatch = hasCommands && hasRoom(raft);
     if (this.#isYielding || !(hasBatch || needsCommitBroadcast(raft))) return;
     this.#isYielding = true;
     ch.toYield.trySend(expectsMore(raft, 1 + ch.proposals.len, this.#maxTurnInputs));
@@ -162,6 +163,7 @@ export class Owner<Answer> {
       const first = this.#first ?? proposals.tryRecv();
       this.#first = null;
       if (first !== undefined) proposeBatch(this.#pending, first, proposals, this.#maxTurnInputs);
+      this.#pending.proposals.forwarding?.flush();
     }
     if (needsCommitBroadcast(raft)) broadcastCommit(raft);
   }
@@ -219,6 +221,7 @@ export class Owner<Answer> {
     this.#election.stop();
     this.#heartbeat.stop();
     for (const channel of [toYield, toWrite, toApply, toSave, toRead]) channel.close();
+    this.#pending.leaderWatch.end();
   }
 }
 

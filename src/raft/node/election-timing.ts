@@ -39,10 +39,10 @@ export class ElectionTiming {
   }
 
   /** Handles the end of a wait, which is also the time to give up overdue reads. */
-  expired({ raft, reads }: Pick<PendingWork<unknown>, "raft" | "reads">): void {
+  expired(pending: Pick<PendingWork<unknown>, "raft" | "checkDeadlines">): void {
     const nowMs = this.#options.clock.now();
-    reads.expire(raft, nowMs);
-    this.#nextMs = this.#check(raft, nowMs);
+    pending.checkDeadlines(nowMs);
+    this.#nextMs = this.#check(pending.raft, nowMs);
   }
 
   /** Returns the time until the next check. */

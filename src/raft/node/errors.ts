@@ -19,15 +19,17 @@ export class NotRunningError extends Error {
 }
 
 /**
- * The node lost its leadership or stopped before the outcome was known. The command may or may not be
- * applied. Within a client session it can be sent again without being applied twice (thesis 6.3).
+ * The node cannot tell whether the command will be applied, for example because it lost its leadership or stopped. To
+ * retry safely, give the command an id by which the state machine recognizes it (thesis 6.3).
  */
 export class OutcomeUnknownError extends Error {
   override readonly name = "OutcomeUnknownError";
 
   /** @param why what the node did, such as "stopped". */
-  constructor(why: string) {
-    super(`the node ${why} before the outcome was known; the request may still take effect`);
+  constructor(why: string, detail = "") {
+    super(
+      `the node ${why} before the outcome was known; the request may still take effect${detail && `; ${detail}`}`,
+    );
   }
 }
 
@@ -45,8 +47,10 @@ export class CatchUpError extends RefusedError {
 export class ReadAbandonedError extends Error {
   override readonly name = "ReadAbandonedError";
 
-  constructor(id: number) {
-    super(`node ${id} could not confirm the leader in time; retry, perhaps on another node`);
+  constructor(id: number, detail = "") {
+    super(
+      `node ${id} could not confirm the leader in time; retry, perhaps on another node${detail && `; ${detail}`}`,
+    );
   }
 }
 

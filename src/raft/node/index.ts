@@ -24,5 +24,6 @@ export {
   TransferInProgressError,
 } from "../rules/index.ts";
 export * from "./errors.ts";
+export type { LeaderChange } from "./leader-watch.ts";
 export type { NodeStatus, RaftNode, ReadConsistency, StateMachine } from "./node.ts";
 export type { NodeClock, NodeObserver, NodeOptions } from "./options.ts";

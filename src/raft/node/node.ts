@@ -46,8 +46,12 @@ export interface RaftNode<Answer> {
   ended(): Promise<void>;
 
   /**
-   * Replicates a command and returns the state machine's answer once it has been applied. Works only on the
-   * leader. Waits while too many bytes are uncommitted.
+   * Replicates a command and returns the state machine's answer once it has been applied. Waits while too many bytes
+   * are uncommitted.
+   *
+   * By default, it works only on the leader. With the option `forwardProposals`, it works on any member, waits through
+   * elections and leadership transfers, and returns the answer of this node's own state machine. Each call is applied at
+   * most once. A second call is a new command, so a client that repeats a request must give it an id.
    *
    * If the transport or storage declares `maxCommandBytes`, as TcpTransport, WorkerTransport and DiskStorage do, the
    * command is copied and you can reuse its buffer. Otherwise, or with `sharesCommands`, the cluster owns the buffer, and
@@ -55,12 +59,13 @@ export interface RaftNode<Answer> {
    *
    * @throws {TypeError} if the command is not a Uint8Array and the transport or storage serializes it. Nothing has
    *   changed.
-   * @throws {NotLeaderError} if this node is not the leader. Nothing has changed.
-   * @throws {TransferInProgressError} during a leadership transfer. Nothing has changed.
+   * @throws {NotLeaderError} if this node is not the leader. With `forwardProposals`, only if the leader does not support
+   *   forwarding, or the command could not be sent for ten election timeouts. Nothing has changed.
+   * @throws {TransferInProgressError} during a leadership transfer, without `forwardProposals`. Nothing has changed.
    * @throws {LimitError} if the command exceeds `limits.maxCommandBytes` (1 MiB by default), or what the transport or
    *   storage can carry. Nothing has changed. The transport's limit applies only while the cluster has other members.
-   * @throws {OutcomeUnknownError} if the node lost its leadership or stopped. The command may still be
-   *   applied.
+   * @throws {OutcomeUnknownError} if the node lost its leadership or stopped. With `forwardProposals`, only if it
+   *   stopped, caught up from a snapshot, or saw no outcome for ten election timeouts. The command may still be applied.
    * @throws {NotRunningError} if the node is not running.
    */
   propose(command: Uint8Array, cancel?: Cancel): Promise<Answer>;
@@ -69,7 +74,8 @@ export interface RaftNode<Answer> {
    * Performs a linearizable read (thesis 6.4): calls `query` once the state machine includes every command
    * that was answered before this call, and returns its result. `query` must read the state machine
    * synchronously and change nothing; if it throws, `read` rejects with that error. Works on the leader, and
-   * on followers that know the leader.
+   * on followers that know the leader. With the option `forwardProposals`, it first waits up to ten election timeouts for
+   * a leader.
    *
    * @throws {NotLeaderError} if no leader is known.
    * @throws {LimitError} if too many reads are waiting.

@@ -17,6 +17,7 @@ import {
 } from "../rules/index.ts";
 import type { Storage } from "../storage/storage.ts";
 import type { Transport } from "../transport/transport.ts";
+import type { LeaderChange } from "./leader-watch.ts";
 import type { StateMachine } from "./node.ts";
 
 /** The parts and limits of a node. */
@@ -38,6 +39,19 @@ export interface NodeOptions<Answer> {
   readonly transport: Transport;
   /** The state machine to replicate. Each node needs its own. */
   readonly stateMachine: StateMachine<Answer>;
+  /**
+   * Lets `propose` work on any node, and makes `propose` and `read` wait through elections, for about ten election
+   * timeouts. Set it on every node. Default: false.
+   */
+  readonly forwardProposals?: boolean | undefined;
+  /**
+   * Called when a started node learns of a new leader or loses the one it knew, and a last time when it stops, fails or
+   * is removed. The node does not wait for a returned promise. If the function throws, the node fails.
+   *
+   * This is not a lock: a leader that is cut off or paused may learn of its loss after its successor was elected. A new
+   * leader may not have applied all earlier commands yet, so access its state machine through `read`.
+   */
+  readonly onLeaderChange?: ((change: LeaderChange) => void) | undefined;
   /** The clock of the node. Default: the runtime's. */
   readonly clock?: NodeClock | undefined;
   /**
@@ -125,6 +139,8 @@ const optionNames = Object.keys({
   observer: true,
   decisions: true,
   sharesCommands: true,
+  forwardProposals: true,
+  onLeaderChange: true,
   ...defaults,
 } satisfies Record<keyof NodeOptions<unknown>, unknown>);
 
@@ -143,9 +159,21 @@ export function checkNodeOptions<Answer>(options: NodeOptions<Answer>): CheckedN
   const { heartbeatMs, electionTimeoutMs, sharesCommands = false } = checked;
   if (typeof sharesCommands !== "boolean")
     throw new OptionError(`sharesCommands is ${describe(sharesCommands)}, not a boolean`);
+  requireType("forwardProposals", checked.forwardProposals, "boolean");
+  requireType("onLeaderChange", checked.onLeaderChange, "function");
   if (!(heartbeatMs > 0) || !(heartbeatMs < electionTimeoutMs))
     throw new OptionError(
       `heartbeatMs is ${heartbeatMs}; it must be above 0 and below electionTimeoutMs, ${electionTimeoutMs}`,
     );
   return checked;
+}
+
+function requireType(name: string, value: unknown, type: "boolean" | "function"): void {
+  if (value !== undefined && typeof value !== type)
+    throw new OptionError(`newNode: ${name} must be a ${type}, but got ${describe(value)}`);
+}
+
+/** Returns the time for which a node with `forwardProposals` lets a request wait without progress. */
+export function maxLeaderWaitMs(options: { readonly electionTimeoutMs: number }): number {
+  return 10 * options.electionTimeoutMs;
 }

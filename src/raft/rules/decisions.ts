@@ -77,6 +77,8 @@ export interface Decisions {
   leaseEndMs(agreedSentMs: number, electionTimeoutMs: number, clockDriftBound: number): number;
   /** 7: a snapshot is installed only if it goes beyond the commit index. */
   snapshotAdvances(snapshotIndex: number, commitIndex: number): boolean;
+  /** Replaces `forwardingDecisions`. */
+  readonly forwarding?: ForwardingDecisions;
 }
 
 export const decisions: Decisions = {
@@ -137,4 +139,23 @@ export const decisions: Decisions = {
   snapshotAdvances(snapshotIndex, commitIndex) {
     return snapshotIndex > commitIndex;
   },
+};
+
+/** The decisions that keep a forwarded command from being applied twice; see clients/forward.ts. */
+export interface ForwardingDecisions {
+  /** The leader takes a batch only if it is later than the last one that it has appended for that sender. */
+  isNew(serial: number, lastSerial: number): boolean;
+  /**
+   * Commands that are missing from the committed log are lost once an entry of a later term is committed, since the terms
+   * in a log never decrease. A new term alone proves nothing: its leader may have the commands, and commit them.
+   */
+  isLost(batchTerm: number, committedTerm: number, currentTerm: number): boolean;
+  /** A snapshot that reaches the term of a batch may include it, so the batch must not be sent again. */
+  mayBeInSnapshot(batchTerm: number, snapshotTerm: number): boolean;
+}
+
+export const forwardingDecisions: ForwardingDecisions = {
+  isNew: (serial, lastSerial) => serial > lastSerial,
+  isLost: (batchTerm, committedTerm) => committedTerm > batchTerm,
+  mayBeInSnapshot: (batchTerm, snapshotTerm) => snapshotTerm >= batchTerm,
 };

@@ -40,9 +40,9 @@ export class NotLeaderError extends RefusedError {
   /** The leader as far as this node knows; null if unknown. */
   readonly leader: number | null;
 
-  constructor(node: number, role: string, leader: number | null) {
+  constructor(node: number, role: string, leader: number | null, reason = "") {
     const where = leader === null ? "the leader is not known" : `the leader is node ${leader}`;
-    super(`node ${node} is a ${role}, not the leader; ${where}`);
+    super(`node ${node} is a ${role}, not the leader; ${where}${reason && `; ${reason}`}`);
     this.leader = leader;
   }
 }

@@ -22,6 +22,13 @@
  */
 
 export { isBytes } from "./bytes.ts";
+export {
+  appendForward,
+  enableForwarding,
+  type ForwardingState,
+  isReceiptOf,
+} from "./clients/forward.ts";
+export { notLeader, unreachableVoters } from "./clients/not-leader.ts";
 export { propose } from "./clients/propose.ts";
 export { forgetRead, holdsLease, requestLeaseRead, requestRead } from "./clients/reads.ts";
 export {
@@ -36,7 +43,12 @@ export {
   type Sessions,
   type SessionsImage,
 } from "./clients/sessions.ts";
-export { type ChangeSituation, type Decisions, decisions } from "./decisions.ts";
+export {
+  type ChangeSituation,
+  type Decisions,
+  decisions,
+  forwardingDecisions,
+} from "./decisions.ts";
 export type { HardState, Write } from "./durability.ts";
 export {
   applied,
@@ -46,7 +58,12 @@ export {
   type RoleChange,
   takeEffects,
 } from "./effects.ts";
-export { electionTimeout, hasLiveMajority, transferLeadership } from "./election/election.ts";
+export {
+  electionTimeout,
+  hasLiveMajority,
+  hasRecentLeader,
+  transferLeadership,
+} from "./election/election.ts";
 export {
   jointTally,
   jointValue,
@@ -87,7 +104,13 @@ export {
   requireReady,
 } from "./membership/reconfiguration.ts";
 export type * from "./messages.ts";
-export { checkMessage, describeMessage, type MessageLimits } from "./messages.ts";
+export {
+  checkMessage,
+  describeMessage,
+  isForward,
+  type MessageLimits,
+  packForward,
+} from "./messages.ts";
 export {
   type CheckedOptions,
   checkOptions,

@@ -17,7 +17,7 @@
 import { isBytes } from "./bytes.ts";
 import { LimitError, MessageError } from "./errors.ts";
 import { type Configuration, checkConfiguration, type NodeId } from "./membership/configuration.ts";
-import type { Entry } from "./replication/log.ts";
+import { type Entry, newEntry } from "./replication/log.ts";
 
 interface Envelope {
   readonly from: NodeId;
@@ -95,6 +95,15 @@ export interface Heartbeat extends Envelope {
   readonly commit: number;
   readonly round: number;
   readonly sentMs: number;
+  /** Present if the leader takes forwarded commands. */
+  readonly forwarding?: ForwardingOffer;
+}
+
+/** The conditions on which a leader takes forwarded commands. */
+export interface ForwardingOffer {
+  /** The leader's commit index, which the follower should reach first. */
+  readonly afterIndex: number;
+  readonly maxCommandBytes: number;
 }
 
 export interface HeartbeatReply extends Envelope {
@@ -175,6 +184,34 @@ export type Message =
   | ReadReply
   | Removed;
 
+// ------------------------------------------------------------------------------- forwarded commands
+
+// Forwarded commands travel to the leader packed as an append. Every transport can already carry the bytes in an append,
+// whereas a new kind of message would break those that users have written. The mark is a `prevTerm` above the message's
+// term. No leader can send that, so a node without forwarding drops the message as malformed.
+
+/** A batch of commands that were proposed on a follower. `reader` is as in ReadRequest, and `serial` counts from 1. */
+export interface Forward extends Envelope {
+  readonly reader: number;
+  readonly serial: number;
+  readonly commands: readonly Uint8Array[];
+}
+
+export function packForward({ from, to, term, reader, serial, commands }: Forward): Append {
+  const entries = commands.map((data, at) => newEntry(serial + 1 + at, term, "command", data));
+  const prevTerm = term + 1;
+  return { kind: "append", from, to, term, prevIndex: serial, prevTerm, entries, commit: reader };
+}
+
+export function isForward({ term, prevTerm, entries }: Append): boolean {
+  return prevTerm > term && entries.length > 0;
+}
+
+export function unpackForward({ from, to, term, prevIndex, entries, commit }: Append): Forward {
+  const commands = entries.map(({ data }) => data);
+  return { from, to, term, reader: commit, serial: prevIndex, commands };
+}
+
 // -------------------------------------------------------------------------------------- validation
 
 // Validation of messages from other machines: all fields are present and of the right type, numbers are in
@@ -199,7 +236,7 @@ const shapes: Readonly<Record<Message["kind"], Readonly<Record<string, Check>>>>
   append: { prevIndex: whole, prevTerm: whole, entries, commit: whole },
   appendAccepted: { matchIndex: whole },
   appendRejected: { prevIndex: whole, hintIndex: whole, hintTerm: whole },
-  heartbeat: { commit: whole, round: whole, sentMs: time },
+  heartbeat: { commit: whole, round: whole, sentMs: time, forwarding: offer },
   heartbeatReply: { round: whole, sentMs: time },
   snapshotChunk: { snapshot, offset: whole, data: bytes, done: yesOrNo },
   chunkAccepted: { snapshotIndex: whole, offset: whole },
@@ -259,6 +296,11 @@ function cause(value: unknown, field: string): void {
     throw new MessageError(`${field} is ${show(value)}, not "timeout" or "transfer"`);
 }
 
+function offer(value: unknown, field: string): void {
+  if (value === undefined) return;
+  for (const name of ["afterIndex", "maxCommandBytes"]) whole(record(value, field)[name], name);
+}
+
 function bytes(value: unknown, field: string, limits: MessageLimits): void {
   if (!isBytes(value)) throw new MessageError(`${field} is ${show(value)}, not a Uint8Array`);
   if (value.length > limits.maxBytes)
@@ -310,11 +352,16 @@ function show(value: unknown): string {
 // -------------------------------------------------------------------------------------------- text
 
 // Messages as one line of text each, for transcripts and dumps. A line shows every field, except that entries are
-// shown only by their indexes, and a chunk of a snapshot without its data and its configuration.
+// shown only by their indexes, a heartbeat without its offer, and a chunk of a snapshot without its data and its
+// configuration.
 
 /** Formats a message, such as `1 -> 2 append term 3: after 7 of term 2, entries 8 to 9, commit 7`. */
 export function describeMessage(message: Message): string {
   const { from, to, kind, term } = message;
+  if (kind === "append" && isForward(message)) {
+    const { serial, reader, commands } = unpackForward(message);
+    return `${from} -> ${to} forward term ${term}: batch ${serial} of ${reader}, size ${commands.length}`;
+  }
   const rest = details(message);
   return `${from} -> ${to} ${kind} term ${term}${rest === "" ? "" : `: ${rest}`}`;
 }

@@ -61,7 +61,8 @@ export interface RaftOptions {
   readonly keptBytes?: number | undefined;
   /**
    * The time at which followers learn of a commit. "prompt", the default, sends a message if no append follows at
-   * once. "withNext" saves that message: they learn of it from the next append or heartbeat.
+   * once. "withNext" saves that message: they learn of it from the next append or heartbeat. A leader that has taken
+   * forwarded commands is always prompt.
    */
   readonly commitNotice?: "prompt" | "withNext" | undefined;
   /**

@@ -8,8 +8,10 @@
  * - A message from a later term makes this node a follower in that term. Exceptions are pre-votes, and vote
  *   requests while there is a working leader (thesis 4.2.3).
  * - A `removed` message is independent of terms, since it is about a committed entry.
+ * - Forwarded commands never change the term, and count only in their own.
  */
 
+import { receiveForward } from "./clients/forward.ts";
 import { confirmReads, receiveReadReply, receiveReadRequest } from "./clients/reads.ts";
 import {
   hasRecentLeader,
@@ -21,7 +23,7 @@ import {
 } from "./election/election.ts";
 import { MessageError } from "./errors.ts";
 import { notifyIfRemoved, receiveRemoved } from "./membership/members.ts";
-import type { Message, Removed } from "./messages.ts";
+import { isForward, type Message, type Removed, unpackForward } from "./messages.ts";
 import { observeTime, type Raft, send } from "./raft.ts";
 import {
   checkEntries,
@@ -49,6 +51,10 @@ export function receive(raft: Raft, message: Message, nowMs: number): void {
     throw new MessageError(
       `node ${id} received a ${message.kind} from node ${message.from} to node ${message.to}`,
     );
+  if (raft.forwarding !== null && message.kind === "append" && isForward(message)) {
+    receiveForward(raft, raft.forwarding, unpackForward(message));
+    return;
+  }
   if (message.kind === "append") checkEntries(message);
   if (message.kind === "snapshotChunk") checkDescription(message);
   observeTime(raft, nowMs);

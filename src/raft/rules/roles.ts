@@ -8,6 +8,7 @@
  * - The state of a role ends with it: votes, progress of followers, waiting reads, and a leadership transfer.
  */
 
+import { leaveForwardingRole } from "./clients/forward.ts";
 import { appendOwn } from "./clients/propose.ts";
 import { BrokenSafetyError } from "./errors.ts";
 import { isVoter } from "./membership/configuration.ts";
@@ -112,6 +113,7 @@ function leaveRole(raft: Raft): void {
   raft.transfer = null;
   raft.leaseGivenUp = false;
   abandonReads(raft);
+  leaveForwardingRole(raft);
 }
 
 /** Abandons this node's waiting reads. Reads of followers time out there. */

@@ -93,13 +93,17 @@ function isWorthKeeping({ options, nowMs }: Raft, { heardMs }: Progress, bytes: 
   );
 }
 
-/** Lowers the index up to which the log is purged, so that it keeps what followers need after their snapshot. */
+/**
+ * Lowers the index up to which the log is purged. It keeps what followers need after their snapshot, and what they need to
+ * reach their own forwarded commands, whose answers a snapshot would not give them.
+ */
 function spareForCatchUp(raft: Raft, index: number): number {
   let spared = index;
   for (const follower of raft.progress.values()) {
     if (follower.matchIndex >= index) follower.catchingUp = false;
     const has = follower.sending?.index ?? follower.matchIndex;
-    if (!follower.catchingUp || has < raft.log.purgedIndex) continue;
+    const isWaiting = follower.catchingUp || follower.forwardedIndex > has;
+    if (!isWaiting || has < raft.log.purgedIndex) continue;
     if (isWorthKeeping(raft, follower, memoryAfter(raft.log, has))) spared = Math.min(spared, has);
   }
   return spared;

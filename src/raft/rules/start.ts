@@ -86,6 +86,7 @@ export function startRaft(
     leaderHeardMs: hardState.term > 0 ? nowMs : Number.NEGATIVE_INFINITY,
     installing: null,
     forwardedReads: new Set(),
+    forwarding: null,
     votes: new Map(),
     progress: new Map(),
     due: [],
@@ -102,6 +103,7 @@ export function startRaft(
     chunkRequests: [],
     restore: null,
     roleChanged: false,
+    whyUnreachable: () => null,
     matchOf: (node) =>
       node === checked.id
         ? raft.durability.stableIndex

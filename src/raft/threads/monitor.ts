@@ -108,7 +108,8 @@ export class Monitor<Answer> {
     if (snapshotToSave !== null) this.toSave.notify();
     if (chunkRequest !== null) this.toRead.notify();
     if (hasRoom(this.raft)) this.roomMade.notify();
-    if (needsCommitBroadcast(this.raft) && this.proposals.empty()) this.proposals.putNowait(null);
+    const isDue = needsCommitBroadcast(this.raft) || this.pending.proposals.forwarding?.isDue;
+    if (isDue && this.proposals.empty()) this.proposals.putNowait(null);
   }
 
   /** Waits until the node is stopping. */
@@ -133,5 +134,6 @@ export class Monitor<Answer> {
     this.proposals.putNowait(null);
     this.interrupted.abort();
     this.stopped.notifyAll();
+    this.pending.leaderWatch.end();
   }
 }

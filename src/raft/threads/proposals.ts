@@ -8,7 +8,8 @@
  * - Commands enter the log in the order in which they were proposed.
  * - While the leader has too many uncommitted bytes, commands wait in the queue. A command whose caller has
  *   cancelled is skipped.
- * - A null in the queue is not a command. It only wakes the thread, so that it broadcasts the commit index or stops.
+ * - A null in the queue is not a command. It only wakes the thread, so that it passes on forwarded commands, broadcasts
+ *   the commit index or stops.
  */
 
 import { expectsMore, hasRoom, needsCommitBroadcast } from "../node/batching.ts";
@@ -33,6 +34,7 @@ export async function appendProposals<Answer>(
     while (!monitor.stopping && !hasRoom(raft)) await roomMade.wait(); // site: room
     if (monitor.stopping) return discard(monitor, first, notRunning);
     proposeBatch(monitor, first);
+    monitor.pending.proposals.forwarding?.flush();
     if (needsCommitBroadcast(raft)) broadcastCommit(raft);
     monitor.finishTurn();
   }

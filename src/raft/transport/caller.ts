@@ -32,6 +32,8 @@ export interface CallHandler {
 
 export class Caller {
   readonly stream: FramedStream;
+  /** True if the other end has answered the hello with a refusal. */
+  isRefused = false;
   readonly #options: CallOptions;
   readonly #handler: CallHandler;
   #timer: ClockTimer;
@@ -67,6 +69,7 @@ export class Caller {
     }
     const reply = helloReplyOf(value);
     if (reply.kind === "refused") {
+      this.isRefused = true;
       this.stream.destroy(`refused: ${reply.reason}`);
       return;
     }

@@ -14,7 +14,7 @@ import { now, startTimer } from "../../runtime/clock.ts";
 import { randomUnit } from "../../runtime/random.ts";
 import type { Message, NodeId } from "../rules/index.ts";
 import { EndpointInUseError } from "./errors.ts";
-import type { Receiver, Transport } from "./transport.ts";
+import { type Receiver, type Transport, warnIfNotAnId } from "./transport.ts";
 
 /** The faults of a network. Rates are probabilities from 0 to 1, applied to each message. */
 export interface NetworkFaults {
@@ -186,6 +186,7 @@ class Endpoint implements Transport {
   #receiver: Receiver | null = null;
 
   constructor(network: MemoryNetwork, id: NodeId) {
+    warnIfNotAnId("MemoryNetwork.endpoint", id);
     this.#network = network;
     this.id = id;
   }

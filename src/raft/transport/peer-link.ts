@@ -10,9 +10,10 @@
  */
 
 import { type ClockTimer, startTimer } from "../../runtime/clock.ts";
+import { warnOnce } from "../../runtime/options.ts";
 import { randomUnit } from "../../runtime/random.ts";
 import type { Message, NodeId } from "../rules/index.ts";
-import type { Address } from "./address.ts";
+import { type Address, describeAddress } from "./address.ts";
 import { Caller } from "./caller.ts";
 import { MAX_HELLO_BYTES, type NodeHello } from "./handshake.ts";
 import { valueOfMessage } from "./message-frames.ts";
@@ -39,6 +40,8 @@ export class PeerLink {
   #at = 0;
   /** The last report of the node. */
   report: unknown = null;
+  /** The reason why the last connection failed or ended, with the node and its address; null while connected. */
+  failure: string | null = null;
   #caller: Caller | null = null;
   #closed = false;
   #dropping = false;
@@ -130,6 +133,7 @@ export class PeerLink {
     this.#caller = new Caller(this.address, this.#options, MAX_HELLO_BYTES, {
       hello: () => this.#hello(),
       welcomed: () => {
+        this.failure = null;
         this.#backoffMs = this.#options.minBackoffMs;
         this.#options.observer?.connected?.(this.node);
       },
@@ -155,7 +159,26 @@ export class PeerLink {
     };
   }
 
+  /**
+   * Records a failure, and warns if the other end gives the same refusal twice in a row. It is then running, so this is
+   * more than a late start. An observer gets the reason instead, and an invalid id has its own warning.
+   */
+  #noteFailure(reason: string): void {
+    const { id, observer } = this.#options;
+    // A plain JavaScript caller may have left out the host, for which sockets have a default.
+    const where = describeAddress({
+      host: this.address.host ?? "localhost",
+      port: this.address.port,
+    });
+    const failure = `node ${this.node} is unreachable at ${where} (${reason})`;
+    const isReported = observer?.disconnected !== undefined || typeof this.node !== "number";
+    if (this.#caller?.isRefused && failure === this.failure && !isReported)
+      warnOnce(`Raft: node ${id}: ${failure}`, "GOROUTINE_KIT_PEER_REFUSES");
+    this.failure = failure;
+  }
+
   #ended(reason: string): void {
+    this.#noteFailure(reason);
     if (!this.connected) this.#at++;
     this.#caller = null;
     this.#hasNamedCluster = true;

@@ -26,7 +26,7 @@ import { Incoming } from "./incoming.ts";
 import { PeerLink, type Traffic } from "./peer-link.ts";
 import { type ByteStream, type Listener, listen } from "./sockets.ts";
 import { type CheckedTcpOptions, checkTcpOptions, type TcpOptions } from "./tcp-options.ts";
-import type { Receiver, Transport } from "./transport.ts";
+import { type Receiver, type Transport, warnIfNotAnId } from "./transport.ts";
 
 /** The connection to another node. */
 export interface PeerStatus extends Readonly<Traffic> {
@@ -117,6 +117,19 @@ export class TcpTransport implements Transport {
     const theirs = isFounding ? (this.#streamFrom(message.to)?.clusterId ?? null) : null;
     if (theirs !== null && !this.isIdInLog(theirs)) return;
     this.#links.get(message.to)?.send(message);
+  }
+
+  whyUnreachable(node: NodeId): string | null {
+    const link = this.#links.get(node);
+    if (link === undefined) {
+      const isText = [...this.#links.keys()].some((key) => String(key) === String(node));
+      const advice = isText
+        ? "its id was not given as a number"
+        : "add it to peers or call setPeer";
+      return `node ${node} has no address (${advice})`;
+    }
+    if (!link.connected || this.#streamFrom(node) !== null) return link.failure;
+    return `node ${node} has not connected back (check its address for node ${this.#options.id})`;
   }
 
   get #clusterId(): string | null {
@@ -225,6 +238,7 @@ export class TcpTransport implements Transport {
   }
 
   #link(node: NodeId, addresses: readonly Address[]): void {
+    warnIfNotAnId("TcpTransport", node);
     const self = () => this.advertised;
     const unreachable = () => this.#receiver?.unreachable(node);
     this.#links.set(node, new PeerLink(this.#options, node, addresses, self, unreachable));

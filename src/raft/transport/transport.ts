@@ -9,6 +9,8 @@
  *   `checkMessage` and whose sender has been identified.
  */
 
+import { describe } from "../../runtime/describe.ts";
+import { warnOnce } from "../../runtime/options.ts";
 import type { Message, NodeId } from "../rules/index.ts";
 
 /** Receives messages. Its methods must return at once and must not throw. */
@@ -41,6 +43,20 @@ export interface Transport {
    * network allows.
    */
   send(message: Message): void;
+  /**
+   * Explains why messages do not reach the node, as in "node 2 has no address", or returns null if no cause is known. A
+   * node without a leader adds this to its errors. A wrapper should forward this method.
+   */
+  whyUnreachable?(node: NodeId): string | null;
   /** Disconnects. No more messages are delivered after the call. Resolves once all resources are released. */
   close(): Promise<void>;
+}
+
+/** Warns of an id that no message can match, such as a key from `Object.entries`. */
+export function warnIfNotAnId(caller: string, node: unknown): void {
+  if (typeof node === "number") return;
+  warnOnce(
+    `${caller}: a node id must be a number, but got ${describe(node)}, so no message is sent there; convert it with Number()`,
+    "GOROUTINE_KIT_ID_NOT_A_NUMBER",
+  );
 }

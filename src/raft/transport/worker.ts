@@ -26,7 +26,7 @@ import { registerBuiltIn } from "../rules/views.ts";
 import { FrameError } from "./errors.ts";
 import { packed } from "./frames.ts";
 import { messageOf, valueOfMessage } from "./message-frames.ts";
-import type { Receiver, Transport } from "./transport.ts";
+import { type Receiver, type Transport, warnIfNotAnId } from "./transport.ts";
 import { valueOf } from "./unpack.ts";
 
 /**
@@ -60,6 +60,7 @@ export class WorkerTransport implements Transport {
       throw new RangeError(`none of the ${inboxes.size} inboxes belongs to node ${id}`);
     for (const [node, { cap }] of inboxes)
       if (cap === 0) throw new RangeError(`the inbox of node ${node} has a capacity of 0`);
+    for (const [node] of inboxes) warnIfNotAnId("WorkerTransport", node);
     this.#id = id;
     this.#inboxes = inboxes;
     this.#limits = limits;
@@ -83,6 +84,10 @@ export class WorkerTransport implements Transport {
     const inbox = this.#inboxes.get(message.to);
     if (inbox === undefined || !offer(inbox, packed(valueOfMessage(message))))
       receiver.unreachable(message.to);
+  }
+
+  whyUnreachable(node: NodeId): string | null {
+    return this.#inboxes.has(node) ? null : `node ${node} has no inbox`;
   }
 
   /** @throws {WorkerDiedError} if the inbox was lost because a thread died while using it. */

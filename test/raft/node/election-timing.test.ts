@@ -2,7 +2,6 @@
 
 import { expect, it } from "vitest";
 import { ElectionTiming } from "../../../src/raft/node/election-timing.ts";
-import { Reads } from "../../../src/raft/node/requests.ts";
 import { receive } from "../../../src/raft/rules/index.ts";
 import { electionTimeoutMs, startMs, startNode } from "../rules/one-node.ts";
 
@@ -27,7 +26,7 @@ it.each([
     );
     while (raft.role === "follower") {
       nowMs += timing.waitMs;
-      timing.expired({ raft, reads: new Reads() });
+      timing.expired({ raft, checkDeadlines() {} });
     }
     expect(nowMs - startMs).toBe(timeouts * electionTimeoutMs);
   },

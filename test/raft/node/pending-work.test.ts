@@ -2,6 +2,7 @@
 
 import { describe, expect, it } from "vitest";
 import { Application } from "../../../src/raft/node/application.ts";
+import { checkNodeOptions } from "../../../src/raft/node/options.ts";
 import { PendingWork } from "../../../src/raft/node/pending-work.ts";
 import {
   configurationOf,
@@ -40,7 +41,16 @@ class Follower {
       snapshotEveryEntries: 1,
       snapshotEveryBytes: 1_000_000,
     });
-    this.pending = new PendingWork(this.raft, application, { transport, storage });
+    const { id, bootstrap, electionTimeoutMs } = this.raft.options;
+    const parts = { transport, storage, stateMachine: machine };
+    const options = checkNodeOptions({
+      id,
+      bootstrap,
+      electionTimeoutMs,
+      heartbeatMs: 10,
+      ...parts,
+    });
+    this.pending = new PendingWork(this.raft, application, options);
   }
 
   /** Receives `count` entries that are already committed. */

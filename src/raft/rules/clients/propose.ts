@@ -8,11 +8,12 @@
  *   term differs, the command was lost.
  */
 
-import { LimitError, NotLeaderError, TransferInProgressError } from "../errors.ts";
+import { LimitError, TransferInProgressError } from "../errors.ts";
 import { type Configuration, encodeConfiguration } from "../membership/configuration.ts";
 import { adoptConfiguration, markAllDue } from "../membership/members.ts";
 import type { Raft } from "../raft.ts";
 import { type EntryKind, entryBytes, lastIndex, newEntry, pushEntry } from "../replication/log.ts";
+import { notLeader } from "./not-leader.ts";
 
 /**
  * Appends a command and returns its log index. Its term is `raft.term`. The bytes are not copied and must not
@@ -40,7 +41,7 @@ export function propose(raft: Raft, command: Uint8Array): number {
  * @throws {TransferInProgressError} during a leadership transfer.
  */
 export function requireLeading(raft: Raft): void {
-  if (raft.role !== "leader") throw new NotLeaderError(raft.options.id, raft.role, raft.leader);
+  if (raft.role !== "leader") throw notLeader(raft);
   if (raft.transfer !== null) throw new TransferInProgressError(raft.transfer.target);
 }
 

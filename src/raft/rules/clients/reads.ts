@@ -11,12 +11,13 @@
  *   if a message is lost: the node needs a timeout and calls `forgetRead`.
  */
 
-import { LimitError, NotLeaderError, RangeOfStateError } from "../errors.ts";
+import { LimitError, RangeOfStateError } from "../errors.ts";
 import type { ReadReply, ReadRequest } from "../messages.ts";
 import { currentConfiguration, observeTime, type Raft, send, type WaitingRead } from "../raft.ts";
 import { hasCommittedInTerm } from "../replication/commit.ts";
 import { sendHeartbeats } from "../replication/heartbeat.ts";
 import type { Progress } from "../replication/progress.ts";
+import { notLeader } from "./not-leader.ts";
 
 /**
  * Requests a read, on the leader or on a follower that knows the leader. `id` is chosen by the node and must
@@ -30,7 +31,7 @@ export function requestRead(raft: Raft, id: number, nowMs: number): void {
   const { options } = raft;
   if (!Number.isSafeInteger(id))
     throw new RangeOfStateError(`read id is ${id}, not a whole number`);
-  if (raft.leader === null) throw new NotLeaderError(options.id, raft.role, null);
+  if (raft.leader === null) throw notLeader(raft);
   const waiting = raft.waitingReads.length + raft.forwardedReads.size;
   if (waiting >= options.maxWaitingReads)
     throw new LimitError("waiting reads", waiting + 1, options.maxWaitingReads);

@@ -11,12 +11,8 @@
  *   counts (thesis 4.1).
  */
 
-import {
-  ConfigurationError,
-  NoSuccessorError,
-  NotLeaderError,
-  TransferInProgressError,
-} from "../errors.ts";
+import { notLeader } from "../clients/not-leader.ts";
+import { ConfigurationError, NoSuccessorError, TransferInProgressError } from "../errors.ts";
 import { isVoter, type NodeId, votersOf } from "../membership/configuration.ts";
 import { isPromotable, notifyIfRemoved } from "../membership/members.ts";
 import type { Campaign, PreVote, PreVoteReply, TimeoutNow, Vote, VoteReply } from "../messages.ts";
@@ -178,7 +174,7 @@ function candidacy(raft: Raft): { from: NodeId; lastIndex: number; lastTerm: num
  */
 export function transferLeadership(raft: Raft, to: NodeId | null, nowMs: number): NodeId {
   const { id } = raft.options;
-  if (raft.role !== "leader") throw new NotLeaderError(id, raft.role, raft.leader);
+  if (raft.role !== "leader") throw notLeader(raft);
   const target = to ?? raft.transfer?.target ?? successorOf(raft);
   if (raft.transfer !== null && raft.transfer.target !== target)
     throw new TransferInProgressError(raft.transfer.target);

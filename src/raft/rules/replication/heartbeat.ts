@@ -63,7 +63,13 @@ export function sendHeartbeat(raft: Raft, { node, matchIndex }: Progress, round:
   const { id: from } = raft.options;
   const commit = Math.min(matchIndex, raft.commitIndex);
   const { term, nowMs: sentMs } = raft;
-  send(raft, { kind: "heartbeat", from, to: node, term, commit, round, sentMs });
+  if (raft.forwarding === null) {
+    send(raft, { kind: "heartbeat", from, to: node, term, commit, round, sentMs });
+    return;
+  }
+  const { maxCommandBytes } = raft.forwarding;
+  const forwarding = { afterIndex: raft.commitIndex, maxCommandBytes };
+  send(raft, { kind: "heartbeat", from, to: node, term, commit, round, sentMs, forwarding });
 }
 
 /**
@@ -81,6 +87,7 @@ export function receiveHeartbeat(raft: Raft, message: Heartbeat): void {
     );
   hearLeader(raft, message.from);
   commitTo(raft, message.commit);
+  if (raft.forwarding !== null) raft.forwarding.offer ??= message.forwarding ?? "none";
   const { round, sentMs } = message;
   if (round === NO_ROUND) return;
   send(raft, { kind: "heartbeatReply", from, to: message.from, term: raft.term, round, sentMs });

@@ -1,0 +1,94 @@
+/**
+ * The leader's side of forwarding (thesis 6.2): followers send it their callers' commands in numbered batches. For the
+ * follower's side, see node/forwarding.ts.
+ *
+ * The leader sends no reply, since a reply could be lost in a crash. It appends a receipt, which is a no-op whose data
+ * names the batch, and then the commands. So the committed log itself tells the follower which entries are its own.
+ *
+ * Invariants:
+ * - A batch enters the log at most once, and only in the term in which it was sent. The leader needs no disk to ensure
+ *   that, since it never leads the same term again after a restart.
+ * - The commands of a batch directly follow its receipt. A later leader may cut off any number of them from the end.
+ * - At most one batch of each follower waits for room in the log.
+ */
+
+import { type ForwardingDecisions, forwardingDecisions } from "../decisions.ts";
+import type { NodeId } from "../membership/configuration.ts";
+import type { Forward, ForwardingOffer } from "../messages.ts";
+import type { Raft } from "../raft.ts";
+import { type Entry, entriesBetween, lastIndex, noEntries } from "../replication/log.ts";
+import { appendOwn } from "./propose.ts";
+
+/** The state of a node that takes part in forwarding. */
+export interface ForwardingState {
+  readonly decisions: ForwardingDecisions;
+  /** The size of the largest command that this node can both store and send. */
+  readonly maxCommandBytes: number;
+  /** On a follower, the offer in the leader's first heartbeat; null until that arrives. */
+  offer: ForwardingOffer | "none" | null;
+  /** On a leader, the batches that it has yet to append, in order of arrival. */
+  readonly received: Map<NodeId, Forward>;
+  /** On a leader, the serial number of each sender's last appended batch. */
+  readonly appended: Map<string, number>;
+  /** On a former leader, the entries that were uncommitted when it stepped down, until the node takes them. */
+  leftUncommitted: readonly Entry[];
+}
+
+/** Turns forwarding on for a node that has just started. */
+export function enableForwarding(raft: Raft, maxSendableBytes: number): ForwardingState {
+  raft.forwarding = {
+    decisions: raft.decisions.forwarding ?? forwardingDecisions,
+    maxCommandBytes: Math.min(raft.options.maxCommandBytes, maxSendableBytes),
+    offer: null,
+    received: new Map(),
+    appended: new Map(),
+    leftUncommitted: noEntries,
+  };
+  return raft.forwarding;
+}
+
+/** Ends the part of the state that belongs to the node's current role. */
+export function leaveForwardingRole({ forwarding, role, log, commitIndex }: Raft): void {
+  if (forwarding === null) return;
+  // The message that deposes a leader may also overwrite these entries.
+  if (role === "leader")
+    forwarding.leftUncommitted = entriesBetween(log, commitIndex + 1, lastIndex(log));
+  forwarding.offer = null;
+  forwarding.received.clear();
+  forwarding.appended.clear();
+}
+
+/** Keeps a batch for `appendForward`, unless it is a duplicate or this node does not lead its sender in its term. */
+export function receiveForward(raft: Raft, state: ForwardingState, batch: Forward): void {
+  if (batch.term !== raft.term || !raft.progress.has(batch.from)) return;
+  if (batch.commands.some(({ length }) => length > state.maxCommandBytes)) return;
+  if (state.decisions.isNew(batch.serial, state.appended.get(senderOf(batch)) ?? 0))
+    state.received.set(batch.from, batch);
+}
+
+/** Appends the receipt and the commands of a received batch, unless its sender has been removed since. */
+export function appendForward(raft: Raft, state: ForwardingState, batch: Forward): void {
+  state.received.delete(batch.from);
+  const follower = raft.progress.get(batch.from);
+  if (follower === undefined) return;
+  state.appended.set(senderOf(batch), batch.serial);
+  appendOwn(raft, "noop", receiptOf(batch));
+  for (const command of batch.commands) appendOwn(raft, "command", command);
+  follower.forwardedIndex = lastIndex(raft.log);
+}
+
+/** Reports whether a no-op is the receipt of this batch. */
+export function isReceiptOf({ data }: Entry, batch: Forward): boolean {
+  const receipt = receiptOf(batch);
+  return data.length === receipt.length && receipt.every((byte, at) => byte === data[at]);
+}
+
+/** Returns the data of a receipt: the sender's id, its `reader` and the serial number in ASCII, as in "2 81724 1". */
+function receiptOf(batch: Forward): Uint8Array {
+  return Uint8Array.from(`${senderOf(batch)} ${batch.serial}`, (digit) => digit.charCodeAt(0));
+}
+
+/** A node that restarts counts as a new sender, because its serial numbers begin again. */
+function senderOf({ from, reader }: Forward): string {
+  return `${from} ${reader}`;
+}
