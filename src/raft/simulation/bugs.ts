@@ -65,7 +65,7 @@ export async function findBug(bug: Bug, makeNode: RunOptions["makeNode"]): Promi
   throw new BugNotCaughtError(bug);
 }
 
-const noFaults: FaultProfile["weights"] = {
+export const noFaults: FaultProfile["weights"] = {
   crash: 0,
   crashAll: 0,
   reboot: 0,

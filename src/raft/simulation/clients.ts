@@ -34,6 +34,8 @@ export interface ClientLoad {
   readonly timeoutMs: number;
   /** The maximum time between two operations. */
   readonly idleMs: number;
+  /** True to ask random nodes instead of preferring the leader. */
+  readonly anyNode?: boolean;
 }
 
 /** The number of operations of a client, by outcome. */
@@ -56,7 +58,7 @@ export async function runClient(cluster: Cluster, options: ClientOptions): Promi
     const key = options.keys[randomBelow(options.keys.length)] as string;
     const value = `${options.id}.${n}`;
     const call = drawCall(options.reads, key, value, known.values.get(key) ?? null);
-    const node = chooseNode(cluster, call, known);
+    const node = options.anyNode ? drawNode(cluster) : chooseNode(cluster, call, known);
     const result = await perform(cluster, options, node, call);
     report[result.outcome]++;
     // There may be no leader, so an immediate retry would probably be refused too.
@@ -119,7 +121,12 @@ function chooseNode(cluster: Cluster, call: Call, known: Known): NodeId | null {
   if (call.kind === "get" && dice < 0.6 && isUp) return known.node;
   const leader = cluster.leaderNow();
   if (leader !== null && dice < 0.9) return leader;
-  return (up[randomBelow(up.length)] as { readonly id: NodeId }).id;
+  return drawNode(cluster);
+}
+
+function drawNode(cluster: Cluster): NodeId | null {
+  const up = cluster.up();
+  return up.length === 0 ? null : (up[randomBelow(up.length)] as { readonly id: NodeId }).id;
 }
 
 function ask(

@@ -42,6 +42,8 @@ export interface ClusterOptions {
   readonly snapshotEveryEntries?: number | undefined;
   /** The maximum number of requests in a node's queue. */
   readonly maxQueuedRequests?: number | undefined;
+  /** Lets `propose` work on every node; false by default. */
+  readonly forwardProposals?: boolean | undefined;
   /** Limits that differ from the defaults. */
   readonly limits?: NodeOptions<RegisterAnswer>["limits"] | undefined;
   /** Replaces the decisions of Raft, for example by wrong ones to test the checker. */
@@ -66,6 +68,7 @@ export const optionNames: readonly string[] = Object.keys({
   clockDrift: true,
   snapshotEveryEntries: true,
   maxQueuedRequests: true,
+  forwardProposals: true,
   limits: true,
   decisions: true,
   transcript: true,

@@ -372,6 +372,7 @@ export class Cluster {
       observer: { turned: (raft, effects) => this.#turned(member, life, raft, effects) },
       snapshotEveryEntries,
       maxQueuedRequests,
+      forwardProposals: options.forwardProposals,
       clock,
       limits,
       decisions,

@@ -121,6 +121,11 @@ export class Safety {
       fail(`state machine safety: node ${id} applies a different command ${index} than others`);
   }
 
+  /** Returns the commands that any node has committed, in log order. */
+  committedCommands(): Entry[] {
+    return this.committed.flatMap((known) => (known?.entry.kind === "command" ? known.entry : []));
+  }
+
   /** Checks the configuration that a node returns for a membership change. */
   checkChanged(id: number, changes: readonly MembershipChange[], answer: Configuration): void {
     const last = new Map(changes.map(({ kind, node }) => [node, kind]));

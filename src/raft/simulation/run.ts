@@ -5,6 +5,7 @@
  * Invariants:
  * - The safety properties are checked at every step.
  * - At the end, every node is a voter, all state machines are equal, and the history of the clients is linearizable.
+ * - No command of a client is committed twice, or after it was refused.
  */
 
 import { randomBelow } from "../../runtime/random.ts";
@@ -15,6 +16,7 @@ import { type ClientReport, runClient } from "./clients.ts";
 import { Cluster, type ClusterOptions, type ClusterTally } from "./cluster.ts";
 import { injectFaults, shuffled } from "./fault-injection.ts";
 import type { FaultProfile } from "./fault-profile.ts";
+import { SafetyViolation } from "./invariants.ts";
 import type { Reached } from "./rare-states.ts";
 import { encodeCommand, type RegisterAnswer } from "./registers.ts";
 import { pause, together, within } from "./waiting.ts";
@@ -56,10 +58,24 @@ export async function runCluster(profile: FaultProfile, options: RunOptions): Pr
   const counts = await runClientsWithFaults(cluster, profile);
   await recoverMajority(cluster);
   const term = await recoverAll(cluster);
+  checkAtMostOnce(cluster);
   cluster.check();
   await cluster.stopAll();
   const { tally, safety, states } = cluster;
   return { ...counts, ...tally, term, committed: safety.committedIndex, reached: states.reached };
+}
+
+/** Finds repeated commands even if no read has seen their effect. Each write of a client has a value of its own. */
+function checkAtMostOnce({ history, safety }: Cluster): void {
+  const decoder = new TextDecoder();
+  const expected = new Set(history.operations().map(({ call }) => JSON.stringify(call)));
+  for (const entry of safety.committedCommands()) {
+    const command = decoder.decode(entry.data);
+    if (!expected.delete(command) && command !== decoder.decode(lastCommand))
+      throw new SafetyViolation(
+        `entry ${entry.index} repeats a command or has a refused one: ${command}`,
+      );
+  }
 }
 
 /** Checks that a bare majority can commit an entry while all other nodes are isolated, and some also crashed. */

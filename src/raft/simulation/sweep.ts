@@ -64,6 +64,7 @@ export async function runSeed(
 export async function* runSeeds(
   seeds: Iterable<number>,
   options: RunOptions,
+  alter?: (profile: FaultProfile) => FaultProfile,
 ): AsyncGenerator<SeedResult, void, undefined> {
-  for (const seed of seeds) yield await runSeed(seed, options);
+  for (const seed of seeds) yield await runSeed(seed, options, alter);
 }

@@ -39,6 +39,7 @@ must be linearizable. A run of 100 seeds or more also fails if it misses one of 
   --seed SEED       run only this seed
   --transcript      print every event of the run
   --bugs            plant known bugs, one at a time, and report which seed finds each
+  --forward         test the library's Raft with forwardProposals and clients on every node
   --style NAME      channels or locks: the style of the skeleton, or the only one of the library's Rafts to test
   --twin NAME       an alias of --style, in which csp means channels and threads means locks
   --out PATH        draw the failure of FILE as a timeline, in this .svg file or in a new file in this folder
@@ -50,6 +51,7 @@ const OPTIONS = {
   json: "boolean",
   transcript: "boolean",
   bugs: "boolean",
+  forward: "boolean",
   seeds: "string",
   from: "string",
   seed: "string",
@@ -78,9 +80,13 @@ export function simulate(args: readonly string[], output: Output): Promise<numbe
 
 /** @throws {UsageError} if a value is out of range. */
 function requestOf(values: Values<typeof OPTIONS>): Request {
-  const { json, transcript, bugs, seeds, from, seed } = values;
+  const { json, transcript, bugs, forward, seeds, from, seed } = values;
   const style = styleOf(values);
-  const common = { json, rafts: style === undefined ? (["csp", "threads"] as const) : [style] };
+  const common = {
+    json,
+    forward,
+    rafts: style === undefined ? (["csp", "threads"] as const) : [style],
+  };
   const others = [seeds, from].some((value) => value !== undefined);
   if (bugs) {
     if (others || seed !== undefined || transcript)
@@ -113,6 +119,8 @@ function fileRequestOf(values: Values<typeof OPTIONS>, files: readonly string[])
     ...values,
     seeds: values.seeds ?? (values.from && String(DEFAULT_SEEDS)),
   });
+  if (values.forward)
+    throw new UsageError("--forward applies to the library's Raft, not to a FILE");
   if (request.kind === "bugs" || styleOf(values) !== undefined) {
     const flag = values.bugs ? "--bugs" : values.style === undefined ? "--twin" : "--style";
     throw new UsageError(`${flag} applies to the library's Raft, not to a FILE`);

@@ -4,6 +4,7 @@
 
 import { describe, expect, it } from "vitest";
 import { drawFaultProfile } from "../../../src/raft/simulation/fault-profile.ts";
+import { withForwarding } from "../../../src/raft/simulation/forwarding.ts";
 import { missedIn, nothingReached, stateNames } from "../../../src/raft/simulation/rare-states.ts";
 import { type RunCounts, type RunReport, runCluster } from "../../../src/raft/simulation/run.ts";
 import { explore, record } from "../../../src/testing/index.ts";
@@ -47,6 +48,21 @@ describe.each(twins)("a cluster of nodes in %s", (_name, makeNode) => {
       limits,
     );
     expect(answered).toBeGreaterThan(25 * 40);
+  });
+
+  it("does so in 30 seeds with clients that propose on any node, and rarely refuses them", async () => {
+    let [answered, refused] = [0, 0];
+    await explore(
+      { from: 1, to: 30 },
+      async () => {
+        const report = await runCluster(withForwarding(drawFaultProfile()), { makeNode });
+        answered += report.answered;
+        refused += report.refused;
+      },
+      limits,
+    );
+    expect(answered).toBeGreaterThan(30 * 50);
+    expect(refused).toBeLessThan(answered / 2);
   });
 
   it("produces the same steps and messages for the same seed", async () => {

@@ -3,16 +3,24 @@
 
 import { describe, expect, it } from "vitest";
 import { newNode } from "../../../src/raft/csp/node.ts";
+import { decisions } from "../../../src/raft/rules/index.ts";
 import { BugNotCaughtError, bugs, findBug } from "../../../src/raft/simulation/bugs.ts";
+import { forwardingBugs } from "../../../src/raft/simulation/forwarding.ts";
 import { runSeed } from "../../../src/raft/simulation/sweep.ts";
 import { twins } from "../twins.ts";
 
 /** One bug for each fault profile. */
-const profiles = [...new Map(bugs.map((bug) => [bug.alter, bug])).values()];
+const profiles = [...new Map([...bugs, ...forwardingBugs].map((bug) => [bug.alter, bug])).values()];
 
 describe.each(twins)("a node in %s", (_name, makeNode) => {
   it.each(bugs)("that $name is caught within $seeds seeds", async (bug) => {
     expect(await findBug(bug, makeNode)).toBeLessThanOrEqual(bug.seeds);
+  });
+
+  it.each(forwardingBugs)("that $name is caught by every seed", async (bug) => {
+    const options = { makeNode, decisions: { ...decisions, ...bug.decisions } };
+    for (let seed = 1; seed <= bug.seeds; seed++)
+      await expect(runSeed(seed, options, bug.alter)).rejects.toThrow("repeats a command");
   });
 
   it.each(profiles)(

@@ -3,6 +3,7 @@
 import { newNode as newGoroutineNode } from "../../../raft/csp/node.ts";
 import { BugNotCaughtError, bugs, findBug } from "../../../raft/simulation/bugs.ts";
 import type { ClusterOptions } from "../../../raft/simulation/cluster.ts";
+import { forwardingBugs, withForwarding } from "../../../raft/simulation/forwarding.ts";
 import { stateNames } from "../../../raft/simulation/rare-states.ts";
 import {
   runSeed,
@@ -37,6 +38,8 @@ To check that one or your own copy of it: ${COMMAND} FILE
 interface Common {
   readonly rafts: readonly RaftName[];
   readonly json: boolean;
+  /** True if clients propose on any node. */
+  readonly forward: boolean;
 }
 
 interface Many extends Common {
@@ -81,14 +84,15 @@ async function explore(request: Many, output: Output): Promise<number> {
 
 async function runAllSeeds(
   raftName: RaftName,
-  { from, seeds }: Many,
+  { from, seeds, forward }: Many,
   output: Output,
 ): Promise<SeedRun> {
   const seedRun = newSeedRun(raftName, seeds);
   const showProgress = progressTo(output);
   const range = Array.from({ length: seeds }, (_, i) => from + i);
+  const alter = forward ? withForwarding : undefined;
   try {
-    for await (const result of runSeeds(range, { makeNode: FULL_RAFTS[raftName] })) {
+    for await (const result of runSeeds(range, { makeNode: FULL_RAFTS[raftName] }, alter)) {
       addSeed(seedRun, result);
       showProgress(seedRun);
       if (output.interrupted.aborted) break;
@@ -98,7 +102,7 @@ async function runAllSeeds(
     seedRun.failure = {
       seed: error.seed,
       text: textOf(error),
-      replay: replayOf(raftName, error.seed),
+      replay: replayOf(raftName, error.seed, forward),
     };
   }
   if (output.isTerminal) output.err("\r\u001B[K");
@@ -125,7 +129,11 @@ async function replay(request: One, output: Output): Promise<number> {
     const makeNode = FULL_RAFTS[raftName];
     try {
       const options = request.transcript && !request.json ? { makeNode, transcript } : { makeNode };
-      const result = await runSeed(request.seed, options);
+      const result = await runSeed(
+        request.seed,
+        options,
+        request.forward ? withForwarding : undefined,
+      );
       results.push({ twin: raftName, result });
       if (!request.json) output.out(`${raftName}: ${describeResult(result)}\n`);
     } catch (error) {
@@ -146,9 +154,9 @@ function describeResult({ seed, report, steps, virtualMs }: SeedResult): string 
   return `seed ${seed} kept every property: ${steps} steps, ${seconds} virtual s, ${counts.join(", ")}`;
 }
 
-async function plantBugs({ rafts, json: asJson }: Bugs, output: Output): Promise<number> {
+async function plantBugs({ rafts, forward, json: asJson }: Bugs, output: Output): Promise<number> {
   const found: { bug: string; twin: RaftName; seed: number | null; within: number }[] = [];
-  for (const bug of bugs)
+  for (const bug of forward ? forwardingBugs : bugs)
     for (const raftName of rafts) {
       if (output.interrupted.aborted) break;
       const seed = await findBug(bug, FULL_RAFTS[raftName]).catch((error: unknown) => {
@@ -164,8 +172,8 @@ async function plantBugs({ rafts, json: asJson }: Bugs, output: Output): Promise
   return output.interrupted.aborted ? 130 : 0;
 }
 
-function replayOf(raftName: RaftName, seed: number): string {
-  return `${COMMAND} --style ${STYLES[raftName]} --seed ${seed} --transcript`;
+function replayOf(raftName: RaftName, seed: number, forward: boolean): string {
+  return `${COMMAND} --style ${STYLES[raftName]} --seed ${seed}${forward ? " --forward" : ""} --transcript`;
 }
 
 /** The error with its chain of causes. */
