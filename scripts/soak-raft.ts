@@ -17,13 +17,14 @@ import compile from "../test/compiled.ts";
 import { ProcessCluster } from "../test/raft/processes/node-process.ts";
 import { allFaults, type Fault, soak } from "../test/raft/processes/soak.ts";
 
-const usage = `usage: npm run soak:raft -- [--faults N] [--minutes N] [--only FAULT,..] [--clients N] [--style NAME]
+const usage = `usage: npm run soak:raft -- [--faults N] [--minutes N] [--only FAULT,..] [--clients N] [--style NAME] [--forward]
 
   --faults N           the number of faults (default 100)
   --minutes N          inject no new faults after this time (default 60)
   --only FAULT,..      inject only these kinds of faults: ${allFaults.join(", ")}
   --clients N          the number of clients that use the nodes (default 4)
   --style NAME         the Raft of the nodes: channels (default) or locks
+  --forward            instead of the store, run plain nodes with forwardProposals, and clients on all of them
   --twin csp|threads   an alias of --style
   --kills N            deprecated: --faults N --only "kill,kill all"
   --help               show this help
@@ -35,6 +36,7 @@ const options = {
   minutes: "string",
   only: "string",
   clients: "string",
+  forward: "boolean",
   ...STYLE_OPTIONS,
 } as const;
 
@@ -56,7 +58,7 @@ function checked(values: Values<typeof options>) {
   const unknown = kinds.find((kind) => !allFaults.includes(kind));
   if (unknown !== undefined)
     throw new UsageError(`--only: unknown fault ${unknown}; choose from ${allFaults.join(", ")}`);
-  return { ...numbers, twin: raftName, kinds };
+  return { ...numbers, twin: raftName, kinds, forward: values.forward };
 }
 
 const {
@@ -64,13 +66,14 @@ const {
   kinds,
   clients,
   minutes,
+  forward,
   twin: raftName,
 } = await readArguments({ name: "soak:raft", help: usage, options }, checked);
 
 compile();
 const base = await mkdtemp(join(tmpdir(), "goroutine-kit-soak-"));
 const times = ["--election-timeout-ms", "500", "--heartbeat-ms", "50", "--snapshot-every", "500"];
-const cluster = await ProcessCluster.make(base, 3, ["--style", raftName, ...times]);
+const cluster = await ProcessCluster.make(base, 3, ["--style", raftName, ...times], forward);
 process.once("exit", () => {
   for (const node of cluster.nodes) node.kill().catch(() => {});
 });

@@ -24,6 +24,7 @@ const folders = [
   "src",
   "test/runtime/platform-internals",
   "test/csp/parallel",
+  "test/raft/processes",
   "test/threading",
   "test/workers",
 ];

@@ -9,11 +9,12 @@ import { compiledProgram } from "../../compiled.ts";
 import { freePorts } from "../../free-ports.ts";
 import { Proxy } from "./proxy.ts";
 
-const command = [
+const store = [
   ...compiledProgram(new URL("../../../src/tools/cli/main.ts", import.meta.url)),
   "raft",
   "serve",
 ];
+const registers = compiledProgram(new URL("register-node.ts", import.meta.url));
 const fullDisk = new URL("full-disk.mjs", import.meta.url).href;
 
 /** Windows can only kill another process. It cannot suspend it or ask it to stop. */
@@ -33,7 +34,12 @@ export class NodeProcess {
   /** Its limit on open files, if it is to be lower than usual. Needs sh. */
   maxOpenFiles: number | null = null;
 
-  constructor(id: number, data: string, args: readonly string[]) {
+  constructor(
+    id: number,
+    data: string,
+    args: readonly string[],
+    command: readonly string[] = store,
+  ) {
     this.id = id;
     this.#fullDisk = `${data}.full`;
     const program = ["--import", fullDisk, ...command];
@@ -139,22 +145,32 @@ export class ProcessCluster {
   readonly nodes: readonly NodeProcess[];
   /** The nodes' addresses for clients, which do not go through proxies. */
   readonly addresses: readonly string[];
+  /** True if the nodes run register-node.ts instead of the store. */
+  readonly forwards: boolean;
   readonly #links: readonly Link[];
 
   private constructor(
     nodes: readonly NodeProcess[],
     addresses: readonly string[],
     links: readonly Link[],
+    forwards: boolean,
   ) {
     this.nodes = nodes;
     this.addresses = addresses;
     this.#links = links;
+    this.forwards = forwards;
   }
 
   /** Makes the nodes 1 to `count`, with their data in folders under `base`, and does not start them. */
-  static async make(base: string, count: number, more: readonly string[]): Promise<ProcessCluster> {
-    const ports = await freePorts(count);
-    const ids = ports.map((_, at) => at + 1);
+  static async make(
+    base: string,
+    count: number,
+    more: readonly string[],
+    forwards = false,
+  ): Promise<ProcessCluster> {
+    const ports = await freePorts(forwards ? 2 * count : count);
+    const addresses = ports.slice(-count).map((port) => `127.0.0.1:${port}`);
+    const ids = addresses.map((_, at) => at + 1);
     const links: Link[] = [];
     const nodes: NodeProcess[] = [];
     for (const id of ids) {
@@ -169,13 +185,11 @@ export class ProcessCluster {
         links.push({ ends: [id, other], proxy });
         peers.push(`${other}=127.0.0.1:${proxy.port}`);
       }
-      nodes.push(new NodeProcess(id, join(base, String(id)), ["--peers", peers.join(), ...more]));
+      const args = ["--peers", peers.join(), ...more];
+      if (forwards) args.push(`--http=${addresses[id - 1]}`);
+      nodes.push(new NodeProcess(id, join(base, String(id)), args, forwards ? registers : store));
     }
-    return new ProcessCluster(
-      nodes,
-      ports.map((port) => `127.0.0.1:${port}`),
-      links,
-    );
+    return new ProcessCluster(nodes, addresses, links, forwards);
   }
 
   /** Cuts the node off from the others until `heal`. Clients still reach all nodes. */

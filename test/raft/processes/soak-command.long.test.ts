@@ -5,14 +5,19 @@ import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { expect, it } from "vitest";
 
-it("--kills N injects N kills and no other fault", { timeout: 120_000 }, async () => {
-  const script = fileURLToPath(new URL("../../../scripts/soak-raft.ts", import.meta.url));
-  const { stdout } = await promisify(execFile)(process.execPath, [
-    "--import",
-    "tsx",
-    script,
-    "--kills",
-    "2",
-  ]);
-  expect(stdout).toMatch(/^1 of 2: kill.*\n2 of 2: kill.*\n2 faults, .* linearizable/);
-});
+it.for([[], ["--forward"]])(
+  "--kills N injects N kills and no other fault (%#)",
+  { timeout: 120_000 },
+  async (more) => {
+    const script = fileURLToPath(new URL("../../../scripts/soak-raft.ts", import.meta.url));
+    const { stdout } = await promisify(execFile)(process.execPath, [
+      "--import",
+      "tsx",
+      script,
+      "--kills",
+      "2",
+      ...more,
+    ]);
+    expect(stdout).toMatch(/^1 of 2: kill.*\n2 of 2: kill.*\n2 faults, .* linearizable/);
+  },
+);

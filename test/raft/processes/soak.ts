@@ -5,11 +5,10 @@
 // - Each client makes one call at a time.
 // - Each key is used only for a limited number of calls, because the check takes long for long histories.
 
-import { KvClient } from "../../../src/extras/kv/client/client.ts";
-import { KvTimeoutError, SessionExpiredError } from "../../../src/extras/kv/errors.ts";
 import { type Call, History } from "../../../src/raft/simulation/history.ts";
 import { checkLinearizability } from "../../../src/raft/simulation/linearizability.ts";
 import { hasSignals, type NodeProcess, type ProcessCluster } from "./node-process.ts";
+import { registerClient, type SoakClient, storeClient } from "./soak-clients.ts";
 
 /** The faults. After each one, all nodes are running and connected again. */
 const faults = {
@@ -141,7 +140,7 @@ class Soak {
   }
 
   async client(id: number): Promise<void> {
-    const client = new KvClient({ nodes: this.#options.cluster.addresses, timeoutMs: 60_000 });
+    const client = this.#newClient();
     const lastSeen = new Map<string, string | null>();
     for (let n = 0; !this.over; n++) {
       const call = this.#drawCall(`${id}.${n}`, lastSeen);
@@ -153,9 +152,17 @@ class Soak {
 
   /** Reads every key that was used. */
   async readAll(): Promise<void> {
-    const client = new KvClient({ nodes: this.#options.cluster.addresses, timeoutMs: 60_000 });
-    for (const key of this.#keys) await this.#perform(client, 0, { kind: "get", key }, new Map());
+    const client = this.#newClient();
+    for (const key of this.#keys)
+      while (!(await this.#perform(client, 0, { kind: "get", key }, new Map())));
     client.close();
+  }
+
+  #newClient(): SoakClient {
+    const { cluster, draw } = this.#options;
+    return cluster.forwards
+      ? registerClient(cluster.addresses, draw)
+      : storeClient(cluster.addresses);
   }
 
   #drawCall(value: string, lastSeen: ReadonlyMap<string, string | null>): Call {
@@ -169,44 +176,37 @@ class Soak {
     return { kind: "swap", key, expected: lastSeen.get(key) ?? null, value };
   }
 
+  /** Returns true if the call was answered. */
   async #perform(
-    client: KvClient,
+    client: SoakClient,
     id: number,
     call: Call,
     lastSeen: Map<string, string | null>,
-  ): Promise<void> {
+  ): Promise<boolean> {
     const number = this.history.call(id, call);
-    try {
-      const answer = await ask(client, call);
-      this.history.answered(number, answer);
-      if (call.kind === "get") lastSeen.set(call.key, answer as string | null);
-      this.#answered++;
-    } catch (error) {
-      if (!(error instanceof KvTimeoutError || error instanceof SessionExpiredError)) throw error;
-      if (call.kind === "get") this.history.dropped(number);
-      this.#unknown++;
+    const outcome = await client.ask(call);
+    if (typeof outcome === "string") {
+      if (outcome === "refused" || call.kind === "get") this.history.dropped(number);
+      if (outcome === "unknown") this.#unknown++;
+      const broken = this.#options.cluster.nodes.find(({ output }) =>
+        output.includes("applied twice"),
+      );
+      if (broken !== undefined) throw new Error(broken.output);
+      return false;
     }
+    this.history.answered(number, outcome.answer);
+    if (call.kind === "get") lastSeen.set(call.key, outcome.answer as string | null);
+    this.#answered++;
     if (this.#awaited !== null && this.#answered >= this.#awaited.answers) {
       this.#awaited.resolve();
       this.#awaited = null;
     }
+    return true;
   }
 
   #answers(more: number): Promise<void> {
     return new Promise((resolve) => {
       this.#awaited = { answers: this.#answered + more, resolve };
     });
-  }
-}
-
-async function ask(client: KvClient, call: Call): Promise<string | null | boolean> {
-  switch (call.kind) {
-    case "get":
-      return client.getText(call.key);
-    case "set":
-      await client.set(call.key, call.value);
-      return true;
-    case "swap":
-      return client.compareAndSwap(call.key, call.expected, call.value);
   }
 }
