@@ -12,6 +12,7 @@
 
 import {
   appendForward,
+  currentConfiguration,
   type Entry,
   enableForwarding,
   type Forward,
@@ -19,6 +20,7 @@ import {
   hasRecentLeader,
   isReceiptOf,
   LimitError,
+  membersOf,
   notLeader,
   packForward,
   type Raft,
@@ -254,6 +256,8 @@ export class Forwarding<Answer> {
 
 /** Explains why a request has waited for `waitMs` in vain. */
 export function whyOverdue(raft: Raft, waitMs: number): string {
+  if (!membersOf(currentConfiguration(raft)).includes(raft.options.id))
+    return `after ${waitMs} ms, this node is not a member of a cluster; add it with changeMembership`;
   const what =
     raft.leader === null || !hasRecentLeader(raft)
       ? `no leader emerged within ${waitMs} ms`

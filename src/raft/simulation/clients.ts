@@ -8,8 +8,8 @@
 import { randomBelow, randomUnit } from "../../runtime/random.ts";
 import { NotRunningError, OutcomeUnknownError, ReadAbandonedError } from "../node/errors.ts";
 import type { ReadConsistency } from "../node/node.ts";
-import { type NodeId, RefusedError } from "../rules/index.ts";
-import type { Cluster } from "./cluster.ts";
+import { currentConfiguration, type NodeId, RefusedError } from "../rules/index.ts";
+import type { Cluster, Member } from "./cluster.ts";
 import { type Answer, type Call, describeCall } from "./history.ts";
 import { encodeCommand } from "./registers.ts";
 import { drawMs, pause, WaitTimeoutError, within } from "./waiting.ts";
@@ -58,7 +58,9 @@ export async function runClient(cluster: Cluster, options: ClientOptions): Promi
     const key = options.keys[randomBelow(options.keys.length)] as string;
     const value = `${options.id}.${n}`;
     const call = drawCall(options.reads, key, value, known.values.get(key) ?? null);
-    const node = options.anyNode ? drawNode(cluster) : chooseNode(cluster, call, known);
+    const node = options.anyNode
+      ? drawNode(cluster.up().filter(hasJoined))
+      : chooseNode(cluster, call, known);
     const result = await perform(cluster, options, node, call);
     report[result.outcome]++;
     // There may be no leader, so an immediate retry would probably be refused too.
@@ -121,12 +123,16 @@ function chooseNode(cluster: Cluster, call: Call, known: Known): NodeId | null {
   if (call.kind === "get" && dice < 0.6 && isUp) return known.node;
   const leader = cluster.leaderNow();
   if (leader !== null && dice < 0.9) return leader;
-  return drawNode(cluster);
+  return drawNode(up);
 }
 
-function drawNode(cluster: Cluster): NodeId | null {
-  const up = cluster.up();
-  return up.length === 0 ? null : (up[randomBelow(up.length)] as { readonly id: NodeId }).id;
+/** A spare that was never added would only keep its clients waiting. */
+function hasJoined({ raft }: Member): boolean {
+  return raft !== null && currentConfiguration(raft).voters.length > 0;
+}
+
+function drawNode(up: readonly Member[]): NodeId | null {
+  return up.length === 0 ? null : (up[randomBelow(up.length)] as Member).id;
 }
 
 function ask(

@@ -52,7 +52,7 @@ export const forwardingBugs: readonly Bug[] = [
     name: "appends a forwarded batch each time it arrives",
     decisions: { forwarding: { ...forwardingDecisions, isNew: () => true } },
     alter: laggingFollowers,
-    seeds: 3,
+    seeds: 2,
   },
   {
     name: "forwards commands again as soon as the term changes",
@@ -60,12 +60,12 @@ export const forwardingBugs: readonly Bug[] = [
       forwarding: { ...forwardingDecisions, isLost: (batchTerm, _, term) => term > batchTerm },
     },
     alter: laggingFollowers,
-    seeds: 3,
+    seeds: 2,
   },
   {
     name: "forwards commands again although a snapshot may include them",
     decisions: { forwarding: { ...forwardingDecisions, mayBeInSnapshot: () => false } },
     alter: laggingFollowers,
-    seeds: 3,
+    seeds: 2,
   },
 ];

@@ -50,19 +50,22 @@ describe.each(twins)("a cluster of nodes in %s", (_name, makeNode) => {
     expect(answered).toBeGreaterThan(25 * 40);
   });
 
-  it("does so in 30 seeds with clients that propose on any node, and rarely refuses them", async () => {
-    let [answered, refused] = [0, 0];
+  it("does so in 30 seeds with clients that propose on any node", async () => {
+    let [answered, forwarded] = [0, 0];
+    const transcript = (line: string) => (forwarded += Number(line.includes(" forward ")));
     await explore(
       { from: 1, to: 30 },
       async () => {
-        const report = await runCluster(withForwarding(drawFaultProfile()), { makeNode });
+        const report = await runCluster(withForwarding(drawFaultProfile()), {
+          makeNode,
+          transcript,
+        });
         answered += report.answered;
-        refused += report.refused;
       },
       limits,
     );
     expect(answered).toBeGreaterThan(30 * 50);
-    expect(refused).toBeLessThan(answered / 2);
+    expect(forwarded).toBeGreaterThan(30 * 30);
   });
 
   it("produces the same steps and messages for the same seed", async () => {

@@ -17,7 +17,7 @@ describe.each(twins)("a node in %s", (_name, makeNode) => {
     expect(await findBug(bug, makeNode)).toBeLessThanOrEqual(bug.seeds);
   });
 
-  it.each(forwardingBugs)("that $name is caught by every seed", async (bug) => {
+  it.each(forwardingBugs)("that $name is caught by each of $seeds seeds", async (bug) => {
     const options = { makeNode, decisions: { ...decisions, ...bug.decisions } };
     for (let seed = 1; seed <= bug.seeds; seed++)
       await expect(runSeed(seed, options, bug.alter)).rejects.toThrow("repeats a command");
