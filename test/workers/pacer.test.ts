@@ -1,7 +1,10 @@
 // When the growth of shared memory calls for a garbage collection.
 
-import { expect, it } from "vitest";
+import { expect, it, onTestFinished, vi } from "vitest";
+import { chan } from "../../src/index.ts";
+import { makeHeap, SharedHeap } from "../../src/workers/memory/heap.ts";
 import { Pacer } from "../../src/workers/memory/pacer.ts";
+import { collectGarbage } from "../../src/workers/platform/collector.ts";
 
 const MIB = 2 ** 20;
 
@@ -33,4 +36,38 @@ it("growth counts from the lowest use since the last collection", () => {
 
 it("a memory without a limit is collected at equal steps", () => {
   expect(dueAt(Number.POSITIVE_INFINITY, upTo(800))).toEqual([256, 512, 768]);
+});
+
+it("growth causes one collection, also if each thread sees only a part of it", () => {
+  const memory = makeHeap(1024 * MIB);
+  const due = [100, 100, 100, 1, 1, 100, 100].map((size) => {
+    const newThread = new SharedHeap(memory);
+    let count = 0;
+    newThread.pacer.onDue = () => count++;
+    newThread.allocate((size * MIB) / 4);
+    return count;
+  });
+  expect(due).toEqual([0, 0, 1, 0, 0, 0, 1]);
+});
+
+it("a collection on Node reserves at most 128 MiB, and keeps none of it", async () => {
+  const buffers: ArrayBuffer[] = [];
+  const reserved = () => buffers.reduce((sum, { byteLength }) => sum + byteLength, 0);
+  let most = 0;
+  class Counted extends ArrayBuffer {
+    constructor(bytes: number) {
+      super(bytes);
+      if (bytes > MIB) buffers.push(this);
+      most = Math.max(most, reserved());
+    }
+  }
+  vi.stubGlobal("ArrayBuffer", Counted);
+  onTestFinished(() => void vi.unstubAllGlobals());
+  const collected = chan<void>();
+  const registry = new FinalizationRegistry(() => collected.close());
+  registry.register({}, null, collected);
+  collectGarbage();
+  await collected.recv();
+  registry.unregister(collected); // keeps the registry alive until here
+  expect([most, reserved()]).toEqual([128 * MIB, 0]);
 });

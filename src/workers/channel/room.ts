@@ -7,7 +7,7 @@ import { type Cancel, rejectionIfAborted } from "../../runtime/cancellation/canc
 import { SendOnClosedError } from "../../runtime/channel-errors.ts";
 import { realTimer } from "../../runtime/platform/host.ts";
 import type { Agent } from "../agent.ts";
-import { isTemporary } from "../errors.ts";
+import { isTemporary, type SharedMemoryError } from "../errors.ts";
 import { GIVE_UP_MS } from "../memory/pacer.ts";
 import type { BlockingOp } from "../sync/blocking-op.ts";
 import { isClosed } from "./channel.ts";
@@ -15,10 +15,7 @@ import { isClosed } from "./channel.ts";
 // Other threads run in real time, whatever a test has faked.
 const setTimeout = realTimer("setTimeout");
 
-/**
- * The interval between tries. It is longer than that of a call (calls/mailbox.ts), since each try packs the value
- * again.
- */
+/** The interval between checks for room. */
 const RETRY_MS = 20;
 
 /** The members of a shared channel that a send needs. */
@@ -29,22 +26,31 @@ interface Sender<T> {
   bring(value: T): number;
 }
 
-/** Tries at intervals to pack `value`, and then sends it. */
+/**
+ * Sends `value`, whose packing has failed with `full`. Packing a large value keeps the event loop busy, so it is repeated only
+ * when there is room for a block of that size, and once before giving up.
+ */
 export async function sendWhenRoom<T>(
   channel: Sender<T>,
   value: T,
+  full: SharedMemoryError,
   cancel: Cancel | undefined,
 ): Promise<void> {
   const giveUpAtMs = performance.now() + GIVE_UP_MS;
+  const { heap } = channel.agent;
+  let lastError = full;
   for (;;) {
     await new Promise<void>((resolve) => setTimeout(resolve, RETRY_MS));
     const refused = cancel && rejectionIfAborted(cancel);
     if (refused) return refused;
-    if (isClosed(channel.agent.heap.words, channel.address)) throw new SendOnClosedError();
+    if (isClosed(heap.words, channel.address)) throw new SendOnClosedError();
+    const isLastTry = performance.now() >= giveUpAtMs;
+    if (!isLastTry && !heap.hasRoomAfter(lastError)) continue;
     try {
       return channel.sending.enter(channel.bring(value), cancel && { cancel });
     } catch (error) {
-      if (!isTemporary(error) || performance.now() >= giveUpAtMs) throw error;
+      if (!isTemporary(error) || isLastTry) throw error;
+      lastError = error;
     }
   }
 }

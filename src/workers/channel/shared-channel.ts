@@ -372,7 +372,7 @@ export class SharedChannel<T> implements WaitedOn, Handle, AsyncIterable<T> {
     try {
       waiter = this.bring(value);
     } catch (error) {
-      return isTemporary(error) ? sendWhenRoom(this, value, cancel) : Promise.reject(error);
+      return isTemporary(error) ? sendWhenRoom(this, value, error, cancel) : Promise.reject(error);
     }
     return this.sending.enter(waiter, cancel && { cancel });
   }

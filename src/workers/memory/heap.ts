@@ -34,6 +34,8 @@ import {
 } from "./thread-records.ts";
 
 const LOCK = 1;
+/** The word that the pacers of all threads share. Words 3 to 6 belong to thread-records.ts and segments.ts. */
+const PACER = 7;
 
 /** The class of the largest blocks that are kept in free lists. */
 const LARGEST_KEPT = 10;
@@ -75,6 +77,9 @@ export function enrol(words: Int32Array): number {
   return number;
 }
 
+/** The size of the allocation that failed with each error. */
+const refusedWords = new WeakMap<SharedMemoryError, number>();
+
 /** One thread's access to shared memory. */
 export class SharedHeap {
   readonly words: Int32Array;
@@ -100,7 +105,7 @@ export class SharedHeap {
     this.bytes = new Uint8Array(buffer);
     this.threadNumber = threadNumber ?? enrol(this.words);
     this.#segments = new Segments(this.words, firstRecord(this.words));
-    this.pacer = new Pacer(this.#segments.capacity * 4);
+    this.pacer = new Pacer(this.#segments.capacity * 4, this.words.subarray(PACER, PACER + 1));
     this.#largestKept = Math.min(LARGEST_KEPT, this.#segments.largest);
     this.#freeLists = this.#takeOrThrow(FREE_LISTS_WORDS, this.#segments.end - 1);
     this.words.fill(0, this.#freeLists, this.#freeLists + FREE_LISTS_WORDS);
@@ -255,7 +260,16 @@ export class SharedHeap {
   fullError(words: number): SharedMemoryError {
     const use = describeUse(this.words, this.#segments.usage());
     const error = new SharedMemoryError(words * 4, this.bytes.length, use);
+    refusedWords.set(error, words);
     return words <= this.largest ? markTemporary(error) : error;
+  }
+
+  /** Reports whether the allocation that failed with `error`, a result of `fullError`, would succeed now. */
+  hasRoomAfter(error: SharedMemoryError): boolean {
+    const words = refusedWords.get(error) as number;
+    const at = this.tryAllocate(words);
+    if (at !== 0) this.free(at, words);
+    return at !== 0;
   }
 }
 

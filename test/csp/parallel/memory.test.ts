@@ -79,6 +79,17 @@ describe("an awaited send that finds shared memory full", () => {
     expect(channel.len).toBe(len);
   });
 
+  it("packs its value again only when there is room", async () => {
+    const channel = fullChannel(text);
+    const tries = vi.spyOn(channel.agent.heap, "tryAllocate");
+    const packs = vi.spyOn(channel, "bring");
+    const sending = channel.send(text);
+    await vi.waitUntil(() => tries.mock.calls.length > 3, 9000);
+    await channel.recv();
+    await sending;
+    expect(packs).toHaveBeenCalledTimes(2);
+  });
+
   it("ends when it is cancelled, or the channel is closed", async () => {
     const [channel, controller] = [fullChannel(text), new AbortController()];
     const [cancelled, closed] = [channel.send(text, controller.signal), channel.send(text)];
