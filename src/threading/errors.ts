@@ -8,6 +8,7 @@
  */
 
 import { describe } from "../runtime/describe.ts";
+import { registerErrors } from "../runtime/error-classes.ts";
 
 /** Python's RuntimeError: a lock, thread or executor was used in a way that it does not allow. */
 export class RuntimeError extends Error {
@@ -132,3 +133,22 @@ export class BrokenProcessPool extends BrokenExecutor {
 export class BrokenThreadPool extends BrokenExecutor {
   override readonly name = "BrokenThreadPool";
 }
+
+// SystemExit is left out, so that a job on a worker cannot end the thread that reads its result without a report.
+registerErrors("threading", {
+  BrokenBarrierError,
+  BrokenExecutor,
+  BrokenProcessPool,
+  BrokenThreadPool,
+  CancelledError,
+  Empty,
+  Full,
+  InvalidStateError,
+  NotCallableError,
+  NotComparableError,
+  RuntimeError,
+  ShutDown,
+  ThreadIdentityError,
+  TimeoutError,
+  ValueError,
+});

@@ -29,6 +29,7 @@ import type { Chan, Received } from "../chan-types.ts";
 import { FOREIGN, type ForeignChannel } from "../foreign.ts";
 import "./shared-context.ts";
 import "./crossable.ts";
+import "./shared-errors.ts";
 import { SharedReceive, SharedSend } from "./shared-cases.ts";
 
 /** A channel shared between threads, made by `sharedChan`. */

@@ -1,6 +1,7 @@
 /** The errors of pipelines. All but MapError and IdleTimeoutError are thrown before anything has started. */
 
 import { describe } from "../../runtime/describe.ts";
+import { registerErrors } from "../../runtime/error-classes.ts";
 import { textOf } from "../../runtime/panic.ts";
 
 /** A source is neither a channel nor iterable. */
@@ -99,3 +100,6 @@ export class BatchSizeError extends RangeError {
     super(`batch: size ${describe(size)} is not a whole number from 1`);
   }
 }
+
+// Only those that a correct program can meet, since a bundler cannot remove a registered class.
+registerErrors("pipeline", { BurstError, IdleTimeoutError, MapError, RateDeadlineError });

@@ -6,14 +6,21 @@
  * - Sentinels, the errors that programs compare by identity (`err === Canceled`), are the same on every thread that
  *   has them.
  * - Any other error, of any realm, arrives as an instance of its standard class, with its name, its code and its own properties.
+ *   An error of this package also keeps its own class (runtime/error-classes.ts).
  * - A property that cannot cross is left out. It never hides the error.
  */
 
+import * as channelErrors from "../../runtime/channel-errors.ts";
 import { nameForCopies } from "../../runtime/copies.ts";
 import { describe } from "../../runtime/describe.ts";
+import { registerErrors } from "../../runtime/error-classes.ts";
+import * as workerErrors from "../errors.ts";
 import { isError } from "./built-ins.ts";
 import { ERRORS } from "./tags.ts";
 import { transfer, transferOf } from "./transfer-list.ts";
+
+registerErrors("channels", channelErrors);
+registerErrors("workers", workerErrors);
 
 /**
  * Wraps a thrown value. Unlike a send, a throw has no caller who could handle a CannotCrossError, so the parts that

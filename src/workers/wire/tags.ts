@@ -49,8 +49,8 @@ export const TAG = {
   /** The source and the flags, as values. */
   regexp: 20,
   /**
-   * The index of the kind in ERRORS, the name and the message, as values, and the number of other parts. Then, for
-   * each: its key, its value, and whether it is enumerable.
+   * The index of the kind in ERRORS; the name, the message and the key of the class, as values; and the number of
+   * other parts. Then, for each: its key, its value, and whether it is enumerable.
    */
   error: 21,
   /** The primitive value of a Number, String, Boolean or BigInt object. */

@@ -7,6 +7,7 @@
  * - Any bytes give a value or a DamagedValueError, in time and memory proportional to their number.
  */
 
+import { restoreClass } from "../../runtime/error-classes.ts";
 import { asNodeBuffer, copyOf, stringOf, wideStringOf } from "../platform/bytes.ts";
 import { makeError, sentinelOf, setPart } from "./error-parts.ts";
 import { ERRORS, TAG as IMPORTED_TAG, VIEWS } from "./tags.ts";
@@ -407,6 +408,7 @@ class Graph {
       text(input.bytes[input.next++] as number),
       text(input.bytes[input.next++] as number),
     );
+    restoreClass(copy, text(input.bytes[input.next++] as number));
     const error = this.is(sentinelOf(kind) ?? copy);
     for (let left = count(); left > 0; left--)
       setPart(copy, [text(input.bytes[input.next++] as number), this.read(), read() === true]);

@@ -1,9 +1,12 @@
 // Errors keep their parts and their identity, by every way between threads.
 
 import { afterAll, describe, expect, it } from "vitest";
+import * as parallel from "../../../src/csp/parallel/index.ts";
 import { sharedChan, shutdown } from "../../../src/csp/parallel/index.ts";
-import { AbortError, retry } from "../../../src/csp/pipeline/index.ts";
+import { AbortError, IdleTimeoutError, MapError, retry } from "../../../src/csp/pipeline/index.ts";
+import * as core from "../../../src/index.ts";
 import { Canceled, DeadlineExceeded } from "../../../src/index.ts";
+import * as threading from "../../../src/threading/index.ts";
 import { unimportable } from "./failing-module.ts";
 import { echo, failWithFunctionAsCause, throwValue } from "./functions.ts";
 import { throwNamed } from "./thrown-functions.ts";
@@ -56,6 +59,18 @@ describe.each<[string, (error: Error) => Promise<unknown>]>([
     expect(got.errors[1]).toBeInstanceOf(DOMException);
     expect(got.errors.map(String)).toEqual(sent.errors.map(String));
     expect(Canceled.stack).not.toContain("worker");
+  });
+
+  it("keeps its class if that is ours, or extends one of ours", async () => {
+    class Closed extends core.SendOnClosedError {}
+    const got = (await cross(new Closed())) as Error;
+    expect(got.constructor).toBe(core.SendOnClosedError);
+    expect(got.name).toBe("SendOnClosedError");
+  });
+
+  it("does not get a class of ours by its name", async () => {
+    const got = await cross(Object.assign(new TypeError("mine"), { name: "SendOnClosedError" }));
+    expect((got as Error).constructor).toBe(TypeError);
   });
 
   it("still ends a retry", async () => {
@@ -119,4 +134,20 @@ it("an error from the import of a module says so, and keeps its class and code",
     );
     expect(error.stack.split("thrown while")).toHaveLength(2);
   }
+});
+
+it("the exported errors keep their classes, except those that the manual lists", () => {
+  const ch = sharedChan<Error>(1);
+  const members: [string, unknown][] = [
+    core,
+    parallel,
+    threading,
+    { IdleTimeoutError, MapError },
+  ].flatMap(Object.entries);
+  const lost = members.filter(([, Class]) => {
+    if (typeof Class !== "function" || !(Class.prototype instanceof Error)) return false;
+    ch.trySend(Reflect.construct(Error, ["text"], Class));
+    return ch.tryRecv()?.constructor !== Class;
+  });
+  expect(lost.map(([name]) => name)).toEqual(["SystemExit"]);
 });

@@ -1,0 +1,25 @@
+/** Registers the errors of the Go API, so that they keep their class when they cross to another thread. */
+
+import { NotACancelError } from "../../runtime/cancellation/cancel-signal.ts";
+import { registerErrors } from "../../runtime/error-classes.ts";
+import { YieldError } from "../../runtime/goroutine.ts";
+import { AwaitedOperationError, NotInGeneratorError } from "../../runtime/operation.ts";
+import { PanicError } from "../../runtime/panic.ts";
+import * as context from "../context/errors.ts";
+import * as channels from "../errors.ts";
+import { OverflowError } from "../overflow.ts";
+import * as sync from "../sync/errors.ts";
+import { DurationError, IntervalError } from "../time/duration.ts";
+import * as parallel from "./errors.ts";
+
+registerErrors("channels", { ...channels, NotACancelError, OverflowError });
+registerErrors("context", context);
+registerErrors("goroutines", {
+  AwaitedOperationError,
+  NotInGeneratorError,
+  PanicError,
+  YieldError,
+});
+registerErrors("parallel", parallel);
+registerErrors("sync", sync);
+registerErrors("time", { DurationError, IntervalError });
