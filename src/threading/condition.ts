@@ -9,8 +9,7 @@
  */
 
 import { timeOutWith } from "../runtime/cancellation/cancel.ts";
-import { now } from "../runtime/clock.ts";
-import { isThenable } from "../runtime/goroutine.ts";
+import { describe } from "../runtime/describe.ts";
 import { asyncWaiter, park, ready } from "../runtime/scheduler.ts";
 import {
   INTERCEPTED,
@@ -22,7 +21,15 @@ import {
   type WakeUp,
 } from "../runtime/waiter.ts";
 import { RuntimeError } from "./errors.ts";
-import { ACQUIRE_RESTORE, type Held, IS_OWNED, type Lockable, RELEASE_SAVE } from "./lockable.ts";
+import {
+  ACQUIRE_RESTORE,
+  ACQUIRE_RESTORE_SYNC,
+  type Held,
+  IS_OWNED,
+  type Lockable,
+  RELEASE_SAVE,
+} from "./lockable.ts";
+import { waitFor } from "./predicate.ts";
 import { RLock } from "./rlock.ts";
 import { isEndless, mayWait } from "./timeout.ts";
 
@@ -78,10 +85,12 @@ export class Condition implements WaitedOn {
    * gives others a chance to take the lock.
    *
    * @throws {RuntimeError} (as a rejection) if the lock is not held.
+   * @throws {TypeError} (as a rejection) if the lock is a shared one, which needs a SharedCondition.
    */
   wait(timeoutMs?: number): Promise<boolean> {
     let owned: boolean;
     try {
+      if (ACQUIRE_RESTORE_SYNC in this.#lock) throw sharedLockError(this.#lock);
       owned = this.#lock[IS_OWNED]();
     } catch (error) {
       return Promise.reject(error);
@@ -116,19 +125,11 @@ export class Condition implements WaitedOn {
    *
    * @throws {RuntimeError} (as a rejection) if the lock is not held and the predicate is not true.
    */
-  async waitFor<T>(
+  waitFor<T>(
     predicate: () => T,
     timeoutMs: number = Number.POSITIVE_INFINITY,
   ): Promise<Awaited<T>> {
-    const endMs = now() + timeoutMs;
-    let leftMs = timeoutMs;
-    for (let waited = false; ; waited = true) {
-      const returned = predicate();
-      const result = isObject(returned) && isThenable(returned) ? await returned : returned;
-      if (result || (waited && leftMs <= 0)) return result as Awaited<T>;
-      await this.wait(leftMs);
-      leftMs = endMs - now();
-    }
+    return waitFor(this, predicate, timeoutMs);
   }
 
   /**
@@ -164,6 +165,8 @@ export class Condition implements WaitedOn {
   }
 }
 
-function isObject(value: unknown): value is object {
-  return typeof value === "object" && value !== null;
+function sharedLockError(lock: unknown): TypeError {
+  return new TypeError(
+    `Condition: lock must be a Lock or an RLock, but got ${describe(lock)}; use a SharedCondition with it`,
+  );
 }

@@ -12,6 +12,7 @@ import type { AnyGoroutine } from "../runtime/waiter.ts";
 import { Activity } from "./activity.ts";
 import { RuntimeError } from "./errors.ts";
 import { caller, mainActivity } from "./identity.ts";
+import { identOf } from "./idents.ts";
 import { attach, Thread } from "./thread.ts";
 
 /** The thread of all code that no Thread runs. It ends when the function passed to `main` has ended. */
@@ -64,10 +65,10 @@ export function currentThread(): Thread {
  * @throws {ThreadIdentityError} like `currentThread`.
  */
 export function getIdent(): number {
-  return caller().id;
+  return identOf(caller().id);
 }
 
-/** Returns the main thread, which runs all code that no Thread runs. Its ident is 0. */
+/** Returns the main thread, which runs all code that no Thread runs. Its ident is 0, except on a worker. */
 export function mainThread(): Thread {
   return theMainThread;
 }

@@ -19,6 +19,7 @@ import type { WaitedOn } from "../runtime/waiter.ts";
 import { Activity } from "./activity.ts";
 import { NotCallableError, RuntimeError } from "./errors.ts";
 import { calls, trackIfCheap } from "./identity.ts";
+import { identOf } from "./idents.ts";
 import { mayWait, parkFor } from "./timeout.ts";
 import "../runtime/diagnostics/trace.ts";
 
@@ -43,6 +44,8 @@ export interface ThreadOptions<A extends readonly unknown[] = readonly []> {
 export let activityOf: (thread: Thread) => Activity;
 /** For this folder: makes `activity`, which runs elsewhere, the record of `thread`. */
 export let attach: (thread: Thread, activity: Activity) => void;
+/** For this folder: returns the ident that `thread` will have once it is started. */
+export let reserveIdent: <A extends readonly unknown[]>(thread: Thread<A>) => number;
 
 /**
  * A thread. Give it a target, or extend the class and override `run`.
@@ -59,8 +62,13 @@ export class Thread<A extends readonly unknown[] = readonly unknown[]> implement
   #target: ((...args: A) => unknown) | undefined;
   #args: A | undefined;
   #activity: Activity | null = null;
+  #reservedId: number | undefined;
 
   static {
+    reserveIdent = (thread) => {
+      thread.#reservedId = nextId();
+      return identOf(thread.#reservedId);
+    };
     attach = (thread, activity) => {
       thread.#activity = activity;
       activity.thread = thread;
@@ -99,7 +107,7 @@ export class Thread<A extends readonly unknown[] = readonly unknown[]> implement
   start(): void {
     if (this.#activity !== null) throw new RuntimeError("threads can only be started once");
     trackIfCheap();
-    const activity = new Activity(this, nextId());
+    const activity = new Activity(this, this.#reservedId ?? nextId());
     activity.scope = captureScope();
     this.#activity = activity;
     registerGoroutine(activity);
@@ -147,7 +155,7 @@ export class Thread<A extends readonly unknown[] = readonly unknown[]> implement
 
   /** A unique number; undefined until the thread is started. */
   get ident(): number | undefined {
-    return this.#activity?.id;
+    return this.#activity === null ? undefined : identOf(this.#activity.id);
   }
 
   /**
@@ -170,7 +178,7 @@ export class Thread<A extends readonly unknown[] = readonly unknown[]> implement
     const activity = this.#activity;
     const status = activity === null ? "initial" : activity.ended ? "stopped" : "started";
     const daemon = this.#daemon ? " daemon" : "";
-    const ident = activity === null ? "" : ` ${activity.id}`;
+    const ident = activity === null ? "" : ` ${this.ident}`;
     return `<${this.constructor.name}(${this.#name}, ${status}${daemon}${ident})>`;
   }
 

@@ -155,7 +155,7 @@ function partOf(locker: SharedLocker): Part {
     return { whole: locker, isReadSide: false };
   }
   if (locker instanceof ReadSide) return { whole: locker.rw, isReadSide: true };
-  throw new NotALockerError("SharedCond", locker);
+  throw new NotALockerError("SharedCond", locker, "a SharedMutex, a SharedRWMutex");
 }
 
 function lockerOf({ agent, address }: SharedLocation): SharedLocker {

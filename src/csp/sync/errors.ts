@@ -58,10 +58,8 @@ export class RUnlockOfUnlockedRWMutexError extends Error {
 /** A lock was expected, and something else was given. */
 export class NotALockerError extends TypeError {
   override readonly name = "NotALockerError";
-  constructor(caller: string, value: unknown) {
-    super(
-      `${caller}: ${describe(value)} is not a Locker: a Mutex, an RWMutex or the result of its rLocker()`,
-    );
+  constructor(caller: string, value: unknown, expected = "a Locker: a Mutex, an RWMutex") {
+    super(`${caller}: ${describe(value)} is not ${expected} or the result of its rLocker()`);
   }
 }
 

@@ -4,8 +4,8 @@
  *
  * Invariants:
  * - The outcome of the target is sent before its end is marked.
- * - The target runs in a Thread of the same name, which `currentThread()` returns. Other Threads started
- *   there keep running after the target has ended.
+ * - The target runs in a Thread of the same name, ident and daemon status, which `currentThread()` returns.
+ *   Other Threads started there keep running after the target has ended.
  */
 
 import { staysForTimeout } from "../../runtime/platform/event-loop.ts";
@@ -21,13 +21,16 @@ import {
   role,
   type Start,
 } from "../../workers/index.ts";
-import { Thread } from "../thread.ts";
+import { adoptIdent, selectIdents } from "../idents.ts";
+import { activityOf, Thread } from "../thread.ts";
 import { findAtStart } from "./portable.ts";
 import "./shared-objects.ts";
 
 /** The argument passed to the worker. */
 export interface Task {
   readonly name: string;
+  readonly ident: number;
+  readonly daemon: boolean;
   readonly channels: CallChannels;
   /** The address of the counter that becomes 0 when the target has ended. */
   readonly end: number;
@@ -36,12 +39,14 @@ export interface Task {
 /** Starts the worker. */
 export const startOsThread: Start<Task> = role("OsThread", import.meta.url, run);
 
-function run({ name, channels, end }: Task): void {
+function run(task: Task): void {
+  const { channels, end } = task;
   const agent = currentAgent();
+  selectIdents(agent.thread.threadNumber);
   const server = new CallServer(agent, channels, {
     find: findAtStart,
     run: (fn, args, how) => {
-      runNamed(name, fn, args, how).catch(how.threw);
+      runAsThread(task, fn, args, how).catch(how.threw);
     },
     answered: () => attempt(agent.thread, end, counter.finish, 0),
     closed: () => {}, // it ends when nothing is left for it to do
@@ -49,8 +54,8 @@ function run({ name, channels, end }: Task): void {
   server.serve(channels);
 }
 
-async function runNamed(
-  name: string,
+async function runAsThread(
+  { name, ident, daemon }: Task,
   fn: PortableFunction,
   args: unknown[],
   { returned, threw }: CallEnd,
@@ -68,8 +73,9 @@ async function runNamed(
   onLoopEmpty(() => {
     if (!hasEnded) staysForTimeout();
   });
-  const thread = new Thread({ name, target });
+  const thread = new Thread({ name, daemon, target });
   thread.start();
+  adoptIdent(activityOf(thread).id, ident);
   await thread.join();
   hasEnded = true;
   end();

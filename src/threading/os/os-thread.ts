@@ -35,7 +35,7 @@ import {
 } from "../../workers/index.ts";
 import { RuntimeError, SystemExit } from "../errors.ts";
 import { callExcepthook } from "../excepthook.ts";
-import { Thread, type ThreadOptions } from "../thread.ts";
+import { reserveIdent, Thread, type ThreadOptions } from "../thread.ts";
 import { startOsThread } from "./os-thread-role.ts";
 import { checkBootstrapped } from "./portable.ts";
 import { SharedEvent } from "./shared-event.ts";
@@ -86,7 +86,7 @@ export class OsThread<A extends readonly unknown[] = readonly unknown[]> extends
     const args = newSlot();
     slots.putOrKeep([...(this.#args ?? [])], args, 0);
     try {
-      this.#worker = new Worker(this, this.#target, args, this.#ended);
+      this.#worker = new Worker(this, reserveIdent(this), this.#target, args, this.#ended);
     } catch (error) {
       slots.discard(args, 0);
       throw error;
@@ -141,19 +141,22 @@ class Worker implements CallThreadListener {
   #end: (() => void) | null = null;
 
   /** @param args the slot that holds the array of the target's arguments. */
-  constructor(thread: Started, target: Place, args: Int32Array, ended: SharedEvent) {
-    const { name } = thread;
+  constructor(thread: Started, ident: number, target: Place, args: Int32Array, ended: SharedEvent) {
+    const { name, daemon } = thread;
     this.#thread = thread;
     this.#ended = ended;
     this.#waiting = new WaitQueue("OsThread", thread);
     this.#worker = new CallThread(this.#agent, this, (channels, onEnd) =>
-      startOsThread({ name, channels, end: locationOf(ended).address }, name, onEnd, () =>
-        ended.set(),
+      startOsThread(
+        { name, ident, daemon, channels, end: locationOf(ended).address },
+        name,
+        onEnd,
+        () => ended.set(),
       ),
     );
     this.#worker.post(message(RUN_NO_RESULT, 0, args, addressOf(this.#agent.heap, target)));
     this.#agent.slots.sent(args, 0);
-    this.#keepAlive.set(!thread.daemon);
+    this.#keepAlive.set(!daemon);
   }
 
   onMessage(answer: Message): void {

@@ -18,6 +18,7 @@ import {
   role,
   type Start,
 } from "../../workers/index.ts";
+import { selectIdents } from "../idents.ts";
 import { findAtStart } from "./portable.ts";
 import "./shared-objects.ts";
 
@@ -29,6 +30,7 @@ export const startPoolProcess: Start<CallChannels> = role(
   "ProcessPoolExecutor",
   import.meta.url,
   (channels) => {
+    selectIdents(currentAgent().thread.threadNumber);
     new KeepAlive().set(true); // the thread, until there are no more calls
     new CallServer(currentAgent(), channels, new SerialRunner()).serve(channels);
   },

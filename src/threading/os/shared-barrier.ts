@@ -7,6 +7,7 @@
  * - A broken barrier stays broken until it is reset. If a thread dies while it waits, the barrier breaks.
  */
 
+import { describe } from "../../runtime/describe.ts";
 import { WaitQueue } from "../../runtime/waiter.ts";
 import {
   BlockingOp,
@@ -51,7 +52,11 @@ export class SharedBarrier extends SharedObject {
    *   from 0.
    * @throws {SharedMemoryError} if the process has no shared memory left for it.
    */
-  constructor(parties: number | SharedLocation, timeoutMs?: number) {
+  constructor(parties: number | SharedLocation, timeoutMs?: number);
+  /** Takes the arguments of a Barrier without an action. */
+  constructor(parties: number, action: undefined, timeoutMs: number | undefined);
+  constructor(parties: number | SharedLocation, second?: number, third?: number) {
+    const timeoutMs = second === undefined ? third : second;
     if (!(parties instanceof SharedLocation)) check(parties, timeoutMs);
     super(parties instanceof SharedLocation ? parties : undefined, {
       ...plan,
@@ -142,6 +147,11 @@ function check(parties: number, timeoutMs: number | undefined): void {
     throw new ValueError(`parties must be >= 1, not ${parties}`);
   }
   if (isEndless(timeoutMs)) return;
+  if (typeof timeoutMs === "function") {
+    throw new ValueError(
+      `SharedBarrier: action must be undefined, but got ${describe(timeoutMs)}; let the thread for which wait returns 0 do the work`,
+    );
+  }
   if (!Number.isInteger(timeoutMs) || timeoutMs < 0 || timeoutMs > MOST) {
     throw new ValueError(`'timeout' must be a whole number from 0 to ${MOST} ms, not ${timeoutMs}`);
   }

@@ -8,6 +8,7 @@
  */
 
 import { now } from "../../runtime/clock.ts";
+import { describe } from "../../runtime/describe.ts";
 import { WaitQueue } from "../../runtime/waiter.ts";
 import {
   BlockingOp,
@@ -27,8 +28,9 @@ import {
   IS_OWNED,
   RELEASE_SAVE,
 } from "../lockable.ts";
+import { isPromiseLike, waitFor } from "../predicate.ts";
 import { SharedLock } from "./shared-lock.ts";
-import { type SharedLockable } from "./shared-lockable.ts";
+import { SharedLockable } from "./shared-lockable.ts";
 
 /** The address of the lock. */
 const LOCK = condition.CONDITION_WORDS;
@@ -46,9 +48,15 @@ export class SharedCondition extends SharedObject {
    * @param lock the lock that guards the shared state. Several conditions may share one. By default the
    *   condition makes a SharedLock of its own. (Python's default is an RLock: `new SharedCondition(new
    *   SharedRLock())`.)
+   * @throws {TypeError} if `lock` is neither a SharedLock nor a SharedRLock.
    * @throws {SharedMemoryError} if the process has no shared memory left for it.
    */
   constructor(lock: SharedLockable | SharedLocation = new SharedLock()) {
+    if (!(lock instanceof SharedLockable || lock instanceof SharedLocation)) {
+      throw new TypeError(
+        `SharedCondition: lock must be a SharedLock or a SharedRLock, but got ${describe(lock)}`,
+      );
+    }
     super(lock instanceof SharedLocation ? lock : undefined, {
       ...plan,
       init: (words, at) => {
@@ -148,23 +156,23 @@ export class SharedCondition extends SharedObject {
   }
 
   /**
-   * Waits until `predicate` returns a truthy value, for at most `timeoutMs` milliseconds. Returns its last
-   * value. The predicate is called with the lock held: at once, and after each notification.
+   * Waits until `predicate` returns a truthy value, or a promise of one, for at most `timeoutMs` milliseconds.
+   * Returns its last value. The predicate is called with the lock held: at once, and after each notification.
    *
    * @throws {RuntimeError} (as a rejection) if the lock is not held and the predicate is not true.
    */
-  async waitFor<T>(predicate: () => T, timeoutMs: number = Number.POSITIVE_INFINITY): Promise<T> {
-    const endMs = now() + timeoutMs;
-    let result = predicate();
-    for (let leftMs = timeoutMs; !result; leftMs = endMs - now()) {
-      await this.wait(leftMs);
-      result = predicate();
-      if (endMs - now() <= 0) break;
-    }
-    return result;
+  waitFor<T>(
+    predicate: () => T,
+    timeoutMs: number = Number.POSITIVE_INFINITY,
+  ): Promise<Awaited<T>> {
+    return waitFor(this, predicate, timeoutMs);
   }
 
-  /** Like `waitFor`, but blocks the calling thread. */
+  /**
+   * Like `waitFor`, but blocks the calling thread.
+   *
+   * @throws {TypeError} if the predicate returns a promise, which a blocked thread cannot await.
+   */
   waitForSync<T>(predicate: () => T, timeoutMs: number = Number.POSITIVE_INFINITY): T {
     const endMs = now() + timeoutMs;
     let result = predicate();
@@ -173,7 +181,10 @@ export class SharedCondition extends SharedObject {
       result = predicate();
       if (endMs - now() <= 0) break;
     }
-    return result;
+    if (!isPromiseLike(result)) return result;
+    throw new TypeError(
+      "waitForSync: predicate must be synchronous, but got a promise from it; await waitFor instead",
+    );
   }
 
   /**
@@ -184,7 +195,7 @@ export class SharedCondition extends SharedObject {
    */
   notify(n = 1): void {
     if (!this.#lock[IS_OWNED]()) throw new RuntimeError("cannot notify on un-acquired lock");
-    this.#notifying.take(0, Math.min(n, condition.ALL));
+    if (n > 0) this.#notifying.take(0, Math.min(Math.ceil(n), condition.ALL));
   }
 
   /**

@@ -3,8 +3,7 @@
  *
  * Invariants:
  * - It has an owner exactly while its depth is above 0. Only the owner may release it.
- * - The owner is an OS thread, with everything that runs on it. So it does not keep apart the async
- *   functions, or the Threads, of one OS thread.
+ * - The owner is an OS thread, with everything that runs on it.
  */
 
 import { printAs } from "../../runtime/diagnostics/printing.ts";
@@ -29,8 +28,11 @@ const steps = {
 } as const;
 
 /**
- * A reentrant lock: the thread that holds it can acquire it again, and must release it as often as it
+ * A reentrant lock: the OS thread that holds it can acquire it again, and must release it as often as it
  * acquired it.
+ *
+ * Unlike an RLock, it does not keep apart the Threads or async functions of one OS thread: while one of them holds it,
+ * the others can acquire and release it too. Use a SharedLock if they must exclude each other.
  */
 export class SharedRLock extends SharedLockable {
   static {

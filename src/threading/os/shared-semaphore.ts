@@ -165,7 +165,8 @@ export class SharedBoundedSemaphore extends AnySemaphore {
 
 function checkValue(value: number): void {
   if (Number.isInteger(value) && value >= 0 && value <= semaphore.MOST) return;
-  throw new ValueError(`semaphore initial value must be >= 0, not ${value}`);
+  const limit = value > semaphore.MOST ? ` and <= ${semaphore.MOST}` : "";
+  throw new ValueError(`semaphore initial value must be >= 0${limit}, not ${value}`);
 }
 
 const words = semaphore.SEMAPHORE_WORDS;

@@ -8,6 +8,8 @@
  *   its own objects: a MessagePort, a Blob, a CryptoKey, a SharedArrayBuffer.
  */
 
+import { describe } from "../../runtime/describe.ts";
+import { warnOnce } from "../../runtime/options.ts";
 import { CannotCrossError } from "../errors.ts";
 import { dryRun, isTransferable, tryCloning } from "../platform/cloning.ts";
 import { isShared } from "../platform/shared-memory.ts";
@@ -25,6 +27,21 @@ const adviceByClass = new Map<Class, string>();
 export function registerThreadLocal(local: Class, advice: string): void {
   threadLocalClasses.push(local);
   adviceByClass.set(local, advice);
+}
+
+/**
+ * Registers a class whose copies are useless, since they lack its private state. They are not refused, because programs may
+ * send an object that merely contains one.
+ */
+export function warnWhenCopied(local: Class, advice: string): void {
+  adviceByClass.set(local, advice);
+}
+
+function warnIfUseless(value: object): void {
+  const advice = adviceFor(value);
+  if (advice === undefined || isThreadLocal(value)) return;
+  const text = `${describe(value)} arrives on another thread as a plain object without methods: ${advice}`;
+  warnOnce(text, "GOROUTINE_KIT_NOT_SHARED");
 }
 
 function adviceFor(value: object): string | undefined {
@@ -57,8 +74,14 @@ export function detachedError(path: string, buffer: object): CannotCrossError {
   return new CannotCrossError(path, buffer, advice, "was transferred earlier");
 }
 
+const GENERATOR_TAGS: readonly unknown[] = ["Generator", "AsyncGenerator"];
+
 /** Returns the error for an object that the platform will not copy. */
 function uncopyableError(path: string, value: object): CannotCrossError {
+  if (GENERATOR_TAGS.includes(Reflect.get(value, Symbol.toStringTag))) {
+    const advice = "to stream its values from a worker, pass parallel an async function*";
+    return new CannotCrossError(path, value, advice);
+  }
   if (isTransferable(value) && dryRun(value) !== null) {
     const advice =
       "wrap the whole value in transfer(value, [object]), with this object in the list";
@@ -150,7 +173,9 @@ export function categoryOf(value: object, transferList: readonly object[]): Cate
   // Cache only "data" by prototype, since the other categories can differ within a class. Node copies one Blob, and
   // refuses the next if that is backed by a file.
   const category = isOrdinary(value) ? "data" : classifyByCloning(value, transferList);
-  if (category === "data") dataPrototypes.add(prototype);
+  if (category !== "data") return category;
+  dataPrototypes.add(prototype);
+  warnIfUseless(value);
   return category;
 }
 

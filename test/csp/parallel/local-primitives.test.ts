@@ -19,3 +19,14 @@ it.for(counterparts)("the error for a local primitive recommends %s", ([name, lo
     new RegExp(`^value.local is .*: use ${name} from "goroutine-kit/parallel" instead$`),
   );
 });
+
+it("a condition refuses a lock of the other kind, and names those that it takes", () => {
+  expect(() => new Cond(new parallel.SharedMutex() as never)).toThrow("is not a Locker: a Mutex");
+  expect(() => new parallel.SharedCond(new Mutex() as never)).toThrow("is not a SharedMutex");
+});
+
+it("the error for a generator object names its kind, and the way to stream it", () => {
+  expect(() => parallel.sharedChan<unknown>(1).trySend((async function* () {})())).toThrow(
+    /of class AsyncGenerator, .* pass parallel an async function\*$/,
+  );
+});
