@@ -6,16 +6,15 @@ import {
   Canceled,
   CapacityError,
   CloseOfClosedError,
-  chan,
   go,
   SendOnClosedError,
   withCancel,
 } from "../../src/index.ts";
-import { settled, simulated } from "./contract.ts";
+import { settled, twins } from "./contract.ts";
 
-describe("an unbuffered channel", () => {
+describe.each(twins)("%s: an unbuffered channel", (_, chan, run) => {
   it("makes a send wait for a receiver", () =>
-    simulated(async () => {
+    run(async () => {
       const ch = chan<string>();
       const sending = ch.send("ping");
       expect(await settled(sending)).toBe(false);
@@ -24,7 +23,7 @@ describe("an unbuffered channel", () => {
     }));
 
   it("makes a receive wait for a sender", () =>
-    simulated(async () => {
+    run(async () => {
       const ch = chan<string>();
       const receiving = ch.recv();
       expect(await settled(receiving)).toBe(false);
@@ -33,7 +32,7 @@ describe("an unbuffered channel", () => {
     }));
 
   it("gives each value to one receiver, the one that has waited longest", () =>
-    simulated(async () => {
+    run(async () => {
       const ch = chan<number>();
       const receivers = [ch.recv(), ch.recv(), ch.recv()];
       for (const n of [1, 2, 3]) await ch.send(n);
@@ -41,9 +40,9 @@ describe("an unbuffered channel", () => {
     }));
 });
 
-describe("a buffered channel", () => {
+describe.each(twins)("%s: a buffered channel", (_, chan, run) => {
   it("makes a send wait only while the buffer is full", () =>
-    simulated(async () => {
+    run(async () => {
       const ch = chan<number>(2);
       await ch.send(1);
       await ch.send(2);
@@ -54,7 +53,7 @@ describe("a buffered channel", () => {
     }));
 
   it("delivers buffered values and those of waiting senders in order", () =>
-    simulated(async () => {
+    run(async () => {
       const ch = chan<number>(2);
       const sending = [1, 2, 3, 4].map((n) => ch.send(n));
       for (const n of [1, 2, 3, 4]) expect(await ch.recv()).toBe(n);
@@ -66,9 +65,9 @@ describe("a buffered channel", () => {
   });
 });
 
-describe("close", () => {
+describe.each(twins)("%s: close", (_, chan, run) => {
   it("lets receivers drain the buffer, after which they get undefined", () =>
-    simulated(async () => {
+    run(async () => {
       const ch = chan<string>(2);
       await ch.send("last");
       ch.close();
@@ -78,7 +77,7 @@ describe("close", () => {
     }));
 
   it("wakes all waiting receivers", () =>
-    simulated(async () => {
+    run(async () => {
       const ch = chan<string>();
       const receivers = [ch.recv(), ch.recv()];
       ch.close();
@@ -86,7 +85,7 @@ describe("close", () => {
     }));
 
   it("ends a for await loop", () =>
-    simulated(async () => {
+    run(async () => {
       const ch = chan<number>();
       go(async () => {
         for (const n of [1, 2]) await ch.send(n);
@@ -98,7 +97,7 @@ describe("close", () => {
     }));
 
   it("makes waiting and later sends throw", () =>
-    simulated(async () => {
+    run(async () => {
       const ch = chan<number>();
       const waiting = ch.send(1);
       ch.close();
@@ -114,7 +113,7 @@ describe("close", () => {
   });
 });
 
-describe("trySend and tryRecv", () => {
+describe.each(twins)("%s: trySend and tryRecv", (_, chan) => {
   it("never wait, and report whether they succeeded", () => {
     const ch = chan<number>(1);
     expect([ch.trySend(1), ch.trySend(2)]).toEqual([true, false]);
@@ -122,9 +121,9 @@ describe("trySend and tryRecv", () => {
   });
 });
 
-describe("a cancelled operation", () => {
+describe.each(twins)("%s: a cancelled operation", (_, chan, run) => {
   it("has sent nothing", () =>
-    simulated(async () => {
+    run(async () => {
       const ch = chan<number>();
       const [ctx, cancel] = withCancel(background());
       const sending = ch.send(1, ctx);
@@ -134,7 +133,7 @@ describe("a cancelled operation", () => {
     }));
 
   it("has received nothing", () =>
-    simulated(async () => {
+    run(async () => {
       const ch = chan<number>(1);
       const controller = new AbortController();
       const receiving = ch.recv(controller.signal);

@@ -5,7 +5,6 @@ import {
   after,
   background,
   Canceled,
-  chan,
   NoCasesError,
   now,
   recv,
@@ -16,11 +15,11 @@ import {
   trySelect,
   withCancel,
 } from "../../src/index.ts";
-import { settled, simulated } from "./contract.ts";
+import { settled, simulated, twins } from "./contract.ts";
 
-describe("select", () => {
+describe.each(twins)("%s: select", (_, chan, run) => {
   it("waits until a case can proceed, and returns its name and value", () =>
-    simulated(async () => {
+    run(async () => {
       const [a, b] = [chan<string>(), chan<number>()];
       const selecting = select({ a: recv(a), b: recv(b) });
       expect(await settled(selecting)).toBe(false);
@@ -29,7 +28,7 @@ describe("select", () => {
     }));
 
   it("sends as well as receives", () =>
-    simulated(async () => {
+    run(async () => {
       const [incoming, outgoing] = [chan<string>(), chan<string>()];
       const selecting = select({ got: recv(incoming), sent: send(outgoing, "ping") });
       expect(await outgoing.recv()).toBe("ping");
@@ -37,7 +36,7 @@ describe("select", () => {
     }));
 
   it("performs exactly one of several ready cases, and not always the same", () =>
-    simulated(async () => {
+    run(async () => {
       const winners = new Set<string>();
       for (let round = 0; round < 50; round++) {
         const [a, b] = [chan<number>(1), chan<number>(1)];
@@ -48,7 +47,7 @@ describe("select", () => {
     }));
 
   it("stops waiting for the other cases once one has fired", () =>
-    simulated(async () => {
+    run(async () => {
       const [a, b] = [chan<number>(), chan<number>()];
       const selecting = select({ a: recv(a), b: recv(b) });
       expect([a.trySend(1), b.trySend(2)]).toEqual([true, false]);
@@ -56,19 +55,19 @@ describe("select", () => {
     }));
 
   it("times out with a case of after", () =>
-    simulated(async () => {
+    run(async () => {
       const start = now();
       const event = await select({ value: recv(chan()), timeout: recv(after(1000)) });
       expect([event.case, since(start)]).toEqual(["timeout", 1000]);
     }));
 
   it("never chooses a null case", () =>
-    simulated(async () => {
+    run(async () => {
       expect((await select({ off: null, on: recv(after(1)) })).case).toBe("on");
     }));
 
   it("has performed no case if it is cancelled", () =>
-    simulated(async () => {
+    run(async () => {
       const ch = chan<number>();
       const [ctx, cancel] = withCancel(background());
       const selecting = select({ sent: send(ch, 1) }, ctx);
@@ -78,21 +77,21 @@ describe("select", () => {
     }));
 
   it("refuses to wait for no cases", () =>
-    simulated(async () => {
+    run(async () => {
       await expect(async () => select({})).rejects.toThrow(NoCasesError);
     }));
 });
 
-describe("a case on a closed channel", () => {
+describe.each(twins)("%s: a case on a closed channel", (_, chan, run) => {
   it("receives at once, with ok false", () =>
-    simulated(async () => {
+    run(async () => {
       const ch = chan<number>();
       ch.close();
       expect(await select({ ch: recv(ch) })).toEqual({ case: "ch", value: undefined, ok: false });
     }));
 
   it("throws if it sends", () =>
-    simulated(async () => {
+    run(async () => {
       const ch = chan<number>();
       ch.close();
       await expect(async () => select({ ch: send(ch, 1) })).rejects.toThrow(SendOnClosedError);
@@ -115,7 +114,7 @@ describe("recv makes a case", () => {
     }));
 });
 
-describe("trySelect", () => {
+describe.each(twins)("%s: trySelect", (_, chan) => {
   it("performs a ready case, and returns undefined instead of waiting", () => {
     const ch = chan<number>(1);
     expect(trySelect({ got: recv(ch) })).toBeUndefined();

@@ -12,13 +12,14 @@ import {
   ValueError,
 } from "../../src/threading/index.ts";
 import { Bunch, onSchedules, othersBlocked } from "./bunch.ts";
+import { shared, twins } from "./twins.ts";
 
 const N = 5;
 
-describe("a Barrier", () => {
+describe.each(twins)("%sBarrier", (prefix, twin) => {
   it.each([1, 10])("is passed in lockstep, %d times in a row", (passes) =>
-    onSchedules(async () => {
-      const barrier = new Barrier(N);
+    twin.run(async () => {
+      const barrier = new twin.Barrier(N);
       const [before, after]: [true[], true[]] = [[], []];
       await new Bunch(N, async () => {
         for (let pass = 0; pass < passes; pass++) {
@@ -36,6 +37,135 @@ describe("a Barrier", () => {
   );
 
   it(
+    "returns a different number to each thread",
+    twin.run(async () => {
+      const barrier = new twin.Barrier(N);
+      const indexes: number[] = [];
+      await new Bunch(N, async () => indexes.push(await barrier.wait())).join();
+      expect(new Set(indexes)).toEqual(new Set([0, 1, 2, 3, 4]));
+    }),
+  );
+
+  it(
+    "stays broken after an abort",
+    twin.run(async () => {
+      const barrier = new twin.Barrier(N);
+      const outcomes: string[] = [];
+      await new Bunch(N, async () => {
+        const index = await barrier.wait();
+        if (index === 2) {
+          barrier.abort();
+          return;
+        }
+        outcomes.push(await barrier.wait().then(() => "passed", String));
+      }).join();
+      expect(outcomes).toEqual(Array(N - 1).fill("BrokenBarrierError: the barrier is broken"));
+      expect(barrier.broken).toBe(true);
+    }),
+  );
+
+  it(
+    "throws in waiting threads when it is reset, and can be used again",
+    twin.run(async () => {
+      const barrier = new twin.Barrier(N);
+      const outcomes: string[] = [];
+      let passed = 0;
+      await new Bunch(N, async () => {
+        const index = await barrier.wait();
+        if (index === 2) {
+          while (barrier.nWaiting < N - 1) await othersBlocked();
+          barrier.reset();
+        } else {
+          outcomes.push(await barrier.wait().then(() => "passed", String));
+        }
+        await barrier.wait();
+        passed++;
+      }).join();
+      expect(outcomes).toEqual(Array(N - 1).fill("BrokenBarrierError: the barrier is broken"));
+      expect(passed).toBe(N);
+    }),
+  );
+
+  it(
+    "can be used again when it is reset after an abort",
+    twin.run(async () => {
+      const barrier = new twin.Barrier(N);
+      barrier.abort();
+      await expect(barrier.wait()).rejects.toThrow(BrokenBarrierError);
+      barrier.reset();
+      expect(barrier.broken).toBe(false);
+      await new Bunch(N, () => barrier.wait()).join();
+    }),
+  );
+
+  it(
+    "breaks for all threads when one times out",
+    twin.run(async () => {
+      const barrier = new twin.Barrier(N);
+      await new Bunch(N, async () => {
+        const index = await barrier.wait();
+        if (index === 2) await sleep(1000);
+        await expect(barrier.wait(500)).rejects.toThrow(BrokenBarrierError);
+      }).join();
+      expect(barrier.broken).toBe(true);
+    }),
+  );
+
+  it(
+    "uses its own timeout for waits without one",
+    twin.run(async () => {
+      const barrier = new twin.Barrier(2, undefined, 100);
+      const start = monotonic();
+      await expect(barrier.wait()).rejects.toThrow(BrokenBarrierError);
+      expect(monotonic() - start).toBe(100);
+    }),
+  );
+
+  it.each(twin === shared ? [0] : [0, -1])(
+    "breaks at once with a timeout of %d, unless all threads have arrived",
+    async (timeoutMs) => {
+      const barrier = new twin.Barrier(1, undefined, timeoutMs);
+      expect(await barrier.wait()).toBe(0);
+      await expect(new twin.Barrier(2, undefined, timeoutMs).wait()).rejects.toThrow(
+        BrokenBarrierError,
+      );
+    },
+  );
+
+  it(
+    "never blocks with a single party",
+    twin.run(async () => {
+      const barrier = new twin.Barrier(1);
+      expect(await barrier.wait()).toBe(0);
+      expect(await barrier.wait()).toBe(0);
+    }),
+  );
+
+  it(
+    "counts the waiting threads",
+    twin.run(async () => {
+      const barrier = new twin.Barrier(3);
+      expect(barrier.toString()).toBe(`<${prefix}Barrier: waiters=0/3>`);
+      const bunch = new Bunch(2, () => barrier.wait());
+      await othersBlocked();
+      expect(barrier.nWaiting).toBe(2);
+      expect(barrier.toString()).toBe(`<${prefix}Barrier: waiters=2/3>`);
+      expect(await barrier.wait()).toBe(2);
+      await bunch.join();
+      barrier.abort();
+      expect(barrier.toString()).toBe(`<${prefix}Barrier: broken>`);
+    }),
+  );
+
+  it.each([0, -1, 1.5, Number.NaN])("rejects %d parties", (parties) => {
+    expect(() => new twin.Barrier(parties)).toThrow(ValueError);
+    expect(() => new twin.Barrier(parties)).toThrow(`parties must be >= 1, not ${parties}`);
+  });
+});
+
+// A SharedBarrier has no action.
+describe("a Barrier", () => {
+  it(
     "of one party runs a slow action for one thread after another",
     onSchedules(async () => {
       let [running, actions] = [0, 0];
@@ -49,16 +179,6 @@ describe("a Barrier", () => {
       await new Bunch(4, async () => indexes.push(await barrier.wait())).join();
       expect(indexes).toEqual([0, 0, 0, 0]);
       expect(actions).toBe(4);
-    }),
-  );
-
-  it(
-    "returns a different number to each thread",
-    onSchedules(async () => {
-      const barrier = new Barrier(N);
-      const indexes: number[] = [];
-      await new Bunch(N, async () => indexes.push(await barrier.wait())).join();
-      expect(new Set(indexes)).toEqual(new Set([0, 1, 2, 3, 4]));
     }),
   );
 
@@ -142,71 +262,6 @@ describe("a Barrier", () => {
   );
 
   it(
-    "stays broken after an abort",
-    onSchedules(async () => {
-      const barrier = new Barrier(N);
-      const outcomes: string[] = [];
-      await new Bunch(N, async () => {
-        const index = await barrier.wait();
-        if (index === 2) {
-          barrier.abort();
-          return;
-        }
-        outcomes.push(await barrier.wait().then(() => "passed", String));
-      }).join();
-      expect(outcomes).toEqual(Array(N - 1).fill("BrokenBarrierError: the barrier is broken"));
-      expect(barrier.broken).toBe(true);
-    }),
-  );
-
-  it(
-    "throws in waiting threads when it is reset, and can be used again",
-    onSchedules(async () => {
-      const barrier = new Barrier(N);
-      const outcomes: string[] = [];
-      let passed = 0;
-      await new Bunch(N, async () => {
-        const index = await barrier.wait();
-        if (index === 2) {
-          while (barrier.nWaiting < N - 1) await othersBlocked();
-          barrier.reset();
-        } else {
-          outcomes.push(await barrier.wait().then(() => "passed", String));
-        }
-        await barrier.wait();
-        passed++;
-      }).join();
-      expect(outcomes).toEqual(Array(N - 1).fill("BrokenBarrierError: the barrier is broken"));
-      expect(passed).toBe(N);
-    }),
-  );
-
-  it(
-    "can be used again when it is reset after an abort",
-    onSchedules(async () => {
-      const barrier = new Barrier(N);
-      barrier.abort();
-      await expect(barrier.wait()).rejects.toThrow(BrokenBarrierError);
-      barrier.reset();
-      expect(barrier.broken).toBe(false);
-      await new Bunch(N, () => barrier.wait()).join();
-    }),
-  );
-
-  it(
-    "breaks for all threads when one times out",
-    onSchedules(async () => {
-      const barrier = new Barrier(N);
-      await new Bunch(N, async () => {
-        const index = await barrier.wait();
-        if (index === 2) await sleep(1000);
-        await expect(barrier.wait(500)).rejects.toThrow(BrokenBarrierError);
-      }).join();
-      expect(barrier.broken).toBe(true);
-    }),
-  );
-
-  it(
     "does not break when a thread times out during the action",
     onSchedules(async () => {
       const barrier = new Barrier(2, () => sleep(100));
@@ -217,54 +272,7 @@ describe("a Barrier", () => {
     }),
   );
 
-  it(
-    "uses its own timeout for waits without one",
-    onSchedules(async () => {
-      const barrier = new Barrier(2, undefined, 100);
-      const start = monotonic();
-      await expect(barrier.wait()).rejects.toThrow(BrokenBarrierError);
-      expect(monotonic() - start).toBe(100);
-    }),
-  );
-
-  it.each([0, -1])(
-    "breaks at once with a timeout of %d, unless all threads have arrived",
-    async (timeoutMs) => {
-      const barrier = new Barrier(1, undefined, timeoutMs);
-      expect(await barrier.wait()).toBe(0);
-      await expect(new Barrier(2, undefined, timeoutMs).wait()).rejects.toThrow(BrokenBarrierError);
-    },
-  );
-
-  it(
-    "never blocks with a single party",
-    onSchedules(async () => {
-      const barrier = new Barrier(1);
-      expect(await barrier.wait()).toBe(0);
-      expect(await barrier.wait()).toBe(0);
-    }),
-  );
-
-  it(
-    "counts the waiting threads",
-    onSchedules(async () => {
-      const barrier = new Barrier(3);
-      expect(barrier.toString()).toBe("<Barrier: waiters=0/3>");
-      const bunch = new Bunch(2, () => barrier.wait());
-      await othersBlocked();
-      expect(barrier.nWaiting).toBe(2);
-      expect(barrier.toString()).toBe("<Barrier: waiters=2/3>");
-      expect(await barrier.wait()).toBe(2);
-      await bunch.join();
-      barrier.abort();
-      expect(barrier.toString()).toBe("<Barrier: broken>");
-    }),
-  );
-
-  it("rejects 0 parties, and an action that is not a function", () => {
-    expect(() => new Barrier(0)).toThrow(ValueError);
-    expect(() => new Barrier(0)).toThrow("parties must be >= 1, not 0");
-    expect(() => new Barrier(1.5)).toThrow(ValueError);
+  it("rejects an action that is not a function", () => {
     expect(() => new Barrier(1, "act" as never)).toThrow(NotCallableError);
   });
 

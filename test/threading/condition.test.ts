@@ -8,20 +8,24 @@ import {
   RLock,
   RuntimeError,
   sleep,
+  withLock,
 } from "../../src/threading/index.ts";
 import { Bunch, onSchedules, othersBlocked } from "./bunch.ts";
+import { local, shared, type Twin } from "./twins.ts";
 
-const kinds: readonly [name: string, make: () => Lock | RLock][] = [
-  ["a Lock", () => new Lock()],
-  ["an RLock", () => new RLock()],
+const kinds: readonly [name: string, make: () => Lock | RLock, twin: Twin][] = [
+  ["Condition of a Lock", () => new Lock(), local],
+  ["Condition of an RLock", () => new RLock(), local],
+  ["SharedCondition of a SharedLock", () => new shared.Lock(), shared],
+  ["SharedCondition of a SharedRLock", () => new shared.RLock(), shared],
 ];
 
-describe.each(kinds)("a Condition of %s", (_, makeLock) => {
+describe.each(kinds)("a %s", (_, makeLock, twin) => {
   it(
     "acquires and releases the lock it was given",
-    onSchedules(async () => {
+    twin.run(async () => {
       const lock = makeLock();
-      const condition = new Condition(lock);
+      const condition = new twin.Condition(lock);
       await condition.acquire();
       expect(lock.locked()).toBe(true);
       condition.release();
@@ -36,8 +40,8 @@ describe.each(kinds)("a Condition of %s", (_, makeLock) => {
 
   it(
     "rejects wait and notify without the lock",
-    onSchedules(async () => {
-      const condition = new Condition(makeLock());
+    twin.run(async () => {
+      const condition = new twin.Condition(makeLock());
       await expect(condition.wait()).rejects.toThrow(RuntimeError);
       await expect(condition.wait()).rejects.toThrow("cannot wait on un-acquired lock");
       expect(() => condition.notify()).toThrow("cannot notify on un-acquired lock");
@@ -49,9 +53,108 @@ describe.each(kinds)("a Condition of %s", (_, makeLock) => {
   );
 
   it(
+    "does not remember a notify that wakes no thread",
+    twin.run(async () => {
+      const condition = new twin.Condition(makeLock());
+      await condition.acquire();
+      condition.notify();
+      condition.notifyAll();
+      expect(await condition.wait(10)).toBe(false);
+      condition.release();
+    }),
+  );
+
+  it(
+    "waits for a predicate, and calls it with the lock held",
+    twin.run(async () => {
+      const condition = new twin.Condition(makeLock());
+      let state = 0;
+      const bunch = new Bunch(1, async () => {
+        using _ = await condition.acquire();
+        const found = await condition.waitFor(() => {
+          expect(condition.locked()).toBe(true);
+          return state === 4 && "four";
+        });
+        expect(found).toBe("four");
+        expect(state).toBe(4);
+      });
+      for (let i = 0; i < 4; i++) {
+        await othersBlocked();
+        using _ = await condition.acquire();
+        state++;
+        condition.notify();
+      }
+      await bunch.join();
+    }),
+  );
+
+  it(
+    "stops waiting for a predicate on a timeout, however often it is notified",
+    twin.run(async () => {
+      const condition = new twin.Condition(makeLock());
+      const start = monotonic();
+      const bunch = new Bunch(1, async () => {
+        using _ = await condition.acquire();
+        expect(await condition.waitFor(() => false, 100)).toBe(false);
+        expect(monotonic() - start).toBe(100);
+      });
+      for (let i = 0; i < 3; i++) {
+        await new Bunch(1, async () => {
+          await othersBlocked();
+          using _ = await condition.acquire();
+          condition.notify();
+        }).join();
+      }
+      await bunch.join();
+    }),
+  );
+
+  it(
+    "calls the predicate once more after a timeout",
+    twin.run(async () => {
+      const condition = new twin.Condition(makeLock());
+      using _ = await condition.acquire();
+      const start = monotonic();
+      expect(await condition.waitFor(() => monotonic() - start >= 100, 100)).toBe(true);
+    }),
+  );
+
+  it(
+    "awaits the result of an async predicate",
+    twin.run(async () => {
+      const condition = new twin.Condition(makeLock());
+      let ready = false;
+      const bunch = new Bunch(1, async () => {
+        using _ = await condition.acquire();
+        const found: string | false = await condition.waitFor(async () => ready && "ready");
+        expect(found).toBe("ready");
+        expect(ready).toBe(true);
+      });
+      await othersBlocked();
+      await new Bunch(1, async () => {
+        using _ = await condition.acquire();
+        ready = true;
+        condition.notify();
+      }).join();
+      await bunch.join();
+    }),
+  );
+
+  it(
+    "does not wait if the predicate is already true",
+    twin.run(async () => {
+      const condition = new twin.Condition(makeLock());
+      expect(await condition.waitFor(() => 42)).toBe(42);
+    }),
+  );
+});
+
+// A SharedRLock does not keep Threads apart, so os/shared-condition.test.ts contends for it with OS threads.
+describe.each(kinds.slice(0, -1))("a contended %s", (_, makeLock, twin) => {
+  it(
     "wakes the given number of threads, longest waiting first, once the lock is free",
-    onSchedules(async () => {
-      const condition = new Condition(makeLock());
+    twin.run(async () => {
+      const condition = new twin.Condition(makeLock());
       let phase = 0;
       const first: number[] = [];
       const second: number[] = [];
@@ -85,21 +188,9 @@ describe.each(kinds)("a Condition of %s", (_, makeLock) => {
   );
 
   it(
-    "does not remember a notify that wakes no thread",
-    onSchedules(async () => {
-      const condition = new Condition(makeLock());
-      await condition.acquire();
-      condition.notify();
-      condition.notifyAll();
-      expect(await condition.wait(10)).toBe(false);
-      condition.release();
-    }),
-  );
-
-  it(
     "returns false on a timeout, with the lock held",
-    onSchedules(async () => {
-      const condition = new Condition(makeLock());
+    twin.run(async () => {
+      const condition = new twin.Condition(makeLock());
       await new Bunch(5, async () => {
         await condition.acquire();
         const start = monotonic();
@@ -112,8 +203,8 @@ describe.each(kinds)("a Condition of %s", (_, makeLock) => {
 
   it(
     "waits for the lock after a timeout",
-    onSchedules(async () => {
-      const condition = new Condition(makeLock());
+    twin.run(async () => {
+      const condition = new twin.Condition(makeLock());
       const bunch = new Bunch(1, async () => {
         using _ = await condition.acquire();
         const start = monotonic();
@@ -129,112 +220,11 @@ describe.each(kinds)("a Condition of %s", (_, makeLock) => {
     }),
   );
 
-  it.each([0, -1])("releases the lock for a moment with a timeout of %d", (timeoutMs) =>
-    onSchedules(async () => {
-      const condition = new Condition(makeLock());
-      await condition.acquire();
-      let turns = 0;
-      const bunch = new Bunch(1, async () => {
-        using _ = await condition.acquire();
-        turns++;
-      });
-      await othersBlocked();
-      expect(await condition.wait(timeoutMs)).toBe(false);
-      expect(turns).toBe(1);
-      condition.release();
-      await bunch.join();
-    })(),
-  );
-
-  it(
-    "waits for a predicate, and calls it with the lock held",
-    onSchedules(async () => {
-      const condition = new Condition(makeLock());
-      let state = 0;
-      const bunch = new Bunch(1, async () => {
-        using _ = await condition.acquire();
-        const found = await condition.waitFor(() => {
-          expect(condition.locked()).toBe(true);
-          return state === 4 && "four";
-        });
-        expect(found).toBe("four");
-        expect(state).toBe(4);
-      });
-      for (let i = 0; i < 4; i++) {
-        await othersBlocked();
-        using _ = await condition.acquire();
-        state++;
-        condition.notify();
-      }
-      await bunch.join();
-    }),
-  );
-
-  it(
-    "stops waiting for a predicate on a timeout, however often it is notified",
-    onSchedules(async () => {
-      const condition = new Condition(makeLock());
-      const start = monotonic();
-      const bunch = new Bunch(1, async () => {
-        using _ = await condition.acquire();
-        expect(await condition.waitFor(() => false, 100)).toBe(false);
-        expect(monotonic() - start).toBe(100);
-      });
-      for (let i = 0; i < 3; i++) {
-        await new Bunch(1, async () => {
-          await othersBlocked();
-          using _ = await condition.acquire();
-          condition.notify();
-        }).join();
-      }
-      await bunch.join();
-    }),
-  );
-
-  it(
-    "calls the predicate once more after a timeout",
-    onSchedules(async () => {
-      const condition = new Condition(makeLock());
-      using _ = await condition.acquire();
-      const start = monotonic();
-      expect(await condition.waitFor(() => monotonic() - start >= 100, 100)).toBe(true);
-    }),
-  );
-
-  it(
-    "awaits the result of an async predicate",
-    onSchedules(async () => {
-      const condition = new Condition(makeLock());
-      let ready = false;
-      const bunch = new Bunch(1, async () => {
-        using _ = await condition.acquire();
-        const found: string | false = await condition.waitFor(async () => ready && "ready");
-        expect(found).toBe("ready");
-        expect(ready).toBe(true);
-      });
-      await othersBlocked();
-      await new Bunch(1, async () => {
-        using _ = await condition.acquire();
-        ready = true;
-        condition.notify();
-      }).join();
-      await bunch.join();
-    }),
-  );
-
-  it(
-    "does not wait if the predicate is already true",
-    onSchedules(async () => {
-      const condition = new Condition(makeLock());
-      expect(await condition.waitFor(() => 42)).toBe(42);
-    }),
-  );
-
   it(
     "can share its lock with another condition",
-    onSchedules(async () => {
+    twin.run(async () => {
       const lock = makeLock();
-      const [notEmpty, notFull] = [new Condition(lock), new Condition(lock)];
+      const [notEmpty, notFull] = [new twin.Condition(lock), new twin.Condition(lock)];
       const buffer: number[] = [];
       const got: number[] = [];
       const producer = new Bunch(1, async () => {
@@ -257,6 +247,40 @@ describe.each(kinds)("a Condition of %s", (_, makeLock) => {
       await consumer.join();
       expect(got).toEqual([0, 1, 2, 3, 4, 5, 6, 7, 8, 9]);
     }),
+  );
+
+  it.each([0, -1])("releases the lock for a moment with a timeout of %d", (timeoutMs) =>
+    twin.run(async () => {
+      const condition = new twin.Condition(makeLock());
+      await condition.acquire();
+      let turns = 0;
+      const bunch = new Bunch(1, async () => {
+        using _ = await condition.acquire();
+        turns++;
+      });
+      await othersBlocked();
+      expect(await condition.wait(timeoutMs)).toBe(false);
+      expect(turns).toBe(1);
+      condition.release();
+      await bunch.join();
+    })(),
+  );
+
+  it.each([
+    [0, 0],
+    [1 - 2 ** 32, 0],
+    [1.5, 2],
+    [2 ** 32, 3],
+  ])("notify(%d) wakes %d of three threads", (n, woken) =>
+    twin.run(async () => {
+      const condition = new twin.Condition(makeLock());
+      const bunch = new Bunch(3, () => withLock(condition, () => condition.wait(10)));
+      await othersBlocked();
+      await withLock(condition, () => condition.notify(n));
+      await othersBlocked();
+      expect(bunch.finished).toHaveLength(woken);
+      await bunch.join();
+    })(),
   );
 });
 

@@ -1,12 +1,13 @@
 // Event: the cases of CPython's lock_tests.
 
 import { describe, expect, it } from "vitest";
-import { Event, monotonic } from "../../src/threading/index.ts";
-import { Bunch, onSchedules, othersBlocked } from "./bunch.ts";
+import { monotonic } from "../../src/threading/index.ts";
+import { Bunch, othersBlocked } from "./bunch.ts";
+import { twins } from "./twins.ts";
 
-describe("an Event", () => {
+describe.each(twins)("%sEvent", (prefix, twin) => {
   it("can be set and cleared repeatedly", () => {
-    const event = new Event();
+    const event = new twin.Event();
     expect(event.isSet()).toBe(false);
     for (const _ of [1, 2]) {
       event.set();
@@ -20,8 +21,8 @@ describe("an Event", () => {
 
   it(
     "wakes all waiting threads, and does not block later ones",
-    onSchedules(async () => {
-      const event = new Event();
+    twin.run(async () => {
+      const event = new twin.Event();
       const setAndCheck = async () => {
         const results: boolean[] = [];
         const bunch = new Bunch(5, async () => {
@@ -43,8 +44,8 @@ describe("an Event", () => {
 
   it(
     "returns false on a timeout, and true once it is set",
-    onSchedules(async () => {
-      const event = new Event();
+    twin.run(async () => {
+      const event = new twin.Event();
       await new Bunch(5, async () => {
         expect(await event.wait(0)).toBe(false);
         expect(await event.wait(-1)).toBe(false);
@@ -62,8 +63,8 @@ describe("an Event", () => {
 
   it(
     "returns true to threads that waited when it was set, even if it is cleared at once",
-    onSchedules(async () => {
-      const event = new Event();
+    twin.run(async () => {
+      const event = new twin.Event();
       const results: boolean[] = [];
       const bunch = new Bunch(5, async () => {
         results.push(await event.wait(1000));
@@ -77,9 +78,9 @@ describe("an Event", () => {
   );
 
   it("shows in toString whether it is set", () => {
-    const event = new Event();
-    expect(event.toString()).toBe("<Event: unset>");
+    const event = new twin.Event();
+    expect(event.toString()).toBe(`<${prefix}Event: unset>`);
     event.set();
-    expect(event.toString()).toBe("<Event: set>");
+    expect(event.toString()).toBe(`<${prefix}Event: set>`);
   });
 });

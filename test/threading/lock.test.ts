@@ -12,6 +12,7 @@ import {
   ValueError,
 } from "../../src/threading/index.ts";
 import { Bunch, onSchedules, othersBlocked } from "./bunch.ts";
+import { local, shared, type Twin, twins } from "./twins.ts";
 
 interface Acquirable {
   acquire: Lock["acquire"];
@@ -20,17 +21,28 @@ interface Acquirable {
   locked(): boolean;
 }
 
-const kinds: readonly [name: string, make: () => Acquirable][] = [
-  ["Lock", () => new Lock()],
-  ["RLock", () => new RLock()],
-  ["Condition, whose lock is an RLock", () => new Condition()],
-  ["Condition of a Lock", () => new Condition(new Lock())],
+type Kind = [name: string, make: () => Acquirable, twin: Twin];
+
+/** The locks that keep Threads apart. */
+const exclusive: readonly Kind[] = [
+  ["Lock", () => new Lock(), local],
+  ["RLock", () => new RLock(), local],
+  ["Condition, whose lock is an RLock", () => new Condition(), local],
+  ["Condition of a Lock", () => new Condition(new Lock()), local],
+  ["SharedLock", () => new shared.Lock(), shared],
+  ["SharedCondition", () => new shared.Condition(), shared],
 ];
 
-describe.each(kinds)("a %s", (_, make) => {
+const kinds: readonly Kind[] = [
+  ...exclusive,
+  ["SharedRLock", () => new shared.RLock(), shared],
+  ["SharedCondition of a SharedRLock", () => new shared.Condition(new shared.RLock()), shared],
+];
+
+describe.each(kinds)("a %s", (_, make, twin) => {
   it(
     "is acquired and released",
-    onSchedules(async () => {
+    twin.run(async () => {
       const lock = make();
       expect(lock.locked()).toBe(false);
       await lock.acquire();
@@ -41,8 +53,43 @@ describe.each(kinds)("a %s", (_, make) => {
   );
 
   it(
+    "is released at the end of a `using` block, even after an error",
+    twin.run(async () => {
+      const lock = make();
+      const block = async (error?: Error) => {
+        using _ = await lock.acquire();
+        expect(lock.locked()).toBe(true);
+        if (error !== undefined) throw error;
+      };
+      await block();
+      expect(lock.locked()).toBe(false);
+      await expect(block(new TypeError("in the block"))).rejects.toThrow("in the block");
+      expect(lock.locked()).toBe(false);
+    }),
+  );
+
+  it.each([-100, Number.NaN])("rejects a timeout of %d", async (timeoutMs) => {
+    await expect(make().acquire(timeoutMs)).rejects.toThrow(ValueError);
+    await expect(make().acquire(timeoutMs)).rejects.toThrow("timeout value must be positive");
+  });
+
+  it(
+    "rejects a release while it is unlocked",
+    twin.run(async () => {
+      const lock = make();
+      expect(() => lock.release()).toThrow(RuntimeError);
+      await lock.acquire();
+      lock.release();
+      expect(() => lock.release()).toThrow(RuntimeError);
+      expect(lock.tryAcquire()).toBeTruthy();
+    }),
+  );
+});
+
+describe.each(exclusive)("a contended %s", (_, make, twin) => {
+  it(
     "tryAcquire returns false while another thread holds it",
-    onSchedules(async () => {
+    twin.run(async () => {
       const lock = make();
       expect(lock.tryAcquire()).toBeTruthy();
       await new Bunch(1, () => expect(lock.tryAcquire()).toBe(false)).join();
@@ -56,7 +103,7 @@ describe.each(kinds)("a %s", (_, make) => {
 
   it(
     "blocks all other threads until it is released",
-    onSchedules(async () => {
+    twin.run(async () => {
       const lock = make();
       await lock.acquire();
       const bunch = new Bunch(5, async () => {
@@ -73,7 +120,7 @@ describe.each(kinds)("a %s", (_, make) => {
 
   it(
     "is held by one thread at a time",
-    onSchedules(async () => {
+    twin.run(async () => {
       const lock = make();
       let inside = 0;
       let total = 0;
@@ -91,24 +138,8 @@ describe.each(kinds)("a %s", (_, make) => {
   );
 
   it(
-    "is released at the end of a `using` block, even after an error",
-    onSchedules(async () => {
-      const lock = make();
-      const block = async (error?: Error) => {
-        using _ = await lock.acquire();
-        expect(lock.locked()).toBe(true);
-        if (error !== undefined) throw error;
-      };
-      await block();
-      expect(lock.locked()).toBe(false);
-      await expect(block(new TypeError("in the block"))).rejects.toThrow("in the block");
-      expect(lock.locked()).toBe(false);
-    }),
-  );
-
-  it(
     "returns false on a timeout",
-    onSchedules(async () => {
+    twin.run(async () => {
       const lock = make();
       await lock.acquire();
       await new Bunch(1, async () => {
@@ -123,7 +154,7 @@ describe.each(kinds)("a %s", (_, make) => {
 
   it(
     "is acquired as soon as it is free, within the timeout",
-    onSchedules(async () => {
+    twin.run(async () => {
       const lock = make();
       const start = monotonic();
       expect(await lock.acquire(5000)).toBeTruthy();
@@ -138,7 +169,7 @@ describe.each(kinds)("a %s", (_, make) => {
 
   it(
     "does not wait with a timeout of 0, and waits without limit with Infinity",
-    onSchedules(async () => {
+    twin.run(async () => {
       const lock = make();
       await lock.acquire();
       const bunch = new Bunch(1, async () => {
@@ -152,26 +183,9 @@ describe.each(kinds)("a %s", (_, make) => {
     }),
   );
 
-  it.each([-100, Number.NaN])("rejects a timeout of %d", async (timeoutMs) => {
-    await expect(make().acquire(timeoutMs)).rejects.toThrow(ValueError);
-    await expect(make().acquire(timeoutMs)).rejects.toThrow("timeout value must be positive");
-  });
-
-  it(
-    "rejects a release while it is unlocked",
-    onSchedules(async () => {
-      const lock = make();
-      expect(() => lock.release()).toThrow(RuntimeError);
-      await lock.acquire();
-      lock.release();
-      expect(() => lock.release()).toThrow(RuntimeError);
-      expect(lock.tryAcquire()).toBeTruthy();
-    }),
-  );
-
   it(
     "goes to the thread that has waited longest",
-    onSchedules(async () => {
+    twin.run(async () => {
       const lock = make();
       await lock.acquire();
       const order: number[] = [];
@@ -192,11 +206,11 @@ describe.each(kinds)("a %s", (_, make) => {
   );
 });
 
-describe("a Lock", () => {
+describe.each(twins)("%sLock", (prefix, twin) => {
   it(
     "cannot be acquired twice by one thread",
-    onSchedules(async () => {
-      const lock = new Lock();
+    twin.run(async () => {
+      const lock = new twin.Lock();
       const phases: string[] = [];
       const bunch = new Bunch(1, async () => {
         await lock.acquire();
@@ -214,8 +228,8 @@ describe("a Lock", () => {
 
   it(
     "can be released by any thread",
-    onSchedules(async () => {
-      const lock = new Lock();
+    twin.run(async () => {
+      const lock = new twin.Lock();
       await lock.acquire();
       await new Bunch(1, () => lock.release()).join();
       expect(lock.locked()).toBe(false);
@@ -224,8 +238,8 @@ describe("a Lock", () => {
 
   it(
     "stays locked after a timeout, with no waiters left",
-    onSchedules(async () => {
-      const lock = new Lock();
+    twin.run(async () => {
+      const lock = new twin.Lock();
       await lock.acquire();
       expect(await lock.acquire(10)).toBe(false);
       lock.release();
@@ -235,11 +249,11 @@ describe("a Lock", () => {
   );
 
   it("has Python's error messages, and its repr in toString", async () => {
-    const lock = new Lock();
+    const lock = new twin.Lock();
     expect(() => lock.release()).toThrow("release unlocked lock");
-    expect(lock.toString()).toBe("<unlocked Lock>");
+    expect(lock.toString()).toBe(`<unlocked ${prefix}Lock>`);
     await lock.acquire();
-    expect(lock.toString()).toBe("<locked Lock>");
+    expect(lock.toString()).toBe(`<locked ${prefix}Lock>`);
   });
 });
 

@@ -14,20 +14,27 @@ import {
   ValueError,
 } from "../../src/threading/index.ts";
 import { Bunch, onSchedules, othersBlocked } from "./bunch.ts";
+import { local, shared, type Twin } from "./twins.ts";
 
 const SIZE = 5;
 
-const kinds: readonly [name: string, make: (maxsize?: number) => Queue<number>, order: number[]][] =
-  [
-    ["Queue", (maxsize) => new Queue(maxsize), [111, 333, 222]],
-    ["LifoQueue", (maxsize) => new LifoQueue(maxsize), [222, 333, 111]],
-    ["PriorityQueue", (maxsize) => new PriorityQueue(maxsize), [111, 222, 333]],
-  ];
+type Kind = [name: string, make: (maxsize?: number) => Queue<number>, order: number[], twin: Twin];
 
-describe.each(kinds)("a %s", (_, make, order) => {
+const resizable: readonly Kind[] = [
+  ["Queue", (maxsize) => new Queue(maxsize), [111, 333, 222], local],
+  ["LifoQueue", (maxsize) => new LifoQueue(maxsize), [222, 333, 111], local],
+  ["PriorityQueue", (maxsize) => new PriorityQueue(maxsize), [111, 222, 333], local],
+];
+
+const kinds: readonly Kind[] = [
+  ...resizable,
+  ["SharedQueue", (maxsize) => new shared.Queue(maxsize), [111, 333, 222], shared],
+];
+
+describe.each(kinds)("a %s", (_, make, order, twin) => {
   it(
     "returns values in its order",
-    onSchedules(async () => {
+    twin.run(async () => {
       const q = make();
       for (const value of [111, 333, 222]) await q.put(value);
       expect([await q.get(), await q.get(), await q.get()]).toEqual(order);
@@ -36,7 +43,7 @@ describe.each(kinds)("a %s", (_, make, order) => {
 
   it(
     "reports whether it is empty or full",
-    onSchedules(async () => {
+    twin.run(async () => {
       const q = make(SIZE);
       expect([q.qsize(), q.empty(), q.full(), q.maxsize]).toEqual([0, true, false, SIZE]);
       for (let i = 1; i < SIZE; i++) {
@@ -66,14 +73,14 @@ describe.each(kinds)("a %s", (_, make, order) => {
 
   it(
     "throws Full and Empty on a timeout",
-    onSchedules(async () => {
+    twin.run(async () => {
       const q = make(1);
       const start = monotonic();
       await expect(q.get(10)).rejects.toThrow(Empty);
       await expect(q.get(0)).rejects.toThrow(Empty);
       await q.put(1, 10);
       await expect(q.put(2, 10)).rejects.toThrow(Full);
-      await expect(q.put(2, 0)).rejects.toThrow(Full);
+      await expect(q.put(2, 0)).rejects.toThrow(new Full(1));
       expect(monotonic() - start).toBe(20);
       expect(await q.get(10)).toBe(1);
       expect(q.empty()).toBe(true);
@@ -91,7 +98,7 @@ describe.each(kinds)("a %s", (_, make, order) => {
   });
 
   it.each([undefined, 10_000])("makes put wait for room, with a timeout of %s", (timeoutMs) =>
-    onSchedules(async () => {
+    twin.run(async () => {
       const q = make(1);
       await q.put(1);
       const bunch = new Bunch(1, () => q.put(2, timeoutMs));
@@ -104,7 +111,7 @@ describe.each(kinds)("a %s", (_, make, order) => {
   );
 
   it.each([undefined, 10_000])("makes get wait for a value, with a timeout of %s", (timeoutMs) =>
-    onSchedules(async () => {
+    twin.run(async () => {
       const q = make(1);
       const bunch = new Bunch(1, async () => expect(await q.get(timeoutMs)).toBe(7));
       await othersBlocked();
@@ -117,7 +124,7 @@ describe.each(kinds)("a %s", (_, make, order) => {
 
   it(
     "loses no value between many threads",
-    onSchedules(async () => {
+    twin.run(async () => {
       const q = make(2);
       const got: number[] = [];
       const consumers = new Bunch(3, async () => {
@@ -134,7 +141,7 @@ describe.each(kinds)("a %s", (_, make, order) => {
 
   it(
     "makes join wait until all values are processed, repeatedly",
-    onSchedules(async () => {
+    twin.run(async () => {
       const q = make();
       let sum = 0;
       const workers = [0, 1].map(
@@ -165,7 +172,7 @@ describe.each(kinds)("a %s", (_, make, order) => {
 
   it(
     "makes join wait for the last taskDone",
-    onSchedules(async () => {
+    twin.run(async () => {
       const q = make();
       await q.put(1);
       await q.put(2);
@@ -189,7 +196,7 @@ describe.each(kinds)("a %s", (_, make, order) => {
 
   it(
     "does not block join before the first put",
-    onSchedules(async () => {
+    twin.run(async () => {
       const q = make();
       const bunch = new Bunch(1, () => q.join());
       await othersBlocked();
@@ -197,6 +204,94 @@ describe.each(kinds)("a %s", (_, make, order) => {
     }),
   );
 
+  it("shows its length in toString", async () => {
+    expect(make(SIZE).toString()).toMatch(/^<\w*Queue: qsize=0 of 5>$/);
+    expect(make().toString()).toMatch(/^<\w*Queue: qsize=0>$/);
+  });
+
+  describe("that is shut down", () => {
+    it(
+      "rejects put, and rejects get once it is empty",
+      twin.run(async () => {
+        const q = make();
+        await q.put(1);
+        await q.put(2);
+        expect(q.isShutdown).toBe(false);
+        q.shutdown();
+        expect(q.isShutdown).toBe(true);
+        await expect(q.put(3)).rejects.toThrow(ShutDown);
+        await expect(q.put(3, 10)).rejects.toThrow(ShutDown);
+        expect(() => q.putNowait(3)).toThrow(ShutDown);
+        expect(new Set([await q.get(), await q.get(10)])).toEqual(new Set([1, 2]));
+        await expect(q.get()).rejects.toThrow(ShutDown);
+        await expect(q.get(10)).rejects.toThrow(ShutDown);
+        expect(() => q.getNowait()).toThrow(ShutDown);
+      }),
+    );
+
+    it(
+      "throws in threads that wait to get",
+      twin.run(async () => {
+        const q = make();
+        const bunch = new Bunch(3, async (index) => {
+          await expect(q.get(index === 0 ? undefined : 1000 * index)).rejects.toThrow(ShutDown);
+        });
+        await othersBlocked();
+        q.shutdown();
+        await bunch.join();
+      }),
+    );
+
+    it(
+      "throws in threads that wait to put",
+      twin.run(async () => {
+        const q = make(1);
+        await q.put(1);
+        const bunch = new Bunch(3, async (index) => {
+          await expect(q.put(2, index === 0 ? undefined : 1000)).rejects.toThrow(ShutDown);
+        });
+        await othersBlocked();
+        q.shutdown();
+        await bunch.join();
+        expect(await q.get()).toBe(1);
+      }),
+    );
+
+    it(
+      "with `immediate`, discards its values and wakes join",
+      twin.run(async () => {
+        const q = make();
+        await q.put(1);
+        await q.put(2);
+        const bunch = new Bunch(1, () => q.join());
+        await othersBlocked();
+        q.shutdown({ immediate: true });
+        await bunch.join();
+        expect(q.empty()).toBe(true);
+        await expect(q.get()).rejects.toThrow(ShutDown);
+        expect(() => q.taskDone()).toThrow(ValueError);
+      }),
+    );
+
+    it(
+      "with `immediate`, makes join wait for values taken before",
+      twin.run(async () => {
+        const q = make();
+        await q.put(1);
+        await q.put(2);
+        await q.get();
+        const bunch = new Bunch(1, () => q.join());
+        q.shutdown({ immediate: true });
+        await othersBlocked();
+        expect(bunch.finished).toEqual([]);
+        q.taskDone();
+        await bunch.join();
+      }),
+    );
+  });
+});
+
+describe.each(resizable)("a %s that is resized", (_, make) => {
   it("accepts a maxsize below its length", async () => {
     const q = make(3);
     for (const value of [1, 2, 3]) await q.put(value);
@@ -224,92 +319,6 @@ describe.each(kinds)("a %s", (_, make, order) => {
       expect(q.qsize()).toBe(4);
     }),
   );
-
-  it("shows its length in toString", async () => {
-    expect(make(SIZE).toString()).toMatch(/^<\w*Queue: qsize=0 of 5>$/);
-    expect(make().toString()).toMatch(/^<\w*Queue: qsize=0>$/);
-  });
-
-  describe("that is shut down", () => {
-    it(
-      "rejects put, and rejects get once it is empty",
-      onSchedules(async () => {
-        const q = make();
-        await q.put(1);
-        await q.put(2);
-        expect(q.isShutdown).toBe(false);
-        q.shutdown();
-        expect(q.isShutdown).toBe(true);
-        await expect(q.put(3)).rejects.toThrow(ShutDown);
-        await expect(q.put(3, 10)).rejects.toThrow(ShutDown);
-        expect(() => q.putNowait(3)).toThrow(ShutDown);
-        expect(new Set([await q.get(), await q.get(10)])).toEqual(new Set([1, 2]));
-        await expect(q.get()).rejects.toThrow(ShutDown);
-        await expect(q.get(10)).rejects.toThrow(ShutDown);
-        expect(() => q.getNowait()).toThrow(ShutDown);
-      }),
-    );
-
-    it(
-      "throws in threads that wait to get",
-      onSchedules(async () => {
-        const q = make();
-        const bunch = new Bunch(3, async (index) => {
-          await expect(q.get(index === 0 ? undefined : 1000 * index)).rejects.toThrow(ShutDown);
-        });
-        await othersBlocked();
-        q.shutdown();
-        await bunch.join();
-      }),
-    );
-
-    it(
-      "throws in threads that wait to put",
-      onSchedules(async () => {
-        const q = make(1);
-        await q.put(1);
-        const bunch = new Bunch(3, async (index) => {
-          await expect(q.put(2, index === 0 ? undefined : 1000)).rejects.toThrow(ShutDown);
-        });
-        await othersBlocked();
-        q.shutdown();
-        await bunch.join();
-        expect(await q.get()).toBe(1);
-      }),
-    );
-
-    it(
-      "with `immediate`, discards its values and wakes join",
-      onSchedules(async () => {
-        const q = make();
-        await q.put(1);
-        await q.put(2);
-        const bunch = new Bunch(1, () => q.join());
-        await othersBlocked();
-        q.shutdown({ immediate: true });
-        await bunch.join();
-        expect(q.empty()).toBe(true);
-        await expect(q.get()).rejects.toThrow(ShutDown);
-        expect(() => q.taskDone()).toThrow(ValueError);
-      }),
-    );
-
-    it(
-      "with `immediate`, makes join wait for values taken before",
-      onSchedules(async () => {
-        const q = make();
-        await q.put(1);
-        await q.put(2);
-        await q.get();
-        const bunch = new Bunch(1, () => q.join());
-        q.shutdown({ immediate: true });
-        await othersBlocked();
-        expect(bunch.finished).toEqual([]);
-        q.taskDone();
-        await bunch.join();
-      }),
-    );
-  });
 });
 
 // CPython's FailingQueueTest: a subclass that throws when it stores or removes a value.

@@ -1,13 +1,16 @@
 // Semaphore and BoundedSemaphore: the cases of CPython's lock_tests for both, then for each.
 
 import { describe, expect, it } from "vitest";
-import { BoundedSemaphore, monotonic, Semaphore, ValueError } from "../../src/threading/index.ts";
-import { Bunch, onSchedules, othersBlocked } from "./bunch.ts";
+import { monotonic, type Semaphore, ValueError } from "../../src/threading/index.ts";
+import { Bunch, othersBlocked } from "./bunch.ts";
+import { local, shared, twins } from "./twins.ts";
 
 describe.each([
-  ["Semaphore", Semaphore],
-  ["BoundedSemaphore", BoundedSemaphore],
-])("a %s", (_, Kind) => {
+  ["Semaphore", local.Semaphore, local],
+  ["BoundedSemaphore", local.BoundedSemaphore, local],
+  ["SharedSemaphore", shared.Semaphore, shared],
+  ["SharedBoundedSemaphore", shared.BoundedSemaphore, shared],
+])("a %s", (_, Kind, twin) => {
   it.each([-1, Number.MIN_SAFE_INTEGER, 1.5, Number.NaN])(
     "rejects an initial value of %d",
     (value) => {
@@ -18,7 +21,7 @@ describe.each([
 
   it(
     "can be acquired as often as its value",
-    onSchedules(async () => {
+    twin.run(async () => {
       const semaphore = new Kind(2);
       await semaphore.acquire();
       await semaphore.acquire();
@@ -30,7 +33,7 @@ describe.each([
 
   it(
     "has the value 1 by default",
-    onSchedules(async () => {
+    twin.run(async () => {
       const semaphore = new Kind();
       await semaphore.acquire();
       const bunch = new Bunch(1, async () => {
@@ -53,7 +56,7 @@ describe.each([
     ],
     ["at once", (semaphore: Semaphore, n: number) => semaphore.release(n)],
   ])("admits as many threads as permits are released, %s", (_how, release) =>
-    onSchedules(async () => {
+    twin.run(async () => {
       const semaphore = new Kind(7);
       await semaphore.acquire();
       let phase = 0;
@@ -83,7 +86,7 @@ describe.each([
 
   it(
     "tryAcquire returns false once the value is 0",
-    onSchedules(async () => {
+    twin.run(async () => {
       const semaphore = new Kind(4);
       await semaphore.acquire();
       const results: boolean[] = [];
@@ -97,7 +100,7 @@ describe.each([
 
   it(
     "returns false on a timeout",
-    onSchedules(async () => {
+    twin.run(async () => {
       const semaphore = new Kind(2);
       expect(await semaphore.acquire(5)).toBeTruthy();
       expect(await semaphore.acquire(5)).toBeTruthy();
@@ -115,7 +118,7 @@ describe.each([
 
   it(
     "is released at the end of a `using` block, even after an error",
-    onSchedules(async () => {
+    twin.run(async () => {
       const semaphore = new Kind(2);
       const block = async (error?: Error) => {
         using _outer = await semaphore.acquire();
@@ -136,11 +139,11 @@ describe.each([
   });
 });
 
-describe("a Semaphore", () => {
+describe.each(twins)("%sSemaphore", (prefix, twin) => {
   it(
     "can exceed its initial value",
-    onSchedules(async () => {
-      const semaphore = new Semaphore(1);
+    twin.run(async () => {
+      const semaphore = new twin.Semaphore(1);
       semaphore.release();
       await semaphore.acquire();
       await semaphore.acquire();
@@ -149,24 +152,24 @@ describe("a Semaphore", () => {
   );
 
   it("has Python's error message for an invalid release", () => {
-    expect(() => new Semaphore().release(0)).toThrow("n must be one or more, not 0");
+    expect(() => new twin.Semaphore().release(0)).toThrow("n must be one or more, not 0");
   });
 
   it("shows its value in toString", async () => {
-    const semaphore = new Semaphore(3);
-    expect(semaphore.toString()).toBe("<Semaphore: value=3>");
+    const semaphore = new twin.Semaphore(3);
+    expect(semaphore.toString()).toBe(`<${prefix}Semaphore: value=3>`);
     await semaphore.acquire();
-    expect(semaphore.toString()).toBe("<Semaphore: value=2>");
+    expect(semaphore.toString()).toBe(`<${prefix}Semaphore: value=2>`);
     semaphore.release(2);
-    expect(semaphore.toString()).toBe("<Semaphore: value=4>");
+    expect(semaphore.toString()).toBe(`<${prefix}Semaphore: value=4>`);
   });
 });
 
-describe("a BoundedSemaphore", () => {
+describe.each(twins)("%sBoundedSemaphore", (prefix, twin) => {
   it(
     "cannot exceed its initial value",
-    onSchedules(async () => {
-      const semaphore = new BoundedSemaphore();
+    twin.run(async () => {
+      const semaphore = new twin.BoundedSemaphore();
       expect(() => semaphore.release()).toThrow(ValueError);
       await semaphore.acquire();
       semaphore.release();
@@ -179,9 +182,9 @@ describe("a BoundedSemaphore", () => {
 
   it(
     "can be acquired and released by different threads",
-    onSchedules(async () => {
+    twin.run(async () => {
       for (let limit = 1; limit < 10; limit++) {
-        const semaphore = new BoundedSemaphore(limit);
+        const semaphore = new twin.BoundedSemaphore(limit);
         await new Bunch(limit, () => semaphore.acquire()).join();
         await new Bunch(limit, () => semaphore.release()).join();
         expect(() => semaphore.release()).toThrow(ValueError);
@@ -190,9 +193,9 @@ describe("a BoundedSemaphore", () => {
   );
 
   it("rejects a release of several permits if only some of them fit", async () => {
-    const semaphore = new BoundedSemaphore(3);
+    const semaphore = new twin.BoundedSemaphore(3);
     await semaphore.acquire();
     expect(() => semaphore.release(2)).toThrow(ValueError);
-    expect(semaphore.toString()).toBe("<BoundedSemaphore: value=2/3>");
+    expect(semaphore.toString()).toBe(`<${prefix}BoundedSemaphore: value=2/3>`);
   });
 });

@@ -1,4 +1,5 @@
-// ThreadPoolExecutor: the cases of CPython's test_concurrent_futures for thread pools.
+// ThreadPoolExecutor: the cases of CPython's test_concurrent_futures for thread pools. Those for both executors are in
+// os/executors.test.ts.
 
 import { describe, expect, it } from "vitest";
 import {
@@ -8,18 +9,14 @@ import {
   CancelledError,
   currentThread,
   Event,
-  Executor,
   enumerate,
-  Future,
+  type Future,
   local,
   mainThread,
   monotonic,
-  NotCallableError,
-  RuntimeError,
   sleep,
   ThreadPoolExecutor,
   TimeoutError,
-  ValueError,
   wait,
 } from "../../src/threading/index.ts";
 import { onSchedules, othersBlocked } from "./bunch.ts";
@@ -98,14 +95,6 @@ describe("submit", () => {
       const { done } = await wait<Future<unknown>>([first, second, third]);
       expect(done.size).toBe(3);
       expect(ran).toEqual(["first", "third"]);
-    }),
-  );
-
-  it(
-    "rejects a value that is not a function",
-    onSchedules(async () => {
-      await using pool = new ThreadPoolExecutor();
-      expect(() => pool.submit("call" as never)).toThrow(NotCallableError);
     }),
   );
 });
@@ -189,15 +178,6 @@ describe("map", () => {
       for await (const _ of pool.map(call, range(5))) break;
       await pool.shutdown();
       expect(begun.length).toBeLessThan(5);
-    }),
-  );
-
-  it(
-    "makes no call without arguments",
-    onSchedules(async () => {
-      await using pool = new ThreadPoolExecutor();
-      expect(await resultsOf(pool.map(abs, []))).toEqual([]);
-      expect(await resultsOf(pool.map(() => 1))).toEqual([]);
     }),
   );
 });
@@ -314,17 +294,6 @@ describe("a pool whose initializer fails", () => {
 
 describe("shutdown", () => {
   it(
-    "rejects further calls",
-    onSchedules(async () => {
-      const pool = new ThreadPoolExecutor();
-      await pool.shutdown();
-      expect(() => pool.submit(pow, 2, 5)).toThrow(RuntimeError);
-      expect(() => pool.submit(pow, 2, 5)).toThrow("cannot schedule new futures after shutdown");
-      await pool.shutdown();
-    }),
-  );
-
-  it(
     "waits until all calls have ended, including those that have not begun",
     onSchedules(async () => {
       const pool = new ThreadPoolExecutor({ maxWorkers: 5 });
@@ -384,57 +353,4 @@ describe("shutdown", () => {
       expect(enumerate()).toEqual([mainThread()]);
     }),
   );
-});
-
-describe("a pool", () => {
-  it(
-    "is an Executor, and its calls are Futures",
-    onSchedules(async () => {
-      await using pool = new ThreadPoolExecutor();
-      expect(pool).toBeInstanceOf(Executor);
-      expect(pool.submit(mul, 1, 2)).toBeInstanceOf(Future);
-    }),
-  );
-
-  it.each([0, -1, 1.5, Number.POSITIVE_INFINITY])("rejects %d threads", (maxWorkers) => {
-    expect(() => new ThreadPoolExecutor({ maxWorkers })).toThrow(ValueError);
-    expect(() => new ThreadPoolExecutor({ maxWorkers })).toThrow(
-      `max_workers must be greater than 0, not ${maxWorkers}`,
-    );
-  });
-
-  it("rejects an initializer that is not a function", () => {
-    expect(() => new ThreadPoolExecutor({ initializer: 1 as never })).toThrow(NotCallableError);
-  });
-});
-
-describe("map with a buffersize", () => {
-  it("reads an endless iterable only as results are taken, and closes it", async () => {
-    await using pool = new ThreadPoolExecutor({ maxWorkers: 2 });
-    let read = 0;
-    const numbers = (function* () {
-      for (;;) yield ++read;
-    })();
-    const results = pool.map((n: number) => n, numbers, { buffersize: 3 });
-    expect(read).toBe(3);
-    for await (const n of results) {
-      expect(read).toBe(n + 3);
-      if (n === 5) break;
-    }
-    expect(numbers.next().done).toBe(true);
-  });
-
-  it("delivers the submitted calls before the error of submitting another", async () => {
-    const pool = new ThreadPoolExecutor();
-    const results = pool.map((n: number) => n, [1, 2], { buffersize: 1 });
-    await pool.shutdown();
-    expect((await results.next()).value).toBe(1);
-    await expect(results.next()).rejects.toThrow(RuntimeError);
-  });
-
-  it.each([0, -1, 1.5])("refuses %d", (buffersize) => {
-    expect(() => new ThreadPoolExecutor().map((n: number) => n, [1], { buffersize })).toThrow(
-      ValueError,
-    );
-  });
 });

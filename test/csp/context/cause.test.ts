@@ -16,6 +16,7 @@ import {
   withValue,
 } from "../../../src/index.ts";
 import { inVirtualTime, kinds } from "../time/kinds.ts";
+import { received } from "./received.ts";
 import { OwnDone, Wrapped } from "./wrapped.ts";
 
 const parentCause = new Error("parentCause");
@@ -247,6 +248,15 @@ describe("Cause", () => {
       seen = { err: ctx.err(), cause: cause(ctx) };
     });
     expect(seen).toEqual(expected);
+  });
+
+  it.each(cases)("$name, on another thread", async ({ make, ...expected }) => {
+    const original = make();
+    const ctx = received(original);
+    if (expected.err !== undefined) await ctx.done().recv();
+    // The error of a custom context crosses only as the cause.
+    expect(ctx.err()).toBe(expected.err === parentCause ? Canceled : expected.err);
+    expect([cause(ctx), ctx.deadline()]).toEqual([expected.cause, original.deadline()]);
   });
 
   it("can be a value that is not an Error", () => {

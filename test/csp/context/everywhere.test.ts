@@ -31,6 +31,7 @@ import {
   withValue,
 } from "../../../src/index.ts";
 import { hasSignals } from "../../conformance/process.ts";
+import { received } from "./received.ts";
 
 const HOUR_MS = 3_600_000;
 
@@ -78,7 +79,11 @@ describe.each<[string, (ctx: Context) => Promise<unknown>]>([
   });
 });
 
-describe.each(derivations)("%s", (_name, derive) => {
+describe.each<(typeof derivations)[number]>([
+  ...derivations,
+  // Not among the others, since its listeners run too late to cancel a call that ends at once.
+  ["a context from another thread", (parent) => received(withCancel(parent)[0])],
+])("%s", (_name, derive) => {
   it("has no internal member that could be the name of an option", () => {
     const [parent, cancel] = withCancel(background());
     const words = new Set<string>();

@@ -1,15 +1,9 @@
 // Shared channels as Chans: their types, all operations on channels, and their errors.
 
-import { once } from "node:events";
-import { Readable } from "node:stream";
 import {
-  background,
-  CapacityError,
   type Chan,
-  CloseOfClosedError,
   chan,
   close,
-  Gosched,
   go,
   type RecvChan,
   recv,
@@ -78,55 +72,6 @@ describe("a shared channel", () => {
     expect([ch.trySend(1), full.tryRecv()]).toEqual([false, undefined]);
   });
 
-  it("can be iterated until it is closed", async () => {
-    const ch = sharedChan<string>(1);
-    go(async () => {
-      for (const word of ["a", "b", "c"]) await ch.send(word);
-      ch.close();
-    });
-    const got: string[] = [];
-    for await (const word of ch) got.push(word);
-    expect(got).toEqual(["a", "b", "c"]);
-  });
-
-  it("keeps its remaining values when an iteration is left or cancelled", async () => {
-    const controller = new AbortController();
-    const ch = sharedChan<number>(4);
-    for (const n of [1, 2, 3, 4]) ch.trySend(n);
-    const iterator = ch[Symbol.asyncIterator]();
-    for await (const _ of iterator) break;
-    expect((await iterator.next()).done).toBe(true);
-    for await (const n of ch.until(controller.signal)) if (n === 3) controller.abort();
-    expect(await ch.recv()).toBe(4);
-  });
-
-  it.each([
-    ["the channel", (ch: Chan<number>) => ch],
-    ["until", (ch: Chan<number>) => ch.until(background())],
-  ])("loses no value to a stream that was destroyed while it read %s", async (_name, iterate) => {
-    const ch = sharedChan<number>();
-    const stream = Readable.from(iterate(ch));
-    const first = once(stream, "data");
-    await ch.send(1);
-    expect(await first).toEqual([1]);
-    await Gosched(); // it has requested the next value
-    stream.destroy();
-    await once(stream, "close");
-    expect(ch.trySend(2)).toBe(false);
-  });
-
-  it("ends all pending calls of next when an iterator returns", async () => {
-    const ch = sharedChan<number>();
-    const iterator = ch[Symbol.asyncIterator]();
-    const other = ch.recv();
-    const pending = [iterator.next(), iterator.next()];
-    await iterator.return();
-    const end = { value: undefined, done: true };
-    expect(await Promise.all([...pending, iterator.next()])).toEqual([end, end, end]);
-    expect([ch.trySend(1), ch.trySend(2)]).toEqual([true, false]);
-    expect(await other).toBe(1);
-  });
-
   it("supports sendSync and recvSync", () => {
     const ch = sharedChan<number>(2);
     ch.sendSync(1);
@@ -141,16 +86,7 @@ describe.each([
   ["local", chan],
   ["shared", sharedChan],
 ] as const)("the errors of a %s channel", (_kind, make: <T>(capacity?: number) => Chan<T>) => {
-  it("have the common classes", async () => {
-    const ch = make<number>();
-    ch.close();
-    expect(() => ch.close()).toThrow(CloseOfClosedError);
-    expect(() => ch.trySend(1)).toThrow(SendOnClosedError);
-    await expect(ch.send(1)).rejects.toBeInstanceOf(SendOnClosedError);
-    expect(() => make(-1)).toThrow(CapacityError);
-  });
-
-  it("are also thrown by select", async () => {
+  it("are thrown by a generator's select", async () => {
     const [ch, errors] = [make<number>(), chan<unknown>(1)];
     ch.close();
     go(function* () {

@@ -1,6 +1,6 @@
 // Functions that the tests of ProcessPoolExecutor submit.
 
-import { threadId } from "node:worker_threads";
+import { getIdent } from "../../../src/threading/index.ts";
 import {
   portable,
   type SharedBarrier,
@@ -21,18 +21,22 @@ export const returnFunction = portable(import.meta.url, (): unknown => () => {})
 /** Puts `n` into `begun`, waits for the event, and returns `n`. */
 export const putAndWait = portable(
   import.meta.url,
-  (begun: SharedQueue<number>, n: number, event: SharedEvent) => {
+  async (begun: SharedQueue<number>, n: number, event: SharedEvent) => {
     begun.putSync(n);
-    event.waitSync();
+    await event.wait();
     return n;
   },
 );
 
-/** Returns the id of its thread. Blocks it until the barrier is full, so that no two calls run on one thread. */
-export const threadAtBarrier = portable(import.meta.url, (barrier: SharedBarrier) => {
-  barrier.waitSync();
-  return threadId;
+/** Waits until the barrier is full, so that no two calls run on one thread. */
+export const identAtBarrier = portable(import.meta.url, async (barrier: SharedBarrier) => {
+  await barrier.wait();
+  return getIdent();
 });
+
+export const getNowait = portable(import.meta.url, (queue: SharedQueue<unknown>) =>
+  queue.getNowait(),
+);
 
 let initializedWith = "nothing";
 

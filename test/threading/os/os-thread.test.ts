@@ -6,6 +6,7 @@ import {
   activeCount,
   type ExceptHookArgs,
   enumerate,
+  getIdent,
   NotCallableError,
   RuntimeError,
   setExcepthook,
@@ -41,6 +42,68 @@ afterEach(() => {
   previousHook = undefined;
 });
 
+describe.each([
+  ["a Thread", Thread],
+  ["an OsThread", OsThread as typeof Thread],
+])("%s", (_, Kind) => {
+  it("is a Thread: alive, counted and listed from start to end", {
+    tags: "slow-platform",
+  }, async () => {
+    const event = new SharedEvent();
+    const count = activeCount();
+    const thread = new Kind({ target: targets.awaitEvent, args: [event] });
+    expect(thread).toBeInstanceOf(Thread);
+    expect([thread.isAlive(), thread.ident]).toEqual([false, undefined]);
+    thread.start();
+    expect(thread.isAlive()).toBe(true);
+    expect(enumerate()).toContain(thread);
+    expect(activeCount()).toBe(count + 1);
+    event.set();
+    await thread.join();
+    expect(thread.isAlive()).toBe(false);
+    expect(activeCount()).toBe(count);
+  });
+
+  it("is named after its number and its target by default", () => {
+    expect(new Kind({ target: targets.fail, args: [""] }).name).toMatch(/^Thread-\d+ \(fail\)$/);
+    expect(new Kind({ target: targets.nothing, name: "n" }).name).toBe("n");
+  });
+
+  it("can be started only once", { tags: "slow-platform" }, async () => {
+    const thread = new Kind({ target: targets.nothing });
+    thread.start();
+    expect(() => thread.start()).toThrow(RuntimeError);
+    expect(() => thread.start()).toThrow("threads can only be started once");
+    await thread.join();
+    expect(() => thread.start()).toThrow(RuntimeError);
+  });
+
+  it("cannot change its daemon status after the start", { tags: "slow-platform" }, async () => {
+    const thread = new Kind({ target: targets.nothing, daemon: true });
+    expect(thread.daemon).toBe(true);
+    thread.start();
+    expect(() => {
+      thread.daemon = false;
+    }).toThrow("cannot set daemon status of active thread");
+    await thread.join();
+  });
+
+  it("knows its ident and daemon status, and starts threads with other idents", {
+    tags: "slow-platform",
+  }, async () => {
+    const idents: unknown[] = [getIdent()];
+    for (const daemon of [false, true]) {
+      const queue = new SharedQueue<unknown>();
+      const thread = new Kind({ target: targets.reportIdents, args: [queue], daemon });
+      thread.start();
+      await thread.join();
+      expect(queue.getNowait()).toEqual([thread.ident, thread.ident, daemon]);
+      idents.push(thread.ident, queue.getNowait());
+    }
+    expect(new Set(idents).size).toBe(5);
+  });
+});
+
 describe("an OsThread", () => {
   it("runs its target with its arguments, on another OS thread", async () => {
     const seen = recordErrors();
@@ -68,24 +131,6 @@ describe("an OsThread", () => {
     expect(seen).toEqual([]);
   });
 
-  it("is a Thread: alive, counted and listed from start to end", {
-    tags: "slow-platform",
-  }, async () => {
-    const event = new SharedEvent();
-    const count = activeCount();
-    const thread = new OsThread({ target: targets.waitForEvent, args: [event] });
-    expect(thread).toBeInstanceOf(Thread);
-    expect([thread.isAlive(), thread.ident]).toEqual([false, undefined]);
-    thread.start();
-    expect(thread.isAlive()).toBe(true);
-    expect(enumerate()).toContain(thread);
-    expect(activeCount()).toBe(count + 1);
-    event.set();
-    await thread.join();
-    expect(thread.isAlive()).toBe(false);
-    expect(activeCount()).toBe(count);
-  });
-
   it("can be joined by a blocking thread", { tags: "slow-platform" }, () => {
     const thread = new OsThread({ target: targets.nothing });
     thread.start();
@@ -105,35 +150,10 @@ describe("an OsThread", () => {
     await thread.join();
   });
 
-  it("is named after its number and its target by default", () => {
-    expect(new OsThread({ target: targets.fail, args: [""] }).name).toMatch(
-      /^Thread-\d+ \(fail\)$/,
-    );
-    expect(new OsThread({ target: targets.nothing, name: "n" }).name).toBe("n");
-  });
-
-  it("can be started only once", { tags: "slow-platform" }, async () => {
-    const thread = new OsThread({ target: targets.nothing });
-    thread.start();
-    expect(() => thread.start()).toThrow(RuntimeError);
-    expect(() => thread.start()).toThrow("threads can only be started once");
-    await thread.join();
-  });
-
   it("cannot be joined before it is started", async () => {
     const thread = new OsThread({ target: targets.nothing });
     await expect(thread.join()).rejects.toThrow("cannot join thread before it is started");
     expect(() => thread.joinSync()).toThrow("cannot join thread before it is started");
-  });
-
-  it("cannot change its daemon status after the start", { tags: "slow-platform" }, async () => {
-    const thread = new OsThread({ target: targets.nothing, daemon: true });
-    expect(thread.daemon).toBe(true);
-    thread.start();
-    expect(() => {
-      thread.daemon = false;
-    }).toThrow("cannot set daemon status of active thread");
-    await thread.join();
   });
 
   it("requires a target marked by portable", () => {

@@ -69,26 +69,10 @@ describe.each(modes)("a SharedBarrier, %s", (mode) => {
 });
 
 describe("a SharedBarrier", () => {
-  it("test_reset: fails waiting threads, and accepts later ones", async () => {
-    const barrier = new SharedBarrier(2);
-    const waits = barrier.wait();
-    expect(barrier.nWaiting).toBe(1);
-    expect(barrier.toString()).toBe("<SharedBarrier: waiters=1/2>");
-    barrier.reset();
-    await expect(waits).rejects.toThrow(BrokenBarrierError);
-    expect(barrier.broken).toBe(false);
-    expect(sorted(await Promise.all([barrier.wait(), barrier.wait()]))).toEqual([0, 1]);
-  });
-
   it("test_single_thread: never blocks with a single party", async () => {
     const barrier = new SharedBarrier(1);
     expect(await barrier.wait()).toBe(0);
     expect(barrier.waitSync()).toBe(0);
-  });
-
-  it.each([0, -1, 1.5, Number.NaN])("rejects %d parties", (parties) => {
-    expect(() => new SharedBarrier(parties)).toThrow(ValueError);
-    expect(() => new SharedBarrier(parties)).toThrow("parties must be >= 1");
   });
 
   it.each([-1, 1.5])("rejects a timeout of %d ms", (timeoutMs) => {

@@ -21,13 +21,10 @@ const threads = new TestThreads(3);
 afterAll(() => threads.end());
 
 describe.each(locks)("a SharedCondition of %s", (_, makeLock) => {
-  it("test_unacquired_notify, test_unacquired_wait: rejects both without the lock", async () => {
-    const condition = new SharedCondition(makeLock());
-    await expect(condition.wait()).rejects.toThrow("cannot wait on un-acquired lock");
-    expect(() => condition.waitSync()).toThrow("cannot wait on un-acquired lock");
-    expect(() => condition.notify()).toThrow("cannot notify on un-acquired lock");
-    expect(() => condition.notifyAll()).toThrow("cannot notify on un-acquired lock");
-    await expect(condition.waitFor(() => false)).rejects.toThrow("cannot wait on un-acquired lock");
+  it("rejects waitSync without the lock", () => {
+    expect(() => new SharedCondition(makeLock()).waitSync()).toThrow(
+      "cannot wait on un-acquired lock",
+    );
   });
 
   it.each(modes)(
@@ -110,17 +107,6 @@ describe("a SharedCondition", () => {
 });
 
 describe("a SharedEvent", () => {
-  it("test_is_set: can be set and cleared", () => {
-    const event = new SharedEvent();
-    expect([event.isSet(), event.toString()]).toEqual([false, "<SharedEvent: unset>"]);
-    event.set();
-    event.set();
-    expect([event.isSet(), event.toString()]).toEqual([true, "<SharedEvent: set>"]);
-    event.clear();
-    event.clear();
-    expect(event.isSet()).toBe(false);
-  });
-
   it.each(modes)(
     "test_notify: wakes all waiting threads, and does not block later ones, %s",
     async (mode) => {
@@ -138,15 +124,5 @@ describe("a SharedEvent", () => {
     expect(await threads.runOnAll("waitForEvent", event, mode, 3)).toEqual([false, false, false]);
     event.set();
     expect(await threads.runOnAll("waitForEvent", event, mode, 3)).toEqual([true, true, true]);
-  });
-
-  it("test_set_and_clear: wakes all waiting threads, even if it is cleared at once", async () => {
-    const event = new SharedEvent();
-    for (let round = 0; round < 20; round++) {
-      const waits = [event.wait(), event.wait()];
-      event.set();
-      event.clear();
-      expect(await Promise.all(waits)).toEqual([true, true]);
-    }
   });
 });

@@ -73,18 +73,6 @@ describe.each(kinds)("a %s", (_, make) => {
     expect(lock.locked()).toBe(false);
   });
 
-  it("test_with: is released at the end of a `using` block, even after an error", async () => {
-    const lock = make();
-    const block = async (error?: Error) => {
-      using _ = await lock.acquire();
-      expect(lock.locked()).toBe(true);
-      if (error !== undefined) throw error;
-    };
-    await block();
-    await expect(block(new TypeError("in the block"))).rejects.toThrow("in the block");
-    expect(lock.locked()).toBe(false);
-  });
-
   it.each(modes)("test_timeout: acquire returns false on a timeout, %s", async (mode) => {
     const lock = make();
     await lock.acquire();
@@ -110,6 +98,7 @@ describe("a SharedLock", () => {
   it("test_different_thread: can be released by any thread", async () => {
     const lock = new SharedLock();
     await lock.acquire();
+    expect(lock.ownerDied).toBe(false);
     await threads.at(0).run("release", lock);
     expect(lock.locked()).toBe(false);
   });
@@ -122,15 +111,6 @@ describe("a SharedLock", () => {
     lock.release();
     expect(lock.locked()).toBe(false);
     expect(lock.tryAcquire()).toBeTruthy();
-  });
-
-  it("has Python's error messages, and its repr in toString", async () => {
-    const lock = new SharedLock();
-    expect(() => lock.release()).toThrow("release unlocked lock");
-    expect(lock.toString()).toBe("<unlocked SharedLock>");
-    await lock.acquire();
-    expect(lock.toString()).toBe("<locked SharedLock>");
-    expect(lock.ownerDied).toBe(false);
   });
 });
 

@@ -1,7 +1,7 @@
 // SharedQueue: the cases of CPython's test_queue for Queue, between OS threads.
 
 import { afterAll, describe, expect, it } from "vitest";
-import { Empty, Full, ShutDown, ValueError } from "../../../src/threading/index.ts";
+import { ValueError } from "../../../src/threading/index.ts";
 import { CannotCrossError, SharedLock, SharedQueue } from "../../../src/threading/os/index.ts";
 import { modes } from "./commands.ts";
 import { TestThreads } from "./test-threads.ts";
@@ -25,16 +25,6 @@ describe("a SharedQueue", () => {
     expect(queue.toString()).toBe("<SharedQueue: qsize=3 of 3>");
     expect([await queue.get(), queue.getSync(), queue.getNowait()]).toEqual([111, 333, 222]);
     expect(queue.empty()).toBe(true);
-  });
-
-  it("test_nowait: throws Full and Empty instead of waiting", async () => {
-    const queue = new SharedQueue<number>(1);
-    queue.putNowait(1);
-    expect(() => queue.putNowait(2)).toThrow(Full);
-    await expect(queue.put(2, 0)).rejects.toThrow("the queue is full: it holds 1");
-    expect(queue.getNowait()).toBe(1);
-    expect(() => queue.getNowait()).toThrow(Empty);
-    await expect(queue.get(0)).rejects.toThrow("the queue is empty");
   });
 
   it("holds any number of values without a maxsize", async () => {
@@ -111,15 +101,6 @@ describe("a SharedQueue", () => {
     await join;
   });
 
-  it("test_queue_task_done: rejects more calls of taskDone than of put", async () => {
-    const queue = new SharedQueue<number>();
-    expect(() => queue.taskDone()).toThrow(ValueError);
-    await queue.put(1);
-    await queue.get();
-    queue.taskDone();
-    expect(() => queue.taskDone()).toThrow("task_done() called too many times");
-  });
-
   it("rejects a value that cannot be sent, and stays empty", async () => {
     const queue = new SharedQueue<unknown>();
     await expect(queue.put(() => {})).rejects.toThrow(CannotCrossError);
@@ -133,18 +114,6 @@ describe("a SharedQueue", () => {
 });
 
 describe("a SharedQueue that is shut down", () => {
-  it("test_shutdown_empty, test_shutdown_nonempty: rejects put, and get only once it is empty", async () => {
-    const queue = new SharedQueue<number>();
-    await queue.put(1);
-    queue.shutdown();
-    expect(queue.isShutdown).toBe(true);
-    await expect(queue.put(2)).rejects.toThrow(ShutDown);
-    expect(() => queue.putNowait(2)).toThrow(ShutDown);
-    expect(await queue.get()).toBe(1);
-    await expect(queue.get()).rejects.toThrow("the queue is shut down");
-    expect(() => queue.getNowait()).toThrow(ShutDown);
-  });
-
   it.each(modes)(
     "test_shutdown_get, test_shutdown_put: fails waiting threads, %s",
     async (mode) => {

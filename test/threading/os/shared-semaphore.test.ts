@@ -24,9 +24,9 @@ const threads = new TestThreads(3);
 afterAll(() => threads.end());
 
 describe.each(kinds)("a %s", (_, make) => {
-  it.each([-1, 0.5, Number.NaN, 2 ** 31])("test_constructor: rejects %d", (value) => {
-    expect(() => make(value)).toThrow(ValueError);
-    expect(() => make(value)).toThrow("semaphore initial value must be >= 0");
+  it("rejects a value that does not fit into 32 bits", () => {
+    expect(() => make(2 ** 31)).toThrow(ValueError);
+    expect(() => make(2 ** 31)).toThrow("must be >= 0 and <= 2147483647, not 2147483648");
   });
 
   it("test_acquire, test_default_value: can be acquired as often as its value, once by default", async () => {
@@ -80,30 +80,6 @@ describe.each(kinds)("a %s", (_, make) => {
     expect(await threads.at(0).run("acquire", semaphore, mode, -1)).toBe(false);
     semaphore.release();
     expect(await threads.at(0).run("acquire", semaphore, mode, 60_000)).toBe(true);
-  });
-
-  it("test_with: is released at the end of a `using` block", async () => {
-    const semaphore = make(1);
-    {
-      using _ = await semaphore.acquire();
-      expect(semaphore.tryAcquire()).toBe(false);
-    }
-    expect(semaphore.tryAcquire()).toBeTruthy();
-  });
-
-  it.each([0, -1, 1.5])("test_multirelease: rejects releasing %d permits", (n) => {
-    expect(() => make(1).release(n)).toThrow(`n must be one or more, not ${n}`);
-  });
-});
-
-describe("a SharedSemaphore", () => {
-  it("test_release_unacquired: can be released without being acquired", () => {
-    const semaphore = new SharedSemaphore(1);
-    semaphore.release();
-    expect(semaphore.toString()).toBe("<SharedSemaphore: value=2>");
-    semaphore.acquireSync();
-    semaphore.acquireSync();
-    expect(semaphore.tryAcquire()).toBe(false);
   });
 });
 

@@ -2,7 +2,13 @@
 
 import { threadId } from "node:worker_threads";
 import { chan } from "../../../src/index.ts";
-import { currentThread, RuntimeError, SystemExit } from "../../../src/threading/index.ts";
+import {
+  currentThread,
+  getIdent,
+  RuntimeError,
+  SystemExit,
+  Thread,
+} from "../../../src/threading/index.ts";
 import {
   portable,
   type SharedBarrier,
@@ -25,6 +31,16 @@ export const putAll = portable(
 export const reportThread = portable(import.meta.url, (queue: SharedQueue<unknown>) => {
   queue.putSync([threadId, currentThread().name]);
 });
+
+/** Puts what it knows of its own thread, and then the ident of a Thread that it starts. */
+export const reportIdents = portable(import.meta.url, async (queue: SharedQueue<unknown>) => {
+  await queue.put([getIdent(), currentThread().ident, currentThread().daemon]);
+  const inner = new Thread({ target: () => queue.put(getIdent()) });
+  inner.start();
+  await inner.join();
+});
+
+export const awaitEvent = portable(import.meta.url, (event: SharedEvent) => event.wait());
 
 export const waitForEvent = portable(import.meta.url, (event: SharedEvent) => {
   event.waitSync();
