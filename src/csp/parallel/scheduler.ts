@@ -169,7 +169,12 @@ export abstract class Scheduler {
 
   #retireDrained(): void {
     const draining = this.workers.filter((worker) => worker.isDraining);
-    for (const worker of draining) if (isUnused(worker)) worker.leave();
+    for (const worker of draining) {
+      if (worker.isLeaving || !isUnused(worker)) continue;
+      // To leave, a worker would first have to finish starting, at the expense of its replacement.
+      if (worker.isReady) worker.leave();
+      else worker.terminate();
+    }
     this.#hasDraining = draining.length > 0;
   }
 }

@@ -14,7 +14,8 @@ import { OnMainThreadOnlyError } from "./errors.ts";
 export interface WorkerSettings {
   /**
    * Node's limits on the memory of each worker that starts from now on; `recycleWorkers` replaces the others. A worker
-   * that exceeds its heap dies, and the calls that it has begun fail with a WorkerDiedError.
+   * that exceeds its heap dies, and the calls that it has begun fail with a WorkerDiedError. If you limit the main heap,
+   * `maxYoungGenerationSizeMb` defaults to 16, because with more Node may abort the process instead.
    *
    * Node's `--max-old-space-size` overrides the limit on the main heap, and a single allocation far beyond that limit
    * can still abort the process. In a browser, on Bun and with `workersFrom`, the limits only cause a warning.
@@ -34,6 +35,12 @@ const LIMITS = [
   "codeRangeSizeMb",
   "stackSizeMb",
 ] as const;
+
+/**
+ * The default size of the young generation under a limit on the main heap. Node grants a worker that reaches the limit 16
+ * MB more in which to stop, and aborts the process if that is not enough. With Node 26's own default, it often is not.
+ */
+const YOUNG_GENERATION_MB = 16;
 
 let settings: WorkerSettings = {};
 
@@ -76,7 +83,8 @@ function checkedLimits(limits: ResourceLimits | undefined): ResourceLimits | und
     }
     copy = { ...copy, [name]: megabytes };
   }
-  return copy;
+  if (copy?.maxOldGenerationSizeMb === undefined) return copy;
+  return { maxYoungGenerationSizeMb: YOUNG_GENERATION_MB, ...copy };
 }
 
 /** Throws unless the argument `name` is an object, and warns of its properties that are not `known`. */

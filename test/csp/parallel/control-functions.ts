@@ -34,6 +34,7 @@ export const inspect = parallel(import.meta.url, () => ({
   threadId,
   calls: ++calls,
   version: setup.version,
+  youngMb: resourceLimits.maxYoungGenerationSizeMb,
   heapMb: resourceLimits.maxOldGenerationSizeMb,
 }));
 

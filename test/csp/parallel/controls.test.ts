@@ -1,8 +1,8 @@
 // The controls of the pool: configureWorkers, recycleWorkers and warmUp.
 
 import { subscribe } from "node:diagnostics_channel";
-import { BroadcastChannel, setEnvironmentData } from "node:worker_threads";
-import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { BroadcastChannel, setEnvironmentData, Worker } from "node:worker_threads";
+import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from "vitest";
 import {
   AtomicInt32,
   configureWorkers,
@@ -59,7 +59,10 @@ describe("configureWorkers", () => {
     const deaths = watchDeaths();
     const [leaking, next] = [leak(), inspect.until(never)];
     await expect(leaking).rejects.toMatchObject({ cause: { code: "ERR_WORKER_OUT_OF_MEMORY" } });
-    expect([await next, await inspect()]).toMatchObject([{ heapMb: 48 }, { heapMb: 48 }]);
+    expect([await next, await inspect()]).toMatchObject([
+      { heapMb: 48, youngMb: 16 },
+      { heapMb: 48 },
+    ]);
     configureWorkers({ resourceLimits: undefined });
     await recycleWorkers();
     expect((await inspect()).heapMb).toBeGreaterThan(48);
@@ -160,6 +163,16 @@ describe("recycleWorkers", () => {
       expect(seen.version).toBeGreaterThanOrEqual(version);
     });
     await Promise.all(checks);
+  });
+
+  it("does not let an unused worker finish starting", SLOW, async () => {
+    const controller = new AbortController();
+    const cancelled = inspect.until(controller.signal).catch(() => {});
+    const terminate = vi.spyOn(Worker.prototype, "terminate");
+    onTestFinished(() => terminate.mockRestore());
+    controller.abort();
+    await Promise.all([recycleWorkers(), cancelled]);
+    expect(terminate).toHaveBeenCalledOnce();
   });
 
   it("keeps the process alive, which the warm replacements do not", SLOW, async () => {
