@@ -12,7 +12,7 @@ import { hasSignals } from "../conformance/process.ts";
 import { programFolder, root, typeErrors, writeProgram } from "./programs.ts";
 
 const page = await readFile(join(root, "docs/worker-threads.md"), "utf8");
-const section = /^## A job server$.*?^## /ms.exec(page)?.[0] ?? "";
+const section = /^### A job server$.*/ms.exec(page)?.[0] ?? "";
 const [jobs = "", server = ""] = section.match(/(?<=^```ts fragment\n).*?(?=^```$)/gms) ?? [];
 const folder = programFolder();
 const ANNOUNCE = `(await import("node:fs")).writeSync(1, "imported\\n");`;
