@@ -49,6 +49,7 @@ async function start(settings: Record<string, string> = {}) {
     if (port !== 0) break;
     before.push(line);
   }
+  if (port === 0) throw new Error(`the server did not start: ${(await ended).stderr}`);
   /** Resolves when the status has arrived. */
   async function post(rounds: number, more: OutgoingHttpHeaders = {}): Promise<IncomingMessage> {
     const headers = { "x-rounds": rounds, ...more };
