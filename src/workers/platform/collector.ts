@@ -77,6 +77,7 @@ function free(ballast: (ArrayBuffer & { transfer?(bytes: number): unknown })[]):
 function end(ballast: ArrayBuffer[]): void {
   if (ballast !== current) return;
   current = null;
-  free(ballast);
+  // Dropped, not freed: Firefox has raised its threshold by the size of this pile, so it must count towards the next one.
+  ballast.length = 0;
   if (isAnotherDue) collectGarbage();
 }
