@@ -30,7 +30,8 @@ async function start(id: number) {
     await exited;
   };
   onTestFinished(kill);
-  const [line] = await once(child.stdout, "data");
+  const [line] = await Promise.race([once(child.stdout, "data"), exited]);
+  expect(String(line)).toMatch(/^leader: \d/);
   return { kill, leader: Number(/\d/.exec(String(line))?.[0]) };
 }
 

@@ -21,6 +21,7 @@ import {
   isReceiptOf,
   LimitError,
   membersOf,
+  NotLeaderError,
   notLeader,
   packForward,
   type Raft,
@@ -31,6 +32,7 @@ import { hasRoom } from "./batching.ts";
 import { type Proposal, sizeLimitOf } from "./commands.ts";
 import { OutcomeUnknownError } from "./errors.ts";
 import { ForwardQueue } from "./forward-queue.ts";
+import { liveLeader } from "./leader-watch.ts";
 import { type CheckedNodeOptions, maxLeaderWaitMs } from "./options.ts";
 import type { ReplyQueue } from "./reply-queue.ts";
 
@@ -238,7 +240,11 @@ export class Forwarding<Answer> {
     if (this.#progressMs > overdueMs) return;
     if (this.#batch !== null && this.#batch.sinceMs <= overdueMs)
       this.#giveUp("stopped waiting", whyOverdue(raft, waitMs));
-    this.#queue.reject(() => notLeader(raft, whyOverdue(raft, waitMs)), overdueMs);
+    this.#queue.reject(
+      () =>
+        new NotLeaderError(raft.options.id, raft.role, liveLeader(raft), whyOverdue(raft, waitMs)),
+      overdueMs,
+    );
   }
 
   #giveUp(why: string, detail?: string): void {
@@ -259,7 +265,7 @@ export function whyOverdue(raft: Raft, waitMs: number): string {
   if (!membersOf(currentConfiguration(raft)).includes(raft.options.id))
     return `after ${waitMs} ms, this node is not a member of a cluster; add it with changeMembership`;
   const what =
-    raft.leader === null || !hasRecentLeader(raft)
+    liveLeader(raft) === null
       ? `no leader emerged within ${waitMs} ms`
       : `no answer came from node ${raft.leader} within ${waitMs} ms, or this node is still catching up with it`;
   const causes = unreachableVoters(raft);

@@ -25,6 +25,14 @@ export interface LeaderChange {
 /** Leaves enough time to start the nodes of a cluster by hand. */
 const WARN_AFTER_MS = 60_000;
 
+/**
+ * Returns the leader, unless it has been silent for the longest election timeout. A voter would have campaigned by then,
+ * but a learner never forgets its leader.
+ */
+export function liveLeader({ role, leader, nowMs, leaderHeardMs, options }: Raft): NodeId | null {
+  return role === "leader" || nowMs - leaderHeardMs < 2 * options.electionTimeoutMs ? leader : null;
+}
+
 export class LeaderWatch {
   readonly #raft: Raft;
   #notify: ((change: LeaderChange) => void) | undefined;
@@ -39,9 +47,10 @@ export class LeaderWatch {
     this.#warnAtMs = raft.nowMs + WARN_AFTER_MS;
   }
 
-  /** Handles a change of the node's role, term or leader. */
+  /** Tells the application if the leader has changed since the last call. */
   follow(): void {
-    const { leader, term, role, nowMs } = this.#raft;
+    const { term, role, nowMs } = this.#raft;
+    const leader = liveLeader(this.#raft);
     if (leader === this.#leader && (leader === null || term === this.#term)) return;
     this.#leader = leader;
     this.#term = term;

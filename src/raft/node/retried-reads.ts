@@ -11,13 +11,14 @@ import {
   type Effects,
   forgetRead,
   LimitError,
-  notLeader,
+  NotLeaderError,
   type Raft,
   requestLeaseRead,
   requestRead,
 } from "../rules/index.ts";
 import { ReadAbandonedError } from "./errors.ts";
 import { whyOverdue } from "./forwarding.ts";
+import { liveLeader } from "./leader-watch.ts";
 import { type CheckedNodeOptions, maxLeaderWaitMs } from "./options.ts";
 import type { ConfirmedRead, Read } from "./requests.ts";
 
@@ -97,7 +98,9 @@ export class RetriedReads {
     if (nowMs - sinceMs < waitMs) return;
     const why = whyOverdue(raft, waitMs);
     read.reply.reject(
-      raft.leader === null ? notLeader(raft, why) : new ReadAbandonedError(raft.options.id, why),
+      liveLeader(raft) === null
+        ? new NotLeaderError(raft.options.id, raft.role, null, why)
+        : new ReadAbandonedError(raft.options.id, why),
     );
   }
 }

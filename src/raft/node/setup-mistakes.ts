@@ -1,8 +1,9 @@
 /** Warnings about parts of a node that do not fit together. None of them changes what the node does. */
 
 import { warnOnce } from "../../runtime/options.ts";
-import { type Entry, isBytes, type Message, type Raft } from "../rules/index.ts";
+import { type Entry, isBytes, type Message, type NodeId, type Raft } from "../rules/index.ts";
 import { describeConfiguration, inForce } from "../rules/membership/configuration.ts";
+import type { Transport } from "../transport/transport.ts";
 import { type CommandRoute, declaresLimit, serializes } from "./commands.ts";
 
 /** Warns if `bootstrap` is ignored because the storage has recorded other founders, that is, other initial voters. */
@@ -18,6 +19,19 @@ export function warnIfBootstrapIgnored({ options, history, snapshot }: Raft): vo
       "Name the same voters in both, and add learners with changeMembership.",
     "GOROUTINE_KIT_FOUNDERS_DIFFER",
   );
+}
+
+/**
+ * Asks the transport why it cannot reach a node. A wrapper such as a Proxy may seem to have that method, but call it on the
+ * wrong object or return a promise. That counts as no known cause.
+ */
+export function whyUnreachable(transport: Transport, node: NodeId): string | null {
+  try {
+    const cause = "whyUnreachable" in transport && transport.whyUnreachable?.(node);
+    return typeof cause === "string" ? cause : null;
+  } catch {
+    return null;
+  }
 }
 
 /** Warns if the transport has turned the bytes in a message into something else. */

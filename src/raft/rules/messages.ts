@@ -15,7 +15,7 @@
  */
 
 import { isBytes } from "./bytes.ts";
-import { LimitError, MessageError } from "./errors.ts";
+import { LimitError, MessageError, show } from "./errors.ts";
 import { type Configuration, checkConfiguration, type NodeId } from "./membership/configuration.ts";
 import { type Entry, newEntry } from "./replication/log.ts";
 
@@ -342,11 +342,6 @@ function record(value: unknown, field: string): Record<string, unknown> {
   if (typeof value !== "object" || value === null)
     throw new MessageError(`${field} is ${show(value)}, not an object`);
   return value as Record<string, unknown>;
-}
-
-function show(value: unknown): string {
-  if (typeof value === "string") return JSON.stringify(value.slice(0, 40));
-  return typeof value === "object" && value !== null ? "an object" : String(value);
 }
 
 // -------------------------------------------------------------------------------------------- text

@@ -3,7 +3,7 @@
  * cluster.
  */
 
-import { OptionError } from "./errors.ts";
+import { OptionError, show } from "./errors.ts";
 import { type Configuration, checkConfiguration, type NodeId } from "./membership/configuration.ts";
 
 export interface RaftOptions {
@@ -128,7 +128,7 @@ export function checkOptions(options: RaftOptions): CheckedOptions {
   for (const [name, least] of Object.entries(wholeNumbers)) {
     const value = checked[name as keyof typeof wholeNumbers];
     if (!Number.isSafeInteger(value) || value < least)
-      throw new OptionError(`${name} is ${value}, not a whole number from ${least}`);
+      throw new OptionError(`${name} is ${show(value)}, not a whole number from ${least}`);
   }
   if (!Number.isFinite(checked.electionTimeoutMs) || checked.electionTimeoutMs <= 0)
     throw new OptionError(

@@ -32,8 +32,8 @@ export interface CallHandler {
 
 export class Caller {
   readonly stream: FramedStream;
-  /** True if the other end has answered the hello with a refusal. */
-  isRefused = false;
+  /** The other end's reason, if it has refused the hello. */
+  refusal: string | null = null;
   readonly #options: CallOptions;
   readonly #handler: CallHandler;
   #timer: ClockTimer;
@@ -69,7 +69,7 @@ export class Caller {
     }
     const reply = helloReplyOf(value);
     if (reply.kind === "refused") {
-      this.isRefused = true;
+      this.refusal = reply.reason;
       this.stream.destroy(`refused: ${reply.reason}`);
       return;
     }

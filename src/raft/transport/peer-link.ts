@@ -42,6 +42,8 @@ export class PeerLink {
   report: unknown = null;
   /** The reason why the last connection failed or ended, with the node and its address; null while connected. */
   failure: string | null = null;
+  /** The number of messages that had been dropped at that time. */
+  #droppedBefore = 0;
   #caller: Caller | null = null;
   #closed = false;
   #dropping = false;
@@ -160,21 +162,22 @@ export class PeerLink {
   }
 
   /**
-   * Records a failure, and warns if the other end gives the same refusal twice in a row. It is then running, so this is
-   * more than a late start. An observer gets the reason instead, and an invalid id has its own warning.
+   * Records a failure. Warns if the other end repeats a refusal, so that this is more than a late start, and messages were
+   * lost in between, so that the node is still needed. An observer gets the reason instead.
    */
   #noteFailure(reason: string): void {
     const { id, observer } = this.#options;
-    // A plain JavaScript caller may have left out the host, for which sockets have a default.
-    const where = describeAddress({
-      host: this.address.host ?? "localhost",
-      port: this.address.port,
-    });
-    const failure = `node ${this.node} is unreachable at ${where} (${reason})`;
-    const isReported = observer?.disconnected !== undefined || typeof this.node !== "number";
-    if (this.#caller?.isRefused && failure === this.failure && !isReported)
+    // Sockets have a default for a missing host.
+    const { host, port } = this.address;
+    const refusal = this.#caller?.refusal ?? null;
+    const cause = refusal === null ? reason : `the node there says: ${refusal}`;
+    const failure = `node ${this.node} is unreachable at ${describeAddress({ host: host ?? "localhost", port })} (${cause})`;
+    const isRepeated =
+      failure === this.failure && this.traffic.droppedMessages > this.#droppedBefore;
+    if (refusal !== null && isRepeated && observer?.disconnected === undefined)
       warnOnce(`Raft: node ${id}: ${failure}`, "GOROUTINE_KIT_PEER_REFUSES");
     this.failure = failure;
+    this.#droppedBefore = this.traffic.droppedMessages;
   }
 
   #ended(reason: string): void {

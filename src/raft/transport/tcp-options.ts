@@ -1,7 +1,7 @@
 /** The options of the TCP transport. */
 
 import { warnOfUnknown } from "../../runtime/options.ts";
-import { type NodeId, OptionError, withDefaults } from "../rules/index.ts";
+import { type NodeId, OptionError, show, withDefaults } from "../rules/index.ts";
 import type { Address } from "./address.ts";
 import type { FramedStream, ValueHandler } from "./framed-stream.ts";
 import { checkCertificates } from "./sockets.ts";
@@ -126,7 +126,7 @@ export function checkTcpOptions(options: TcpOptions): CheckedTcpOptions {
   const checked: CheckedTcpOptions = withDefaults(defaults, options);
   for (const name of ["id", ...(Object.keys(defaults) as (keyof typeof defaults)[])] as const)
     if (!Number.isSafeInteger(checked[name]) || checked[name] < 1)
-      throw new OptionError(`${name} is ${checked[name]}, not a whole number from 1`);
+      throw new OptionError(`${name} is ${show(checked[name])}, not a whole number from 1`);
   if (checked.maxBackoffMs < checked.minBackoffMs)
     throw new OptionError(
       `maxBackoffMs is ${checked.maxBackoffMs}, below minBackoffMs, ${checked.minBackoffMs}`,

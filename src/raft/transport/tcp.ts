@@ -120,6 +120,7 @@ export class TcpTransport implements Transport {
   }
 
   whyUnreachable(node: NodeId): string | null {
+    if (node === this.#options.id) return `this node's transport was given the id of node ${node}`;
     const link = this.#links.get(node);
     if (link === undefined) {
       const isText = [...this.#links.keys()].some((key) => String(key) === String(node));

@@ -243,6 +243,25 @@ describe.each(twins)("with forwardProposals, a node in %s", (_name, newNode) => 
     ),
   );
 
+  it("catches up before it forwards, if it was cut off as a learner", () =>
+    run(
+      async ({ leader, followers: [one] }, network) => {
+        await leader.changeMembership([{ kind: "addLearner", node: one.id }]);
+        await sleep(100);
+        network.change = isolating(one.id);
+        for (let count = 0; count < 6; count++) await leader.propose(Uint8Array.of(0));
+        await sleep(400);
+        expect(await errorOf(one.propose(seven))).toMatchObject({
+          name: "NotLeaderError",
+          leader: null,
+        });
+        const answer = one.propose(seven);
+        network.change = intact;
+        expect(await answer).toBe(7);
+      },
+      () => ({ snapshotEveryEntries: 2, limits: { keptEntries: 0 } }),
+    ));
+
   it("says so while the leader does not support forwarding", () =>
     run(
       async ({ leader, followers: [one, other] }) => {

@@ -60,6 +60,17 @@ describe.each(twins)("onLeaderChange in %s", (_name, newNode) => {
       await Promise.all(followers.map((node) => node.stop()));
     }));
 
+  it("tells a learner that its leader has gone", () =>
+    simulate(1, async () => {
+      const { leader, followers, changes } = await start();
+      await leader.changeMembership([{ kind: "addLearner", node: 3 }]);
+      await sleep(100);
+      await leader.stop();
+      await sleep(1000);
+      expect(changes[2]).toEqual([following(1, 1), following(null, 1)]);
+      await Promise.all(followers.map((node) => node.stop()));
+    }));
+
   it("can call the node", () =>
     simulate(1, async () => {
       let answer: Promise<unknown> | undefined;

@@ -13,7 +13,7 @@ import {
   WorkerTransport,
 } from "../../../src/raft/transport/index.ts";
 import { freePorts } from "../../free-ports.ts";
-import type { Parts } from "../node/trio.ts";
+import { altered, type Parts } from "../node/trio.ts";
 
 const ids = [1, 2, 3];
 const MAX_BYTES = 4096;
@@ -115,6 +115,37 @@ describe("a node without a leader", () => {
     const [node] = await Promise.all([start(1, own), start(2, other)]);
     own.setPeer(2, other.address);
     await errorOf(node).toContain("node 2 has not connected back");
+  });
+
+  it("gives the plain error if a wrapper cannot ask its transport", async () => {
+    const inner = tcp(1);
+    const node = await start(
+      1,
+      Object.setPrototypeOf(
+        altered(inner, (message) => message),
+        inner,
+      ),
+    );
+    await expect(node.propose(Uint8Array.of(1))).rejects.toThrow(/the leader is not known$/);
+  });
+
+  it("does not warn of the address of a former member", async () => {
+    const warnings = watchWarnings();
+    const left = vi.fn();
+    const [own, other] = [
+      tcp(1),
+      new TcpTransport({ id: 2, cluster: "bank", listen: at(), observer: { left } }),
+    ];
+    await Promise.all([start(1, own), start(2, other)]);
+    own.setPeer(4, other.address);
+    await expect.poll(() => left.mock.calls.length, patiently).toBeGreaterThan(3);
+    expect(warnings).toEqual([]);
+  });
+
+  it("names a mistake in its own id", async () => {
+    await errorOf(await start(1, tcp(2))).toContain("was given the id of node 2");
+    expect(() => tcp("1" as never)).toThrow('"1"');
+    expect(() => configurationOf(["1" as never])).toThrow('"1"');
   });
 
   it("has been warned of ids that are strings", async () => {

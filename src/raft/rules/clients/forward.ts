@@ -1,6 +1,6 @@
 /**
- * The leader's side of forwarding (thesis 6.2): followers send it their callers' commands in numbered batches. For the
- * follower's side, see node/forwarding.ts.
+ * The rules of forwarding (thesis 6.2): followers send their callers' commands to the leader in numbered batches. For the
+ * follower's queue and retries, see node/forwarding.ts.
  *
  * The leader sends no reply, since a reply could be lost in a crash. It appends a receipt, which is a no-op whose data
  * names the batch, and then the commands. So the committed log itself tells the follower which entries are its own.
@@ -24,7 +24,7 @@ export interface ForwardingState {
   readonly decisions: ForwardingDecisions;
   /** The size of the largest command that this node can both store and send. */
   readonly maxCommandBytes: number;
-  /** On a follower, the offer in the leader's first heartbeat; null until that arrives. */
+  /** On a follower, the leader's offer; null until its first heartbeat. */
   offer: ForwardingOffer | "none" | null;
   /** On a leader, the batches that it has yet to append, in order of arrival. */
   readonly received: Map<NodeId, Forward>;
@@ -56,6 +56,21 @@ export function leaveForwardingRole({ forwarding, role, log, commitIndex }: Raft
   forwarding.offer = null;
   forwarding.received.clear();
   forwarding.appended.clear();
+}
+
+/**
+ * Handles the offer in a heartbeat. A follower of a busy leader would never reach the index of the latest offer. So it keeps
+ * the first, unless it has reached that one and then missed committed entries.
+ */
+export function noteOffer(
+  raft: Raft,
+  state: ForwardingState,
+  latest: ForwardingOffer | undefined,
+): void {
+  state.offer ??= latest ?? "none";
+  if (latest === undefined || state.offer === "none") return;
+  if (raft.deliveredIndex >= state.offer.afterIndex && lastIndex(raft.log) < latest.afterIndex)
+    state.offer = latest;
 }
 
 /** Keeps a batch for `appendForward`, unless it is a duplicate or this node does not lead its sender in its term. */

@@ -11,7 +11,7 @@
  *   `learnersNext` until the joint configuration is left.
  */
 
-import { ConfigurationError } from "../errors.ts";
+import { ConfigurationError, show } from "../errors.ts";
 
 /**
  * Identifies a node of the cluster for all time: an id must never be reused for another machine or a wiped
@@ -116,7 +116,7 @@ function checkNodes(name: string, nodes: readonly NodeId[]): void {
   for (const node of nodes as readonly unknown[]) {
     if (!Number.isSafeInteger(node) || (node as number) < 1)
       throw new ConfigurationError(
-        `${String(node)} in ${name} is not a node id, a whole number from 1 to ${Number.MAX_SAFE_INTEGER}`,
+        `${show(node)} in ${name} is not a node id, a whole number from 1 to ${Number.MAX_SAFE_INTEGER}`,
       );
     if ((node as number) <= before)
       throw new ConfigurationError(`${name} is not ascending at ${String(node)}`);

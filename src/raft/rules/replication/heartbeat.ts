@@ -9,6 +9,7 @@
  *   round was sent.
  */
 
+import { noteOffer } from "../clients/forward.ts";
 import { expireTransfer, handOver, isHeard } from "../election/election.ts";
 import { BrokenSafetyError } from "../errors.ts";
 import { followerOf, markDue } from "../membership/members.ts";
@@ -87,7 +88,7 @@ export function receiveHeartbeat(raft: Raft, message: Heartbeat): void {
     );
   hearLeader(raft, message.from);
   commitTo(raft, message.commit);
-  if (raft.forwarding !== null) raft.forwarding.offer ??= message.forwarding ?? "none";
+  if (raft.forwarding !== null) noteOffer(raft, raft.forwarding, message.forwarding);
   const { round, sentMs } = message;
   if (round === NO_ROUND) return;
   send(raft, { kind: "heartbeatReply", from, to: message.from, term: raft.term, round, sentMs });
