@@ -68,7 +68,10 @@ export const REFERENCE: Preset<number> = {
   },
   parallel: { "stream-128-object": 3 },
   threading: { start: 4, queue: 4 },
-  everyday: { ...rounds(4, ...Object.keys(EVERYDAY)), ...rounds(3, ...Object.keys(ECHOES)) },
+  everyday: {
+    ...rounds(4, ...Object.keys(EVERYDAY)),
+    ...rounds(3, ...Object.keys(ECHOES), "small-calls", "jobs-short", "jobs-long"),
+  },
   weight: rounds(4, ...WEIGHT_ROWS.map(({ name }) => name)),
   elections: { downtime: 1 },
   scale: { "one-cluster": 1, "many-clusters": 1 },

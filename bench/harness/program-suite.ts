@@ -153,7 +153,7 @@ function rowOf<Name extends string>(
   variants: VariantSet,
 ): RowPlan {
   const workload = spec.workloads[name];
-  const { title, unit, clock, scale } = workload;
+  const { title, unit, clock, scale, note } = workload;
   const subjects = spec.programList
     .map(({ subject }) => subject)
     .filter(({ name: peer }) => spec.takesPart(peer, name))
@@ -170,6 +170,7 @@ function rowOf<Name extends string>(
     better: "lower",
     ...(clock && { clock }),
     ...(scale && { scale }),
+    ...(note && { note }),
     ...(workload.isDistribution && { needsWholeMachine: true }),
     subjects,
     pairs: spec.pairsOf(subjects).filter(({ one, other }) => has(one) && has(other)),

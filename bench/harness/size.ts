@@ -26,7 +26,7 @@ export type Size =
 
 /** A row of a suite that runs programs. The runner checks its answer for all languages, so a wrong program cannot win. */
 export interface Workload
-  extends Pick<RowPlan, "title" | "operation" | "unit" | "clock" | "scale"> {
+  extends Pick<RowPlan, "title" | "operation" | "unit" | "clock" | "scale" | "note"> {
   readonly size: Size;
   /** Set if it is measured as a distribution of latencies. */
   readonly isDistribution?: true;

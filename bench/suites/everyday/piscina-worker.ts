@@ -2,13 +2,11 @@
 
 import { Piscina } from "piscina";
 import type { Echo } from "./programs.ts";
-import { IN_FLIGHT } from "./workload.ts";
+import { piscinaOptions } from "./workload.ts";
 
 const pool = new Piscina({
   filename: new URL("./bodies/piscina.js", import.meta.url).href,
-  minThreads: 1,
-  maxThreads: 1,
-  concurrentTasksPerWorker: IN_FLIGHT,
+  ...piscinaOptions(1),
 });
 
 export const worker: Echo = {

@@ -2,7 +2,8 @@
 
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Program } from "../../harness/program.ts";
-import { type EchoName, IN_FLIGHT, type WorkloadName } from "./workload.ts";
+import { type Job, keyOf } from "./job.ts";
+import { type EchoName, IN_FLIGHT, ITERATIONS, type WorkloadName } from "./workload.ts";
 
 /** The programs of a library. */
 export type Peer = Readonly<Partial<Record<WorkloadName, Program>>>;
@@ -89,7 +90,7 @@ const records = () =>
 
 const megabyte = (): Uint8Array<ArrayBuffer> => new Uint8Array(1 << 20).fill(3);
 
-export function echoes(worker: Echo): Record<EchoName, Program> {
+export function echoes(worker: Echo): Record<EchoName | "small-calls", Program> {
   function copied<T>(make: () => T, sample: (value: T) => unknown): Program {
     let value: T | undefined;
     return inLanes(IN_FLIGHT, async (n) => {
@@ -100,6 +101,10 @@ export function echoes(worker: Echo): Record<EchoName, Program> {
   const lastCharacter = (text: string) => text.at(-1);
   const spare: Uint8Array<ArrayBuffer>[] = [];
   return {
+    "small-calls": inLanes(
+      1,
+      async (id) => (await worker.copy({ id, name: "user", active: true })).id,
+    ),
     "echo-ascii": copied(() => prose("."), lastCharacter),
     "echo-text": copied(() => prose("€"), lastCharacter),
     "echo-records": copied(records, (all) => all.at(-1)?.at.getTime()),
@@ -110,4 +115,16 @@ export function echoes(worker: Echo): Record<EchoName, Program> {
       return bytes.at(-1) === 3 ? n : Number.NaN;
     }),
   };
+}
+
+/** Submits all jobs at once, and checks each key. */
+export function batches(run: (job: Job) => PromiseLike<string>): Peer {
+  const batch = (iterations: number): Program => {
+    const jobs = ["one", "two", "three"].map((password) => ({ password, iterations }));
+    const keys = jobs.map(keyOf);
+    return allAtOnce(async (n) =>
+      (await run(jobs[n % jobs.length] as Job)) === keys[n % jobs.length] ? n : Number.NaN,
+    );
+  };
+  return { "jobs-short": batch(ITERATIONS.short), "jobs-long": batch(ITERATIONS.long) };
 }

@@ -24,6 +24,8 @@ export const everydaySuite: Suite = programSuite({
     entry("ours", "goroutine-kit"),
     entry("ours-worker", "goroutine-kit", { ...threads, hasManyCores: true }),
     entry("ours-sparse", "goroutine-kit", threads),
+    entry("ours-pool", "goroutine-kit", { ...threads, hasManyCores: true }),
+    entry("piscina-pool", "piscina", { ...threads, hasManyCores: true }),
     entry("piscina-worker", "piscina", { ...threads, hasManyCores: true }),
     entry("piscina-sparse", "piscina", threads),
     ...["p-map", "p-retry", "p-limit", "p-queue", "effection"].map((name) => entry(name, name)),

@@ -1,19 +1,40 @@
 /** The workloads of the everyday suite. Each program returns the sum of the numbers below its size. */
 
-import { type Size, sumBelow, type Workload } from "../../harness/size.ts";
+import { count as countText, type Size, sumBelow, type Workload } from "../../harness/size.ts";
 
 function repeated(title: string, operation: string, count: number, of: string): Workload {
   const size: Size = { kind: "fixed", quick: Math.min(count, 40), brief: count, full: count, of };
   return { title, operation, unit: "ns", clock: "processor", size, expected: sumBelow };
 }
 
+/** The options of piscina that differ from its defaults. */
+export function piscinaOptions(workers: number): Readonly<Record<string, number>> {
+  return { minThreads: workers, maxThreads: workers, concurrentTasksPerWorker: IN_FLIGHT };
+}
+
+function onWorkers(workers: number, title: string, operation: string, count: number): Workload {
+  const options = Object.entries(piscinaOptions(workers)).map((entry) => entry.join(": "));
+  const note = `piscina runs with ${options.join(", ")}; we run with GOMAXPROCS(${workers}).`;
+  return { ...repeated(title, operation, count, "calls"), note };
+}
+
+function jobs(iterations: number): Workload {
+  const work = `${countText(iterations)} iterations of PBKDF2`;
+  const operation = `one job of a batch, which runs ${work} on one of ${POOL_SIZE} workers`;
+  return onWorkers(POOL_SIZE, `one of 200 jobs on ${POOL_SIZE} workers, ${work}`, operation, 200);
+}
+
 function echo(value: string, count: number): Workload {
   const operation = `${value}: to a worker and back, ${IN_FLIGHT} calls at a time`;
-  return repeated(`to a worker and back, ${value}`, operation, count, "calls");
+  return onWorkers(1, `to a worker and back, ${value}`, operation, count);
 }
 
 /** The number of concurrent calls to a worker. */
 export const IN_FLIGHT = 4;
+
+/** The workers of a batch, and the work of each of its jobs. */
+export const POOL_SIZE = 2;
+export const ITERATIONS = { short: 400, long: 4_000 } as const;
 
 export const ECHOES = {
   "echo-ascii": echo("100 kB of ASCII", 32),
@@ -56,19 +77,27 @@ export const WORKLOADS = {
     2000,
     "numbers",
   ),
-  "sparse-calls": repeated(
+  "sparse-calls": onWorkers(
+    1,
     "one worker call per millisecond, during warm-up",
     "a number goes to a worker and back, then the caller sleeps for 1 ms",
     20,
-    "calls",
   ),
-  "sparse-calls-warm": repeated(
+  "sparse-calls-warm": onWorkers(
+    1,
     "one worker call per millisecond, after warm-up",
     "a number goes to a warmed-up worker and back, then the caller sleeps for 1 ms",
     20,
-    "calls",
+  ),
+  "small-calls": onWorkers(
+    1,
+    "small worker calls, back to back",
+    "a small object goes to a worker and back, one call at a time",
+    256,
   ),
   ...ECHOES,
+  "jobs-short": jobs(ITERATIONS.short),
+  "jobs-long": jobs(ITERATIONS.long),
 } as const satisfies Readonly<Record<string, Workload>>;
 
 export type WorkloadName = keyof typeof WORKLOADS;
@@ -76,7 +105,8 @@ export type EchoName = keyof typeof ECHOES;
 
 /** Our subject and its peer in a row. */
 export function subjectsOf(name: WorkloadName): readonly [ours: string, peer: string] {
-  if (name in ECHOES) return ["ours-worker", "piscina-worker"];
+  if (name.startsWith("jobs")) return ["ours-pool", "piscina-pool"];
+  if (name in ECHOES || name === "small-calls") return ["ours-worker", "piscina-worker"];
   if (name.startsWith("sparse-calls")) return ["ours-sparse", "piscina-sparse"];
   if (name === "retry") return ["ours", "p-retry"];
   if (name === "limit") return ["ours", "p-limit"];

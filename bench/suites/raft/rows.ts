@@ -164,6 +164,8 @@ const ROWS: readonly NamedRow[] = [
   ...series("disk", "off"),
 ];
 
+const ETCD_NOTE = "Unlike our nodes, the harness of etcd's raft tracks and cancels no requests.";
+
 const QUICK = [MAIN, "commit-throughput-disk", "failover"];
 
 /** A row that measures the same as an earlier one reuses its measurements. */
@@ -178,7 +180,9 @@ export function namedRows(runLength: RunLength, variants: VariantSet): readonly 
     const pairs = PAIRS.filter(
       (pair) => spec.name !== "failover" || !FULL_RAFT_PAIRS.includes(pair),
     );
-    const row = rowOf(spec, subjects, pairs);
+    const hasEtcd = subjects.some(({ name }) => name === "etcd-raft");
+    const note = [spec.note, hasEtcd && ETCD_NOTE].filter(Boolean).join(" ");
+    const row = rowOf({ ...spec, ...(note && { note }) }, subjects, pairs);
     const sameAs = rows.find((other) => other.name === host || isSame(other, row));
     rows.push(sameAs ? { ...row, sameAs } : row);
   }

@@ -2,6 +2,8 @@
 
 import { Piscina } from "piscina";
 
+export { keyOf as hash } from "../job.ts";
+
 export default function copy(value: unknown): unknown {
   return value;
 }
