@@ -8,17 +8,14 @@
 
 import { execFile } from "node:child_process";
 import { randomUUID } from "node:crypto";
-import { existsSync, mkdirSync, readdirSync, rmSync, statSync } from "node:fs";
-import { mkdir, mkdtemp, readFile, rename, rm, utimes, writeFile } from "node:fs/promises";
-import { dirname, join } from "node:path";
-import { fileURLToPath } from "node:url";
+import { mkdirSync, rmSync } from "node:fs";
+import { join } from "node:path";
 import { promisify } from "node:util";
 import { failureOf } from "../src/tools/benchmark/rounds.ts";
 import type { Tree, Unavailable } from "../src/tools/benchmark/row.ts";
 import { findPython as pythonCommand } from "../src/tools/python.ts";
 import { ROOT } from "../src/tools/root.ts";
-import { sourceExports } from "./harness/source-exports.ts";
-import { copySources, SMALL_RAFT } from "./harness/tree.ts";
+import { compileTree, compileWorkingTree } from "./harness/compile.ts";
 
 const run = promisify(execFile);
 
@@ -51,87 +48,11 @@ export class Scratch {
 
 let built: Promise<void> | undefined;
 
-/** Builds the package and the benchmark: in the folder of `tree`, or else in bench/dist, once per process. */
-export function buildPrograms(signal?: AbortSignal, tree?: Tree): Promise<void> {
-  if (tree !== undefined) return compileTree(tree, signal);
-  built ??= compile(signal);
-  return built;
-}
-
-const HARNESS = [
-  // This leaves out src/tools/cli. The key-value store's server is one of those commands and is itself measured, so
-  // it must come from the tree under test.
-  ...readdirSync(join(ROOT, "src/tools"))
-    .filter((name) => name === "benchmark" || name.endsWith(".ts"))
-    .map((name) => `src/tools/${name}`),
-  "bench/harness",
-  "bench/suites",
-  "bench/tsconfig.json",
-  "tsconfig.base.json",
-];
-
-/**
- * Compiles a tree, which is a copy of a commit or of the working tree. Every tree gets the working tree's harness and
- * compiler, so two trees differ only in the measured code.
- */
-async function compileTree(
-  { folder, commit }: Tree,
-  signal: AbortSignal | undefined,
-): Promise<void> {
-  copySources({ folder, commit }, ["src", SMALL_RAFT]);
-  copySources({ folder, commit: null }, HARNESS);
-  await runCompiler({ folder, commit }, folder, signal);
-}
-
-/** The folders with the sources of measured processes. */
-const SOURCES = ["src", "examples", "bench/harness", "bench/suites"];
-
-/** Compiles into a folder of its own, so that changes to the sources or to dist during a run have no effect. */
-async function compile(signal: AbortSignal | undefined): Promise<void> {
-  const manifest = join(BENCH_DIST, "package.json");
-  const changedMs = Math.max(...SOURCES.map((folder) => newest(join(ROOT, folder))));
-  if (existsSync(BUILT_SUITES) && existsSync(manifest) && changedMs <= statSync(manifest).mtimeMs)
-    return;
-  await mkdir(BENCH_DIST, { recursive: true });
-  const fresh = await mkdtemp(join(BENCH_DIST, "fresh-"));
-  try {
-    const began = new Date();
-    await runCompiler({ folder: ROOT, commit: null }, fresh, signal);
-    for (const path of readdirSync(fresh, { recursive: true, encoding: "utf8" }))
-      if (path !== "package.json") await moveIntoDist(fresh, path);
-    // The manifest's modification time is the date of the build. It is moved last, so that an incomplete build does
-    // not look up to date.
-    await utimes(join(fresh, "package.json"), began, began);
-    await moveIntoDist(fresh, "package.json");
-  } finally {
-    await rm(fresh, { recursive: true, force: true });
-  }
-}
-
-/** Compiles the sources in a tree's folder. Rejects with the compiler's output. */
-async function runCompiler(
-  { folder, commit }: Tree,
-  into: string,
-  signal: AbortSignal | undefined,
-): Promise<void> {
-  // With this manifest, "goroutine-kit" resolves to the compiled copy.
-  const published = JSON.parse(await readFile(join(ROOT, "package.json"), "utf8"));
-  const exports = sourceExports(published, (path) => existsSync(join(folder, path)));
-  await writeFile(join(into, "package.json"), JSON.stringify({ ...published, exports }));
-  const tsc = fileURLToPath(new URL("bin/tsc", import.meta.resolve("typescript/package.json")));
-  // Nothing is type-checked, so the types of the dependencies need not be read.
-  const args = [tsc, "-p", "bench", "--outDir", into, "--noResolve", "--lib", "es5"];
-  await runOrExplain(process.execPath, args, folder, {}, signal).catch((error: Error) => {
-    const what = commit === null ? "the working tree" : `commit ${commit.slice(0, 8)}`;
-    throw new Error(`${what} does not compile:\n${error.message.replace(/^.*\n/, "").trim()}`);
-  });
-}
-
-/** Replaces a file in one step, since a process of another run may be loading it. */
-async function moveIntoDist(folder: string, path: string): Promise<void> {
-  if (statSync(join(folder, path)).isDirectory()) return;
-  await mkdir(dirname(join(BENCH_DIST, path)), { recursive: true });
-  await rename(join(folder, path), join(BENCH_DIST, path));
+/** Builds the package and the benchmark in bench/dist, once per process, and also in the folder of `tree`. */
+export async function buildPrograms(signal?: AbortSignal, tree?: Tree): Promise<void> {
+  built ??= compileWorkingTree(BENCH_DIST, signal);
+  await built;
+  if (tree !== undefined) await compileTree(tree, BENCH_DIST, signal);
 }
 
 /** Additional options of a Go build. */
@@ -253,11 +174,4 @@ async function runOrExplain(
     const line = [command, ...args].join(" ");
     throw new Error(`${line} failed:\n${stdout}${stderr}`, { cause: error });
   }
-}
-
-/** The latest modification time in a folder and its subfolders, in milliseconds since 1970. */
-function newest(folder: string): number {
-  return readdirSync(folder, { recursive: true, encoding: "utf8" })
-    .map((path) => statSync(join(folder, path)).mtimeMs)
-    .reduce((latest, time) => Math.max(latest, time), 0);
 }

@@ -11,8 +11,8 @@ import { join, relative, sep } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { Plugin } from "vitest/config";
 import type { TestProject } from "vitest/node";
-import { sourceExports } from "../bench/harness/source-exports.ts";
 import manifest from "../package.json" with { type: "json" };
+import { sourceExports } from "./source-exports.ts";
 
 const root = fileURLToPath(new URL("..", import.meta.url));
 

@@ -49,8 +49,10 @@ export function nodeStart(
   args: readonly string[] = [],
   node: readonly string[] = NODE,
 ): Command {
+  // A profile uses the package's build for bundlers, in which each function is in the file of its source.
+  const conditions = subject.profileTo && subject.side === "ours" ? ["--conditions=module"] : [];
   return {
-    command: [...node, builtFile(subject, file), ...args],
+    command: [...node, ...conditions, builtFile(subject, file), ...args],
     env: profileEnvironment(subject),
   };
 }

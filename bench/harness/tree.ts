@@ -41,20 +41,42 @@ export function copySources({ folder, commit }: Tree, paths: readonly string[]):
 }
 
 /** Builds the package as it is published, with the tree's own build script. */
-export async function buildPackage(tree: Tree, signal: AbortSignal): Promise<void> {
+export async function buildPackage(tree: Tree, signal?: AbortSignal): Promise<void> {
   copySources(
     tree,
     tree.commit === null
       ? readdirSync(ROOT).filter((name) => /^(src|scripts|examples|dist|.*\.json)$/.test(name))
       : [],
   );
-  symlinkSync(join(ROOT, "node_modules"), join(tree.folder, "node_modules"), "junction");
+  try {
+    symlinkSync(join(ROOT, "node_modules"), join(tree.folder, "node_modules"), "junction");
+  } catch (error) {
+    // Within the clone, Node finds the tools without a link, which some file systems lack.
+    if (!tree.folder.startsWith(ROOT)) throw error;
+  }
   const options = { cwd: tree.folder, signal };
-  if (tree.commit === null)
-    await promisify(execFile)(
-      process.execPath,
-      ["--import", "tsx", "scripts/build.ts", "--if-changed"],
-      options,
-    );
-  else await promisify(exec)("npm run --silent build", options);
+  // The first flag also skips the type check. A build script that predates a flag ignores it.
+  const flags = ["--if-changed", "--no-examples"];
+  try {
+    if (tree.commit === null)
+      await promisify(execFile)(
+        process.execPath,
+        ["--import", "tsx", "scripts/build.ts", ...flags],
+        options,
+      );
+    else await promisify(exec)(`npm run --silent build -- ${flags.join(" ")}`, options);
+  } catch (error) {
+    throw compileError(tree.commit, error);
+  }
+}
+
+/** Returns an error with the output of a build command that has failed. */
+export function compileError(commit: string | null, cause: unknown): Error {
+  const {
+    stdout = "",
+    stderr = "",
+    message,
+  } = cause as Error & { stdout?: string; stderr?: string };
+  const what = commit === null ? "the working tree" : `commit ${commit.slice(0, 8)}`;
+  return new Error(`${what} does not compile:\n${(stdout + stderr).trim() || message}`, { cause });
 }

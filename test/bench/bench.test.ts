@@ -272,7 +272,9 @@ describe("a reader's own Raft", () => {
 
 /** Returns a commit in which one file throws. Its objects are temporary, so the repository is not changed. */
 function commitThatBreaks(path: string): string {
-  const folder = folderWith({ "broken.ts": 'throw new Error("the old version");' });
+  const folder = folderWith({
+    "broken.ts": `throw new Error("the old version");\n${git("show", `HEAD:./${path}`)}`,
+  });
   vi.stubEnv(
     "GIT_ALTERNATE_OBJECT_DIRECTORIES",
     resolve(git("rev-parse", "--git-path", "objects") ?? ""),

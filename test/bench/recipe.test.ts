@@ -13,7 +13,7 @@ it("one file and one line add a suite, which checks its answers", { timeout: 240
   const cwd = folderWith({});
   for (const name of readdirSync(ROOT)) {
     const [from, to] = [join(ROOT, name), join(cwd, name)];
-    if (/^(src|bench|.*\.json)$/.test(name))
+    if (/^(src|dist|bench|.*\.json)$/.test(name))
       cpSync(from, to, { recursive: true, filter: (path) => path !== BENCH_DIST });
     else if (/^(node_modules|examples|site|scripts|test)$/.test(name))
       symlinkSync(from, to, "junction");

@@ -1,6 +1,8 @@
 /** The rows that only the reference run has. */
 
+import { execFileSync } from "node:child_process";
 import { describe, expect, it } from "vitest";
+import { BENCH_DIST, buildPrograms } from "../../bench/build.ts";
 import { sessionOf } from "../../bench/cli/options.ts";
 import { readSavedRun } from "../../bench/cli/saved-run.ts";
 import { REFERENCE } from "../../bench/presets.ts";
@@ -44,6 +46,8 @@ describe("the reference run", { timeout: 300_000 }, () => {
     ["raft/commit-throughput-processes-256", ["csp-processes", "etcd-server"]],
     ["channels/spawn-100", ["ours-async", "ours-generator", "go-1", "ts-chan-unsafe"]],
     ["everyday/spawn", ["ours", "effection"]],
+    ["everyday/small-calls", ["ours-worker", "piscina-worker"]],
+    ["everyday/jobs-long", ["ours-pool", "piscina-pool"]],
     ["everyday/ping-pong", ["ours", "effection"]],
   ])("has %s with %j", (id, expected) => {
     const { suite, name, subjects } = find(id);
@@ -155,4 +159,15 @@ describe("a published row", () => {
       "--nodes does not apply to the row commit-throughput-disk, whose setting is fixed",
     );
   });
+});
+
+it("the harness loads the published build", { timeout: 300_000 }, async () => {
+  await buildPrograms();
+  const script = `
+    const [harness, published] = [await import("./src/raft/csp/index.js"), await import("./dist/raft/csp/index.js")];
+    console.log(harness.newNode === published.newNode, import.meta.resolve("goroutine-kit"));`;
+  const args = ["--input-type=module", "-e", script];
+  expect(execFileSync(process.execPath, args, { cwd: BENCH_DIST, encoding: "utf8" })).toMatch(
+    /^true .*bench\/dist\/dist\/index\.js\n$/,
+  );
 });

@@ -7,7 +7,7 @@ import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { promisify } from "node:util";
-import { sourceExports } from "../../bench/harness/source-exports.ts";
+import { sourceExports } from "../source-exports.ts";
 
 const compiler = createRequire(import.meta.url).resolve("typescript/package.json");
 const tsc = join(dirname(compiler), "bin", "tsc");

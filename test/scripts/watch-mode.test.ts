@@ -11,7 +11,7 @@ import { ROOT, readText } from "../../src/tools/root.ts";
 import { folderWith } from "../temporary-folder.ts";
 
 const CONFIGURATION = [
-  "bench/harness/source-exports.ts",
+  "test/source-exports.ts",
   "package.json",
   "tsconfig.base.json",
   "vitest.config.ts",

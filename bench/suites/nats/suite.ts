@@ -6,6 +6,7 @@
  * is checked.
  */
 
+import { join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import type { NatsConnection } from "@nats-io/transport-node";
 import { WaitGroup } from "../../../src/index.ts";
@@ -16,8 +17,7 @@ import { ratioOf } from "../../../src/tools/benchmark/statistics.ts";
 import type { Suite } from "../../../src/tools/benchmark/suite.ts";
 import { ONE_OPERATION } from "../../../src/tools/benchmark/work.ts";
 import { natsServer, Server } from "../../../test/extras/nats/server.ts";
-import { buildPrograms } from "../../build.ts";
-import { builtFile } from "../../harness/languages.ts";
+import { BENCH_DIST, buildPrograms } from "../../build.ts";
 
 const IN_FLIGHT = 256;
 const LIMIT = 1.3;
@@ -30,9 +30,8 @@ interface Side {
 }
 
 async function ours(connection: NatsConnection, tree: Tree | undefined): Promise<Side> {
-  const path = "../../../src/extras/nats/index";
   const { bytes, NatsQueue }: typeof import("../../../src/extras/nats/index.ts") = await import(
-    tree ? pathToFileURL(builtFile({ tree }, `nats/${path}.js`)).href : `${path}.ts`
+    pathToFileURL(join(tree?.folder ?? BENCH_DIST, "dist/nats/index.js")).href
   );
   const queue = await NatsQueue.open<Uint8Array>(connection, `ours${tree?.commit ?? ""}`, {
     codec: bytes,
@@ -199,7 +198,7 @@ export const natsSuite: Suite = {
   title: "a work queue on NATS",
   refuse: () => NO_SERVER,
   async prepare(_rows, signal, tree) {
-    if (tree) await buildPrograms(signal, tree);
+    await buildPrograms(signal, tree);
     server ??= await startServer();
     const connection = await server.connect();
     sides.set(`ours ${tree?.commit}`, await ours(connection, tree));

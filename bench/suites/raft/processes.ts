@@ -6,7 +6,6 @@
 
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
-import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { KvClient } from "goroutine-kit/raft/kv";
@@ -25,8 +24,7 @@ import { Clients, type Instruction, type Loaded } from "../../../src/tools/bench
 import { freePorts } from "./tcp.ts";
 
 const MANIFEST = fileURLToPath(import.meta.resolve("goroutine-kit/package.json"));
-/** The command `goroutine-kit` in the compiled sources: today, and up to 0.8.0. */
-const PROGRAMS = ["src/tools/cli/main.js", "src/cli/main.js"];
+const COMMAND = join(MANIFEST, "../dist/cli/main.js");
 const WITH_PARENT = new URL("../../harness/with-parent.js", import.meta.url).href;
 
 export class ProcessesCluster implements Cluster {
@@ -45,11 +43,10 @@ export class ProcessesCluster implements Cluster {
     const { nodes, folder, idiom: style } = this.settings;
     const addresses = (await freePorts(nodes)).map((port) => `127.0.0.1:${port}`);
     const peers = addresses.map((address, i) => `${i + 1}=${address}`).join(",");
-    const program = PROGRAMS.map((path) => join(MANIFEST, "..", path)).find(existsSync) as string;
     this.#processes = addresses.map((_, i) => {
       const id = `${i + 1}`;
       const args = ["--id", id, "--data", join(folder, id), "--peers", peers, "--twin", style];
-      const command = ["--import", WITH_PARENT, program, "raft", "serve", ...args];
+      const command = ["--import", WITH_PARENT, COMMAND, "raft", "serve", ...args];
       return spawn(process.execPath, command, { stdio: ["pipe", "ignore", "ignore"] });
     });
     this.#connections.push(
