@@ -101,6 +101,9 @@ export function withCommit(session: Session, ref: string, commit: string): Sessi
     remarks: [
       ...(session.remarks ?? []),
       `Comparing your working tree with ${commit.startsWith(ref) ? hash : `${ref} (${hash})`}.`,
+      ...(isEdited("src")
+        ? ["Both packages are built first, which adds to the estimated time."]
+        : []),
       ...(isSame ? [`The measured code is identical in both.${hint}`] : []),
     ],
   };

@@ -304,17 +304,21 @@ function commitThatBreaks(path: string): string {
 it.skipIf(git("rev-parse", "HEAD") === undefined).each([
   ["raft", "src/raft/csp/index.ts"],
   ["--small --lang typescript", "examples/27-raft/raft.ts"],
-])("%s runs the code of a commit beside that of the working tree", async (suite, path) => {
-  const commit = commitThatBreaks(path);
-  const { baseline, suites } = JSON.parse(
-    (await run(`${suite} --quick --only throughput --json --against ${commit}`)).out,
-  );
-  const [fine, broken] = [
-    { kind: "measured" },
-    { reason: expect.stringContaining("the old version") },
-  ];
-  expect(baseline).toBe(commit);
-  expect(suites[0].rows[0].subjects).toMatchObject(
-    [fine, broken, fine, fine].map((outcome) => ({ outcome })),
-  );
-});
+])(
+  "%s runs the code of a commit beside that of the working tree",
+  { timeout: 300_000 },
+  async (suite, path) => {
+    const commit = commitThatBreaks(path);
+    const { baseline, suites } = JSON.parse(
+      (await run(`${suite} --quick --only throughput --json --against ${commit}`)).out,
+    );
+    const [fine, broken] = [
+      { kind: "measured" },
+      { reason: expect.stringContaining("the old version") },
+    ];
+    expect(baseline).toBe(commit);
+    expect(suites[0].rows[0].subjects).toMatchObject(
+      [fine, broken, fine, fine].map((outcome) => ({ outcome })),
+    );
+  },
+);
