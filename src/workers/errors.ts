@@ -120,7 +120,7 @@ export class KindError extends Error {
   override readonly name = "KindError";
   constructor(kind: number) {
     super(
-      `this thread has received a shared object of kind ${kind}, whose class it has not loaded: import "goroutine-kit/parallel" on it`,
+      `this thread has received a shared object of kind ${kind}, whose class it has not loaded: import "goroutine-kit/parallel" on it, or "goroutine-kit/threading/os" if that made the object`,
     );
   }
 }

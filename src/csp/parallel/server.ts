@@ -144,7 +144,9 @@ class Server implements Dispatcher, Runner {
 /** Rewords the runtime's errors about generators, whose advice is for `go`, which cannot stream values. */
 function withStreamingAdvice(error: unknown, fn: PortableFunction): unknown {
   const advice = "to stream values from a worker, pass parallel an async function*";
-  if (error instanceof YieldError) return reworded(error, `${error.message}; ${advice}`);
+  // The error of a nested parallel call has the advice already.
+  if (error instanceof YieldError && !error.message.endsWith(advice))
+    return reworded(error, `${error.message}; ${advice}`);
   if (!(error instanceof AsyncGeneratorError)) return error;
   const name = nameOf(fn);
   // The error may also be about a goroutine that `fn` has started and waited for.
