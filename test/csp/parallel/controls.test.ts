@@ -116,7 +116,7 @@ describe("recycleWorkers", () => {
     setUp({ version: 2 });
     const recycled = recycleWorkers();
     expect(await inspect()).toMatchObject({ version: 2 });
-    expect(await Promise.race([recycled, "pending"])).toBe("pending");
+    expect(await Promise.race([recycled, Promise.resolve("pending")])).toBe("pending");
     for await (const version of generator) seen.push(version);
     expect(seen).toEqual([1, 2, 1]);
     await recycled;

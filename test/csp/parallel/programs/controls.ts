@@ -14,7 +14,7 @@ const linger = parallel(import.meta.url, () => {
   go(() => sleep(320).then(() => console.log("finished")));
 });
 const stray = parallel(import.meta.url, () => {
-  setTimeout(() => Promise.reject(new Error("stray")));
+  setTimeout(() => void Promise.reject(new Error("stray")));
 });
 
 const ways: Record<string, () => Promise<void>> = {
