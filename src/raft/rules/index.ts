@@ -25,7 +25,6 @@ export { isBytes } from "./bytes.ts";
 export {
   appendForward,
   enableForwarding,
-  type ForwardingState,
   isReceiptOf,
 } from "./clients/forward.ts";
 export { notLeader, unreachableVoters } from "./clients/not-leader.ts";
@@ -121,6 +120,7 @@ export {
 export {
   type ChunkRequest,
   currentConfiguration,
+  type ForwardingState,
   type Raft,
   type ReadyRead,
   type Role,

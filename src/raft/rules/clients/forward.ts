@@ -12,27 +12,11 @@
  * - At most one batch of each follower waits for room in the log.
  */
 
-import { type ForwardingDecisions, forwardingDecisions } from "../decisions.ts";
-import type { NodeId } from "../membership/configuration.ts";
+import { forwardingDecisions } from "../decisions.ts";
 import type { Forward, ForwardingOffer } from "../messages.ts";
-import type { Raft } from "../raft.ts";
+import type { ForwardingState, Raft } from "../raft.ts";
 import { type Entry, entriesBetween, lastIndex, noEntries } from "../replication/log.ts";
 import { appendOwn } from "./propose.ts";
-
-/** The state of a node that takes part in forwarding. */
-export interface ForwardingState {
-  readonly decisions: ForwardingDecisions;
-  /** The size of the largest command that this node can both store and send. */
-  readonly maxCommandBytes: number;
-  /** On a follower, the leader's offer; null until its first heartbeat. */
-  offer: ForwardingOffer | "none" | null;
-  /** On a leader, the batches that it has yet to append, in order of arrival. */
-  readonly received: Map<NodeId, Forward>;
-  /** On a leader, the serial number of each sender's last appended batch. */
-  readonly appended: Map<string, number>;
-  /** On a former leader, the entries that were uncommitted when it stepped down, until the node takes them. */
-  leftUncommitted: readonly Entry[];
-}
 
 /** Turns forwarding on for a node that has just started. */
 export function enableForwarding(raft: Raft, maxSendableBytes: number): ForwardingState {
