@@ -1,5 +1,6 @@
 // Uses the pool's controls in the way that its argument names, and ends without a shutdown.
 
+import { writeSync } from "node:fs";
 import {
   configureWorkers,
   GOMAXPROCS,
@@ -11,7 +12,8 @@ import { go, sleep } from "../../../../src/index.ts";
 import { workersFrom } from "../../../../src/worker.ts";
 
 const linger = parallel(import.meta.url, () => {
-  go(() => sleep(320).then(() => console.log("finished")));
+  // Ends once the deadlock detector is probing. Console output would wake the main thread.
+  go(() => sleep(1020).then(() => writeSync(1, "finished\n")));
 });
 const stray = parallel(import.meta.url, () => {
   setTimeout(() => void Promise.reject(new Error("stray")));
