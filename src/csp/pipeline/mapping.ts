@@ -106,7 +106,7 @@ export class Mapping<T, R> {
     });
     try {
       while (this.#isReading) {
-        if (!this.#hasRoom) yield* change;
+        if (!this.#hasRoom()) yield* change;
         else if (this.#tryNext()) yield* counted;
         else yield* this.#next();
       }
@@ -124,7 +124,7 @@ export class Mapping<T, R> {
       throw new MapError(this.#errors, this.#failedValues, all, this.#ofSource);
   }
 
-  get #hasRoom(): boolean {
+  #hasRoom(): boolean {
     const { limit, isOrdered } = this.#plan;
     const entries = this.#results?.length ?? 0;
     return isOrdered ? this.#calls < limit && entries < 2 * limit : this.#calls + entries < limit;
@@ -133,7 +133,7 @@ export class Mapping<T, R> {
   // For a receiver that takes results as fast as they come, one wake-up per result would cost more than the calls. So
   // while it has enough left, the next calls begin only once the microtasks have run.
   #wake(): void {
-    if (this.#waiting.empty || (this.#isReading && !this.#hasRoom)) return;
+    if (this.#waiting.empty || (this.#isReading && !this.#hasRoom())) return;
     const hasEnough =
       this.#isReading && !sched.simulated && (this.#results?.length ?? 0) > this.#plan.limit / 2;
     if (!hasEnough) this.#waiting.drain(ready);

@@ -70,7 +70,7 @@ export class Owner<Answer> {
       const event = await select({
         stopped: recv(ctx.done()),
         message: recv(ch.inbox),
-        proposal: this.#mayBeginBatch ? recv(ch.proposals) : null,
+        proposal: this.#mayBeginBatch() ? recv(ch.proposals) : null,
         yielded: this.#isYielding ? recv(ch.yielded) : null,
         cancelled: recv(ch.cancelled),
         request: recv(ch.requests),
@@ -136,7 +136,7 @@ export class Owner<Answer> {
     }
   }
 
-  get #mayBeginBatch(): boolean {
+  #mayBeginBatch(): boolean {
     return this.#first === null && !this.#isYielding && hasRoom(this.#raft);
   }
 

@@ -150,7 +150,7 @@ class Node<Answer> implements RaftNode<Answer> {
   propose(command: Uint8Array, cancel?: Cancel): Promise<Answer> {
     const result = this.#replyPool.get();
     const reply = this.#pendingReplies.add(result, outcomeUnknown, cancel);
-    const monitor = this.#monitorIfRunning;
+    const monitor = this.#monitorIfRunning();
     if (monitor === null) reply.reject(this.#notRunning());
     const proposal = this.#intake.proposalOf(command, reply);
     if (proposal !== null) monitor?.proposals.putNowait(proposal);
@@ -158,7 +158,7 @@ class Node<Answer> implements RaftNode<Answer> {
   }
 
   #noteCancelled(): void {
-    const monitor = this.#monitorIfRunning;
+    const monitor = this.#monitorIfRunning();
     if (monitor !== null && this.#cancellations.add(monitor.proposals.qsize()))
       monitor.turn(() => dropCancelled(monitor)).catch((error: unknown) => monitor.stop({ error }));
   }
@@ -214,12 +214,12 @@ class Node<Answer> implements RaftNode<Answer> {
   #running(cancel: Cancel | undefined): Monitor<Answer> {
     const signal = cancel === undefined ? undefined : signalOf(cancel);
     if (signal?.aborted) throw signal.reason;
-    const monitor = this.#monitorIfRunning;
+    const monitor = this.#monitorIfRunning();
     if (monitor === null) throw this.#notRunning();
     return monitor;
   }
 
-  get #monitorIfRunning(): Monitor<Answer> | null {
+  #monitorIfRunning(): Monitor<Answer> | null {
     return this.#state === "started" && this.#monitor?.stopping === false ? this.#monitor : null;
   }
 
