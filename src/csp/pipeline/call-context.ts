@@ -239,10 +239,12 @@ export class AttemptContext extends LooseContext {
     const isParent = cancel !== undefined && isContext(cancel);
     super(isParent ? cancel : background());
     this.isRunning = true;
-    this.#follow = () => {
+    // Not assigned directly; see "Hot paths" in docs/how-it-works.md.
+    const follow = () => {
       if (isParent) propagate(this);
       else if (cancel !== undefined) this.endWith(asContext("retry", cancel) as CancelContext);
     };
+    this.#follow = follow;
     if (this.endSource instanceof CancelContext) this.#follow();
     else if (cancel !== undefined) this.#signal = signalOf(cancel);
     this.#signal?.addEventListener("abort", this.#follow);

@@ -139,14 +139,14 @@ export class Mapping<T, R> {
     if (!hasEnough) this.#waiting.drain(ready);
     else if (!this.#isWakeDue) {
       this.#isWakeDue = true;
-      afterMicrotasks(this.#wakeLate);
+      afterMicrotasks(() => this.#wakeLate());
     }
   }
 
-  readonly #wakeLate = (): void => {
+  #wakeLate(): void {
     this.#isWakeDue = false;
     this.#waiting.drain(ready);
-  };
+  }
 
   // These two keep the values out of `run`, where the last one would stay alive while the source is quiet.
   #tryNext(): boolean {

@@ -30,7 +30,7 @@ import { chan } from "../chan.ts";
 import { type Chan, type RecvChan } from "../chan-types.ts";
 import type { Context } from "../context/index.ts";
 import { NotAFunctionError } from "../errors.ts";
-import { type Completion, goWithCompletion } from "./completion.ts";
+import { goWithCompletion } from "./completion.ts";
 import { GoexitCalledError } from "./errors.ts";
 import { FlightContext } from "./flight-context.ts";
 import { DOING, DOING_WITH_CONTEXT } from "./operations.ts";
@@ -169,13 +169,16 @@ export class Group<K = string, V = unknown> {
     const call = new Call<K, V>(this.#calls, key);
     this.#calls.set(key, call);
     if (caller === "doContext") call.ctx = new FlightContext(cancel);
-    goWithCompletion(fn, call.ctx === null ? [] : [call.ctx], call);
+    goWithCompletion(fn, call.ctx === null ? [] : [call.ctx], {
+      returned: (value) => call.returned(value),
+      threw: (error) => call.threw(error),
+    });
     return call;
   }
 }
 
 /** A call in flight. */
-class Call<K, V> implements Completion, WaitedOn {
+class Call<K, V> implements WaitedOn {
   shared = false;
   /** The context of the function, if it takes one. */
   ctx: FlightContext | null = null;
@@ -189,7 +192,7 @@ class Call<K, V> implements Completion, WaitedOn {
     this.#key = key;
   }
 
-  readonly returned = (value: unknown): void => {
+  returned(value: unknown): void {
     this.#remove();
     const { shared } = this;
     const flight: Flight<V> = { value: value as V, shared };
@@ -199,9 +202,9 @@ class Call<K, V> implements Completion, WaitedOn {
     });
     // Never blocks: each channel has room for its one result.
     for (const ch of this.channels) ch.trySend({ value: value as V, err: undefined, shared });
-  };
+  }
 
-  readonly threw = (error: unknown): void => {
+  threw(error: unknown): void {
     this.#remove();
     const { shared } = this;
     const isUnheard = this.waiters.empty && this.channels.length === 0;
@@ -211,7 +214,7 @@ class Call<K, V> implements Completion, WaitedOn {
     const err = error === GOEXIT ? new GoexitCalledError() : error;
     for (const ch of this.channels) ch.trySend({ value: undefined, err, shared });
     this.ctx?.cancelFlight();
-  };
+  }
 
   /** Called when the wait of a caller was cancelled. */
   left(): void {

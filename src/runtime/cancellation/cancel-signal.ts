@@ -141,10 +141,8 @@ class Follower extends CancelSignal {
   /** How often the last waiter has left, up to BUSY. At BUSY, the listener stays on the AbortSignal. */
   #ends = 0;
   #stopAwaiting: (() => void) | null = null;
-  readonly #onAbort = (): void => {
-    this.#stopAwaiting?.();
-    this.fire();
-  };
+  // Not an arrow function; see "Hot paths" in docs/how-it-works.md.
+  readonly #onAbort: () => void = this.#abort.bind(this);
 
   constructor(signal: AbortSignal) {
     super();
@@ -177,6 +175,11 @@ class Follower extends CancelSignal {
     this.#hasWaits = false;
     this.#stopAwaiting?.();
     if (this.#ends < BUSY) this.#leave();
+  }
+
+  #abort(): void {
+    this.#stopAwaiting?.();
+    this.fire();
   }
 
   #leave(): void {
