@@ -13,9 +13,9 @@
 import { cancellable } from "../../runtime/cancellation/cancel.ts";
 import { isThenable } from "../../runtime/goroutine.ts";
 import { type Operation, operation, type Parked } from "../../runtime/operation.ts";
+import { fail, park, ready, withinSlice } from "../../runtime/scheduler.ts";
 import { streamOpener } from "../../runtime/stream-iterators.ts";
 import { WaitQueue } from "../../runtime/waiter.ts";
-import { parkUntilSettled } from "../awaiting.ts";
 import { isChannel } from "../chan.ts";
 import type { Received, RecvChan } from "../chan-types.ts";
 import type { Context } from "../context/index.ts";
@@ -35,7 +35,7 @@ export type Source<T> = Iterable<T | PromiseLike<T>> | AsyncIterable<T>;
 export interface Reader<T> extends Input {
   /** Returns the next value if that is possible without waiting; otherwise undefined, and `next` waits for it. */
   tryNext(ctx: Context): Received<T> | undefined;
-  /** Waits for the next value. */
+  /** Waits for the next value. `ctx` must be the same in every call. */
   next(ctx: Context): Generator<Parked, Received<T>, unknown>;
 }
 
@@ -124,7 +124,7 @@ const END: Received<never> = { value: undefined, ok: false };
 class IteratorReader<T> implements Reader<T> {
   readonly #iterate: () => AnyIterator<T>;
   readonly #holdsResources: boolean;
-  readonly #waiting = new WaitQueue("await", { describe: () => "" });
+  #awaiting: Awaiting | null = null;
   #iterator: AnyIterator<T> | null = null;
   /** The promise of a pending `next()`; when the reader is closed, one that was abandoned. */
   #answer: PromiseLike<Step<T>> | null = null;
@@ -172,14 +172,10 @@ class IteratorReader<T> implements Reader<T> {
     return { value: yield* this.#await(promised, ctx), ok: true };
   }
 
-  // One queue serves all waits, since nothing is read after one was cancelled.
   #await<V>(promise: PromiseLike<V>, ctx: Context): Operation<V> {
     if (ctx.err() !== undefined) promise.then(undefined, () => {});
-    const perform = cancellable((g) => {
-      parkUntilSettled(g, this.#waiting, promise);
-      return false;
-    }, ctx);
-    return operation(perform);
+    this.#awaiting ??= repeatedAwaiting(ctx);
+    return this.#awaiting(promise);
   }
 
   #take({ value, done }: Step<T>): Received<T> | undefined {
@@ -202,4 +198,32 @@ class IteratorReader<T> implements Reader<T> {
     // An async generator returns only after its pending `next()`, which may never end.
     return this.#answer === null ? released : [];
   }
+}
+
+type Awaiting = <V>(promise: PromiseLike<V>) => Operation<V>;
+
+/**
+ * Returns a form of `awaiting` that reuses its operation, queue and callbacks. A late promise cannot end another wait,
+ * since no wait begins after `ctx` has cancelled one.
+ */
+function repeatedAwaiting(ctx: Context): Awaiting {
+  const waiting = new WaitQueue("await", { describe: () => "" });
+  let awaited: PromiseLike<unknown> | null = null;
+  const wake = () => waiting.drain(ready);
+  const onValue = (value: unknown) => {
+    if (waiting.first !== null) waiting.first.value = value;
+    withinSlice(wake);
+  };
+  const onError = (error: unknown) => withinSlice(() => waiting.drain((w) => fail(w, error)));
+  const perform = cancellable((g) => {
+    park(g, waiting);
+    Promise.resolve(awaited).then(onValue, onError);
+    awaited = null;
+    return false;
+  }, ctx);
+  const wait = operation<never>(perform);
+  return (promise) => {
+    awaited = promise;
+    return wait;
+  };
 }
