@@ -59,6 +59,13 @@ describe("values in abandoned channels are freed in time", { tags: "slow-platfor
   });
 });
 
+it("results die young, and a transfer does not load fetch", { tags: "slow-platform" }, async () => {
+  const { stdout } = await runProgram(new URL("./programs/costs.ts", import.meta.url));
+  const { promoted, hasFetch } = JSON.parse(stdout);
+  expect(promoted).toBeLessThan(0.2);
+  expect(hasFetch).toBe(false);
+});
+
 describe("an awaited send that finds shared memory full", () => {
   /** Returns a channel whose memory has no room for another `text`. */
   function fullChannel(text: string) {
