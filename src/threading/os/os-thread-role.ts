@@ -4,7 +4,7 @@
  *
  * Invariants:
  * - The outcome of the target is sent before its end is marked.
- * - The target runs in a Thread of the same name, ident and daemon status, which `currentThread()` returns.
+ * - The target runs in a Thread of the same name and ident, which `currentThread()` returns.
  *   Other Threads started there keep running after the target has ended.
  */
 
@@ -30,7 +30,6 @@ import "./shared-objects.ts";
 export interface Task {
   readonly name: string;
   readonly ident: number;
-  readonly daemon: boolean;
   readonly channels: CallChannels;
   /** The address of the counter that becomes 0 when the target has ended. */
   readonly end: number;
@@ -55,7 +54,7 @@ function run(task: Task): void {
 }
 
 async function runAsThread(
-  { name, ident, daemon }: Task,
+  { name, ident }: Task,
   fn: PortableFunction,
   args: unknown[],
   { returned, threw }: CallEnd,
@@ -73,7 +72,7 @@ async function runAsThread(
   onLoopEmpty(() => {
     if (!hasEnded) staysForTimeout();
   });
-  const thread = new Thread({ name, daemon, target });
+  const thread = new Thread({ name, target });
   thread.start();
   adoptIdent(activityOf(thread).id, ident);
   await thread.join();

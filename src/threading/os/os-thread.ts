@@ -25,7 +25,6 @@ import {
   locationOf,
   type Message,
   message,
-  newSlot,
   type Place,
   placeOf,
   READY,
@@ -36,6 +35,7 @@ import {
 import { RuntimeError, SystemExit } from "../errors.ts";
 import { callExcepthook } from "../excepthook.ts";
 import { reserveIdent, Thread, type ThreadOptions } from "../thread.ts";
+import { packArguments } from "./arguments.ts";
 import { startOsThread } from "./os-thread-role.ts";
 import { checkBootstrapped } from "./portable.ts";
 import { SharedEvent } from "./shared-event.ts";
@@ -83,8 +83,7 @@ export class OsThread<A extends readonly unknown[] = readonly unknown[]> extends
     if (this.ident !== undefined) throw new RuntimeError("threads can only be started once");
     checkBootstrapped(this.name);
     const { slots } = currentAgent();
-    const args = newSlot();
-    slots.putOrKeep([...(this.#args ?? [])], args, 0);
+    const args = packArguments(this.#args ?? []);
     try {
       this.#worker = new Worker(this, reserveIdent(this), this.#target, args, this.#ended);
     } catch (error) {
@@ -147,11 +146,8 @@ class Worker implements CallThreadListener {
     this.#ended = ended;
     this.#waiting = new WaitQueue("OsThread", thread);
     this.#worker = new CallThread(this.#agent, this, (channels, onEnd) =>
-      startOsThread(
-        { name, ident, daemon, channels, end: locationOf(ended).address },
-        name,
-        onEnd,
-        () => ended.set(),
+      startOsThread({ name, ident, channels, end: locationOf(ended).address }, name, onEnd, () =>
+        ended.set(),
       ),
     );
     this.#worker.post(message(RUN_NO_RESULT, 0, args, addressOf(this.#agent.heap, target)));

@@ -13,20 +13,14 @@
 import { Fifo } from "../../runtime/fifo.ts";
 import { nextNumber } from "../../runtime/live.ts";
 import { warnOfUnknown } from "../../runtime/options.ts";
-import {
-  cores,
-  currentAgent,
-  type HostEnd,
-  KeepAlive,
-  newSlot,
-  placeOf,
-} from "../../workers/index.ts";
+import { cores, currentAgent, type HostEnd, KeepAlive, placeOf } from "../../workers/index.ts";
 import { BrokenProcessPool, NotCallableError, RuntimeError, ValueError } from "../errors.ts";
 import { Event } from "../event.ts";
 import { atExit, notAtExit } from "../exit.ts";
 import { Executor, type ShutdownOptions } from "../futures/executor.ts";
 import { Future } from "../futures/future.ts";
 import { Thread } from "../thread.ts";
+import { packArguments } from "./arguments.ts";
 import { type Call, type Initializer, type PoolListener, PoolProcess } from "./pool-process.ts";
 import { checkBootstrapped } from "./portable.ts";
 
@@ -93,7 +87,7 @@ export class ProcessPoolExecutor<I extends readonly unknown[] = readonly []>
     this.#name = `ProcessPoolExecutor-${nextNumber("ProcessPoolExecutor") - 1}`;
     this.#initializer = {
       fn: initializer && placeOf(initializer),
-      args: () => packed(initargs ?? []),
+      args: () => packArguments(initargs ?? []),
     };
   }
 
@@ -115,7 +109,7 @@ export class ProcessPoolExecutor<I extends readonly unknown[] = readonly []>
     checkBootstrapped(this.#name);
     const place = placeOf(fn);
     const future = new Future<Awaited<R>>();
-    const call = { future, fn: place, args: packed(args) };
+    const call = { future, fn: place, args: packArguments(args) };
     this.#waiting.set(future, call);
     this.#line.push(future);
     future.addDoneCallback(this.#dropIfCancelled);
@@ -248,12 +242,6 @@ export class ProcessPoolExecutor<I extends readonly unknown[] = readonly []>
     this.#manager.start();
     atExit(this.#close);
   }
-}
-
-function packed(args: readonly unknown[]): Int32Array {
-  const slot = newSlot();
-  currentAgent().slots.putOrKeep([...args], slot, 0);
-  return slot;
 }
 
 function broken({ error }: HostEnd): BrokenProcessPool {

@@ -3,8 +3,6 @@
  * can receive any of them.
  */
 
-import "./local-objects.ts";
-
 export { SharedBarrier } from "./shared-barrier.ts";
 export { SharedCondition } from "./shared-condition.ts";
 export { SharedEvent } from "./shared-event.ts";

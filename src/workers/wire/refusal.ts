@@ -8,8 +8,6 @@
  *   its own objects: a MessagePort, a Blob, a CryptoKey, a SharedArrayBuffer.
  */
 
-import { describe } from "../../runtime/describe.ts";
-import { warnOnce } from "../../runtime/options.ts";
 import { CannotCrossError } from "../errors.ts";
 import { dryRun, isTransferable, tryCloning } from "../platform/cloning.ts";
 import { isShared } from "../platform/shared-memory.ts";
@@ -27,21 +25,6 @@ const adviceByClass = new Map<Class, string>();
 export function registerThreadLocal(local: Class, advice: string): void {
   threadLocalClasses.push(local);
   adviceByClass.set(local, advice);
-}
-
-/**
- * Registers a class whose copies are useless, since they lack its private state. They are not refused, because programs may
- * send an object that merely contains one.
- */
-export function warnWhenCopied(local: Class, advice: string): void {
-  adviceByClass.set(local, advice);
-}
-
-function warnIfUseless(value: object): void {
-  const advice = adviceFor(value);
-  if (advice === undefined || isThreadLocal(value)) return;
-  const text = `${describe(value)} arrives on another thread as a plain object without methods: ${advice}`;
-  warnOnce(text, "GOROUTINE_KIT_NOT_SHARED");
 }
 
 function adviceFor(value: object): string | undefined {
@@ -161,6 +144,11 @@ export type Category = "data" | "platform" | "refused";
 /** The prototypes of the objects that count as data. */
 const dataPrototypes = new WeakSet<object>();
 
+/** Reports whether `value`, an instance of a class that has just been packed, was copied as plain data. */
+export function wasCopiedAsData(value: object): boolean {
+  return dataPrototypes.has(Object.getPrototypeOf(value));
+}
+
 /** Classifies an object that has no tag of its own in tags.ts. `transferList` is that of the whole value. */
 export function categoryOf(value: object, transferList: readonly object[]): Category {
   if (Array.isArray(value)) return "data";
@@ -173,9 +161,7 @@ export function categoryOf(value: object, transferList: readonly object[]): Cate
   // Cache only "data" by prototype, since the other categories can differ within a class. Node copies one Blob, and
   // refuses the next if that is backed by a file.
   const category = isOrdinary(value) ? "data" : classifyByCloning(value, transferList);
-  if (category !== "data") return category;
-  dataPrototypes.add(prototype);
-  warnIfUseless(value);
+  if (category === "data") dataPrototypes.add(prototype);
   return category;
 }
 

@@ -88,7 +88,7 @@ describe.each([
     await thread.join();
   });
 
-  it("knows its ident and daemon status, and starts threads with other idents", {
+  it("knows its ident, and starts threads with other idents", {
     tags: "slow-platform",
   }, async () => {
     const idents: unknown[] = [getIdent()];
@@ -97,7 +97,12 @@ describe.each([
       const thread = new Kind({ target: targets.reportIdents, args: [queue], daemon });
       thread.start();
       await thread.join();
-      expect(queue.getNowait()).toEqual([thread.ident, thread.ident, daemon]);
+      // If the target of an OsThread were a daemon, so would be the threads that it starts, which would end with it.
+      expect(queue.getNowait()).toEqual([
+        thread.ident,
+        thread.ident,
+        daemon && !(thread instanceof OsThread),
+      ]);
       idents.push(thread.ident, queue.getNowait());
     }
     expect(new Set(idents).size).toBe(5);

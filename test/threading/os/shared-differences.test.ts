@@ -2,6 +2,7 @@
 
 import { expect, it, onTestFinished, vi } from "vitest";
 import { Condition, Lock, RLock, withLock } from "../../../src/threading/index.ts";
+import { packArguments } from "../../../src/threading/os/arguments.ts";
 import {
   SharedBarrier,
   SharedCondition,
@@ -57,14 +58,13 @@ it.each([
   "Queue",
   "RLock",
   "Semaphore",
-] as const)("a value that contains a %s is sent, with one warning", (name) => {
+] as const)("a %s causes one warning as an argument, but none inside one", (name) => {
   const warn = vi.spyOn(process, "emitWarning").mockReturnValue();
   onTestFinished(() => warn.mockRestore());
-  const queue = new SharedQueue<unknown>();
-  for (const id of [1, 2]) {
-    queue.putNowait({ id, inner: Reflect.construct(local[name], name === "Barrier" ? [1] : []) });
-    expect(queue.getNowait()).toMatchObject({ id });
-  }
+  const inner = Reflect.construct(local[name], name === "Barrier" ? [1] : []);
+  packArguments([{ id: 1, inner }]);
+  expect(warn).not.toHaveBeenCalled();
+  packArguments([1, inner, inner]);
   expect(warn.mock.calls.map(([text]) => text)).toEqual([
     expect.stringContaining(`use Shared${name} from`),
   ]);
