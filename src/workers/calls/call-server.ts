@@ -82,6 +82,11 @@ export class CallServer {
   #isBeginning = false;
   /** True while a claimed call waits for its arguments. */
   #isArriving = false;
+  /**
+   * The number of unfinished imports that were requested before the first call. No call begins meanwhile, or the pool could
+   * not tell the goroutines of a module from those of a call, and would wait for them before it ends the thread.
+   */
+  #warmUps = 0;
   #inProgress = 0;
 
   constructor(agent: Agent, { answers, tickets }: CallChannels, runner: Runner) {
@@ -129,7 +134,7 @@ export class CallServer {
     this.#inProgress++;
     const fn = this.#functions.get(taken.fn);
     const searching = this.#searching.get(taken.fn);
-    const isBusy = this.#isBeginning || this.#isArriving;
+    const isBusy = this.#isBeginning || this.#isArriving || this.#warmUps > 0;
     if (fn !== undefined && !isBusy && this.#agent.thread.blockedIn === null)
       this.#begin(taken, fn);
     else if (fn !== undefined) this.#makeReady([taken], fn);
@@ -140,16 +145,21 @@ export class CallServer {
   #search(address: number, calls: Message[]): void {
     this.#searching.set(address, calls);
     this.#noteLoading();
+    const isWarmUp = calls[0]?.kind === IMPORT && this.#tickets?.hasClaimed === false;
+    if (isWarmUp) this.#warmUps++;
+    const endSearch = (): void => {
+      this.#searching.delete(address);
+      this.#noteLoading();
+      if (isWarmUp && --this.#warmUps === 0 && !this.#isBeginning) this.#beginLater();
+    };
     this.#runner.find(placeAt(this.#agent.heap, address)).then(
       (fn) => {
-        this.#searching.delete(address);
-        this.#noteLoading();
+        endSearch();
         this.#functions.set(address, fn);
         this.#makeReady(calls, fn);
       },
       (error: unknown) => {
-        this.#searching.delete(address);
-        this.#noteLoading();
+        endSearch();
         for (const { call, body } of calls.filter((each) => this.#claim(each))) {
           this.#agent.slots.discard(body as Int32Array, 0);
           this.#threw(call, error);
@@ -176,7 +186,7 @@ export class CallServer {
 
   readonly #beginReady = (): void => {
     this.#isBeginning = false;
-    const next = this.#isArriving ? undefined : this.#ready.shift();
+    const next = this.#isArriving || this.#warmUps > 0 ? undefined : this.#ready.shift();
     if (next === undefined) return;
     this.#begin(next.call, next.fn);
     this.#beginLater();

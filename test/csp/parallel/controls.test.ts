@@ -18,6 +18,7 @@ import { runProgram } from "../../run-program.ts";
 import { inspect, leak, type Setup, useControls, versions } from "./control-functions.ts";
 import { unimportable } from "./failing-module.ts";
 import { act, startEcho, stay } from "./scheduling-functions.ts";
+import { slowToImport } from "./slow-module.ts";
 
 const SLOW = { tags: "slow-platform" };
 const never = new AbortController().signal;
@@ -188,6 +189,16 @@ describe("warmUp", () => {
     await inspect.warmUp();
     expect(await inspect()).toMatchObject({ calls: 1 });
     expect(started).toBe(2);
+  });
+
+  it("does not take a slow module's goroutine for one of an early call", SLOW, async () => {
+    await Promise.all([versions.warmUp(), slowToImport.warmUp()]);
+    await recycleWorkers();
+    const running = versions();
+    await running.next();
+    await slowToImport();
+    await running.return(undefined);
+    await expect(recycleWorkers()).resolves.toBeUndefined();
   });
 
   it("replaces workers that are terminated or recycled, until shutdown", SLOW, async () => {

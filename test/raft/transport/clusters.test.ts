@@ -115,6 +115,7 @@ describe("a node without a leader", () => {
     const [node] = await Promise.all([start(1, own), start(2, other)]);
     own.setPeer(2, other.address);
     await errorOf(node).toContain("node 2 has not connected back");
+    expect(other.whyUnreachable(1)).toContain(`unreachable at 127.0.0.1:${port}`);
   });
 
   it("gives the plain error if a wrapper cannot ask its transport", async () => {
@@ -131,7 +132,7 @@ describe("a node without a leader", () => {
 
   it("does not warn of the address of a former member", async () => {
     const warnings = watchWarnings();
-    const left = vi.fn();
+    const left = vi.fn<() => void>();
     const [own, other] = [
       tcp(1),
       new TcpTransport({ id: 2, cluster: "bank", listen: at(), observer: { left } }),
