@@ -32,7 +32,7 @@ import { CapacityError, MAX_CAPACITY } from "../errors.ts";
 import { type Overflow, OverflowError, OverflowPolicyError } from "../overflow.ts";
 import { Cancellation } from "./cancelling.ts";
 import { IdlePoint } from "./idle-point.ts";
-import { type Reader, readerOf, type Source } from "./source.ts";
+import { type Reader, readerOf, type Source, waitForNext } from "./source.ts";
 import { Stream } from "./stream.ts";
 import { type Publisher, Subscription } from "./subscription.ts";
 
@@ -245,7 +245,7 @@ class Hub<T> implements Publisher<T> {
   // A generator of its own, so that nothing keeps the last value alive while the source is quiet.
   *#passOn(ctx: Context): Generator<Parked, boolean, unknown> {
     countCall();
-    const next = this.#reader.tryNext(ctx) ?? (yield* this.#reader.next(ctx));
+    const next = this.#reader.tryNext(ctx) ?? (yield* waitForNext(this.#reader, ctx));
     if (!next.ok || this.#hasEnded) return false;
     for (const subscription of this.#subscriptions) this.#offer(subscription, next.value);
     if (this.#deliversBursts) this.#idlePoint.expect();

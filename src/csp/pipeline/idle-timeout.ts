@@ -13,7 +13,7 @@ import { type Context, withCancel } from "../context/index.ts";
 import { checkDuration } from "../time/duration.ts";
 import { Cancellation } from "./cancelling.ts";
 import { IdleTimeoutError } from "./errors.ts";
-import { type Reader, readerOf, type Source } from "./source.ts";
+import { type Reader, readerOf, type Source, waitForNext } from "./source.ts";
 import { type Output, Stream } from "./stream.ts";
 
 /**
@@ -69,7 +69,7 @@ function* passOnInTime<T>(
       timer = startTimer(timeoutMs / 2, onSilence);
     });
     try {
-      next = yield* reader.next(ctx);
+      next = yield* waitForNext(reader, ctx);
     } finally {
       timer.stop();
     }

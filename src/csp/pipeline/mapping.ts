@@ -108,7 +108,10 @@ export class Mapping<T, R> {
       while (this.#isReading) {
         if (!this.#hasRoom()) yield* change;
         else if (this.#tryNext()) yield* counted;
-        else yield* this.#next();
+        else {
+          do yield* this.#plan.reader.wait(this.#contexts.all);
+          while (!this.#tryAfterWait());
+        }
       }
     } catch (error) {
       this.#isReading = false;
@@ -155,8 +158,10 @@ export class Mapping<T, R> {
     return next !== undefined;
   }
 
-  *#next(): Generator<Parked, void, unknown> {
-    this.#call(yield* this.#plan.reader.next(this.#contexts.all));
+  #tryAfterWait(): boolean {
+    const next = this.#plan.reader.afterWait();
+    if (next !== undefined) this.#call(next);
+    return next !== undefined;
   }
 
   #call({ value, ok }: Received<T>): void {

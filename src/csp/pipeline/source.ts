@@ -33,10 +33,24 @@ export type Source<T> = Iterable<T | PromiseLike<T>> | AsyncIterable<T>;
  * the error of `ctx` once that has ended.
  */
 export interface Reader<T> extends Input {
-  /** Returns the next value if that is possible without waiting; otherwise undefined, and `next` waits for it. */
+  /** Returns the next value if that is possible without waiting; otherwise undefined, and the caller must `wait`. */
   tryNext(ctx: Context): Received<T> | undefined;
-  /** Waits for the next value. `ctx` must be the same in every call. */
-  next(ctx: Context): Generator<Parked, Received<T>, unknown>;
+  /** Waits for the source. `ctx` must be the same in every call. */
+  wait(ctx: Context): Iterable<Parked>;
+  /** Returns the value that `wait` got, or undefined if that is a promise, which takes another wait. */
+  afterWait(): Received<T> | undefined;
+}
+
+/** Waits for the value that `tryNext` could not return. */
+export function* waitForNext<T>(
+  reader: Reader<T>,
+  ctx: Context,
+): Generator<Parked, Received<T>, unknown> {
+  for (;;) {
+    yield* reader.wait(ctx);
+    const next = reader.afterWait();
+    if (next !== undefined) return next;
+  }
 }
 
 /**
@@ -76,7 +90,7 @@ export function* passOn<T>(
   out: Output<T>,
   ctx: Context,
 ): Generator<Parked, boolean, unknown> {
-  const next = reader.tryNext(ctx) ?? (yield* reader.next(ctx));
+  const next = reader.tryNext(ctx) ?? (yield* waitForNext(reader, ctx));
   if (next.ok) yield* out.emit(next.value);
   return next.ok;
 }
@@ -87,6 +101,7 @@ function isReceived<T>(source: Source<T>): source is RecvChan<T> {
 
 class ChannelReader<T> implements Reader<T> {
   readonly #channel: RecvChan<T>;
+  #received: Received<T> | undefined;
 
   constructor(channel: RecvChan<T>) {
     this.#channel = channel;
@@ -97,8 +112,14 @@ class ChannelReader<T> implements Reader<T> {
     return this.#channel.tryRecvOk();
   }
 
-  *next(ctx: Context): Generator<Parked, Received<T>, unknown> {
-    return this.tryNext(ctx) ?? (yield* recvOk(this.#channel, ctx));
+  *wait(ctx: Context): Generator<Parked, void, unknown> {
+    this.#received = this.tryNext(ctx) ?? (yield* recvOk(this.#channel, ctx));
+  }
+
+  afterWait(): Received<T> | undefined {
+    const received = this.#received;
+    this.#received = undefined;
+    return received;
   }
 
   close(): Iterable<Parked> {
@@ -124,12 +145,14 @@ const END: Received<never> = { value: undefined, ok: false };
 class IteratorReader<T> implements Reader<T> {
   readonly #iterate: () => AnyIterator<T>;
   readonly #holdsResources: boolean;
-  #awaiting: Awaiting | null = null;
+  #wait: Operation<void> | null = null;
   #iterator: AnyIterator<T> | null = null;
   /** The promise of a pending `next()`; when the reader is closed, one that was abandoned. */
   #answer: PromiseLike<Step<T>> | null = null;
   /** A value that is a promise, not awaited yet. */
   #promised: PromiseLike<T> | null = null;
+  /** The value of one of these two, from the end of a wait until `afterWait`. */
+  #settled: unknown = null;
   #open = true;
 
   /** @param holdsResources whether the source must be released even if it was never read. */
@@ -154,28 +177,44 @@ class IteratorReader<T> implements Reader<T> {
     return undefined;
   }
 
-  *next(ctx: Context): Generator<Parked, Received<T>, unknown> {
-    let received = this.#answer === null && this.#promised === null ? this.tryNext(ctx) : undefined;
-    if (this.#answer !== null) {
-      try {
-        const step = yield* this.#await(this.#answer, ctx);
-        this.#answer = null;
-        received = this.#take(step);
-      } catch (error) {
-        if (error !== ctx.err()) this.#open = false;
-        throw error;
-      }
-    }
-    if (received !== undefined) return received;
-    const promised = this.#promised as PromiseLike<T>;
-    this.#promised = null;
-    return { value: yield* this.#await(promised, ctx), ok: true };
+  wait(ctx: Context): Iterable<Parked> {
+    if (ctx.err() !== undefined) (this.#answer ?? this.#promised)?.then(undefined, () => {});
+    this.#wait ??= this.#newWait(ctx);
+    return this.#wait;
   }
 
-  #await<V>(promise: PromiseLike<V>, ctx: Context): Operation<V> {
-    if (ctx.err() !== undefined) promise.then(undefined, () => {});
-    this.#awaiting ??= repeatedAwaiting(ctx);
-    return this.#awaiting(promise);
+  // One operation serves all waits. A late promise cannot end the wrong one, since none begins after a cancelled one.
+  #newWait(ctx: Context): Operation<void> {
+    const waiting = new WaitQueue("await", { describe: () => "" });
+    const wake = () => waiting.drain(ready);
+    const onValue = (value: unknown) => {
+      if (!waiting.empty) this.#settled = value;
+      withinSlice(wake);
+    };
+    const onError = (error: unknown) =>
+      withinSlice(() => {
+        if (this.#answer !== null && !waiting.empty) this.#open = false;
+        waiting.drain((w) => fail(w, error));
+      });
+    const perform = cancellable((g) => {
+      park(g, waiting);
+      Promise.resolve(this.#answer ?? this.#promised).then(onValue, onError);
+      return false;
+    }, ctx);
+    return operation(perform);
+  }
+
+  afterWait(): Received<T> | undefined {
+    const settled = this.#settled;
+    const isStep = this.#answer !== null;
+    this.#settled = this.#answer = this.#promised = null;
+    if (!isStep) return { value: settled as T, ok: true };
+    try {
+      return this.#take(settled as Step<T>);
+    } catch (error) {
+      this.#open = false;
+      throw error;
+    }
   }
 
   #take({ value, done }: Step<T>): Received<T> | undefined {
@@ -198,32 +237,4 @@ class IteratorReader<T> implements Reader<T> {
     // An async generator returns only after its pending `next()`, which may never end.
     return this.#answer === null ? released : [];
   }
-}
-
-type Awaiting = <V>(promise: PromiseLike<V>) => Operation<V>;
-
-/**
- * Returns a form of `awaiting` that reuses its operation, queue and callbacks. A late promise cannot end another wait,
- * since no wait begins after `ctx` has cancelled one.
- */
-function repeatedAwaiting(ctx: Context): Awaiting {
-  const waiting = new WaitQueue("await", { describe: () => "" });
-  let awaited: PromiseLike<unknown> | null = null;
-  const wake = () => waiting.drain(ready);
-  const onValue = (value: unknown) => {
-    if (waiting.first !== null) waiting.first.value = value;
-    withinSlice(wake);
-  };
-  const onError = (error: unknown) => withinSlice(() => waiting.drain((w) => fail(w, error)));
-  const perform = cancellable((g) => {
-    park(g, waiting);
-    Promise.resolve(awaited).then(onValue, onError);
-    awaited = null;
-    return false;
-  }, ctx);
-  const wait = operation<never>(perform);
-  return (promise) => {
-    awaited = promise;
-    return wait;
-  };
 }
