@@ -7,7 +7,6 @@ import {
   SharedBarrier,
   SharedCondition,
   SharedLock,
-  SharedQueue,
   SharedRLock,
 } from "../../../src/threading/os/index.ts";
 import { Bunch } from "../bunch.ts";
