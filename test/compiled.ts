@@ -24,7 +24,7 @@ const folders = [
   "src",
   "test/runtime/platform-internals",
   "test/csp/parallel",
-  "test/raft/processes",
+  "test/raft/processes/programs",
   "test/threading",
   "test/workers",
 ];

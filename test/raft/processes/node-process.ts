@@ -14,7 +14,7 @@ const store = [
   "raft",
   "serve",
 ];
-const registers = compiledProgram(new URL("register-node.ts", import.meta.url));
+const registers = compiledProgram(new URL("programs/register-node.ts", import.meta.url));
 const fullDisk = new URL("full-disk.mjs", import.meta.url).href;
 
 /** Windows can only kill another process. It cannot suspend it or ask it to stop. */

@@ -5,12 +5,12 @@ import { once } from "node:events";
 import { createServer } from "node:http";
 import { buffer } from "node:stream/consumers";
 import { parseArgs } from "node:util";
-import { newNode as newGoroutineNode } from "../../../src/raft/csp/index.ts";
-import { configurationOf } from "../../../src/raft/node/index.ts";
-import { Registers } from "../../../src/raft/simulation/registers.ts";
-import { DiskStorage, nodeDirectory } from "../../../src/raft/storage/index.ts";
-import { newNode as newThreadNode } from "../../../src/raft/threads/index.ts";
-import { type Address, parseAddress, TcpTransport } from "../../../src/raft/transport/index.ts";
+import { newNode as newGoroutineNode } from "../../../../src/raft/csp/index.ts";
+import { configurationOf } from "../../../../src/raft/node/index.ts";
+import { Registers } from "../../../../src/raft/simulation/registers.ts";
+import { DiskStorage, nodeDirectory } from "../../../../src/raft/storage/index.ts";
+import { newNode as newThreadNode } from "../../../../src/raft/threads/index.ts";
+import { type Address, parseAddress, TcpTransport } from "../../../../src/raft/transport/index.ts";
 
 const names = [
   "id",
