@@ -36,6 +36,7 @@ export const LOCK_SPINS = 16;
 // Longer than a lock is usually held, so the owner can work undisturbed, perhaps several times in a row.
 const SHORTEST_PAUSE_MS = 0.0005;
 const LONGEST_PAUSE_MS = 0.002;
+const MAX_CLOCK_READS_PER_MS = 100_000;
 
 /** The interval at which a sleeping thread checks whether the owner of the lock has died. */
 const PROBE_MS = 100;
@@ -134,7 +135,8 @@ function lockContended(
  */
 export function pause(ms: number): void {
   const end = performance.now() + ms;
-  while (performance.now() < end);
+  // The count ends the pause if a test has stopped the clock.
+  for (let reads = ms * MAX_CLOCK_READS_PER_MS; reads > 0 && performance.now() < end; reads--);
 }
 
 /** Releases the lock at `at`, which the caller must hold. */
