@@ -340,9 +340,11 @@ describe("after the death of a thread", { tags: "slow-platform" }, () => {
         const guard = i % 2 === 0 ? await mutex.lock() : await sem.acquire(2);
         guard[Symbol.dispose]();
       });
+      // A wait can reject before the shutdown has finished.
+      const settled = Promise.allSettled(waits);
       await shutdown();
       expect(await Promise.all(calls)).toEqual(Array(3).fill("ShutdownError"));
-      for (const result of await Promise.allSettled(waits)) {
+      for (const result of await settled) {
         // The object is unusable if a worker held its internal lock.
         if (result.status === "rejected") expect(result.reason).toBeInstanceOf(WorkerDiedError);
       }
