@@ -9,7 +9,7 @@ import { git } from "../../src/tools/benchmark/results.ts";
 import { readText } from "../../src/tools/root.ts";
 import { runCaptured } from "../run-captured.ts";
 import { folderWith } from "../temporary-folder.ts";
-import { parseCsv } from "./made-up.ts";
+import { parseCsv } from "./synthetic-run.ts";
 
 afterEach(() => void vi.unstubAllEnvs());
 

@@ -9,7 +9,7 @@ import { runCaptured } from "../run-captured.ts";
 import { folderWith } from "../temporary-folder.ts";
 import { copyOf, siteOf, useToolchain, verdictOf } from "../tools/checker/programs.ts";
 import { CORRECT } from "../tools/checker/variants.ts";
-import { parseCsv } from "./made-up.ts";
+import { parseCsv } from "./synthetic-run.ts";
 
 const PROGRAMS = [
   ...CORRECT,

@@ -10,7 +10,7 @@ import { toLatex, toMarkdown } from "../../src/tools/benchmark/report/exports.ts
 import { Findings } from "../../src/tools/benchmark/report/findings.ts";
 import type { Machine } from "../../src/tools/benchmark/results.ts";
 import { folderWith } from "../temporary-folder.ts";
-import { madeUp, parseCsv, raft } from "./made-up.ts";
+import { parseCsv, raft, syntheticRun } from "./synthetic-run.ts";
 
 function on(machine: Partial<Machine>, { results, suite, presentation }: Findings): Findings {
   const changed = { ...results.machine, cores: 8, canPin: true, ...machine };
@@ -27,7 +27,7 @@ function published(name: string, row = ""): Findings {
 }
 
 it("the terminal, the page, its charts and each export say that a Raft ran on one core", async () => {
-  const run = await madeUp(await raft());
+  const run = await syntheticRun(await raft());
   expect(run.findings.cores).toMatch(/^Each program/);
   expect(run.screen).toContain(run.findings.cores);
   const report = [on({}, run.findings)];
@@ -45,7 +45,7 @@ it("the terminal, the page, its charts and each export say that a Raft ran on on
 });
 
 it("a log on disk gets all cores, for the threads that write it", async () => {
-  const { findings } = await madeUp(await raft({ disk: true, only: "throughput" }));
+  const { findings } = await syntheticRun(await raft({ disk: true, only: "throughput" }));
   expect(on({}, findings).cores).toBe("Each program could use all 8 cores.");
 });
 

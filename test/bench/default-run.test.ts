@@ -1,4 +1,4 @@
-/** The plan of `npm start`, followed on a virtual clock, with made-up samples. */
+/** The plan of `npm start`, followed on a virtual clock, with synthetic samples. */
 
 import { describe, expect, it } from "vitest";
 import { BUDGET_MS, LIMIT_MS, START } from "../../bench/presets.ts";
@@ -72,7 +72,7 @@ describe("the default run", () => {
     ["commit-throughput-disk", "event-loop"],
     ["commit-throughput-workers", "worker-threads"],
     ["commit-latency", "event-loop"],
-  ])("compares the twins in %s", async (name, substrate) => {
+  ])("compares the two Rafts in %s", async (name, substrate) => {
     const row = (await runAt(1)).rows.find(({ id }) => id === `raft/${name}`);
     expect(row?.answers[0]).toMatchObject({
       one: `csp-${substrate}`,

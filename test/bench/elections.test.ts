@@ -15,7 +15,7 @@ import { newNode } from "../../src/raft/csp/index.ts";
 import { answeredRow } from "../../src/tools/benchmark/report/answers.ts";
 import type { RowPlan } from "../../src/tools/benchmark/row.ts";
 import { readSettings } from "../../src/tools/cli/compare/settings.ts";
-import type { NewNode } from "../raft/twins.ts";
+import type { NewNode } from "../raft/both-rafts.ts";
 
 const usual: Conditions = { minMs: 150, maxMs: 300, delayMs: 0.2, syncMs: 4.5, preVote: false };
 const planOf = (lists: Record<string, string>) =>

@@ -22,7 +22,7 @@ import type { MeasureRound } from "../../src/tools/benchmark/row.ts";
 import { workOf } from "../../src/tools/benchmark/work.ts";
 import { folderWith } from "../temporary-folder.ts";
 import { runSuites } from "../tools/benchmark/suites.ts";
-import { costing, GOROUTINES, type Invent, madeUp, parseCsv, raft } from "./made-up.ts";
+import { costing, GOROUTINES, type Invent, parseCsv, raft, syntheticRun } from "./synthetic-run.ts";
 
 afterEach(() => void vi.unstubAllEnvs());
 
@@ -40,7 +40,7 @@ const LINE: CommitsLine = {
 
 describe("the CSV file", () => {
   it("has each figure in its unit, and each interval from low to high", async () => {
-    const { findings } = await madeUp(
+    const { findings } = await syntheticRun(
       await raft({ only: "throughput" }),
       ({ unit }, { name }, round) =>
         ofCommits(
@@ -123,7 +123,7 @@ describe("an open-loop load", () => {
   };
 
   it("shows the offered and achieved rates, and gives a saturated cluster no ratio", async () => {
-    const { findings, screen } = await madeUp(await raft({ rate: "1000,50k" }), loaded);
+    const { findings, screen } = await syntheticRun(await raft({ rate: "1000,50k" }), loaded);
     expect(screen).toMatch(
       /p99 latency \(wall time\)\n +1,000\/s +2.5 ms +2.5 ms +1.00x.*\n +50,000\/s +2.5 ms +2.5 ms +saturated/,
     );
@@ -141,7 +141,7 @@ describe("an open-loop load", () => {
   });
 
   it("shows the floor, and has no winner within it", async () => {
-    const { findings, screen } = await madeUp(
+    const { findings, screen } = await syntheticRun(
       await raft({ rate: "1000" }),
       ({ metric }, { name }) => {
         const latencyUs = LINE.latencyUs.map((us) => (name === GOROUTINES ? 1.2 * us : us));
@@ -186,7 +186,7 @@ describe("an open-loop load", () => {
 });
 
 it("a size ratio is above 1 for the larger program", async () => {
-  const { findings, screen } = await madeUp(
+  const { findings, screen } = await syntheticRun(
     await raft({ only: "idle-memory" }),
     costing({ [GOROUTINES]: [1.5] }),
   );
@@ -201,7 +201,7 @@ describe("the origin of a result", () => {
       ...(await raft({ delay: "1,50ms", nodes: "3,5", only: "failover" })),
       command,
     };
-    const { findings } = await madeUp(session, (row, ...rest) => ({
+    const { findings } = await syntheticRun(session, (row, ...rest) => ({
       ...costing()(row, ...rest),
       derived: [workOf("election timeout", row.parameters?.["delayMs"] === 1 ? 150 : 500, "ms")],
     }));
@@ -248,7 +248,7 @@ describe("the origin of a result", () => {
 describe("a chart", () => {
   async function linesOf(options: Record<string, string>) {
     const [chart] = chartsOf(
-      runDocument([(await madeUp(await raft({ ...options, only: "throughput" }))).findings]),
+      runDocument([(await syntheticRun(await raft({ ...options, only: "throughput" }))).findings]),
     );
     return [
       ...parseHTML(chart?.svg ?? "").document.querySelectorAll("g[stroke-linejoin][fill=none]"),
@@ -321,7 +321,7 @@ it.skipIf(spawnSync("pdflatex", ["--version"]).error !== undefined).each([10, 12
     ];
     const report = [...savedReport("site/reference-run.json", {})];
     for (const session of sessions)
-      report.push((await madeUp(session, costing({ [GOROUTINES]: [0.7] }))).findings);
+      report.push((await syntheticRun(session, costing({ [GOROUTINES]: [0.7] }))).findings);
     const cwd = folderWith({
       "paper.tex": `\\documentclass[${points}pt]{article}\\begin{document}\n${toLatex(report)}\\end{document}`,
     });

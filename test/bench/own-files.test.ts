@@ -1,4 +1,4 @@
-// The tables and baselines of a reader's own Rafts, from made-up measurements.
+// The tables and baselines of a reader's own Rafts, from synthetic measurements.
 
 import { join } from "node:path";
 import { expect, it } from "vitest";
@@ -7,7 +7,7 @@ import { runComparison } from "../../src/tools/benchmark/comparison.ts";
 import { toCsv } from "../../src/tools/benchmark/report/csv.ts";
 import type { MeasureRound } from "../../src/tools/benchmark/row.ts";
 import { folderWith } from "../temporary-folder.ts";
-import { costing, madeUp, parseCsv } from "./made-up.ts";
+import { costing, parseCsv, syntheticRun } from "./synthetic-run.ts";
 
 function session(names: readonly string[], options = {}) {
   const folder = folderWith(Object.fromEntries(names.map((name) => [name, ""])));
@@ -18,7 +18,7 @@ function session(names: readonly string[], options = {}) {
 }
 
 async function savedRun(names: readonly string[]): Promise<string> {
-  const { findings } = await madeUp(await session(names), costing({ yours: [2] }));
+  const { findings } = await syntheticRun(await session(names), costing({ yours: [2] }));
   return join(folderWith({ "run.json": JSON.stringify(findings.results) }), "run.json");
 }
 
@@ -28,10 +28,13 @@ it.each([
 ])(
   "with %j, wall time comes first, and the CSV's throughput has its usual clock",
   async (options, exported) => {
-    const { screen, findings } = await madeUp(await session(["a.ts"], options), (row, ...rest) => ({
-      ...costing()(row, ...rest),
-      samples: [row.clock === "wall" ? 320 : 45_000],
-    }));
+    const { screen, findings } = await syntheticRun(
+      await session(["a.ts"], options),
+      (row, ...rest) => ({
+        ...costing()(row, ...rest),
+        samples: [row.clock === "wall" ? 320 : 45_000],
+      }),
+    );
     expect(screen).toMatch(/Throughput \(wall.* 320\/s.*\nThroughput \(CPU.* 45,000\/s/);
     const own = parseCsv(toCsv([findings])).filter(({ program }) => program === "a.ts");
     expect(own.map(({ metric, clock }) => `${metric} ${clock}`)).toEqual(exported);
@@ -50,7 +53,7 @@ it("--lang adds examples, and files of one name are told apart by their paths", 
 });
 
 it("an earlier file keeps its own name as a baseline", async () => {
-  const { screen, findings } = await madeUp(
+  const { screen, findings } = await syntheticRun(
     await session(["new.ts"], { against: await savedRun(["old.ts"]) }),
   );
   expect(screen).toContain("new.ts against old.ts");
@@ -61,7 +64,7 @@ it("an earlier file keeps its own name as a baseline", async () => {
 });
 
 it("several files find their baselines by name, in any order", async () => {
-  const { findings } = await madeUp(
+  const { findings } = await syntheticRun(
     await session(["c.ts", "b.ts", "a.ts"], { against: await savedRun(["a.ts", "b.ts"]) }),
   );
   expect(
@@ -78,7 +81,9 @@ it.each([
   "with --style %s, the outputs name the %s example, whatever the file imports",
   async (style, word, title) => {
     const folder = folderWith({ "a.ts": 'import { Lock } from "goroutine-kit/threading";' });
-    const { screen, findings } = await madeUp(await sessionOf([join(folder, "a.ts")], { style }));
+    const { screen, findings } = await syntheticRun(
+      await sessionOf([join(folder, "a.ts")], { style }),
+    );
     expect(findings.suite.title).toContain(`(${word} style)`);
     expect(screen).toMatch(new RegExp(`your Raft +${word} style`));
     expect(parseCsv(toCsv([findings]))[0]).toMatchObject({ baseline: title });

@@ -7,7 +7,7 @@ import { expect, it } from "vitest";
 import { BENCH_DIST } from "../../bench/build.ts";
 import { ROOT, readText } from "../../src/tools/root.ts";
 import { folderWith } from "../temporary-folder.ts";
-import { parseCsv } from "./made-up.ts";
+import { parseCsv } from "./synthetic-run.ts";
 
 it("one file and one line add a suite, which checks its answers", { timeout: 240_000 }, () => {
   const cwd = folderWith({});

@@ -1,4 +1,4 @@
-// The tables, exports, charts and baselines of `npm run bench`, from made-up measurements.
+// The tables, exports, charts and baselines of `npm run bench`, from synthetic measurements.
 
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
@@ -25,7 +25,7 @@ import { selectRows } from "../../src/tools/cli/compare/selection.ts";
 import type { Session } from "../../src/tools/cli/compare/session.ts";
 import { readSettings } from "../../src/tools/cli/compare/settings.ts";
 import { folderWith } from "../temporary-folder.ts";
-import { costing, GOROUTINES, madeUp, parseCsv, raft } from "./made-up.ts";
+import { costing, GOROUTINES, parseCsv, raft, syntheticRun } from "./synthetic-run.ts";
 
 /** A session that does not depend on what is installed. */
 function planned(suite: Suite, lists: Record<string, string> = {}): Session {
@@ -36,12 +36,12 @@ function planned(suite: Suite, lists: Record<string, string> = {}): Session {
   };
 }
 
-const twins = SUITES[0] as Suite;
+const raftSuite = SUITES[0] as Suite;
 const verdictsOf = (findings: Findings) => tablesOf(findings)[0]?.rows.map((cells) => cells.at(-1));
 
 describe("the table", () => {
   it("has both Rafts side by side, with a verdict for each metric but failover", async () => {
-    const { screen } = await madeUp(await raft(), costing({ [GOROUTINES]: [1.25] }));
+    const { screen } = await syntheticRun(await raft(), costing({ [GOROUTINES]: [1.25] }));
     expect(screen.split("\n\n")[1]?.split("\n")).toEqual([
       "                   goroutines    threads           speed ratio  verdict",
       "Throughput (CPU)    400,000/s  500,000/s  0.80x (0.80 to 0.80)  threads win",
@@ -51,24 +51,24 @@ describe("the table", () => {
   });
 
   it("shows only the interval of an undecided ratio", async () => {
-    const { screen } = await madeUp(await raft(), costing({ [GOROUTINES]: [0.75, 1.1] }));
+    const { screen } = await syntheticRun(await raft(), costing({ [GOROUTINES]: [0.75, 1.1] }));
     expect(screen).toContain("(0.77 to 1.57)  undecided");
     expect(screen).not.toMatch(/\.\d+x/);
   });
 
   it.each([
-    planned(twins, {
+    planned(raftSuite, {
       nodes: "3,101",
       clients: "1,10000",
       bytes: "16,1234",
       delay: "0,100ms",
       loss: "0,12.5%",
     }),
-    interleaved(planned(twins, { nodes: "3,5" }), "abc", "origin/main1"),
+    interleaved(planned(raftSuite, { nodes: "3,5" }), "abc", "origin/main1"),
     interleaved(planned(smallRaftSuite), "abc", "origin/main1"),
     planned(smallRaftSuite, { nodes: "3,5", clients: "1,16" }),
   ])("fits 80 columns, case %#", async (session) => {
-    const { screen } = await madeUp(session, costing({ [GOROUTINES]: [0.7] }));
+    const { screen } = await syntheticRun(session, costing({ [GOROUTINES]: [0.7] }));
     expect(screen).toContain("500,000/s");
     expect(screen).not.toMatch(/.{81}/);
   });
@@ -80,7 +80,7 @@ it.each(
   ),
 )("$name exports a figure for each row and program", async (suite) => {
   const session = planned(suite);
-  const { findings } = await madeUp(session);
+  const { findings } = await syntheticRun(session);
   const figures = parseCsv(toCsv([findings])).filter(({ metric }) => !metric?.endsWith("-ratio"));
   expect(figures).toHaveLength(session.rows.flatMap(({ subjects }) => subjects).length);
   const drawn = chartsOf(runDocument([findings]));
@@ -92,14 +92,14 @@ it.each(
 
 describe("a sweep", () => {
   it("uses one clock for all its throughputs, and shows one failover for all loads", async () => {
-    const { findings } = await madeUp(await raft({ clients: "1,16", loss: "0,5%" }));
+    const { findings } = await syntheticRun(await raft({ clients: "1,16", loss: "0,5%" }));
     const [throughput, , failover] = findings.metrics;
     expect(throughput?.rows.map(({ clock }) => clock)).toEqual(new Array(4).fill("wall"));
     expect(failover?.rows.map(({ parameters }) => parameters?.["loss"])).toEqual([0, 0.05]);
   });
 
   it("is charted over its longest list, in ascending order", async () => {
-    const { findings } = await madeUp(
+    const { findings } = await syntheticRun(
       await raft({ clients: "1,16", nodes: "100,3,5" }),
       costing({ [GOROUTINES]: [0.8, 1.25] }),
     );
@@ -119,7 +119,7 @@ describe("a sweep", () => {
   });
 
   it("has a CSV row for each setting, metric and program", async () => {
-    const { findings } = await madeUp(
+    const { findings } = await syntheticRun(
       await raft({ nodes: "3,5", loss: "0,5%" }),
       costing({ [GOROUTINES]: [0.8, 1.25] }),
     );
@@ -145,7 +145,7 @@ describe("a sweep", () => {
 
 it("escapes labels for each export format", async () => {
   const report = [
-    (await madeUp(interleaved(await raft({ loss: "0,5%" }), "abc", 'a_b|"&~1^'))).findings,
+    (await syntheticRun(interleaved(await raft({ loss: "0,5%" }), "abc", 'a_b|"&~1^'))).findings,
   ];
   expect(toCsv(report)).toContain(',"threads (a_b|""&~1^)",');
   expect(toMarkdown(report)).toContain('| a\\_b\\|"\\&\\~1^ |');
@@ -161,7 +161,7 @@ describe("a comparison with a baseline", () => {
   it("builds each version, and starts each program from its own", async () => {
     const built: unknown[] = [];
     const spy: Suite = {
-      ...twins,
+      ...raftSuite,
       prepare: async (_rows, _signal, tree) => void built.push(tree?.commit),
       measure: () => async (_row, subjects) =>
         subjects.map(({ name, tree }) => ({ kind: "cannot", reason: `${name} ${tree?.commit}` })),
@@ -183,7 +183,7 @@ describe("a comparison with a baseline", () => {
   it("names the program that became slower, and ignores a change of 1%", async () => {
     const costs = costing({ [GOROUTINES]: [1.2], "threads-event-loop": [1.01] });
     expect(
-      verdictsOf((await madeUp(interleaved(await raft(), "abc", "HEAD"), costs)).findings),
+      verdictsOf((await syntheticRun(interleaved(await raft(), "abc", "HEAD"), costs)).findings),
     ).toEqual(onlyGoroutines);
   });
 
@@ -198,7 +198,7 @@ describe("a comparison with a baseline", () => {
         "abc",
         "HEAD",
       );
-      const { findings } = await madeUp(session, costing({ ours: [cost] }));
+      const { findings } = await syntheticRun(session, costing({ ours: [cost] }));
       expect(findings.rows[0]?.answers).toMatchObject([{ verdict }]);
     },
   );
@@ -238,9 +238,10 @@ describe("a comparison with a baseline", () => {
   });
 
   it("measures a row that the saved run lacks, and says that it has no baseline", async () => {
-    const { results } = (await madeUp(await raft({ only: "raft/commit-throughput" }))).findings;
+    const { results } = (await syntheticRun(await raft({ only: "raft/commit-throughput" })))
+      .findings;
     const against = join(folderWith({ "run.json": JSON.stringify(results) }), "run.json");
-    const { screen } = await madeUp(await raft({ against, only: "raft/failover" }));
+    const { screen } = await syntheticRun(await raft({ against, only: "raft/failover" }));
     expect(screen).toMatch(/240 ms +n\/a/);
     expect(screen).toContain("Failover: the saved run has no matching measurement.");
   });
@@ -248,13 +249,13 @@ describe("a comparison with a baseline", () => {
   it.each([[[]], [["metric", "parameters"]]])(
     "reads a saved run without the fields %j, and warns of drift",
     async (missing: string[]) => {
-      const { results } = (await madeUp(await raft({ nodes: "5", clients: "16" }))).findings;
+      const { results } = (await syntheticRun(await raft({ nodes: "5", clients: "16" }))).findings;
       const text = JSON.stringify(results, (key, value) =>
         missing.includes(key) ? undefined : value,
       );
       const against = join(folderWith({ "run.json": text }), "run.json");
       const compared = async (lists: Record<string, string>) =>
-        (await madeUp(await raft({ ...lists, against }), costing({ [GOROUTINES]: [1.2] })))
+        (await syntheticRun(await raft({ ...lists, against }), costing({ [GOROUTINES]: [1.2] })))
           .findings;
       const same = await compared({});
       expect(verdictsOf(same)).toEqual(onlyGoroutines);

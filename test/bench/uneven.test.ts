@@ -15,7 +15,14 @@ import { layoutOf, type Table } from "../../src/tools/benchmark/report/table.ts"
 import { tablesOf } from "../../src/tools/benchmark/report/tables.ts";
 import type { ResultSet } from "../../src/tools/benchmark/results.ts";
 import { folderWith } from "../temporary-folder.ts";
-import { GOROUTINES, type Invent, madeUp, ownFiles, parseCsv, raft } from "./made-up.ts";
+import {
+  GOROUTINES,
+  type Invent,
+  ownFiles,
+  parseCsv,
+  raft,
+  syntheticRun,
+} from "./synthetic-run.ts";
 
 type Latency = readonly [medianUs: number, meanUs: number];
 
@@ -57,12 +64,12 @@ it.each<[Latency, string, string]>([
   [[90, 145], "faster", "the median is lower, and about as far from the mean"],
   [[200, 290], "slower", "both lose"],
 ])("a median and mean of %j are %s: %s", async (latency, verdict) => {
-  expect(verdictsOf((await madeUp(await files(), serving(latency))).findings)).toBe(verdict);
+  expect(verdictsOf((await syntheticRun(await files(), serving(latency))).findings)).toBe(verdict);
 });
 
 describe("an uneven median", () => {
   it("has no verdict in any output, and each shows the mean", async () => {
-    const { findings, screen } = await madeUp(await files(), serving(STARVING));
+    const { findings, screen } = await syntheticRun(await files(), serving(STARVING));
     const page = runDocument([findings]);
     for (const text of [screen, toMarkdown([findings]), toLatex([findings]), toHtml(page)]) {
       expect(text.replace(/\s+/g, " ")).toContain(
@@ -92,7 +99,7 @@ describe("an uneven median", () => {
   });
 
   it("keeps the status of a quick run", async () => {
-    const { findings } = await madeUp(await files(), serving(STARVING));
+    const { findings } = await syntheticRun(await files(), serving(STARVING));
     const quick = new Findings(
       { ...findings.results, effort: "quick" },
       findings.suite,
@@ -104,17 +111,17 @@ describe("an uneven median", () => {
   });
 
   it("leaves the throughput its verdict", async () => {
-    const { findings } = await madeUp(await files({ nodes: "3,5" }), serving([3.6, 290]));
+    const { findings } = await syntheticRun(await files({ nodes: "3,5" }), serving([3.6, 290]));
     expect(verdictsOf(findings)).toBe("slower,uneven");
   });
 
   it("is found with one client, and in a published row", async () => {
-    const { findings } = await madeUp(await files({ only: "latency" }), serving(STARVING));
+    const { findings } = await syntheticRun(await files({ only: "latency" }), serving(STARVING));
     expect(tablesOf(findings)[0]?.rows[1]?.[0]).toMatchObject({
       text: "Mean latency, 1 client (wall time)",
     });
     const named = await raft({ only: "commit-throughput-few,commit-latency" });
-    const { screen, findings: published } = await madeUp(named, serving(STARVING));
+    const { screen, findings: published } = await syntheticRun(named, serving(STARVING));
     expect(parseCsv(toCsv([published]))).toContainEqual(
       expect.objectContaining({ metric: "commit-throughput-few-median-latency", status: "uneven" }),
     );
@@ -123,7 +130,7 @@ describe("an uneven median", () => {
   });
 
   it("is found in a run of 0.8.0, which has a verdict and no mean", async () => {
-    const { results } = (await madeUp(await files(), serving([90, 145]))).findings;
+    const { results } = (await syntheticRun(await files(), serving([90, 145]))).findings;
     // With a tenth of the throughput, the same median is a sixteenth of the mean.
     const old = JSON.parse(JSON.stringify(results), (key, value) => {
       if (key === "beside") return [];
@@ -141,8 +148,10 @@ describe("an uneven median", () => {
     [STARVING, EVEN, "goroutines served"],
     [EVEN, STARVING, "goroutines (saved run) served"],
   ])("of %j is not compared with a saved one of %j", async (now, before, note) => {
-    const against = saved((await madeUp(await raft(SWEEP), serving(before))).findings.results);
-    const { findings } = await madeUp(await raft({ ...SWEEP, against }), serving(now));
+    const against = saved(
+      (await syntheticRun(await raft(SWEEP), serving(before))).findings.results,
+    );
+    const { findings } = await syntheticRun(await raft({ ...SWEEP, against }), serving(now));
     expect(verdictsOf(findings)).toBe("uneven,no difference");
     expect(findings.notes.filter((each) => each.includes("unevenly"))).toEqual([
       expect.stringContaining(note),
@@ -152,7 +161,7 @@ describe("an uneven median", () => {
 });
 
 it("an open loop is not held against Little's law, since its clients are mostly idle", async () => {
-  const { findings } = await madeUp(await raft({ rate: "1000" }), serving([50, 14_500]));
+  const { findings } = await syntheticRun(await raft({ rate: "1000" }), serving([50, 14_500]));
   expect(toCsv([findings])).not.toMatch(/uneven|latency-mean/);
   expect(verdictsOf(findings)).toBe("goroutines win");
 });

@@ -13,7 +13,7 @@ import { toLatex, toMarkdown } from "../../src/tools/benchmark/report/exports.ts
 import { latexText } from "../../src/tools/benchmark/report/latex-text.ts";
 import { cellsOf } from "../../src/tools/cells.ts";
 import { folderWith } from "../temporary-folder.ts";
-import { costing, madeUp, ownFiles } from "./made-up.ts";
+import { costing, ownFiles, syntheticRun } from "./synthetic-run.ts";
 
 /** Each name, and how it is shown if that differs. */
 const NAMES: readonly (readonly [name: string, shown?: string])[] = [
@@ -32,7 +32,10 @@ const names = NAMES.map(([name]) => name);
 const shown = NAMES.map(([name, text = name]) => text);
 
 async function run(files: readonly string[] = names, options: Record<string, string> = {}) {
-  return madeUp(await ownFiles(files, { only: "throughput", ...options }), costing({ yours: [2] }));
+  return syntheticRun(
+    await ownFiles(files, { only: "throughput", ...options }),
+    costing({ yours: [2] }),
+  );
 }
 
 const lacks = (program: string): boolean => spawnSync(program, ["--version"]).status !== 0;

@@ -13,7 +13,7 @@ import { runCaptured } from "../run-captured.ts";
 import { folderWith } from "../temporary-folder.ts";
 import { useToolchain } from "../tools/checker/programs.ts";
 import { MUTEX, pyImport } from "../tools/checker/variants.ts";
-import { parseCsv } from "./made-up.ts";
+import { parseCsv } from "./synthetic-run.ts";
 
 const sourceOf = (file: string, edits: Edits): string =>
   edited(readText(join(ROOT, "examples/27-raft", file)), edits);

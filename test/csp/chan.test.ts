@@ -10,9 +10,9 @@ import {
   SendOnClosedError,
   withCancel,
 } from "../../src/index.ts";
-import { settled, twins } from "./contract.ts";
+import { settled, variants } from "./contract.ts";
 
-describe.each(twins)("%s: an unbuffered channel", (_, chan, run) => {
+describe.each(variants)("%s: an unbuffered channel", (_, chan, run) => {
   it("makes a send wait for a receiver", () =>
     run(async () => {
       const ch = chan<string>();
@@ -40,7 +40,7 @@ describe.each(twins)("%s: an unbuffered channel", (_, chan, run) => {
     }));
 });
 
-describe.each(twins)("%s: a buffered channel", (_, chan, run) => {
+describe.each(variants)("%s: a buffered channel", (_, chan, run) => {
   it("makes a send wait only while the buffer is full", () =>
     run(async () => {
       const ch = chan<number>(2);
@@ -65,7 +65,7 @@ describe.each(twins)("%s: a buffered channel", (_, chan, run) => {
   });
 });
 
-describe.each(twins)("%s: close", (_, chan, run) => {
+describe.each(variants)("%s: close", (_, chan, run) => {
   it("lets receivers drain the buffer, after which they get undefined", () =>
     run(async () => {
       const ch = chan<string>(2);
@@ -113,7 +113,7 @@ describe.each(twins)("%s: close", (_, chan, run) => {
   });
 });
 
-describe.each(twins)("%s: trySend and tryRecv", (_, chan) => {
+describe.each(variants)("%s: trySend and tryRecv", (_, chan) => {
   it("never wait, and report whether they succeeded", () => {
     const ch = chan<number>(1);
     expect([ch.trySend(1), ch.trySend(2)]).toEqual([true, false]);
@@ -121,7 +121,7 @@ describe.each(twins)("%s: trySend and tryRecv", (_, chan) => {
   });
 });
 
-describe.each(twins)("%s: a cancelled operation", (_, chan, run) => {
+describe.each(variants)("%s: a cancelled operation", (_, chan, run) => {
   it("has sent nothing", () =>
     run(async () => {
       const ch = chan<number>();

@@ -10,10 +10,10 @@ export async function simulated(body: () => Promise<void>): Promise<void> {
   for (let seed = 0; seed < 5; seed++) await simulate(seed, body, { leaks: "fail" });
 }
 
-type Twin = [name: string, chan: <T>(capacity?: number) => Chan<T>, run: typeof simulated];
+type Variant = [name: string, chan: <T>(capacity?: number) => Chan<T>, run: typeof simulated];
 
 /** Both kinds of channel, each with a way to run a test in virtual time. */
-export const twins: readonly Twin[] = [
+export const variants: readonly Variant[] = [
   ["chan", chan, simulated],
   ["sharedChan", sharedChan, onVirtualClock],
 ];

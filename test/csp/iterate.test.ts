@@ -14,9 +14,9 @@ import {
   withCancel,
 } from "../../src/index.ts";
 import { leakCheck, simulate } from "../../src/testing/index.ts";
-import { twins } from "./contract.ts";
+import { variants } from "./contract.ts";
 
-describe.each(twins)("%s", (_kind, make) => {
+describe.each(variants)("%s", (_kind, make) => {
   function filled(...values: number[]): Chan<number> {
     const ch = make<number>(values.length);
     for (const value of values) ch.trySend(value);

@@ -15,9 +15,9 @@ import {
   trySelect,
   withCancel,
 } from "../../src/index.ts";
-import { settled, simulated, twins } from "./contract.ts";
+import { settled, simulated, variants } from "./contract.ts";
 
-describe.each(twins)("%s: select", (_, chan, run) => {
+describe.each(variants)("%s: select", (_, chan, run) => {
   it("waits until a case can proceed, and returns its name and value", () =>
     run(async () => {
       const [a, b] = [chan<string>(), chan<number>()];
@@ -82,7 +82,7 @@ describe.each(twins)("%s: select", (_, chan, run) => {
     }));
 });
 
-describe.each(twins)("%s: a case on a closed channel", (_, chan, run) => {
+describe.each(variants)("%s: a case on a closed channel", (_, chan, run) => {
   it("receives at once, with ok false", () =>
     run(async () => {
       const ch = chan<number>();
@@ -114,7 +114,7 @@ describe("recv makes a case", () => {
     }));
 });
 
-describe.each(twins)("%s: trySelect", (_, chan) => {
+describe.each(variants)("%s: trySelect", (_, chan) => {
   it("performs a ready case, and returns undefined instead of waiting", () => {
     const ch = chan<number>(1);
     expect(trySelect({ got: recv(ch) })).toBeUndefined();

@@ -15,31 +15,31 @@ const violations: [rule: string, sources: Record<string, string>, error: string]
     "runtime may not import csp",
   ],
   [
-    "an import of the other wing, even an indirect one",
+    "an import of the other style, even an indirect one",
     {
       "src/threading/thread.ts": `import "../workers/pool.ts";`,
       "src/workers/pool.ts": `export * from "../csp/chan.ts";`,
       "src/csp/chan.ts": "",
     },
-    "src/threading/thread.ts: imports the other wing",
+    "src/threading/thread.ts: imports the other style",
   ],
   [
-    "a twin's import of what its idiom does not export",
+    "a Raft's import of what its idiom does not export",
     { "src/raft/csp/reply.ts": `import { park } from "../../runtime/scheduler.ts";` },
     "park of",
   ],
   [
-    "a twin's wait outside its idiom",
+    "a Raft's wait outside its idiom",
     { "src/raft/threads/reply.ts": "await new Promise(() => {});" },
     "new Promise",
   ],
   [
-    "a callback that the twins' shared code schedules",
+    "a callback that the Rafts' shared code schedules",
     { "src/raft/node/batcher.ts": `import { startTimer } from "../../runtime/clock.ts";` },
     "startTimer of",
   ],
   [
-    "a callback that the twins' shared code gives to the platform",
+    "a callback that the Rafts' shared code gives to the platform",
     { "src/raft/node/batcher.ts": "setImmediate(flush);" },
     "setImmediate",
   ],

@@ -29,7 +29,7 @@ const allowedIn: Readonly<Record<string, Allowed>> = {
   },
 };
 
-/** The exception: a file whose only export is a wait that the twins await. */
+/** The exception: a file whose only export is a wait that the Rafts await. */
 const sharedWait = {
   path: "src/raft/node/yield.ts",
   exports: "export function yieldToCallers(readSockets: boolean, stopped: Cancel): Promise<void> {",

@@ -7,7 +7,7 @@ import { nodeCode } from "../../site/live/node-code.ts";
 import { root } from "./sources.ts";
 
 describe("the clusters page", () => {
-  it("finds the lines that it quotes from both twins", () => {
+  it("finds the lines that it quotes from both Rafts", () => {
     const code = nodeCode((path) => readFileSync(join(root, path), "utf8"));
     expect(code.moreCases).toBeGreaterThan(0);
     expect(code.goroutines.length).toBeGreaterThan(0);

@@ -1,4 +1,4 @@
-// A context, a signal or options in the wrong place: every function heeds them, throws or warns.
+// A context, a signal or options in the wrong place: every function honours them, throws or warns.
 
 import { EventEmitter } from "node:events";
 import { beforeEach, expect, it, vi } from "vitest";
@@ -79,7 +79,7 @@ async function call(name: string, args: unknown[]): Promise<unknown> {
 }
 
 /** The arguments of the functions that take a context or a signal after them. */
-const heeding: Record<string, unknown[]> = {
+const cancellableCalls: Record<string, unknown[]> = {
   batch: [[1], 1, 1],
   debounce: [[1], 1],
   idleTimeout: [[1], 1],
@@ -212,15 +212,17 @@ it("the tables have every function and method", () => {
     return names;
   });
   const listed = new Set(
-    [...Object.entries(heeding), ...refusing, ...warning, ...takingOptions].map(([name]) => name),
+    [...Object.entries(cancellableCalls), ...refusing, ...warning, ...takingOptions].map(
+      ([name]) => name,
+    ),
   );
   const others = new Set(Object.values(exempt).join(" ").split(/\s+/));
   const isMissing = (name: string) => !listed.has(name) && !others.has(name.replace(/.*#/, ""));
   expect([...exported.keys(), ...methods].filter(isMissing)).toEqual([]);
 });
 
-it.each(Object.entries(heeding))(
-  "%s heeds a context or a signal as its last argument",
+it.each(Object.entries(cancellableCalls))(
+  "%s honours a context or a signal as its last argument",
   async (name, args) => {
     for (const cancel of [ended, ended.signal, { ...ended }])
       await expect(call(name, [...args, cancel])).rejects.toBe(kit.Canceled);

@@ -14,7 +14,14 @@ import { findBrowser } from "../../scripts/browser.ts";
 import { Findings } from "../../src/tools/benchmark/report/findings.ts";
 import { resultInWords } from "../../src/tools/benchmark/report/result.ts";
 import { workOf } from "../../src/tools/benchmark/work.ts";
-import { costing, GOROUTINES, type Invent, madeUp, ownFiles, raft } from "../bench/made-up.ts";
+import {
+  costing,
+  GOROUTINES,
+  type Invent,
+  ownFiles,
+  raft,
+  syntheticRun,
+} from "../bench/synthetic-run.ts";
 import { folderWith } from "../temporary-folder.ts";
 
 const browser = await findBrowser();
@@ -34,7 +41,7 @@ describe("the first sentence", () => {
     [[1], "there was no difference between a.ts and b.ts."],
     [[0.5, 1.5], "the run does not decide between a.ts and b.ts."],
   ])("states the verdict on times of %j", async (yours, words) => {
-    const { findings } = await madeUp(await ownFiles(["a.ts", "b.ts"]), costing({ yours }));
+    const { findings } = await syntheticRun(await ownFiles(["a.ts", "b.ts"]), costing({ yours }));
     expect(resultInWords(findings)).toBe(`By throughput (wall time), ${words}`);
   });
 
@@ -56,7 +63,7 @@ describe("the first sentence", () => {
       "Failover (wall time) ranged from 120 ms (goroutines) to 240 ms (threads); the run names no winner.",
     ],
   ])("sums up %j", async (options, sentence) => {
-    const { findings } = await madeUp(await raft(options), winsWithThree);
+    const { findings } = await syntheticRun(await raft(options), winsWithThree);
     expect(resultInWords(findings)).toBe(sentence);
   });
 
@@ -66,13 +73,13 @@ describe("the first sentence", () => {
     [{ only: "failover" }, 1, /^Failover \(wall time\) was \d+ ms for both programs\.$/],
     [{ only: "failover", nodes: "3,5" }, 0.5, /from \d+ ms \(\d nodes\) to \d+ ms \(\d nodes\);/],
   ])("words %j with a relative time of %d", async (options, time, sentence) => {
-    const { findings } = await madeUp(await raft(options), costing({ [GOROUTINES]: [time] }));
+    const { findings } = await syntheticRun(await raft(options), costing({ [GOROUTINES]: [time] }));
     expect(resultInWords(findings)).toMatch(sentence);
   });
 });
 
 it("has the result, the table and the charts before the details, and no internal name", async () => {
-  const { findings } = await madeUp(await raft(), (row, ...rest) => ({
+  const { findings } = await syntheticRun(await raft(), (row, ...rest) => ({
     ...costing()(row, ...rest),
     derived: [workOf("election timeout", row.metric === "failover" ? 150 : 200, "ms")],
   }));
@@ -89,7 +96,7 @@ it.each([
   ["own files", 5, () => ownFiles(["a.go", "a.py", "a.ts", "b.ts", "c.ts"])],
   ["a baseline", 4, async () => interleaved(await raft(), "abc", "HEAD")],
 ])("gives each program its own colour in all charts, with %s", async (_, programs, session) => {
-  const { findings } = await madeUp(await session());
+  const { findings } = await syntheticRun(await session());
   const [first, ...others] = chartsOf(runDocument([findings]))
     .filter(({ name }) => name !== "ratios")
     .map(({ svg }) => [...svg.matchAll(/<line [^>]*stroke="(var[^"]+)"/g)].map(([, own]) => own));
@@ -102,7 +109,7 @@ it.skipIf(browser === undefined)(
   async () => {
     const names = [`${"a_long_name".repeat(4)}.go`, "mine.py", "mine.ts"];
     const session = await ownFiles(names, { only: "latency", nodes: "3,5", delay: "0,1ms" });
-    const { findings } = await madeUp(session);
+    const { findings } = await syntheticRun(session);
     const file = await writeRunPage([findings], join(folderWith({}), "run.json"));
     const running = await chromium.launch({
       executablePath: browser?.program ?? "",

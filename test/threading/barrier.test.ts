@@ -12,14 +12,14 @@ import {
   ValueError,
 } from "../../src/threading/index.ts";
 import { Bunch, onSchedules, othersBlocked } from "./bunch.ts";
-import { shared, twins } from "./twins.ts";
+import { shared, variants } from "./variants.ts";
 
 const N = 5;
 
-describe.each(twins)("%sBarrier", (prefix, twin) => {
+describe.each(variants)("%sBarrier", (prefix, variant) => {
   it.each([1, 10])("is passed in lockstep, %d times in a row", (passes) =>
-    twin.run(async () => {
-      const barrier = new twin.Barrier(N);
+    variant.run(async () => {
+      const barrier = new variant.Barrier(N);
       const [before, after]: [true[], true[]] = [[], []];
       await new Bunch(N, async () => {
         for (let pass = 0; pass < passes; pass++) {
@@ -38,8 +38,8 @@ describe.each(twins)("%sBarrier", (prefix, twin) => {
 
   it(
     "returns a different number to each thread",
-    twin.run(async () => {
-      const barrier = new twin.Barrier(N);
+    variant.run(async () => {
+      const barrier = new variant.Barrier(N);
       const indexes: number[] = [];
       await new Bunch(N, async () => indexes.push(await barrier.wait())).join();
       expect(new Set(indexes)).toEqual(new Set([0, 1, 2, 3, 4]));
@@ -48,8 +48,8 @@ describe.each(twins)("%sBarrier", (prefix, twin) => {
 
   it(
     "stays broken after an abort",
-    twin.run(async () => {
-      const barrier = new twin.Barrier(N);
+    variant.run(async () => {
+      const barrier = new variant.Barrier(N);
       const outcomes: string[] = [];
       await new Bunch(N, async () => {
         const index = await barrier.wait();
@@ -66,8 +66,8 @@ describe.each(twins)("%sBarrier", (prefix, twin) => {
 
   it(
     "throws in waiting threads when it is reset, and can be used again",
-    twin.run(async () => {
-      const barrier = new twin.Barrier(N);
+    variant.run(async () => {
+      const barrier = new variant.Barrier(N);
       const outcomes: string[] = [];
       let passed = 0;
       await new Bunch(N, async () => {
@@ -88,8 +88,8 @@ describe.each(twins)("%sBarrier", (prefix, twin) => {
 
   it(
     "can be used again when it is reset after an abort",
-    twin.run(async () => {
-      const barrier = new twin.Barrier(N);
+    variant.run(async () => {
+      const barrier = new variant.Barrier(N);
       barrier.abort();
       await expect(barrier.wait()).rejects.toThrow(BrokenBarrierError);
       barrier.reset();
@@ -100,8 +100,8 @@ describe.each(twins)("%sBarrier", (prefix, twin) => {
 
   it(
     "breaks for all threads when one times out",
-    twin.run(async () => {
-      const barrier = new twin.Barrier(N);
+    variant.run(async () => {
+      const barrier = new variant.Barrier(N);
       await new Bunch(N, async () => {
         const index = await barrier.wait();
         if (index === 2) await sleep(1000);
@@ -113,20 +113,20 @@ describe.each(twins)("%sBarrier", (prefix, twin) => {
 
   it(
     "uses its own timeout for waits without one",
-    twin.run(async () => {
-      const barrier = new twin.Barrier(2, undefined, 100);
+    variant.run(async () => {
+      const barrier = new variant.Barrier(2, undefined, 100);
       const start = monotonic();
       await expect(barrier.wait()).rejects.toThrow(BrokenBarrierError);
       expect(monotonic() - start).toBe(100);
     }),
   );
 
-  it.each(twin === shared ? [0] : [0, -1])(
+  it.each(variant === shared ? [0] : [0, -1])(
     "breaks at once with a timeout of %d, unless all threads have arrived",
     async (timeoutMs) => {
-      const barrier = new twin.Barrier(1, undefined, timeoutMs);
+      const barrier = new variant.Barrier(1, undefined, timeoutMs);
       expect(await barrier.wait()).toBe(0);
-      await expect(new twin.Barrier(2, undefined, timeoutMs).wait()).rejects.toThrow(
+      await expect(new variant.Barrier(2, undefined, timeoutMs).wait()).rejects.toThrow(
         BrokenBarrierError,
       );
     },
@@ -134,8 +134,8 @@ describe.each(twins)("%sBarrier", (prefix, twin) => {
 
   it(
     "never blocks with a single party",
-    twin.run(async () => {
-      const barrier = new twin.Barrier(1);
+    variant.run(async () => {
+      const barrier = new variant.Barrier(1);
       expect(await barrier.wait()).toBe(0);
       expect(await barrier.wait()).toBe(0);
     }),
@@ -143,8 +143,8 @@ describe.each(twins)("%sBarrier", (prefix, twin) => {
 
   it(
     "counts the waiting threads",
-    twin.run(async () => {
-      const barrier = new twin.Barrier(3);
+    variant.run(async () => {
+      const barrier = new variant.Barrier(3);
       expect(barrier.toString()).toBe(`<${prefix}Barrier: waiters=0/3>`);
       const bunch = new Bunch(2, () => barrier.wait());
       await othersBlocked();
@@ -158,8 +158,8 @@ describe.each(twins)("%sBarrier", (prefix, twin) => {
   );
 
   it.each([0, -1, 1.5, Number.NaN])("rejects %d parties", (parties) => {
-    expect(() => new twin.Barrier(parties)).toThrow(ValueError);
-    expect(() => new twin.Barrier(parties)).toThrow(`parties must be >= 1, not ${parties}`);
+    expect(() => new variant.Barrier(parties)).toThrow(ValueError);
+    expect(() => new variant.Barrier(parties)).toThrow(`parties must be >= 1, not ${parties}`);
   });
 });
 

@@ -11,21 +11,21 @@ import {
   withLock,
 } from "../../src/threading/index.ts";
 import { Bunch, onSchedules, othersBlocked } from "./bunch.ts";
-import { local, shared, type Twin } from "./twins.ts";
+import { local, shared, type Variant } from "./variants.ts";
 
-const kinds: readonly [name: string, make: () => Lock | RLock, twin: Twin][] = [
+const kinds: readonly [name: string, make: () => Lock | RLock, variant: Variant][] = [
   ["Condition of a Lock", () => new Lock(), local],
   ["Condition of an RLock", () => new RLock(), local],
   ["SharedCondition of a SharedLock", () => new shared.Lock(), shared],
   ["SharedCondition of a SharedRLock", () => new shared.RLock(), shared],
 ];
 
-describe.each(kinds)("a %s", (_, makeLock, twin) => {
+describe.each(kinds)("a %s", (_, makeLock, variant) => {
   it(
     "acquires and releases the lock it was given",
-    twin.run(async () => {
+    variant.run(async () => {
       const lock = makeLock();
-      const condition = new twin.Condition(lock);
+      const condition = new variant.Condition(lock);
       await condition.acquire();
       expect(lock.locked()).toBe(true);
       condition.release();
@@ -40,8 +40,8 @@ describe.each(kinds)("a %s", (_, makeLock, twin) => {
 
   it(
     "rejects wait and notify without the lock",
-    twin.run(async () => {
-      const condition = new twin.Condition(makeLock());
+    variant.run(async () => {
+      const condition = new variant.Condition(makeLock());
       await expect(condition.wait()).rejects.toThrow(RuntimeError);
       await expect(condition.wait()).rejects.toThrow("cannot wait on un-acquired lock");
       expect(() => condition.notify()).toThrow("cannot notify on un-acquired lock");
@@ -54,8 +54,8 @@ describe.each(kinds)("a %s", (_, makeLock, twin) => {
 
   it(
     "does not remember a notify that wakes no thread",
-    twin.run(async () => {
-      const condition = new twin.Condition(makeLock());
+    variant.run(async () => {
+      const condition = new variant.Condition(makeLock());
       await condition.acquire();
       condition.notify();
       condition.notifyAll();
@@ -66,8 +66,8 @@ describe.each(kinds)("a %s", (_, makeLock, twin) => {
 
   it(
     "waits for a predicate, and calls it with the lock held",
-    twin.run(async () => {
-      const condition = new twin.Condition(makeLock());
+    variant.run(async () => {
+      const condition = new variant.Condition(makeLock());
       let state = 0;
       const bunch = new Bunch(1, async () => {
         using _ = await condition.acquire();
@@ -90,8 +90,8 @@ describe.each(kinds)("a %s", (_, makeLock, twin) => {
 
   it(
     "stops waiting for a predicate on a timeout, however often it is notified",
-    twin.run(async () => {
-      const condition = new twin.Condition(makeLock());
+    variant.run(async () => {
+      const condition = new variant.Condition(makeLock());
       const start = monotonic();
       const bunch = new Bunch(1, async () => {
         using _ = await condition.acquire();
@@ -111,8 +111,8 @@ describe.each(kinds)("a %s", (_, makeLock, twin) => {
 
   it(
     "calls the predicate once more after a timeout",
-    twin.run(async () => {
-      const condition = new twin.Condition(makeLock());
+    variant.run(async () => {
+      const condition = new variant.Condition(makeLock());
       using _ = await condition.acquire();
       const start = monotonic();
       expect(await condition.waitFor(() => monotonic() - start >= 100, 100)).toBe(true);
@@ -121,8 +121,8 @@ describe.each(kinds)("a %s", (_, makeLock, twin) => {
 
   it(
     "awaits the result of an async predicate",
-    twin.run(async () => {
-      const condition = new twin.Condition(makeLock());
+    variant.run(async () => {
+      const condition = new variant.Condition(makeLock());
       let ready = false;
       const bunch = new Bunch(1, async () => {
         using _ = await condition.acquire();
@@ -142,19 +142,19 @@ describe.each(kinds)("a %s", (_, makeLock, twin) => {
 
   it(
     "does not wait if the predicate is already true",
-    twin.run(async () => {
-      const condition = new twin.Condition(makeLock());
+    variant.run(async () => {
+      const condition = new variant.Condition(makeLock());
       expect(await condition.waitFor(() => 42)).toBe(42);
     }),
   );
 });
 
 // A SharedRLock does not keep Threads apart, so os/shared-condition.test.ts contends for it with OS threads.
-describe.each(kinds.slice(0, -1))("a contended %s", (_, makeLock, twin) => {
+describe.each(kinds.slice(0, -1))("a contended %s", (_, makeLock, variant) => {
   it(
     "wakes the given number of threads, longest waiting first, once the lock is free",
-    twin.run(async () => {
-      const condition = new twin.Condition(makeLock());
+    variant.run(async () => {
+      const condition = new variant.Condition(makeLock());
       let phase = 0;
       const first: number[] = [];
       const second: number[] = [];
@@ -189,8 +189,8 @@ describe.each(kinds.slice(0, -1))("a contended %s", (_, makeLock, twin) => {
 
   it(
     "returns false on a timeout, with the lock held",
-    twin.run(async () => {
-      const condition = new twin.Condition(makeLock());
+    variant.run(async () => {
+      const condition = new variant.Condition(makeLock());
       await new Bunch(5, async () => {
         await condition.acquire();
         const start = monotonic();
@@ -203,8 +203,8 @@ describe.each(kinds.slice(0, -1))("a contended %s", (_, makeLock, twin) => {
 
   it(
     "waits for the lock after a timeout",
-    twin.run(async () => {
-      const condition = new twin.Condition(makeLock());
+    variant.run(async () => {
+      const condition = new variant.Condition(makeLock());
       const bunch = new Bunch(1, async () => {
         using _ = await condition.acquire();
         const start = monotonic();
@@ -222,9 +222,9 @@ describe.each(kinds.slice(0, -1))("a contended %s", (_, makeLock, twin) => {
 
   it(
     "can share its lock with another condition",
-    twin.run(async () => {
+    variant.run(async () => {
       const lock = makeLock();
-      const [notEmpty, notFull] = [new twin.Condition(lock), new twin.Condition(lock)];
+      const [notEmpty, notFull] = [new variant.Condition(lock), new variant.Condition(lock)];
       const buffer: number[] = [];
       const got: number[] = [];
       const producer = new Bunch(1, async () => {
@@ -250,8 +250,8 @@ describe.each(kinds.slice(0, -1))("a contended %s", (_, makeLock, twin) => {
   );
 
   it.each([0, -1])("releases the lock for a moment with a timeout of %d", (timeoutMs) =>
-    twin.run(async () => {
-      const condition = new twin.Condition(makeLock());
+    variant.run(async () => {
+      const condition = new variant.Condition(makeLock());
       await condition.acquire();
       let turns = 0;
       const bunch = new Bunch(1, async () => {
@@ -272,8 +272,8 @@ describe.each(kinds.slice(0, -1))("a contended %s", (_, makeLock, twin) => {
     [1.5, 2],
     [2 ** 32, 3],
   ])("notify(%d) wakes %d of three threads", (n, woken) =>
-    twin.run(async () => {
-      const condition = new twin.Condition(makeLock());
+    variant.run(async () => {
+      const condition = new variant.Condition(makeLock());
       const bunch = new Bunch(3, () => withLock(condition, () => condition.wait(10)));
       await othersBlocked();
       await withLock(condition, () => condition.notify(n));

@@ -3,11 +3,11 @@
 import { describe, expect, it } from "vitest";
 import { monotonic } from "../../src/threading/index.ts";
 import { Bunch, othersBlocked } from "./bunch.ts";
-import { twins } from "./twins.ts";
+import { variants } from "./variants.ts";
 
-describe.each(twins)("%sEvent", (prefix, twin) => {
+describe.each(variants)("%sEvent", (prefix, variant) => {
   it("can be set and cleared repeatedly", () => {
-    const event = new twin.Event();
+    const event = new variant.Event();
     expect(event.isSet()).toBe(false);
     for (const _ of [1, 2]) {
       event.set();
@@ -21,8 +21,8 @@ describe.each(twins)("%sEvent", (prefix, twin) => {
 
   it(
     "wakes all waiting threads, and does not block later ones",
-    twin.run(async () => {
-      const event = new twin.Event();
+    variant.run(async () => {
+      const event = new variant.Event();
       const setAndCheck = async () => {
         const results: boolean[] = [];
         const bunch = new Bunch(5, async () => {
@@ -44,8 +44,8 @@ describe.each(twins)("%sEvent", (prefix, twin) => {
 
   it(
     "returns false on a timeout, and true once it is set",
-    twin.run(async () => {
-      const event = new twin.Event();
+    variant.run(async () => {
+      const event = new variant.Event();
       await new Bunch(5, async () => {
         expect(await event.wait(0)).toBe(false);
         expect(await event.wait(-1)).toBe(false);
@@ -63,8 +63,8 @@ describe.each(twins)("%sEvent", (prefix, twin) => {
 
   it(
     "returns true to threads that waited when it was set, even if it is cleared at once",
-    twin.run(async () => {
-      const event = new twin.Event();
+    variant.run(async () => {
+      const event = new variant.Event();
       const results: boolean[] = [];
       const bunch = new Bunch(5, async () => {
         results.push(await event.wait(1000));
@@ -78,7 +78,7 @@ describe.each(twins)("%sEvent", (prefix, twin) => {
   );
 
   it("shows in toString whether it is set", () => {
-    const event = new twin.Event();
+    const event = new variant.Event();
     expect(event.toString()).toBe(`<${prefix}Event: unset>`);
     event.set();
     expect(event.toString()).toBe(`<${prefix}Event: set>`);

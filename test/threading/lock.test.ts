@@ -12,7 +12,7 @@ import {
   ValueError,
 } from "../../src/threading/index.ts";
 import { Bunch, onSchedules, othersBlocked } from "./bunch.ts";
-import { local, shared, type Twin, twins } from "./twins.ts";
+import { local, shared, type Variant, variants } from "./variants.ts";
 
 interface Acquirable {
   acquire: Lock["acquire"];
@@ -21,7 +21,7 @@ interface Acquirable {
   locked(): boolean;
 }
 
-type Kind = [name: string, make: () => Acquirable, twin: Twin];
+type Kind = [name: string, make: () => Acquirable, variant: Variant];
 
 /** The locks that keep Threads apart. */
 const exclusive: readonly Kind[] = [
@@ -39,10 +39,10 @@ const kinds: readonly Kind[] = [
   ["SharedCondition of a SharedRLock", () => new shared.Condition(new shared.RLock()), shared],
 ];
 
-describe.each(kinds)("a %s", (_, make, twin) => {
+describe.each(kinds)("a %s", (_, make, variant) => {
   it(
     "is acquired and released",
-    twin.run(async () => {
+    variant.run(async () => {
       const lock = make();
       expect(lock.locked()).toBe(false);
       await lock.acquire();
@@ -54,7 +54,7 @@ describe.each(kinds)("a %s", (_, make, twin) => {
 
   it(
     "is released at the end of a `using` block, even after an error",
-    twin.run(async () => {
+    variant.run(async () => {
       const lock = make();
       const block = async (error?: Error) => {
         using _ = await lock.acquire();
@@ -75,7 +75,7 @@ describe.each(kinds)("a %s", (_, make, twin) => {
 
   it(
     "rejects a release while it is unlocked",
-    twin.run(async () => {
+    variant.run(async () => {
       const lock = make();
       expect(() => lock.release()).toThrow(RuntimeError);
       await lock.acquire();
@@ -86,10 +86,10 @@ describe.each(kinds)("a %s", (_, make, twin) => {
   );
 });
 
-describe.each(exclusive)("a contended %s", (_, make, twin) => {
+describe.each(exclusive)("a contended %s", (_, make, variant) => {
   it(
     "tryAcquire returns false while another thread holds it",
-    twin.run(async () => {
+    variant.run(async () => {
       const lock = make();
       expect(lock.tryAcquire()).toBeTruthy();
       await new Bunch(1, () => expect(lock.tryAcquire()).toBe(false)).join();
@@ -103,7 +103,7 @@ describe.each(exclusive)("a contended %s", (_, make, twin) => {
 
   it(
     "blocks all other threads until it is released",
-    twin.run(async () => {
+    variant.run(async () => {
       const lock = make();
       await lock.acquire();
       const bunch = new Bunch(5, async () => {
@@ -120,7 +120,7 @@ describe.each(exclusive)("a contended %s", (_, make, twin) => {
 
   it(
     "is held by one thread at a time",
-    twin.run(async () => {
+    variant.run(async () => {
       const lock = make();
       let inside = 0;
       let total = 0;
@@ -139,7 +139,7 @@ describe.each(exclusive)("a contended %s", (_, make, twin) => {
 
   it(
     "returns false on a timeout",
-    twin.run(async () => {
+    variant.run(async () => {
       const lock = make();
       await lock.acquire();
       await new Bunch(1, async () => {
@@ -154,7 +154,7 @@ describe.each(exclusive)("a contended %s", (_, make, twin) => {
 
   it(
     "is acquired as soon as it is free, within the timeout",
-    twin.run(async () => {
+    variant.run(async () => {
       const lock = make();
       const start = monotonic();
       expect(await lock.acquire(5000)).toBeTruthy();
@@ -169,7 +169,7 @@ describe.each(exclusive)("a contended %s", (_, make, twin) => {
 
   it(
     "does not wait with a timeout of 0, and waits without limit with Infinity",
-    twin.run(async () => {
+    variant.run(async () => {
       const lock = make();
       await lock.acquire();
       const bunch = new Bunch(1, async () => {
@@ -185,7 +185,7 @@ describe.each(exclusive)("a contended %s", (_, make, twin) => {
 
   it(
     "goes to the thread that has waited longest",
-    twin.run(async () => {
+    variant.run(async () => {
       const lock = make();
       await lock.acquire();
       const order: number[] = [];
@@ -206,11 +206,11 @@ describe.each(exclusive)("a contended %s", (_, make, twin) => {
   );
 });
 
-describe.each(twins)("%sLock", (prefix, twin) => {
+describe.each(variants)("%sLock", (prefix, variant) => {
   it(
     "cannot be acquired twice by one thread",
-    twin.run(async () => {
-      const lock = new twin.Lock();
+    variant.run(async () => {
+      const lock = new variant.Lock();
       const phases: string[] = [];
       const bunch = new Bunch(1, async () => {
         await lock.acquire();
@@ -228,8 +228,8 @@ describe.each(twins)("%sLock", (prefix, twin) => {
 
   it(
     "can be released by any thread",
-    twin.run(async () => {
-      const lock = new twin.Lock();
+    variant.run(async () => {
+      const lock = new variant.Lock();
       await lock.acquire();
       await new Bunch(1, () => lock.release()).join();
       expect(lock.locked()).toBe(false);
@@ -238,8 +238,8 @@ describe.each(twins)("%sLock", (prefix, twin) => {
 
   it(
     "stays locked after a timeout, with no waiters left",
-    twin.run(async () => {
-      const lock = new twin.Lock();
+    variant.run(async () => {
+      const lock = new variant.Lock();
       await lock.acquire();
       expect(await lock.acquire(10)).toBe(false);
       lock.release();
@@ -249,7 +249,7 @@ describe.each(twins)("%sLock", (prefix, twin) => {
   );
 
   it("has Python's error messages, and its repr in toString", async () => {
-    const lock = new twin.Lock();
+    const lock = new variant.Lock();
     expect(() => lock.release()).toThrow("release unlocked lock");
     expect(lock.toString()).toBe(`<unlocked ${prefix}Lock>`);
     await lock.acquire();

@@ -14,11 +14,16 @@ import {
   ValueError,
 } from "../../src/threading/index.ts";
 import { Bunch, onSchedules, othersBlocked } from "./bunch.ts";
-import { local, shared, type Twin } from "./twins.ts";
+import { local, shared, type Variant } from "./variants.ts";
 
 const SIZE = 5;
 
-type Kind = [name: string, make: (maxsize?: number) => Queue<number>, order: number[], twin: Twin];
+type Kind = [
+  name: string,
+  make: (maxsize?: number) => Queue<number>,
+  order: number[],
+  variant: Variant,
+];
 
 const resizable: readonly Kind[] = [
   ["Queue", (maxsize) => new Queue(maxsize), [111, 333, 222], local],
@@ -31,10 +36,10 @@ const kinds: readonly Kind[] = [
   ["SharedQueue", (maxsize) => new shared.Queue(maxsize), [111, 333, 222], shared],
 ];
 
-describe.each(kinds)("a %s", (_, make, order, twin) => {
+describe.each(kinds)("a %s", (_, make, order, variant) => {
   it(
     "returns values in its order",
-    twin.run(async () => {
+    variant.run(async () => {
       const q = make();
       for (const value of [111, 333, 222]) await q.put(value);
       expect([await q.get(), await q.get(), await q.get()]).toEqual(order);
@@ -43,7 +48,7 @@ describe.each(kinds)("a %s", (_, make, order, twin) => {
 
   it(
     "reports whether it is empty or full",
-    twin.run(async () => {
+    variant.run(async () => {
       const q = make(SIZE);
       expect([q.qsize(), q.empty(), q.full(), q.maxsize]).toEqual([0, true, false, SIZE]);
       for (let i = 1; i < SIZE; i++) {
@@ -73,7 +78,7 @@ describe.each(kinds)("a %s", (_, make, order, twin) => {
 
   it(
     "throws Full and Empty on a timeout",
-    twin.run(async () => {
+    variant.run(async () => {
       const q = make(1);
       const start = monotonic();
       await expect(q.get(10)).rejects.toThrow(Empty);
@@ -98,7 +103,7 @@ describe.each(kinds)("a %s", (_, make, order, twin) => {
   });
 
   it.each([undefined, 10_000])("makes put wait for room, with a timeout of %s", (timeoutMs) =>
-    twin.run(async () => {
+    variant.run(async () => {
       const q = make(1);
       await q.put(1);
       const bunch = new Bunch(1, () => q.put(2, timeoutMs));
@@ -111,7 +116,7 @@ describe.each(kinds)("a %s", (_, make, order, twin) => {
   );
 
   it.each([undefined, 10_000])("makes get wait for a value, with a timeout of %s", (timeoutMs) =>
-    twin.run(async () => {
+    variant.run(async () => {
       const q = make(1);
       const bunch = new Bunch(1, async () => expect(await q.get(timeoutMs)).toBe(7));
       await othersBlocked();
@@ -124,7 +129,7 @@ describe.each(kinds)("a %s", (_, make, order, twin) => {
 
   it(
     "loses no value between many threads",
-    twin.run(async () => {
+    variant.run(async () => {
       const q = make(2);
       const got: number[] = [];
       const consumers = new Bunch(3, async () => {
@@ -141,7 +146,7 @@ describe.each(kinds)("a %s", (_, make, order, twin) => {
 
   it(
     "makes join wait until all values are processed, repeatedly",
-    twin.run(async () => {
+    variant.run(async () => {
       const q = make();
       let sum = 0;
       const workers = [0, 1].map(
@@ -172,7 +177,7 @@ describe.each(kinds)("a %s", (_, make, order, twin) => {
 
   it(
     "makes join wait for the last taskDone",
-    twin.run(async () => {
+    variant.run(async () => {
       const q = make();
       await q.put(1);
       await q.put(2);
@@ -196,7 +201,7 @@ describe.each(kinds)("a %s", (_, make, order, twin) => {
 
   it(
     "does not block join before the first put",
-    twin.run(async () => {
+    variant.run(async () => {
       const q = make();
       const bunch = new Bunch(1, () => q.join());
       await othersBlocked();
@@ -212,7 +217,7 @@ describe.each(kinds)("a %s", (_, make, order, twin) => {
   describe("that is shut down", () => {
     it(
       "rejects put, and rejects get once it is empty",
-      twin.run(async () => {
+      variant.run(async () => {
         const q = make();
         await q.put(1);
         await q.put(2);
@@ -231,7 +236,7 @@ describe.each(kinds)("a %s", (_, make, order, twin) => {
 
     it(
       "throws in threads that wait to get",
-      twin.run(async () => {
+      variant.run(async () => {
         const q = make();
         const bunch = new Bunch(3, async (index) => {
           await expect(q.get(index === 0 ? undefined : 1000 * index)).rejects.toThrow(ShutDown);
@@ -244,7 +249,7 @@ describe.each(kinds)("a %s", (_, make, order, twin) => {
 
     it(
       "throws in threads that wait to put",
-      twin.run(async () => {
+      variant.run(async () => {
         const q = make(1);
         await q.put(1);
         const bunch = new Bunch(3, async (index) => {
@@ -259,7 +264,7 @@ describe.each(kinds)("a %s", (_, make, order, twin) => {
 
     it(
       "with `immediate`, discards its values and wakes join",
-      twin.run(async () => {
+      variant.run(async () => {
         const q = make();
         await q.put(1);
         await q.put(2);
@@ -275,7 +280,7 @@ describe.each(kinds)("a %s", (_, make, order, twin) => {
 
     it(
       "with `immediate`, makes join wait for values taken before",
-      twin.run(async () => {
+      variant.run(async () => {
         const q = make();
         await q.put(1);
         await q.put(2);

@@ -3,14 +3,14 @@
 import { describe, expect, it } from "vitest";
 import { monotonic, type Semaphore, ValueError } from "../../src/threading/index.ts";
 import { Bunch, othersBlocked } from "./bunch.ts";
-import { local, shared, twins } from "./twins.ts";
+import { local, shared, variants } from "./variants.ts";
 
 describe.each([
   ["Semaphore", local.Semaphore, local],
   ["BoundedSemaphore", local.BoundedSemaphore, local],
   ["SharedSemaphore", shared.Semaphore, shared],
   ["SharedBoundedSemaphore", shared.BoundedSemaphore, shared],
-])("a %s", (_, Kind, twin) => {
+])("a %s", (_, Kind, variant) => {
   it.each([-1, Number.MIN_SAFE_INTEGER, 1.5, Number.NaN])(
     "rejects an initial value of %d",
     (value) => {
@@ -21,7 +21,7 @@ describe.each([
 
   it(
     "can be acquired as often as its value",
-    twin.run(async () => {
+    variant.run(async () => {
       const semaphore = new Kind(2);
       await semaphore.acquire();
       await semaphore.acquire();
@@ -33,7 +33,7 @@ describe.each([
 
   it(
     "has the value 1 by default",
-    twin.run(async () => {
+    variant.run(async () => {
       const semaphore = new Kind();
       await semaphore.acquire();
       const bunch = new Bunch(1, async () => {
@@ -56,7 +56,7 @@ describe.each([
     ],
     ["at once", (semaphore: Semaphore, n: number) => semaphore.release(n)],
   ])("admits as many threads as permits are released, %s", (_how, release) =>
-    twin.run(async () => {
+    variant.run(async () => {
       const semaphore = new Kind(7);
       await semaphore.acquire();
       let phase = 0;
@@ -86,7 +86,7 @@ describe.each([
 
   it(
     "tryAcquire returns false once the value is 0",
-    twin.run(async () => {
+    variant.run(async () => {
       const semaphore = new Kind(4);
       await semaphore.acquire();
       const results: boolean[] = [];
@@ -100,7 +100,7 @@ describe.each([
 
   it(
     "returns false on a timeout",
-    twin.run(async () => {
+    variant.run(async () => {
       const semaphore = new Kind(2);
       expect(await semaphore.acquire(5)).toBeTruthy();
       expect(await semaphore.acquire(5)).toBeTruthy();
@@ -118,7 +118,7 @@ describe.each([
 
   it(
     "is released at the end of a `using` block, even after an error",
-    twin.run(async () => {
+    variant.run(async () => {
       const semaphore = new Kind(2);
       const block = async (error?: Error) => {
         using _outer = await semaphore.acquire();
@@ -139,11 +139,11 @@ describe.each([
   });
 });
 
-describe.each(twins)("%sSemaphore", (prefix, twin) => {
+describe.each(variants)("%sSemaphore", (prefix, variant) => {
   it(
     "can exceed its initial value",
-    twin.run(async () => {
-      const semaphore = new twin.Semaphore(1);
+    variant.run(async () => {
+      const semaphore = new variant.Semaphore(1);
       semaphore.release();
       await semaphore.acquire();
       await semaphore.acquire();
@@ -152,11 +152,11 @@ describe.each(twins)("%sSemaphore", (prefix, twin) => {
   );
 
   it("has Python's error message for an invalid release", () => {
-    expect(() => new twin.Semaphore().release(0)).toThrow("n must be one or more, not 0");
+    expect(() => new variant.Semaphore().release(0)).toThrow("n must be one or more, not 0");
   });
 
   it("shows its value in toString", async () => {
-    const semaphore = new twin.Semaphore(3);
+    const semaphore = new variant.Semaphore(3);
     expect(semaphore.toString()).toBe(`<${prefix}Semaphore: value=3>`);
     await semaphore.acquire();
     expect(semaphore.toString()).toBe(`<${prefix}Semaphore: value=2>`);
@@ -165,11 +165,11 @@ describe.each(twins)("%sSemaphore", (prefix, twin) => {
   });
 });
 
-describe.each(twins)("%sBoundedSemaphore", (prefix, twin) => {
+describe.each(variants)("%sBoundedSemaphore", (prefix, variant) => {
   it(
     "cannot exceed its initial value",
-    twin.run(async () => {
-      const semaphore = new twin.BoundedSemaphore();
+    variant.run(async () => {
+      const semaphore = new variant.BoundedSemaphore();
       expect(() => semaphore.release()).toThrow(ValueError);
       await semaphore.acquire();
       semaphore.release();
@@ -182,9 +182,9 @@ describe.each(twins)("%sBoundedSemaphore", (prefix, twin) => {
 
   it(
     "can be acquired and released by different threads",
-    twin.run(async () => {
+    variant.run(async () => {
       for (let limit = 1; limit < 10; limit++) {
-        const semaphore = new twin.BoundedSemaphore(limit);
+        const semaphore = new variant.BoundedSemaphore(limit);
         await new Bunch(limit, () => semaphore.acquire()).join();
         await new Bunch(limit, () => semaphore.release()).join();
         expect(() => semaphore.release()).toThrow(ValueError);
@@ -193,7 +193,7 @@ describe.each(twins)("%sBoundedSemaphore", (prefix, twin) => {
   );
 
   it("rejects a release of several permits if only some of them fit", async () => {
-    const semaphore = new twin.BoundedSemaphore(3);
+    const semaphore = new variant.BoundedSemaphore(3);
     await semaphore.acquire();
     expect(() => semaphore.release(2)).toThrow(ValueError);
     expect(semaphore.toString()).toBe(`<${prefix}BoundedSemaphore: value=2/3>`);

@@ -19,10 +19,10 @@ import { OptionError, RemovedError } from "../../../src/raft/rules/index.ts";
 import { MemoryDisk, MemoryStorage } from "../../../src/raft/storage/memory.ts";
 import { describeAddress } from "../../../src/raft/transport/address.ts";
 import { AddressError } from "../../../src/raft/transport/errors.ts";
-import { twins } from "../../raft/twins.ts";
+import { bothRafts } from "../../raft/both-rafts.ts";
 import { ServerCluster } from "./servers.ts";
 
-describe.each(twins)("a store of nodes in %s", (_twin, makeNode) => {
+describe.each(bothRafts)("a store of nodes in %s", (_twin, makeNode) => {
   let cluster: ServerCluster;
   beforeEach(async () => {
     cluster = await ServerCluster.start(makeNode, 3);

@@ -7,7 +7,7 @@ import { text } from "node:stream/consumers";
 import { afterEach, describe, expect, it } from "vitest";
 import type { KvServer } from "../../../src/extras/kv/server/server.ts";
 import { NotLeaderError } from "../../../src/raft/rules/index.ts";
-import { twins } from "../../raft/twins.ts";
+import { bothRafts } from "../../raft/both-rafts.ts";
 import { ServerCluster } from "./servers.ts";
 
 /** So long that no request times out. */
@@ -30,7 +30,7 @@ async function untilRefused(port: number): Promise<void> {
   }
 }
 
-describe.each(twins)("stopping a server with a node in %s", (_, makeNode) => {
+describe.each(bothRafts)("stopping a server with a node in %s", (_, makeNode) => {
   it("transfers its leadership to another node if the first one does not respond", async () => {
     // Long enough that a busy machine does not change the leader.
     cluster = await ServerCluster.start(makeNode, 3, { electionTimeoutMs: 2_000 });

@@ -11,7 +11,7 @@ import { newNode } from "../../../src/raft/csp/index.ts";
 import { Application, emptyWork } from "../../../src/raft/node/application.ts";
 import { MemoryDisk, MemoryStorage, wholeState } from "../../../src/raft/storage/memory.ts";
 import { WorkQueue } from "../../../src/raft/storage/work-slice.ts";
-import { twins } from "../../raft/twins.ts";
+import { bothRafts } from "../../raft/both-rafts.ts";
 import { ServerCluster } from "./servers.ts";
 
 const clock = vi.hoisted(() => ({ stoppedMs: null as number | null }));
@@ -119,7 +119,7 @@ it("one change for many watches takes several time slices", async () => {
   expect(steps.most).toBeLessThanOrEqual(6);
 });
 
-it.each(twins)(
+it.each(bothRafts)(
   "with %s, slow commands and queries take several time slices",
   async (_, makeNode) => {
     const { server } = await start(makeNode);

@@ -3,7 +3,7 @@
 
 import { describe, expect, it } from "vitest";
 import { simulate } from "../../../src/testing/index.ts";
-import { twins } from "../twins.ts";
+import { bothRafts } from "../both-rafts.ts";
 import { agreement } from "./agreement.ts";
 import { elections } from "./elections.ts";
 import { Lab } from "./lab.ts";
@@ -15,7 +15,7 @@ const cases = [...elections, ...agreement, ...persistence, ...snapshots].map(
 );
 const limits = { leaks: "fail", maxSteps: 50_000_000, maxTimeMs: 3_600_000 } as const;
 
-describe.each(twins)("servers in %s", (_name, makeNode) => {
+describe.each(bothRafts)("servers in %s", (_name, makeNode) => {
   it.each(cases)("%s: %s", async (_case, _title, { servers, options, run }) => {
     const program = async () => {
       const lab = new Lab(makeNode, servers, options);

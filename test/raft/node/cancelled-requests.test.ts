@@ -12,7 +12,7 @@ import { pause } from "../../../src/raft/simulation/waiting.ts";
 import { MemoryDisk, MemoryStorage } from "../../../src/raft/storage/memory.ts";
 import { MemoryNetwork } from "../../../src/raft/transport/memory.ts";
 import { simulate } from "../../../src/testing/index.ts";
-import { twins } from "../twins.ts";
+import { bothRafts } from "../both-rafts.ts";
 
 type Node = RaftNode<RegisterAnswer>;
 type Ask = (node: Node, signal: AbortSignal) => Promise<unknown>;
@@ -31,7 +31,7 @@ const requests: readonly (readonly [name: string, ask: Ask])[] = [
   ["applied", (node, signal) => node.applied(1, signal)],
 ];
 
-describe.each(twins)("a node in %s", (_name, makeNode) => {
+describe.each(bothRafts)("a node in %s", (_name, makeNode) => {
   it.each(requests)("does nothing for a cancelled %s", (_what, ask) =>
     simulate(1, async () => {
       const network = new MemoryNetwork();

@@ -22,7 +22,7 @@ import {
   WorkerTransport,
 } from "../../../src/raft/transport/index.ts";
 import { folderWith } from "../../temporary-folder.ts";
-import { type NewNode, twins } from "../twins.ts";
+import { bothRafts, type NewNode } from "../both-rafts.ts";
 
 const MAX_BYTES = 100;
 
@@ -80,7 +80,7 @@ const serializing = {
 
 const echo: Apply = (command) => command;
 
-describe.each(twins)("a node in %s", (_name, newNode) => {
+describe.each(bothRafts)("a node in %s", (_name, newNode) => {
   describe.each(Object.entries(serializing))("with %s", (_carrier, newCluster) => {
     it("applies the proposed bytes in the same form as a lagging node, whoever modifies them", async () => {
       const partsOf = newCluster();
@@ -286,7 +286,7 @@ describe.each(twins)("a node in %s", (_name, newNode) => {
 
 it("an async apply still answers, and causes one warning", async () => {
   using warn = vi.spyOn(process, "emitWarning").mockImplementation(() => {});
-  for (const [, newNode] of twins) {
+  for (const [, newNode] of bothRafts) {
     const node = await start(newNode, 1, {}, async ([byte]) => byte);
     for (const byte of [1, 2]) expect(await node.propose(Uint8Array.of(byte))).toBe(byte);
   }

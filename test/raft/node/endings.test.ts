@@ -16,7 +16,7 @@ import { pause } from "../../../src/raft/simulation/waiting.ts";
 import { MemoryDisk, MemoryStorage } from "../../../src/raft/storage/memory.ts";
 import { MemoryNetwork } from "../../../src/raft/transport/memory.ts";
 import { simulate } from "../../../src/testing/index.ts";
-import { twins } from "../twins.ts";
+import { bothRafts } from "../both-rafts.ts";
 
 class PlannedError extends Error {}
 
@@ -217,7 +217,7 @@ const endings: readonly Ending[] = [
   },
 ];
 
-describe.each(twins)("a node in %s", (_name, makeNode) => {
+describe.each(bothRafts)("a node in %s", (_name, makeNode) => {
   const run = (body: (fixture: Fixture) => Promise<void>) =>
     simulate(3, () => body(new Fixture(makeNode)), { leaks: "fail", maxTimeMs: 60_000 });
 

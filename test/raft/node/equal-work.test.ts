@@ -8,7 +8,7 @@ import { configurationOf, type NodeOptions, type RaftNode } from "../../../src/r
 import { MemoryDisk, MemoryStorage } from "../../../src/raft/storage/memory.ts";
 import { MemoryNetwork, reliableNetwork } from "../../../src/raft/transport/memory.ts";
 import { sliceClockMs } from "../../../src/runtime/time-slice.ts";
-import { type NewNode, twins } from "../twins.ts";
+import { bothRafts, type NewNode } from "../both-rafts.ts";
 
 // A time slice ends after a real millisecond, so a busy machine would split batches at random. The runtime captures this
 // method when it is imported.
@@ -108,7 +108,7 @@ it("runs with the clock of time slices stopped", () => {
   expect(sliceClockMs()).toBe(0);
 });
 
-describe.each(twins)("a node in %s", (_name, newNode) => {
+describe.each(bothRafts)("a node in %s", (_name, newNode) => {
   it.each([512, 1_024, 4_096])(
     "sends four messages and makes three writes for each full batch of %i clients",
     async (clients) => {

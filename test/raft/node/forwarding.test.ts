@@ -12,7 +12,7 @@ import {
 import { isForward, type Message, noData } from "../../../src/raft/rules/index.ts";
 import { now } from "../../../src/runtime/clock.ts";
 import { simulate } from "../../../src/testing/index.ts";
-import { twins } from "../twins.ts";
+import { bothRafts } from "../both-rafts.ts";
 import { altered, leaderOf, type Parts, startTrio } from "./trio.ts";
 
 type Trio = Awaited<ReturnType<typeof startTrio>>;
@@ -44,7 +44,7 @@ function adder(): NonNullable<Parts["stateMachine"]> {
   };
 }
 
-describe.each(twins)("with forwardProposals, a node in %s", (_name, newNode) => {
+describe.each(bothRafts)("with forwardProposals, a node in %s", (_name, newNode) => {
   /** Runs `body` once node 1 leads. It can replace `network.change`, through which every message passes. */
   const run = (
     body: (trio: Trio, network: { change: Change }) => Promise<void>,

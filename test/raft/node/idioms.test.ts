@@ -7,7 +7,7 @@ import type { NodeOptions, RaftNode } from "../../../src/raft/node/index.ts";
 import { pause } from "../../../src/raft/simulation/waiting.ts";
 import { newNode as withThreads } from "../../../src/raft/threads/index.ts";
 import { simulate } from "../../../src/testing/index.ts";
-import { type NewNode, twins } from "../twins.ts";
+import { bothRafts, type NewNode } from "../both-rafts.ts";
 import { startPair } from "./pair.ts";
 
 type Node = RaftNode<number>;
@@ -61,7 +61,7 @@ it.each([
   }),
 );
 
-describe.each(twins)("a node in %s", (_name, newNode) => {
+describe.each(bothRafts)("a node in %s", (_name, newNode) => {
   it("refuses the second of two changes that arrive together", () =>
     withCluster(newNode, {}, async (leader) => {
       const changes = [3, 4].map((node) => leader.changeMembership([{ kind: "addLearner", node }]));

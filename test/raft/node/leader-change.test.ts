@@ -4,7 +4,7 @@ import { describe, expect, it } from "vitest";
 import { sleep } from "../../../src/index.ts";
 import { type LeaderChange, RemovedError } from "../../../src/raft/node/index.ts";
 import { simulate } from "../../../src/testing/index.ts";
-import { twins } from "../twins.ts";
+import { bothRafts } from "../both-rafts.ts";
 import { startTrio } from "./trio.ts";
 
 const following = (leader: number | null, term: number) => ({
@@ -16,7 +16,7 @@ const following = (leader: number | null, term: number) => ({
 const leading = (id: number, term: number) => ({ ...following(id, term), isLeader: true });
 const stopped = (term: number) => ({ ...following(null, term), stopped: true });
 
-describe.each(twins)("onLeaderChange in %s", (_name, newNode) => {
+describe.each(bothRafts)("onLeaderChange in %s", (_name, newNode) => {
   /** Node 1 leads first, and node 2 next. */
   async function start(then: (id: number, change: LeaderChange) => void = () => {}) {
     const changes: LeaderChange[][] = [[], [], []];

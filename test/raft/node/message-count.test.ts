@@ -7,7 +7,7 @@ import { encodeCommand } from "../../../src/raft/simulation/registers.ts";
 import { together } from "../../../src/raft/simulation/waiting.ts";
 import { reliableNetwork } from "../../../src/raft/transport/memory.ts";
 import { simulate } from "../../../src/testing/index.ts";
-import { twins } from "../twins.ts";
+import { bothRafts } from "../both-rafts.ts";
 
 /** The number of commands that each client proposes. */
 const COMMANDS = 10;
@@ -25,7 +25,7 @@ const environments = {
 
 /** Lets each client propose commands one after another. Returns the number of messages per command. */
 async function messagesPerCommand(
-  makeNode: (typeof twins)[number][1],
+  makeNode: (typeof bothRafts)[number][1],
   where: keyof typeof environments,
   clients: number,
 ): Promise<number> {
@@ -53,7 +53,7 @@ async function messagesPerCommand(
   return messages / (clients * COMMANDS);
 }
 
-describe.each(twins)("a node in %s", (_name, makeNode) => {
+describe.each(bothRafts)("a node in %s", (_name, makeNode) => {
   it.each([
     ["in memory", 1],
     ["in memory", 16],

@@ -4,7 +4,7 @@ import { configurationOf, type NodeOptions } from "../../../src/raft/node/index.
 import { pause } from "../../../src/raft/simulation/waiting.ts";
 import { MemoryDisk, MemoryStorage } from "../../../src/raft/storage/memory.ts";
 import { MemoryNetwork } from "../../../src/raft/transport/memory.ts";
-import type { NewNode } from "../twins.ts";
+import type { NewNode } from "../both-rafts.ts";
 
 /** Starts two nodes, whose state machines answer with the first byte of a command. The first becomes the leader. */
 export async function startPair(newNode: NewNode, options: Partial<NodeOptions<number>>) {

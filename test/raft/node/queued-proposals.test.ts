@@ -7,7 +7,7 @@ import { newNode as withGoroutines } from "../../../src/raft/csp/index.ts";
 import { pause } from "../../../src/raft/simulation/waiting.ts";
 import { newNode as withThreads } from "../../../src/raft/threads/index.ts";
 import { allBlocked, explore, simulate } from "../../../src/testing/index.ts";
-import { twins } from "../twins.ts";
+import { bothRafts } from "../both-rafts.ts";
 import { startPair } from "./pair.ts";
 
 setFlagsFromString("--expose-gc");
@@ -16,7 +16,7 @@ const collect = runInNewContext("gc") as () => void;
 /** A leader with room for one uncommitted command. */
 const NARROW = { maxQueuedRequests: 4, limits: { maxCommandBytes: 16, maxUncommittedBytes: 16 } };
 
-describe.each(twins)("a node in %s", (_name, newNode) => {
+describe.each(bothRafts)("a node in %s", (_name, newNode) => {
   it("forgets cancelled commands while it cannot commit, even if no other command arrives", () =>
     simulate(1, async () => {
       const commands: WeakRef<Uint8Array>[] = [];
@@ -117,7 +117,7 @@ it.each([
     }),
 );
 
-describe.each(twins)("beside its batches, a node in %s", (_name, newNode) => {
+describe.each(bothRafts)("beside its batches, a node in %s", (_name, newNode) => {
   it("forgets cancelled commands although it has room", () =>
     simulate(1, async () => {
       const commands: WeakRef<Uint8Array>[] = [];

@@ -6,12 +6,12 @@ import { sleep } from "../../../src/index.ts";
 import { RemovedError } from "../../../src/raft/rules/index.ts";
 import { MemoryDisk, MemoryStorage } from "../../../src/raft/storage/index.ts";
 import { simulate } from "../../../src/testing/index.ts";
-import { twins } from "../twins.ts";
+import { bothRafts } from "../both-rafts.ts";
 import { altered, HEARTBEAT_MS, leaderOf, startTrio } from "./trio.ts";
 
 const command = Uint8Array.of(1);
 
-describe.each(twins)("a cluster in %s", (_name, newNode) => {
+describe.each(bothRafts)("a cluster in %s", (_name, newNode) => {
   it.each(["append", "appendAccepted"])("repairs a lost %s at the next heartbeat", (kind) =>
     simulate(1, async () => {
       let toLose = 0;

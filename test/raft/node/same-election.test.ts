@@ -6,7 +6,7 @@ import { Cluster } from "../../../src/raft/simulation/index.ts";
 import { reliableNetwork } from "../../../src/raft/transport/memory.ts";
 import { now } from "../../../src/runtime/clock.ts";
 import { simulate } from "../../../src/testing/index.ts";
-import { type NewNode, twins } from "../twins.ts";
+import { bothRafts, type NewNode } from "../both-rafts.ts";
 
 /** The random number of each node. Node 5 has the shortest timeout. */
 const DRAWS = [0.5, 0.91, 0.37, 0.72, 0.13];
@@ -30,7 +30,7 @@ it.each([1, 2, 3])(
   "all implementations elect the node with the shortest timeout at the same time, under seed %i",
   async (seed) => {
     const elections = [];
-    for (const [, newNode] of twins) elections.push(await election(newNode, seed));
+    for (const [, newNode] of bothRafts) elections.push(await election(newNode, seed));
     expect(elections[0]?.id).toBe(5);
     for (const each of elections) expect(each).toEqual(elections[0]);
   },

@@ -6,7 +6,7 @@ import { configurationOf, noConfiguration } from "../../../src/raft/node/index.t
 import { MemoryDisk, MemoryStorage } from "../../../src/raft/storage/index.ts";
 import { MemoryNetwork } from "../../../src/raft/transport/index.ts";
 import { simulate } from "../../../src/testing/index.ts";
-import { twins } from "../twins.ts";
+import { bothRafts } from "../both-rafts.ts";
 import { altered, type Parts, startTrio } from "./trio.ts";
 
 // A process emits each warning only once, which would hide it from all tests but the first.
@@ -36,7 +36,7 @@ const proxies: Record<string, (inner: Methods) => ProxyHandler<object>> = {
   binds: (inner) => ({ get: (_, name) => (inner[name] as Methods[string]).bind(inner) }),
 };
 
-describe.each(twins)("a node in %s", (_name, newNode) => {
+describe.each(bothRafts)("a node in %s", (_name, newNode) => {
   it("warns and keeps its log until capture produces bytes", () =>
     simulate(1, async () => {
       let state: unknown = "text";

@@ -18,7 +18,7 @@ import {
 } from "../../../src/raft/storage/index.ts";
 import { MemoryNetwork, TcpTransport, WorkerTransport } from "../../../src/raft/transport/index.ts";
 import { simulate } from "../../../src/testing/index.ts";
-import { type NewNode, twins } from "../twins.ts";
+import { bothRafts, type NewNode } from "../both-rafts.ts";
 
 type Parts = Partial<NodeOptions<unknown>>;
 
@@ -145,7 +145,7 @@ async function startAlone(
   return { node, applied };
 }
 
-describe.each(twins)("the slabs of a node in %s", (_name, newNode) => {
+describe.each(bothRafts)("the slabs of a node in %s", (_name, newNode) => {
   it("reach neither the caller nor apply, and are written to disk entry by entry", async () => {
     const folder = await mkdtemp(join(tmpdir(), "slabs-"));
     onTestFinished(() => rm(folder, { recursive: true }));

@@ -8,9 +8,9 @@ import { pause } from "../../../src/raft/simulation/waiting.ts";
 import { DiskStorage } from "../../../src/raft/storage/disk.ts";
 import { MemoryNetwork } from "../../../src/raft/transport/memory.ts";
 import { simulate } from "../../../src/testing/index.ts";
-import { twins } from "../twins.ts";
+import { bothRafts } from "../both-rafts.ts";
 
-it.each(twins)(
+it.each(bothRafts)(
   "in %s: a leader catches up once its disk works again, however much was committed meanwhile",
   (_name, makeNode) =>
     simulate(1, async () => {

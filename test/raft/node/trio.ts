@@ -9,7 +9,7 @@ import {
   reliableNetwork,
   type Transport,
 } from "../../../src/raft/transport/index.ts";
-import type { NewNode } from "../twins.ts";
+import type { NewNode } from "../both-rafts.ts";
 
 export type Parts = Partial<NodeOptions<unknown>>;
 type Node = RaftNode<unknown>;

@@ -19,10 +19,10 @@ afterEach(async () => {
   await rm(base, { recursive: true });
 });
 
-describe.each(["csp", "threads"])("a cluster of %s processes", (twin) => {
+describe.each(["csp", "threads"])("a cluster of %s processes", (style) => {
   it("remains linearizable under each kind of fault", { timeout: 240_000 }, async () => {
     const times = ["--election-timeout-ms", "500", "--heartbeat-ms", "50"];
-    const more = ["--twin", twin, "--snapshot-every", "200", ...times];
+    const more = ["--twin", style, "--snapshot-every", "200", ...times];
     cluster = await ProcessCluster.make(base, 3, more);
     const draw = (n: number) => Math.floor(Math.random() * n);
     const report = await soak({

@@ -19,7 +19,7 @@ import { Cluster, type ClusterOptions } from "../../../src/raft/simulation/clust
 import { encodeCommand } from "../../../src/raft/simulation/registers.ts";
 import { pause, WaitTimeoutError, within } from "../../../src/raft/simulation/waiting.ts";
 import { simulate } from "../../../src/testing/index.ts";
-import { twins } from "../twins.ts";
+import { bothRafts } from "../both-rafts.ts";
 
 const seed = 7;
 const commandOf = (key: string, value: string) => encodeCommand({ kind: "set", key, value });
@@ -30,7 +30,7 @@ async function set(cluster: Cluster, key: string, value: string): Promise<void> 
   expect(await cluster.node(id).propose(commandOf(key, value))).toBe(true);
 }
 
-describe.each(twins)("a cluster of nodes in %s", (_name, makeNode) => {
+describe.each(bothRafts)("a cluster of nodes in %s", (_name, makeNode) => {
   /** Runs `body` with a running cluster, then stops it and checks that no goroutine is left. */
   function run(options: Partial<ClusterOptions>, body: (cluster: Cluster) => Promise<void>) {
     return simulate(

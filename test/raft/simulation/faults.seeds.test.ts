@@ -8,11 +8,11 @@ import { withForwarding } from "../../../src/raft/simulation/forwarding.ts";
 import { missedIn, nothingReached, stateNames } from "../../../src/raft/simulation/rare-states.ts";
 import { type RunCounts, type RunReport, runCluster } from "../../../src/raft/simulation/run.ts";
 import { explore, record } from "../../../src/testing/index.ts";
-import { twins } from "../twins.ts";
+import { bothRafts } from "../both-rafts.ts";
 
 const limits = { leaks: "fail", maxSteps: 5_000_000, maxTimeMs: 900_000 } as const;
 
-describe.each(twins)("a cluster of nodes in %s", (_name, makeNode) => {
+describe.each(bothRafts)("a cluster of nodes in %s", (_name, makeNode) => {
   it("keeps every safety property, stays linearizable and recovers in 100 seeds with faults", async () => {
     const reports: RunReport[] = [];
     await explore(

@@ -2,10 +2,10 @@
 
 import { describe, expect, it } from "vitest";
 import { simulate } from "../../../src/testing/index.ts";
-import { twins } from "../twins.ts";
+import { bothRafts } from "../both-rafts.ts";
 import { distantFollower } from "./distant-follower.ts";
 
-describe.each(twins)("a follower in %s", (_, makeNode) => {
+describe.each(bothRafts)("a follower in %s", (_, makeNode) => {
   it("has 400 MiB and the log after them within four seconds of virtual time", () =>
     simulate(1, async () => {
       // A period that no chunk is a multiple of shows chunks in the wrong place.

@@ -7,12 +7,12 @@ import { decisions } from "../../../src/raft/rules/index.ts";
 import { BugNotCaughtError, bugs, findBug } from "../../../src/raft/simulation/bugs.ts";
 import { forwardingBugs } from "../../../src/raft/simulation/forwarding.ts";
 import { runSeed } from "../../../src/raft/simulation/sweep.ts";
-import { twins } from "../twins.ts";
+import { bothRafts } from "../both-rafts.ts";
 
 /** One bug for each fault profile. */
 const profiles = [...new Map([...bugs, ...forwardingBugs].map((bug) => [bug.alter, bug])).values()];
 
-describe.each(twins)("a node in %s", (_name, makeNode) => {
+describe.each(bothRafts)("a node in %s", (_name, makeNode) => {
   it.each(bugs)("that $name is caught within $seeds seeds", async (bug) => {
     expect(await findBug(bug, makeNode)).toBeLessThanOrEqual(bug.seeds);
   });

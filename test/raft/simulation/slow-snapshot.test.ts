@@ -2,14 +2,14 @@
 
 import { describe, expect, it } from "vitest";
 import { simulate } from "../../../src/testing/index.ts";
-import { twins } from "../twins.ts";
+import { bothRafts } from "../both-rafts.ts";
 import { distantFollower } from "./distant-follower.ts";
 
 // At one byte for each round trip, this takes 32 seconds.
 const state = Uint8Array.from({ length: 400 }, (_, at) => at);
 const limits = { maxChunkBytes: 1, maxInflightAppends: 1, keptEntries: 5, maxAppendEntries: 4 };
 
-describe.each(twins)("a leader in %s", (_, makeNode) => {
+describe.each(bothRafts)("a leader in %s", (_, makeNode) => {
   it(
     "finishes the transfer, keeps the log after it, and then takes snapshots again",
     { tags: "slow" },

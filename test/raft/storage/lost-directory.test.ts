@@ -19,13 +19,13 @@ it.skipIf(process.platform === "win32").each([
   ["moved", (path: string) => renameSync(path, `${path}.old`)],
   ["replaced by a copy", replaceByCopy],
   ["left without its log", (path: string) => rmSync(join(path, segmentName(1)))],
-])("the next write fails if the directory is %s", async (_, slip) => {
+])("the next write fails if the directory is %s", async (_, mistake) => {
   const base = mkdtempSync(join(tmpdir(), "goroutine-kit-lost-"));
   onTestFinished(() => rmSync(base, { recursive: true }));
   const storage = new DiskStorage(nodeDirectory(join(base, "data")));
   await storage.load();
   await storage.write([write(1, { entries: [entry(1, 1)] })]);
-  slip(join(base, "data"));
+  mistake(join(base, "data"));
   await expect(storage.write([write(2, { entries: [entry(2, 1)] })])).rejects.toMatchObject({
     name: "DiskFailedError",
     message: expect.stringContaining(`${segmentName(1)} was deleted, moved or replaced`),

@@ -1,4 +1,4 @@
-// The whole paper: as it is published, and with a reader's made-up results.
+// The whole paper: as it is published, and with a reader's synthetic results.
 
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";

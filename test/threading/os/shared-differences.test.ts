@@ -10,7 +10,7 @@ import {
   SharedRLock,
 } from "../../../src/threading/os/index.ts";
 import { Bunch } from "../bunch.ts";
-import { local } from "../twins.ts";
+import { local } from "../variants.ts";
 
 it("a SharedRLock does not keep the Threads of one OS thread apart", async () => {
   const lock = new SharedRLock();

@@ -150,8 +150,8 @@ describe("raft backup and restore", () => {
     vi.spyOn(DiskStorage.prototype, "saveSnapshot").mockRejectedValueOnce(new Error("interrupted"));
     const failed = await run(restore, [...args, "--backup", file]);
     expect(failed).toMatchObject({ status: 1, err: "raft restore: interrupted\n" });
-    for (const twin of ["csp", "threads"]) {
-      const refused = await run(startAndStop, [...args, "--twin", twin]);
+    for (const style of ["csp", "threads"]) {
+      const refused = await run(startAndStop, [...args, "--twin", style]);
       expect(refused).toMatchObject({ status: 1 });
       expect(refused.err).toContain("was interrupted; run it again");
     }

@@ -82,17 +82,17 @@ it("refuses to start if --peers names other founders than the first start, which
   expect(await run([...args, "--peers", alone], "node 1 leads")).toMatchObject({ status: 0 });
 });
 
-describe.each(["csp", "threads"])("a node of %s", (twin) => {
+describe.each(["csp", "threads"])("a node of %s", (style) => {
   it("starts, stops when aborted, and starts again", async () => {
     const [port, http] = await freePorts(2);
-    const args = ["--id", "1", "--data", join(base, twin), "--twin", twin];
+    const args = ["--id", "1", "--data", join(base, style), "--twin", style];
     const where = ["--peers", `1=127.0.0.1:${port}`, "--http", `127.0.0.1:${http}`];
     for (const _ of ["first", "second"]) {
       const { status, out, err } = await run([...args, ...where], "ready");
       expect(err).toBe("");
       expect(status).toBe(0);
       expect(out).toContain(
-        `node 1: ready (${twin}) at 127.0.0.1:${port}, http://127.0.0.1:${http}`,
+        `node 1: ready (${style}) at 127.0.0.1:${port}, http://127.0.0.1:${http}`,
       );
       expect(out).toContain("node 1: stopped");
     }
@@ -100,13 +100,13 @@ describe.each(["csp", "threads"])("a node of %s", (twin) => {
 
   it("says why it cannot start", async () => {
     const [port] = await freePorts(1);
-    const peers = ["--peers", `1=127.0.0.1:${port}`, "--twin", twin];
+    const peers = ["--peers", `1=127.0.0.1:${port}`, "--twin", style];
     const stop = new AbortController();
     let ready = () => {};
     const isReady = new Promise<void>((resolve) => {
       ready = resolve;
     });
-    const data = join(base, `${twin}-taken`);
+    const data = join(base, `${style}-taken`);
     const output = {
       out: (text: string) => {
         if (text.includes("ready")) ready();
@@ -118,7 +118,7 @@ describe.each(["csp", "threads"])("a node of %s", (twin) => {
     const locked = await run(["--id", "1", "--data", data, ...peers]);
     expect(locked).toMatchObject({ status: 1 });
     expect(locked.err).toContain("is in use by another node");
-    const inUse = await run(["--id", "1", "--data", join(base, `${twin}-other`), ...peers]);
+    const inUse = await run(["--id", "1", "--data", join(base, `${style}-other`), ...peers]);
     expect(inUse).toMatchObject({ status: 1 });
     expect(inUse.err).toContain("EADDRINUSE");
     stop.abort();

@@ -18,7 +18,7 @@ function run(args: readonly string[], interrupted = new AbortController()) {
 }
 
 describe("simulate", () => {
-  it("runs seeds of both twins, and prints a summary of each", async () => {
+  it("runs seeds of both Rafts, and prints a summary of each", async () => {
     const { status, out, err } = await run(["--seeds", "3"]);
     // Slow runs also print their progress.
     const other = err.replace(/^\w+: \d of 3 seeds \(\d+%\), .* a second\n/gm, "");
@@ -29,7 +29,7 @@ describe("simulate", () => {
     expect(out).toMatch(/virtual seconds and [\d.]+ steps a second/);
   });
 
-  it("runs one twin from a given seed, and prints JSON", async () => {
+  it("runs one Raft from a given seed, and prints JSON", async () => {
     const { status, out } = await run(["--seeds", "2", "--from", "7", "--twin", "csp", "--json"]);
     expect(status).toBe(0);
     const [seedRun, ...more] = JSON.parse(out) as [{ total: { answered: number } }];
@@ -38,7 +38,7 @@ describe("simulate", () => {
     expect(seedRun.total.answered).toBeGreaterThan(0);
   });
 
-  it("takes a style in place of a twin", async () => {
+  it("takes --style in place of --twin", async () => {
     const { out } = await run(["--seeds", "1", "--style", "locks", "--json"]);
     expect(JSON.parse(out)).toMatchObject([{ twin: "threads", passed: 1 }]);
   });

@@ -159,7 +159,7 @@ describe("groupsUnder", () => {
   });
 });
 
-describe("twin folders", () => {
+describe("paired folders", () => {
   it("are compared file by file, and then as a whole", () => {
     root = folderWith({
       "csp/election.ts": "a();",

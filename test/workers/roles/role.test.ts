@@ -94,8 +94,8 @@ describe("a portable function", () => {
   it("must be declared with the URL of its module", () => {
     expect(() => declare("some/path.ts", () => {})).toThrow(ModuleUrlError);
     const importMeta = Object.create(null);
-    for (const slip of [importMeta, null, Symbol("url"), () => {}]) {
-      expect(() => declare(slip, () => {})).toThrow(
+    for (const mistake of [importMeta, null, Symbol("url"), () => {}]) {
+      expect(() => declare(mistake, () => {})).toThrow(
         "is not the URL of a module: use import.meta.url",
       );
     }

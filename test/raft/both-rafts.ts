@@ -6,7 +6,7 @@ import { newNode as newThreadsNode } from "../../src/raft/threads/node.ts";
 
 export type NewNode = <Answer>(options: NodeOptions<Answer>) => RaftNode<Answer>;
 
-export const twins: readonly (readonly [name: string, makeNode: NewNode])[] = [
+export const bothRafts: readonly (readonly [name: string, makeNode: NewNode])[] = [
   ["goroutines", newCspNode],
   ["threads", newThreadsNode],
 ];

@@ -1,4 +1,4 @@
-// Slips with the `raft` commands: repeated flags, paths that no shell has handled, outputs that are no files, runs that
+// Mistakes with the `raft` commands: repeated flags, paths that no shell has handled, outputs that are no files, runs that
 // overlap, and secrets in the wrong place.
 
 import { spawnSync } from "node:child_process";
@@ -21,7 +21,7 @@ import { runCaptured } from "../../run-captured.ts";
 const home = process.cwd();
 let base = "";
 beforeEach(() => {
-  base = fs.realpathSync(fs.mkdtempSync(join(tmpdir(), "goroutine-kit-slips-")));
+  base = fs.realpathSync(fs.mkdtempSync(join(tmpdir(), "goroutine-kit-mistakes-")));
   process.chdir(base);
 });
 afterEach(() => {

@@ -1,4 +1,4 @@
-/** Runs a session of `npm run bench` on made-up measurements. */
+/** Runs a session of `npm run bench` on synthetic measurements. */
 
 import { join } from "node:path";
 import { sessionOf } from "../../bench/cli/options.ts";
@@ -35,7 +35,7 @@ export function raft(options: Record<string, string | boolean> = {}): Promise<Se
 }
 
 /** Returns the findings, and the text of an 80-column terminal. */
-export async function madeUp(
+export async function syntheticRun(
   session: Session,
   invent: Invent = costing(),
 ): Promise<{ findings: Findings; screen: string }> {

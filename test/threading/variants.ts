@@ -17,24 +17,24 @@ const NAMES = [
   "Semaphore",
 ] as const;
 
-export interface Twin extends Pick<typeof threading, (typeof NAMES)[number]> {
+export interface Variant extends Pick<typeof threading, (typeof NAMES)[number]> {
   /** The start of the names of its classes. */
   readonly prefix: string;
   /** Makes a test that runs in virtual time. */
   readonly run: (test: () => Promise<void>) => () => Promise<void>;
 }
 
-export const local: Twin = { ...threading, prefix: "", run: onSchedules };
+export const local: Variant = { ...threading, prefix: "", run: onSchedules };
 
-export const shared: Twin = {
+export const shared: Variant = {
   ...local,
   ...Object.fromEntries(NAMES.map((name) => [name, os[`Shared${name}`]])),
   prefix: "Shared",
   run: (test) => () => onVirtualClock(test),
 };
 
-/** For `describe.each(twins)("a %sLock", ...)`. */
-export const twins: readonly [prefix: string, Twin][] = [local, shared].map((twin) => [
-  twin.prefix,
-  twin,
+/** For `describe.each(variants)("a %sLock", ...)`. */
+export const variants: readonly [prefix: string, Variant][] = [local, shared].map((variant) => [
+  variant.prefix,
+  variant,
 ]);
