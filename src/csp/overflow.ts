@@ -16,7 +16,7 @@ export class OverflowError extends Error {
     super(
       event === undefined
         ? `broadcast: a value came while the reader's buffer was full (capacity ${capacity})`
-        : `an event ${describe(event)} came while its channel was full (capacity ${capacity})`,
+        : `an event ${typeof event === "string" ? JSON.stringify(event) : String(event)} came while its channel was full (capacity ${capacity})`,
     );
   }
 }

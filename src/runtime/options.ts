@@ -1,8 +1,10 @@
 /**
- * Warnings about options that a function does not know, and about a context, a signal or options in the wrong place. To
- * refuse them would break programs, and to ignore them hides a mistake such as `{ retries: 0 }` or `retry(fn, signal)`.
+ * Warnings about options that a function does not know, and about arguments that can have no effect. To refuse them would
+ * break programs, and to ignore them hides a mistake such as `{ retries: 0 }` or `retry(fn, 3)`.
  *
- * Invariant: each function warns of each name once, so a server does not fill its log.
+ * Invariants:
+ * - Each mistake causes one warning, whatever its values, so a server does not fill its log.
+ * - A correct program never warns, even if it uses a function as a callback and so passes it an index or a key.
  */
 
 import { node } from "./platform/host.ts";
@@ -11,12 +13,14 @@ import { node } from "./platform/host.ts";
 const MAX_WARNINGS = 100;
 let warned: Set<string> | undefined;
 
-/** Warns of each own property of `options` that is not in `known`, and if `options` is a signal or a function. */
-export function warnOfUnknown(caller: string, options: object, known: readonly string[]): void {
-  // A function that is used as a callback gets an index or a key here, as in `streams.map(fromAsyncIterable)`.
-  if (Object(options) !== options) return;
-  if (typeof options === "function" || isSignal(options)) {
-    const what = typeof options === "function" ? "function" : "signal";
+/**
+ * Warns of each own property of `options` that is not in `known`, and if `options` is a primitive, a signal or a function.
+ * A function that can be a callback tests `isKeyOfIteration` first.
+ */
+export function warnOfUnknown(caller: string, options: unknown, known: readonly string[]): void {
+  if (options === undefined || options === null) return;
+  if (typeof options !== "object" || isSignal(options)) {
+    const what = typeof options === "object" ? "signal" : typeof options;
     warnOfIgnored(
       `${caller}: a ${what} has no effect in place of the options, which are ${known.join(", ")}`,
     );
@@ -53,8 +57,8 @@ export function warnOfObjectAsTimeout(timeoutMs: unknown): void {
 }
 
 /** Warns of an argument in the wrong place. */
-function warnOfIgnored(text: string): void {
-  warnOnce(text, "GOROUTINE_KIT_IGNORED_ARGUMENT");
+function warnOfIgnored(text: string, key?: string): void {
+  warnOnce(text, "GOROUTINE_KIT_IGNORED_ARGUMENT", key);
 }
 
 // Not `instanceof`: it may be a signal of another realm or of a polyfill.
@@ -62,11 +66,11 @@ function isSignal(value: object): boolean {
   return "aborted" in value && "addEventListener" in value;
 }
 
-/** Emits a warning of the process, unless one with this text has been emitted before. */
-export function warnOnce(text: string, code: string): void {
+/** Emits a warning of the process, unless one with this `key` has been emitted before. */
+export function warnOnce(text: string, code: string, key: string = text): void {
   warned ??= new Set();
-  if (warned.has(text) || warned.size >= MAX_WARNINGS) return;
-  warned.add(text);
+  if (warned.has(key) || warned.size >= MAX_WARNINGS) return;
+  warned.add(key);
   if (node?.emitWarning === undefined) console.warn(text);
   else node.emitWarning(text, { code });
 }

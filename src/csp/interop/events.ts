@@ -10,7 +10,7 @@
  * - A listener never blocks its emitter, and is removed when the source has ended.
  */
 
-import { warnOfExtra, warnOfUnknown } from "../../runtime/options.ts";
+import { isKeyOfIteration, warnOfExtra, warnOfUnknown } from "../../runtime/options.ts";
 import { type Overflow, OverflowError, OverflowPolicyError } from "../overflow.ts";
 import { listenForErrors } from "./error-listeners.ts";
 import { Feed, pump, SOURCE_OPTIONS, type Source, type SourceOptions } from "./source.ts";
@@ -34,6 +34,8 @@ export function fromAsyncIterable<T>(
   options: SourceOptions = {},
 ): Source<T> {
   if (arguments.length > 2) warnOfExtra("fromAsyncIterable", arguments[2]);
+  if (!isKeyOfIteration("fromAsyncIterable", arguments, 1))
+    warnOfUnknown("fromAsyncIterable", options, SOURCE_OPTIONS);
   return pump<T>("fromAsyncIterable", options, iterable);
 }
 

@@ -16,6 +16,7 @@
  * - A source that has ended has no listeners left.
  */
 
+import { mustBe } from "../../runtime/arguments.ts";
 import "../../runtime/dispose.ts";
 import { type Cancel, type CancelSignal, signalOf } from "../../runtime/cancellation/cancel.ts";
 import { judge } from "../../runtime/cancellation/cancel-errors.ts";
@@ -25,7 +26,6 @@ import {
   noteWait,
   suppress,
 } from "../../runtime/diagnostics/unreported-errors.ts";
-import { warnOfUnknown } from "../../runtime/options.ts";
 import { streamOpener } from "../../runtime/stream-iterators.ts";
 import { countCall } from "../../runtime/time-slice.ts";
 import { Channel } from "../chan.ts";
@@ -182,11 +182,14 @@ export function pump<T>(
   options: SourceOptions,
   from: AsyncIterable<T> | ReadableStream<T>,
 ): Source<T> {
-  warnOfUnknown(caller, options, SOURCE_OPTIONS);
   /** The errors that the program's own listener has taken. */
   const taken = new Set<unknown>();
   const feed = new Feed<T, Pull<T>>(options, () => {
     const stream = streamOpener<T>(from)?.();
+    if (stream === undefined && !(Symbol.asyncIterator in Object(from)))
+      throw new TypeError(
+        mustBe(`${caller}: the source`, "an async iterable or a ReadableStream", from),
+      );
     const iterator = stream ?? (from as AsyncIterable<T>)[Symbol.asyncIterator]();
     const leave = isSocketOrFile(from)
       ? listenForErrors(from, (error, isTaken) => isTaken && taken.add(error))

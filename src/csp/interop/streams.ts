@@ -22,13 +22,13 @@
 
 import { signalOf } from "../../runtime/cancellation/cancel.ts";
 import { suppress } from "../../runtime/diagnostics/unreported-errors.ts";
-import { warnOfExtra, warnOfUnknown } from "../../runtime/options.ts";
+import { isKeyOfIteration, warnOfExtra, warnOfUnknown } from "../../runtime/options.ts";
 import { completed, park } from "../../runtime/scheduler.ts";
 import { CALL, Waiter } from "../../runtime/waiter.ts";
 import { type Channel, isChannel } from "../chan.ts";
 import { type RecvChan, type SendChan } from "../chan-types.ts";
 import { NotAChannelError } from "../errors.ts";
-import { pump, type Source, type SourceOptions } from "./source.ts";
+import { pump, SOURCE_OPTIONS, type Source, type SourceOptions } from "./source.ts";
 
 export type { Source, SourceOptions } from "./source.ts";
 
@@ -46,6 +46,8 @@ export function fromReadableStream<T>(
   options: SourceOptions = {},
 ): Source<T> {
   if (arguments.length > 2) warnOfExtra("fromReadableStream", arguments[2]);
+  if (!isKeyOfIteration("fromReadableStream", arguments, 1))
+    warnOfUnknown("fromReadableStream", options, SOURCE_OPTIONS);
   return pump<T>("fromReadableStream", options, stream);
 }
 
@@ -81,7 +83,8 @@ export function toReadableStream<T>(
 ): ReadableStream<T> {
   if (arguments.length > 2) warnOfExtra("toReadableStream", arguments[2]);
   if (typeof ch?.recvOk !== "function") throw new NotAChannelError("toReadableStream", ch);
-  warnOfUnknown("toReadableStream", options, ["done", "cancel", "signal"]);
+  if (!isKeyOfIteration("toReadableStream", arguments, 1))
+    warnOfUnknown("toReadableStream", options, ["done", "cancel", "signal"]);
   return new ReadableStream<T>(new Reading<T>(ch, options), { highWaterMark: 0 });
 }
 
@@ -217,7 +220,8 @@ export function toWritableStream<T>(
 ): WritableStream<T> {
   if (arguments.length > 2) warnOfExtra("toWritableStream", arguments[2]);
   if (typeof ch?.send !== "function") throw new NotAChannelError("toWritableStream", ch);
-  warnOfUnknown("toWritableStream", options, ["abort", "signal"]);
+  if (!isKeyOfIteration("toWritableStream", arguments, 1))
+    warnOfUnknown("toWritableStream", options, ["abort", "signal"]);
   let stopListening: (() => void) | undefined;
   // With a signal, this cancels writes in place of the controller's signal, which only a writer can abort.
   const writes = options.signal === undefined ? null : new AbortController();

@@ -224,7 +224,7 @@ class Call<K, V> implements WaitedOn {
   }
 
   describe(): string {
-    return describe(this.#key);
+    return typeof this.#key === "string" ? JSON.stringify(this.#key) : describe(this.#key);
   }
 
   #remove(): void {

@@ -146,11 +146,9 @@ describe("an object that only the platform can send", () => {
 });
 
 it.each([
-  ["a channel", chan(), "Channel"],
-  ["a wait group", new WaitGroup(), "WaitGroup"],
+  ["a channel", chan(), "a channel"],
+  ["a wait group", new WaitGroup(), "an object of class WaitGroup"],
 ])("%s of one thread cannot be sent, and the error names its path", async (_name, local, named) => {
   const channel = sharedChan<unknown>(1);
-  await expect(channel.send({ a: [local] })).rejects.toThrow(
-    `value.a[0] is an object of class ${named}`,
-  );
+  await expect(channel.send({ a: [local] })).rejects.toThrow(`value.a[0] is ${named}`);
 });
