@@ -7,6 +7,8 @@
  * - A correct program never warns, even if it uses a function as a callback and so passes it an index or a key.
  */
 
+import { mustBe } from "./arguments.ts";
+import { describe } from "./describe.ts";
 import { node } from "./platform/host.ts";
 
 /** Limits the number of warnings, in case the names come from data. */
@@ -38,14 +40,52 @@ function warn(caller: string, options: object, name: string, known: readonly str
   warnOnce(text, "GOROUTINE_KIT_UNKNOWN_OPTION");
 }
 
+/** The functions that have been passed the index 0. */
+let indexed: Set<string> | undefined;
+
 /**
- * Warns if `extra`, which follows the last parameter, is a context, a signal or options. Other values are no mistake: array
- * methods and event emitters pass them to any callback. Callers test `arguments.length` first, which costs nothing.
+ * Returns whether `args[at]` may be the index or key that a collection passes to its callback, as in
+ * `streams.map(fromAsyncIterable)`. Most methods pass the collection next. `Array.from` and the iterator helpers do not,
+ * but they always count from 0.
  */
-export function warnOfExtra(caller: string, extra: unknown): void {
-  if (typeof extra !== "object" || extra === null) return;
-  if (isSignal(extra) || "signal" in extra || extra.constructor === Object)
-    warnOfIgnored(`${caller}: a context, a signal or options after its arguments have no effect`);
+export function isKeyOfIteration(caller: string, args: ArrayLike<unknown>, at: number): boolean {
+  if ("forEach" in Object(args[at + 1])) return true;
+  if (args[at] === 0) (indexed ??= new Set()).add(caller);
+  return typeof args[at] === "number" && indexed?.has(caller) === true;
+}
+
+/**
+ * Warns if `extra`, which follows the last parameter, is a function, a context, a signal or options. Event emitters pass
+ * other values to any callback. Callers first test that `arguments.length` is exactly one too many, which costs nothing
+ * and excludes the `forEach` of a Map or Set.
+ */
+export function warnOfExtra(caller: string, extra: unknown, hint?: string): void {
+  if (
+    typeof extra === "function" ||
+    (typeof extra === "object" &&
+      extra !== null &&
+      (isSignal(extra) || "signal" in extra || extra.constructor === Object))
+  )
+    warnOfAnyExtra(caller, extra, hint);
+}
+
+/** Like `warnOfExtra` for any value but undefined. It suits constructors, which cannot be callbacks. */
+export function warnOfAnyExtra(caller: string, extra: unknown, hint?: string): void {
+  if (extra !== undefined)
+    warnOfIgnored(
+      `${caller}: an extra argument (${describe(extra)}) has no effect${hint ? `; ${hint}` : ""}`,
+      caller,
+    );
+}
+
+/** Warns with the message of `mustBe`, once for each `subject`, of a wrong argument that must stay accepted. */
+export function warnOfArgument(
+  subject: string,
+  expected: string,
+  value: unknown,
+  hint?: string,
+): void {
+  if (!warned?.has(subject)) warnOfIgnored(mustBe(subject, expected, value, hint), subject);
 }
 
 /** Warns of a context, a signal or options where `goroutine-kit/threading` takes a timeout. */
