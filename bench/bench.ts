@@ -3,7 +3,7 @@
  * and adds what needs a clone of the repository: all suites, charts, and comparisons with earlier commits.
  *
  * A suite is a group of related benchmarks. Each benchmark is a row, and the programs that a row compares are its
- * subjects. A round measures each subject of a row once. This file turns the arguments into a session, which is a
+ * programs. A round measures each program of a row once. This file turns the arguments into a session, which is a
  * suite with the rows selected from it (cli/options.ts), and passes that to `runSession`. CONTRIBUTING.md lists the
  * steps that follow.
  *

@@ -4,8 +4,8 @@
  */
 
 import { join } from "node:path";
-import { runComparison } from "../src/tools/benchmark/comparison.ts";
 import { Display } from "../src/tools/benchmark/display.ts";
+import { measureSuites } from "../src/tools/benchmark/measure-suites.ts";
 import { measureClusters, withFlags } from "../src/tools/benchmark/raft/round.ts";
 import { rowOf, throughput } from "../src/tools/benchmark/raft/rows.ts";
 import { ratioOf } from "../src/tools/benchmark/statistics.ts";
@@ -91,7 +91,7 @@ function coverageOf(original: readonly number[], copy: readonly number[]): reado
 
 const terminal = terminalOf(process);
 const display = new Display(terminal, { runLength, json: false });
-const results = await runComparison(
+const results = await measureSuites(
   {
     runLength,
     rounds,

@@ -31,13 +31,13 @@ const HELP = `usage: npm start -- [--quick | --full | --reference] [--all] [--on
                    [--out FOLDER] [--json]
 
 Compares Raft with goroutines and Raft with threads, then Go and Python, then goroutine-kit's channels.
-Prints each answer when it is measured, and writes a report: JSON, charts and the paper (paper.html, paper.md).
+Prints each result when it is measured, and writes a report: JSON, charts and the paper (paper.html, paper.md).
 The paper shows your figures beside the published ones.
 Takes at most four minutes. Ctrl-C keeps the results so far.
 For a quick comparison, a parameter sweep or the effect of an edit, use npm run bench.
 
   --quick      run every program once on a small input to check its answer; compares nothing
-  --reference  one run of the published figures, with more rows and peers; takes about 25 minutes
+  --reference  one run of the published figures, with more rows and programs; takes about 25 minutes
   --full       measure everything at full size; takes hours
   --all        include every program and variant in each row, with no time limit
   --only       measure only these suites or rows, for example channels,raft/commit-latency

@@ -11,9 +11,9 @@ import { git } from "../../src/tools/benchmark/results.ts";
 import {
   baselineName,
   type Pair,
+  type ProgramPlan,
   plainName,
   type RowPlan,
-  type SubjectPlan,
   type Tree,
 } from "../../src/tools/benchmark/row.ts";
 import type { Suite } from "../../src/tools/benchmark/suite.ts";
@@ -53,27 +53,27 @@ export function commitOf(against: string): string | undefined {
  * well change the number of messages, so this pair gets one regardless.
  */
 export function pairWithBaseline(
-  { name }: SubjectPlan,
+  { name }: ProgramPlan,
   baseline: NonNullable<Pair["baseline"]>,
 ): Pair {
   return { one: name, other: baselineName(name), isSameJob: true, isClose: true, baseline };
 }
 
-export function asBaseline<Subject extends SubjectPlan>(
+export function asBaseline<MeasuredProgram extends ProgramPlan>(
   { sideBySide }: Suite,
-  subject: Subject,
+  program: MeasuredProgram,
   version: string,
-): Subject {
+): MeasuredProgram {
   // Titles are cut at a comma, which would drop the version.
   const title = sideBySide
-    ? shortTitle(subject)
-    : subject.title.replace(/^goroutine-kit, /, "our ").replaceAll(",", "");
+    ? shortTitle(program)
+    : program.title.replace(/^goroutine-kit, /, "our ").replaceAll(",", "");
   const versioned = `${title} (${version})`;
   return {
-    ...subject,
-    name: baselineName(subject.name),
+    ...program,
+    name: baselineName(program.name),
     title: versioned,
-    ...(subject.shortTitle && { shortTitle: versioned }),
+    ...(program.shortTitle && { shortTitle: versioned }),
   };
 }
 
@@ -109,10 +109,10 @@ export function withCommit(session: Session, ref: string, commit: string): Sessi
   };
 }
 
-/** Returns a session that builds both versions, and tells the suite the tree of each subject. */
+/** Returns a session that builds both versions, and tells the suite the tree of each program. */
 export function interleaved({ suite, rows }: Session, commit: string, version: string): Session {
   const { hasBaseline = ({ side }) => side === "ours" } = suite;
-  if (!suite.plan("full", "all").some(({ subjects }) => subjects.some(hasBaseline)))
+  if (!suite.plan("full", "all").some(({ subjects: programs }) => programs.some(hasBaseline)))
     throw new UsageError(
       "--against: these programs are not built from a commit; compare with a saved run instead",
     );
@@ -122,18 +122,18 @@ export function interleaved({ suite, rows }: Session, commit: string, version: s
   const doubled = (row: RowPlan): RowPlan => {
     const own = row.subjects.filter(hasBaseline);
     if (own.length === 0) return row;
-    const subjects = own.flatMap((subject) => [subject, asBaseline(suite, subject, version)]);
+    const programs = own.flatMap((program) => [program, asBaseline(suite, program, version)]);
     return {
       ...row,
-      subjects,
-      pairs: own.map((subject) => pairWithBaseline(subject, "interleaved")),
+      subjects: programs,
+      pairs: own.map((program) => pairWithBaseline(program, "interleaved")),
     };
   };
-  const placed = (subject: SubjectPlan): SubjectPlan => {
+  const placed = (program: ProgramPlan): ProgramPlan => {
     const original = rows
-      .flatMap(({ subjects }) => subjects)
-      .find(({ name }) => baselineName(name) === subject.name);
-    return original ? { ...subject, name: original.name, tree: base } : { ...subject, tree: work };
+      .flatMap(({ subjects: programs }) => programs)
+      .find(({ name }) => baselineName(name) === program.name);
+    return original ? { ...program, name: original.name, tree: base } : { ...program, tree: work };
   };
   return {
     rows: rows.map((row) => ({
@@ -149,7 +149,7 @@ export function interleaved({ suite, rows }: Session, commit: string, version: s
       },
       measure(runLength, wanted) {
         const measure = suite.measure(runLength, wanted);
-        return (row, subjects, ...rest) => measure(row, subjects.map(placed), ...rest);
+        return (row, programs, ...rest) => measure(row, programs.map(placed), ...rest);
       },
       async close() {
         await suite.close?.();

@@ -2,7 +2,7 @@
 
 import { capitalized } from "../../src/tools/benchmark/report/words.ts";
 import { rowNames, type Suite } from "../../src/tools/benchmark/suite.ts";
-import { programsOf } from "../../src/tools/cli/compare/selection.ts";
+import { programNames } from "../../src/tools/cli/compare/selection.ts";
 import { SESSION_HELP } from "../../src/tools/cli/compare/session.ts";
 import { helpLine, parameterHelp } from "../../src/tools/cli/compare/settings.ts";
 import { wrapText } from "../../src/tools/wrap.ts";
@@ -33,7 +33,7 @@ ${SESSION_HELP}
 
 /** Lists the names that `--only` and `--peers` accept. */
 export function namesHelp(suite: Suite): string {
-  return `${helpLine("--only NAME,...", rowNames(suite).join(", "))}\n${helpLine("--peers NAME,...", programsOf(suite).join(", "))}`;
+  return `${helpLine("--only NAME,...", rowNames(suite).join(", "))}\n${helpLine("--peers NAME,...", programNames(suite).join(", "))}`;
 }
 
 function namedHelp({ name, named }: Suite): string {

@@ -73,7 +73,7 @@ export async function sessionOf(target: Target | undefined, values: Options): Pr
     settings,
     variants: values.all ? "all" : "usual",
   });
-  if (rows.every(({ subjects }) => subjects.length === 0))
+  if (rows.every(({ subjects: programs }) => programs.length === 0))
     throw new UsageError(`--peers: the selected rows have none of ${values.peers}`);
   let session: Session = {
     suite,

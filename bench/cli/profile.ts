@@ -4,7 +4,7 @@ import { mkdirSync, readFileSync } from "node:fs";
 import type { Profiler } from "node:inspector";
 import { join, resolve } from "node:path";
 import { isSpeed, slug } from "../../src/tools/benchmark/report/words.ts";
-import type { Profile, RowPlan, RunLength, SubjectPlan } from "../../src/tools/benchmark/row.ts";
+import type { Profile, ProgramPlan, RowPlan, RunLength } from "../../src/tools/benchmark/row.ts";
 import { sum } from "../../src/tools/benchmark/statistics.ts";
 import { UsageError } from "../../src/tools/cli/command-line.ts";
 import type { Session } from "../../src/tools/cli/compare/session.ts";
@@ -15,7 +15,7 @@ const HOTTEST = 8;
 /** @throws {UsageError} if no program of the session can be profiled. */
 export function withProfiles(session: Session, runLength: RunLength, out: string): Session {
   const { suite, rows } = session;
-  const subjectsOf = (row: RowPlan): readonly SubjectPlan[] =>
+  const programsOf = (row: RowPlan): readonly ProgramPlan[] =>
     isSpeed(row.unit) && suite.canProfile?.(row, rows)
       ? row.subjects.filter(
           ({ side, substrate: deployment = "event loop" }) =>
@@ -28,33 +28,33 @@ export function withProfiles(session: Session, runLength: RunLength, out: string
     );
   if (suite.canProfile === undefined)
     throw new UsageError(`--profile is not available for the suite ${suite.name}`);
-  if (rows.flatMap(subjectsOf).length === 0)
+  if (rows.flatMap(programsOf).length === 0)
     throw new UsageError(
       "--profile samples one thread of a busy TypeScript program, so it cannot explain Go, Python, workers, TCP, failover or memory",
     );
   const folder = resolve(out, "profiles", new Date().toISOString().replace(/[:.]/g, "-"));
   const profile: NonNullable<typeof suite.profile> = async (row, signal) => {
     const found = new Map<string, Profile>();
-    for (const subject of subjectsOf(row)) {
-      const file = join(folder, `${slug(`${row.name} ${subject.name}`)}.cpuprofile`);
+    for (const program of programsOf(row)) {
+      const file = join(folder, `${slug(`${row.name} ${program.name}`)}.cpuprofile`);
       try {
         mkdirSync(folder, { recursive: true });
         // Each runs alone, or most of its profile would be the wait for its next slice.
         const [outcome] = await suite.measure(runLength, [row])(
           row,
-          [{ ...subject, profileTo: file }],
+          [{ ...program, profileTo: file }],
           signal,
           0,
         );
         if (outcome?.kind === "failed") throw new Error(outcome.reason);
-        found.set(subject.name, {
+        found.set(program.name, {
           file,
           functions: selfTimes(JSON.parse(readFileSync(file, "utf8"))),
         });
       } catch (error) {
         // A failed profile is only reported, so that the results of the timed rounds are kept.
         if (!signal.aborted)
-          found.set(subject.name, { file, functions: [], failure: (error as Error).message });
+          found.set(program.name, { file, functions: [], failure: (error as Error).message });
       }
     }
     const hot = new Set(
@@ -63,8 +63,8 @@ export function withProfiles(session: Session, runLength: RunLength, out: string
       ),
     );
     return new Map(
-      [...found].map(([subject, own]) => [
-        subject,
+      [...found].map(([program, own]) => [
+        program,
         { ...own, functions: own.functions.filter(({ name }) => hot.has(name)) },
       ]),
     );

@@ -5,7 +5,7 @@
  * Invariant: a field that some release did not write is optional.
  */
 
-import { answeredRow } from "../../src/tools/benchmark/report/answers.ts";
+import { comparedRow } from "../../src/tools/benchmark/report/comparisons.ts";
 import type { ResultSet, RowResult } from "../../src/tools/benchmark/results.ts";
 
 /** Throws unless a value has the expected form. `path` is its place in the file, such as `suites[0].name`. */
@@ -74,16 +74,16 @@ const outcome: Check = (value, path) => {
   if ((value as { kind: string }).kind === "measured") measured(value, path);
 };
 
-const subject = titled("program", {
+const program = titled("program", {
   outcome,
   summary: optional(object({ mean: optional(number), rounds: optional(number) })),
 });
 
-const answer = object({ ratio: optional(object({ mean: number, low: number, high: number })) });
+const comparison = object({ ratio: optional(object({ mean: number, low: number, high: number })) });
 
 const savedRow = titled("row", {
-  subjects: list(subject),
-  answers: list(answer),
+  subjects: list(program),
+  answers: list(comparison),
   roundsOfRuns: optional(list(number)),
 });
 
@@ -109,5 +109,5 @@ export function parseResults(bytes: Buffer): ResultSet {
 /** Reports show each program's mean, which runs saved by versions up to 0.4.0 lack. This computes it for them. */
 function withMeans(row: RowResult): RowResult {
   const isOld = row.subjects.some(({ summary }) => summary && summary.mean === undefined);
-  return isOld ? { ...row, subjects: answeredRow(row, []).subjects } : row;
+  return isOld ? { ...row, subjects: comparedRow(row, []).subjects } : row;
 }

@@ -3,16 +3,16 @@
 import { readFileSync } from "node:fs";
 import { settingText } from "../../src/tools/benchmark/parameters.ts";
 import { USUAL } from "../../src/tools/benchmark/raft/rows.ts";
-import { answeredRow } from "../../src/tools/benchmark/report/answers.ts";
+import { comparedRow } from "../../src/tools/benchmark/report/comparisons.ts";
 import {
   metricOf,
   SAVED_RUN,
-  withSoundAnswers,
+  withSoundComparisons,
 } from "../../src/tools/benchmark/report/findings.ts";
 import type {
+  ProgramResult,
   ResultSet,
   RowResult,
-  SubjectResult,
   SuiteResult,
 } from "../../src/tools/benchmark/results.ts";
 import { baselineName, type RowPlan, type Setting } from "../../src/tools/benchmark/row.ts";
@@ -52,8 +52,8 @@ export function savedRows(
         sideBySide && row.metric === undefined ? withParameters(row, suite) : row,
       ),
     )
-    .filter(({ subjects }) =>
-      subjects.some(
+    .filter(({ subjects: programs }) =>
+      programs.some(
         ({ outcome }) =>
           outcome.kind === "measured" && outcome.samples.length >= Math.min(2, rounds),
       ),
@@ -139,34 +139,34 @@ export function withSavedRun(
 }
 
 /**
- * Finds a subject in the saved row. A user's own file is matched by its file name or, if each run has only one such
+ * Finds a program in the saved row. A user's own file is matched by its file name or, if each run has only one such
  * file, with the other run's.
  */
 function earlierVersion(
-  subject: SubjectResult,
+  program: ProgramResult,
   row: RowResult,
   before: RowResult | undefined,
-): SubjectResult | undefined {
+): ProgramResult | undefined {
   const saved = before?.subjects ?? [];
-  if (!isOwnFile(subject)) return saved.find(({ name }) => name === subject.name);
+  if (!isOwnFile(program)) return saved.find(({ name }) => name === program.name);
   const files = saved.filter((each) => isOwnFile(each) && !each.name.endsWith(baselineName("")));
   const isOnly = files.length === 1 && row.subjects.filter(isOwnFile).length === 1;
-  return files.find(({ title }) => isOnly || title === subject.title);
+  return files.find(({ title }) => isOnly || title === program.title);
 }
 
 /** Adds the saved figures to a row as baselines, and compares each program with its own. */
 function compared(suite: Suite, row: RowResult, before: RowResult | undefined): RowResult {
-  const baselines = row.subjects.flatMap((subject) => {
-    const earlier = earlierVersion(subject, row, before);
-    const { outcome, title = subject.title } = earlier ?? {};
-    const named = isOwnFile(subject) ? { ...subject, title, shortTitle: title } : subject;
+  const baselines = row.subjects.flatMap((program) => {
+    const earlier = earlierVersion(program, row, before);
+    const { outcome, title = program.title } = earlier ?? {};
+    const named = isOwnFile(program) ? { ...program, title, shortTitle: title } : program;
     const { summary: _summary, isUneven: _isUneven, ...plan } = asBaseline(suite, named, SAVED_RUN);
     const missing = {
       kind: "cannot",
       reason: "the saved run has no matching measurement",
     } as const;
     // The baseline is summarized on its own, since the two runs may have different numbers of rounds.
-    return answeredRow(
+    return comparedRow(
       {
         ...row,
         subjects: [{ ...plan, outcome: outcome?.kind === "measured" ? outcome : missing }],
@@ -174,10 +174,10 @@ function compared(suite: Suite, row: RowResult, before: RowResult | undefined): 
       [],
     ).subjects;
   });
-  const subjects = [...row.subjects, ...baselines];
-  const { answers } = answeredRow(
-    { ...row, subjects },
-    row.subjects.map((subject) => pairWithBaseline(subject, "saved")),
+  const programs = [...row.subjects, ...baselines];
+  const { answers: comparisons } = comparedRow(
+    { ...row, subjects: programs },
+    row.subjects.map((program) => pairWithBaseline(program, "saved")),
   );
-  return withSoundAnswers(suite, { ...row, subjects, answers });
+  return withSoundComparisons(suite, { ...row, subjects: programs, answers: comparisons });
 }

@@ -2,7 +2,7 @@
 
 import type { Command } from "../../src/tools/benchmark/processes/cores.ts";
 import { capitalized } from "../../src/tools/benchmark/report/words.ts";
-import type { RowPlan, SubjectPlan } from "../../src/tools/benchmark/row.ts";
+import type { ProgramPlan, RowPlan } from "../../src/tools/benchmark/row.ts";
 import type { Suite } from "../../src/tools/benchmark/suite.ts";
 import { buildPrograms } from "../build.ts";
 import { nodeStart } from "./languages.ts";
@@ -33,11 +33,11 @@ export async function functionSuite(name: string): Promise<Suite> {
     wallRow: WALL_ROW,
     expected,
   };
-  const subjects = names.map((each): SubjectPlan => ({ name: each, title: each, side: "ours" }));
+  const plans = names.map((each): ProgramPlan => ({ name: each, title: each, side: "ours" }));
   const pairs = names.slice(1).map((other) => ({ one: names[0] as string, other }));
-  const startOf = (subject: SubjectPlan): Command =>
-    nodeStart(subject, "../harness/function-child.js", [name, subject.name]);
-  const cpu: RowPlan = { ...row, name: "time", better: "lower", subjects, pairs };
+  const startOf = (program: ProgramPlan): Command =>
+    nodeStart(program, "../harness/function-child.js", [name, program.name]);
+  const cpu: RowPlan = { ...row, name: "time", better: "lower", subjects: plans, pairs };
   return {
     name,
     title,

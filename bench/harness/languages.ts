@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { Command } from "../../src/tools/benchmark/processes/cores.ts";
 import { PROFILE_TO } from "../../src/tools/benchmark/processes/slice.ts";
-import type { SubjectPlan, Tree, Unavailable } from "../../src/tools/benchmark/row.ts";
+import type { ProgramPlan, Tree, Unavailable } from "../../src/tools/benchmark/row.ts";
 import {
   BENCH_DIST,
   buildGo,
@@ -33,27 +33,27 @@ export const NO_LANGUAGES: Languages = { go: NO_GO, python: NO_PYTHON, freePytho
  */
 export const NODE: readonly string[] = [process.execPath, "--max-old-space-size=8192"];
 
-/** Returns the path of a compiled file in a subject's build. `file` is relative to bench/suites. */
-export function builtFile({ tree }: Partial<SubjectPlan>, file: string): string {
+/** Returns the path of a compiled file in a program's build. `file` is relative to bench/suites. */
+export function builtFile({ tree }: Partial<ProgramPlan>, file: string): string {
   return join(tree?.folder ?? BENCH_DIST, "bench", "suites", file);
 }
 
-export function profileEnvironment({ profileTo }: Partial<SubjectPlan>): Command["env"] {
+export function profileEnvironment({ profileTo }: Partial<ProgramPlan>): Command["env"] {
   return profileTo === undefined ? {} : { [PROFILE_TO]: profileTo };
 }
 
 /** Returns the command that runs such a file. */
 export function nodeStart(
-  subject: Partial<SubjectPlan>,
+  program: Partial<ProgramPlan>,
   file: string,
   args: readonly string[] = [],
   node: readonly string[] = NODE,
 ): Command {
   // A profile uses the package's build for bundlers, in which each function is in the file of its source.
-  const conditions = subject.profileTo && subject.side === "ours" ? ["--conditions=module"] : [];
+  const conditions = program.profileTo && program.side === "ours" ? ["--conditions=module"] : [];
   return {
-    command: [...node, ...conditions, builtFile(subject, file), ...args],
-    env: profileEnvironment(subject),
+    command: [...node, ...conditions, builtFile(program, file), ...args],
+    env: profileEnvironment(program),
   };
 }
 

@@ -71,7 +71,7 @@ export const FULL_PHASES: PhaseLengths = {
 };
 
 /**
- * For many peers in a few minutes. More rounds make up for the shorter measurements. With less warm-up, V8 still compiles
+ * For many programs in a few minutes. More rounds make up for the shorter measurements. With less warm-up, V8 still compiles
  * the larger libraries while they are measured.
  */
 export const BRIEF_PHASES: PhaseLengths = {

@@ -1,10 +1,10 @@
 /**
- * Builds a suite from a table of workloads and a list of peers, so that suites such as channels, parallel and
+ * Builds a suite from a table of workloads and a list of programs, so that suites such as channels, parallel and
  * threading need no code of their own for planning and measuring. A workload is a task with a known answer, and
- * becomes a row. A peer is one library or language, with a program for each workload. The suite's folder has
- * `child.ts` and `peers/` for Node, and may have `go/` and `python/main.py`.
+ * becomes a row. Each library or language has a program for each workload. The suite's folder has
+ * `child.ts` and `programs/` for Node, and may have `go/` and `python/main.py`.
  *
- * Invariant: the list of programs imports no peer. Loading a library changes the memory and the start of a process,
+ * Invariant: the list of programs imports none of them. Loading a library changes the memory and the start of a process,
  * so each process loads only its own.
  */
 
@@ -14,10 +14,10 @@ import type { Command } from "../../src/tools/benchmark/processes/cores.ts";
 import { packageVersion } from "../../src/tools/benchmark/results.ts";
 import type {
   Pair,
+  ProgramPlan,
   RowPlan,
   RunLength,
   Setting,
-  SubjectPlan,
   Unavailable,
   VariantSet,
 } from "../../src/tools/benchmark/row.ts";
@@ -36,7 +36,7 @@ import {
 import { measureBy, type Programs } from "./programs.ts";
 import { operationOf, type Workload } from "./size.ts";
 
-/** The runtime of a peer's programs. In Node, they are in `peers/<name>.ts`. */
+/** The runtime of a program. In Node, its source is in `programs/<name>.ts`. */
 export type Runtime =
   | {
       readonly kind: "node";
@@ -48,7 +48,7 @@ export type Runtime =
   | { readonly kind: "python"; readonly flags?: readonly string[] };
 
 export interface ProgramEntry<Name extends string = string> {
-  readonly subject: SubjectPlan;
+  readonly program: ProgramPlan;
   readonly runtime: Runtime;
   /** The largest sizes that it can run in reasonable time and memory. Larger workloads leave it out. */
   readonly limits?: Readonly<Partial<Record<Name, number>>>;
@@ -64,12 +64,12 @@ export interface ProgramSuite<Name extends string>
     readonly step?: number;
   };
   readonly programList: readonly ProgramEntry<NoInfer<Name>>[];
-  /** False if the peer has no program for a workload, and so is not in its row. */
-  takesPart(peer: string, name: Name): boolean;
-  /** False if the peer is in a row only if all variants are asked for. By default, all are usual. */
-  isUsual?(peer: string, name: Name, runLength: RunLength, variants: VariantSet): boolean;
-  /** The pairs of subjects to compare in a row. A pair is dropped if the row lacks one of its subjects. */
-  pairsOf(subjects: readonly SubjectPlan[]): readonly Pair[];
+  /** False if the program is not in the row of a workload. */
+  takesPart(programName: string, name: Name): boolean;
+  /** False if the program is in a row only if all variants are asked for. By default, all are usual. */
+  isUsual?(programName: string, name: Name, runLength: RunLength, variants: VariantSet): boolean;
+  /** The pairs of programs to compare in a row. A pair is dropped if the row lacks one of its programs. */
+  pairsOf(programs: readonly ProgramPlan[]): readonly Pair[];
 }
 
 export function programSuite<Name extends string>(spec: ProgramSuite<Name>): Suite {
@@ -83,13 +83,13 @@ export function programSuite<Name extends string>(spec: ProgramSuite<Name>): Sui
   } = spec;
   const names = Object.keys(workloads) as Name[];
   let languages: Languages = NO_LANGUAGES;
-  const entryOf = ({ name }: SubjectPlan): ProgramEntry<Name> =>
-    programList.find(({ subject }) => subject.name === name) as ProgramEntry<Name>;
+  const entryOf = ({ name }: ProgramPlan): ProgramEntry<Name> =>
+    programList.find(({ program }) => program.name === name) as ProgramEntry<Name>;
   const programs: Programs<Name> = {
     workloads,
-    startOf: (subject) => startOf(suite.name, { ...entryOf(subject), subject }, languages),
-    takesPart: (subject, name) => takesPart(subject.name, name),
-    limitOf: (subject, name) => entryOf(subject).limits?.[name],
+    startOf: (program) => startOf(suite.name, { ...entryOf(program), program }, languages),
+    takesPart: (program, name) => takesPart(program.name, name),
+    limitOf: (program, name) => entryOf(program).limits?.[name],
   };
   const { rows: sized, most, step = 1 } = spec.sized;
   const parameters = [
@@ -154,14 +154,15 @@ function rowOf<Name extends string>(
 ): RowPlan {
   const workload = spec.workloads[name];
   const { title, unit, clock, scale, note } = workload;
-  const subjects = spec.programList
-    .map(({ subject }) => subject)
-    .filter(({ name: peer }) => spec.takesPart(peer, name))
+  const programs = spec.programList
+    .map(({ program }) => program)
+    .filter(({ name: programName }) => spec.takesPart(programName, name))
     .filter(
-      ({ name: peer }) =>
-        variants === "all" || (spec.isUsual?.(peer, name, runLength, variants) ?? true),
+      ({ name: programName }) =>
+        variants === "all" || (spec.isUsual?.(programName, name, runLength, variants) ?? true),
     );
-  const has = (peer: string): boolean => subjects.some((subject) => subject.name === peer);
+  const has = (programName: string): boolean =>
+    programs.some((program) => program.name === programName);
   return {
     name,
     title,
@@ -172,32 +173,32 @@ function rowOf<Name extends string>(
     ...(scale && { scale }),
     ...(note && { note }),
     ...(workload.isDistribution && { needsWholeMachine: true }),
-    subjects,
-    pairs: spec.pairsOf(subjects).filter(({ one, other }) => has(one) && has(other)),
+    subjects: programs,
+    pairs: spec.pairsOf(programs).filter(({ one, other }) => has(one) && has(other)),
   };
 }
 
 function startOf(
   suite: string,
-  { subject, runtime }: Pick<ProgramEntry, "subject" | "runtime">,
+  { program, runtime }: Pick<ProgramEntry, "program" | "runtime">,
   languages: Languages,
 ): Command | Unavailable {
   if (runtime.kind === "node") {
     const preload =
       runtime.preload === undefined
         ? []
-        : ["--import", pathToFileURL(builtFile(subject, `${suite}/${runtime.preload}`)).href];
+        : ["--import", pathToFileURL(builtFile(program, `${suite}/${runtime.preload}`)).href];
     return nodeStart(
-      subject,
+      program,
       `${suite}/child.js`,
-      ["--module", `./peers/${subject.name}.js`],
+      ["--module", `./programs/${program.name}.js`],
       [...NODE, ...preload],
     );
   }
-  const program = languages[runtime.kind];
-  if ("kind" in program) return program;
+  const toolchain = languages[runtime.kind];
+  if ("kind" in toolchain) return toolchain;
   const env = runtime.kind === "go" ? { GOMAXPROCS: `${runtime.maxProcs}` } : {};
-  return { command: [...program.command, ...(runtime.flags ?? [])], env };
+  return { command: [...toolchain.command, ...(runtime.flags ?? [])], env };
 }
 
 function packageVersions(

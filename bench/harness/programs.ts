@@ -3,7 +3,7 @@
  *
  * Invariants: answers are checked here for all languages; a program that ran the wrong size has failed; a
  * crash, a hang or missing output is a failure with a reason; each measurement has its own process, and a
- * quick run has one per subject.
+ * quick run has one per program.
  */
 
 import { type Command, onOneCore } from "../../src/tools/benchmark/processes/cores.ts";
@@ -12,8 +12,8 @@ import type {
   Measured,
   MeasureRound,
   Outcome,
+  ProgramPlan,
   RunLength,
-  SubjectPlan,
   Unavailable,
 } from "../../src/tools/benchmark/row.ts";
 import { clockOf } from "../../src/tools/benchmark/row.ts";
@@ -31,12 +31,12 @@ export type Line<Name extends string> = { readonly workload: Name } & (
 
 export interface Programs<Name extends string> {
   readonly workloads: Readonly<Record<Name, Workload>>;
-  /** The command that starts a subject's program, or the missing language. */
-  startOf(subject: SubjectPlan): Command | Unavailable;
-  /** False if the subject has no program for a workload, and so is not in its row. */
-  takesPart(subject: SubjectPlan, name: Name): boolean;
-  /** The largest size that a subject can run in reasonable time and memory, if limited. */
-  limitOf(subject: SubjectPlan, name: Name): number | undefined;
+  /** The command that starts a program, or the missing language. */
+  startOf(program: ProgramPlan): Command | Unavailable;
+  /** False if the program is not in the row of a workload. */
+  takesPart(program: ProgramPlan, name: Name): boolean;
+  /** The largest size that a program can run in reasonable time and memory, if limited. */
+  limitOf(program: ProgramPlan, name: Name): number | undefined;
 }
 
 /** Longer than any measurement that is not stuck. */
@@ -46,18 +46,18 @@ const TIMEOUT_MS: Readonly<Record<RunLength, number>> = {
   full: 180_000,
 };
 
-/** Measures by running the subjects' programs. A quick run starts each program once for all workloads. */
+/** Measures by running the programs. A quick run starts each program once for all workloads. */
 export function measureBy<Name extends string>(
-  programs: Programs<Name>,
+  suite: Programs<Name>,
   runLength: RunLength,
 ): MeasureRound {
-  if (runLength === "quick") return measureAllAtOnce(programs);
-  return async ({ name }, subjects, signal, lane) => {
+  if (runLength === "quick") return measureAllAtOnce(suite);
+  return async ({ name }, programs, signal, lane) => {
     const workload = name as Name;
-    const plans = subjects.map(
-      (subject) =>
-        refusalOf(programs, subject, workload, runLength) ??
-        startFor(programs, subject, [workload], runLength, lane),
+    const plans = programs.map(
+      (program) =>
+        refusalOf(suite, program, workload, runLength) ??
+        startFor(suite, program, [workload], runLength, lane),
     );
     const starts = plans.filter(isStart);
     const ended = await runInterleaved<Line<Name>>(starts, TIMEOUT_MS[runLength], signal);
@@ -66,36 +66,35 @@ export function measureBy<Name extends string>(
         ? judgeEnded(
             ended[starts.indexOf(plan)] as Ended<Line<Name>>,
             workload,
-            programs,
+            suite,
             runLength,
-            subjects[i] as SubjectPlan,
+            programs[i] as ProgramPlan,
           )
         : plan,
     );
   };
 }
 
-function measureAllAtOnce<Name extends string>(programs: Programs<Name>): MeasureRound {
-  const names = Object.keys(programs.workloads) as Name[];
+function measureAllAtOnce<Name extends string>(suite: Programs<Name>): MeasureRound {
+  const names = Object.keys(suite.workloads) as Name[];
   const processes = new Map<string, Promise<readonly Ended<Line<Name>>[]>>();
-  const outcomeOf = async (subject: SubjectPlan, name: Name, signal: AbortSignal) => {
-    const refusal = refusalOf(programs, subject, name, "quick");
+  const outcomeOf = async (program: ProgramPlan, name: Name, signal: AbortSignal) => {
+    const refusal = refusalOf(suite, program, name, "quick");
     if (refusal !== null) return refusal;
     const asked = names.filter(
-      (each) =>
-        programs.takesPart(subject, each) && refusalOf(programs, subject, each, "quick") === null,
+      (each) => suite.takesPart(program, each) && refusalOf(suite, program, each, "quick") === null,
     );
-    const key = `${subject.name} ${subject.tree?.folder}`;
+    const key = `${program.name} ${program.tree?.folder}`;
     const process =
       processes.get(key) ??
-      runInterleaved([startFor(programs, subject, asked, "quick", 0)], TIMEOUT_MS.quick, signal);
+      runInterleaved([startFor(suite, program, asked, "quick", 0)], TIMEOUT_MS.quick, signal);
     processes.set(key, process);
     const [ended] = await process;
-    return judgeEnded(ended as Ended<Line<Name>>, name, programs, "quick", subject);
+    return judgeEnded(ended as Ended<Line<Name>>, name, suite, "quick", program);
   };
-  return async ({ name }, subjects, signal) => {
+  return async ({ name }, programs, signal) => {
     const outcomes: Outcome[] = [];
-    for (const subject of subjects) outcomes.push(await outcomeOf(subject, name as Name, signal));
+    for (const program of programs) outcomes.push(await outcomeOf(program, name as Name, signal));
     return outcomes;
   };
 }
@@ -132,17 +131,17 @@ function isStart(plan: Command | Outcome): plan is Command {
   return "command" in plan;
 }
 
-/** Returns why the subject cannot run this workload, or null if it can. */
+/** Returns why the program cannot run this workload, or null if it can. */
 function refusalOf<Name extends string>(
-  programs: Programs<Name>,
-  subject: SubjectPlan,
+  suite: Programs<Name>,
+  program: ProgramPlan,
   name: Name,
   runLength: RunLength,
 ): Outcome | null {
-  const start = programs.startOf(subject);
+  const start = suite.startOf(program);
   if ("kind" in start) return start;
-  const { size } = programs.workloads[name];
-  const limit = programs.limitOf(subject, name) ?? Number.POSITIVE_INFINITY;
+  const { size } = suite.workloads[name];
+  const limit = suite.limitOf(program, name) ?? Number.POSITIVE_INFINITY;
   if (size.kind === "calibrated" || size[runLength] <= limit) return null;
   return {
     kind: "cannot",
@@ -150,32 +149,32 @@ function refusalOf<Name extends string>(
   };
 }
 
-/** The command that runs these workloads of an installed subject. */
+/** The command that runs these workloads of an installed program. */
 function startFor<Name extends string>(
-  programs: Programs<Name>,
-  subject: SubjectPlan,
+  suite: Programs<Name>,
+  program: ProgramPlan,
   names: readonly Name[],
   runLength: RunLength,
   lane: number,
 ): Command {
-  const { command, env } = programs.startOf(subject) as Command;
+  const { command, env } = suite.startOf(program) as Command;
   const sizes = names.map((name) =>
-    argumentOf(workloadSizeOf(name, programs.workloads[name].size, runLength)),
+    argumentOf(workloadSizeOf(name, suite.workloads[name].size, runLength)),
   );
   const start = { command: [...command, "--effort", runLength, ...sizes], env };
-  return subject.hasManyCores ? start : onOneCore(start, lane);
+  return program.hasManyCores ? start : onOneCore(start, lane);
 }
 
 function judgeEnded<Name extends string>(
   { lines, error }: Ended<Line<Name>>,
   name: Name,
-  programs: Programs<Name>,
+  suite: Programs<Name>,
   runLength: RunLength,
-  subject: SubjectPlan,
+  program: ProgramPlan,
 ): Outcome {
   const line = lines.find(({ workload }) => workload === name);
   if (line === undefined) return { kind: "failed", reason: error || "printed no result" };
-  return judge(line, programs.workloads[name], runLength, subject);
+  return judge(line, suite.workloads[name], runLength, program);
 }
 
 /** Checks the answer and the size of a printed line. */
@@ -183,7 +182,7 @@ export function judge<Name extends string>(
   line: Line<Name>,
   workload: Workload,
   runLength: RunLength,
-  subject: Pick<SubjectPlan, "hasManyCores"> = {},
+  program: Pick<ProgramPlan, "hasManyCores"> = {},
 ): Outcome {
   if ("cannot" in line) return { kind: "cannot", reason: line.cannot };
   const { workload: name, size, answer, value, processorValue = value, batches } = line;
@@ -197,7 +196,7 @@ export function judge<Name extends string>(
   const distribution = LATENCY_SHARES.map((share, i) => ({ share, value: batches[i] as number }));
   const measured: Measured = {
     kind: "measured",
-    samples: [clockOf(workload, subject) === "processor" ? processorValue : value],
+    samples: [clockOf(workload, program) === "processor" ? processorValue : value],
     work: workOfSize(workload.size, size),
     ...(workload.isDistribution && { distribution }),
   };
@@ -207,7 +206,7 @@ export function judge<Name extends string>(
       ...measured,
       sharedResults: { [workload.wallRow]: { ...measured, samples: [value] } },
     };
-  return clockOf(workload, subject) === "processor"
+  return clockOf(workload, program) === "processor"
     ? { ...measured, coreShares: [processorValue / value] }
     : measured;
 }

@@ -1,11 +1,11 @@
-/** The summary of `npm start`: the two Rafts, the paper's answer, and one line about channels. */
+/** The summary of `npm start`: the two Rafts, the paper's finding, and one line about channels. */
 
 import type { Run } from "../../src/tools/benchmark/results.ts";
-import { coresInWords, decided, fullRaftsInBrief, stylesInWords } from "./headlines/answer.ts";
 import { languagesOrPublished } from "./headlines/missing-language.ts";
 import { relation } from "./headlines/phrasing.ts";
+import { coresInWords, decided, fullRaftsInBrief, stylesInWords } from "./headlines/sentences.ts";
 
-/** Returns a sentence or two for each main question that the run has an answer to. */
+/** Returns a sentence or two for each main question that the run has measured. */
 export function headlinesOf(run: Run): readonly string[] {
   return [
     fullRaftsInBrief(run),
@@ -23,8 +23,8 @@ function channelsInWords({ suites }: Run): string {
       ["ts-chan-unsafe", "ts-chan"],
     ] as const
   ).flatMap(([other, title]) => {
-    const answer = decided(suites, "channels/ping-pong", "ours-async", other);
-    return answer === undefined ? [] : `${relation(answer.ratio)} ${title}`;
+    const comparison = decided(suites, "channels/ping-pong", "ours-async", other);
+    return comparison === undefined ? [] : `${relation(comparison.ratio)} ${title}`;
   });
   return findings.length === 0 ? "" : `Async ping-pong runs at ${findings.join(" and ")}.`;
 }

@@ -2,11 +2,11 @@
  * Pools the results of separate runs into one result set.
  *
  * Invariants: only runs of one commit, machine and set of versions are pooled; the samples of a row stay in step, so
- * that round i of one subject is round i of every other.
+ * that round i of one program is round i of every other.
  */
 
 import { isDeepStrictEqual } from "node:util";
-import { answeredRow, pairOf, rowIn } from "../../src/tools/benchmark/report/answers.ts";
+import { comparedRow, pairOf, rowIn } from "../../src/tools/benchmark/report/comparisons.ts";
 import type { ResultSet, RowResult } from "../../src/tools/benchmark/results.ts";
 import { MIN_ROUNDS, measuredJoined } from "../../src/tools/benchmark/rounds.ts";
 import { type Outcome, plainName } from "../../src/tools/benchmark/row.ts";
@@ -27,12 +27,12 @@ export function objectionsToPooling(runs: readonly ResultSet[]): readonly string
     machines: ({ machine }: ResultSet) => machine,
     versions: ({ versions }: ResultSet) => versions,
     programs: (run: ResultSet) =>
-      rowsOf(run).map(({ name, subjects }) => [
+      rowsOf(run).map(({ name, subjects: programs }) => [
         name,
-        subjects.map((subject) => [subject.name, subject.outcome.kind]),
+        programs.map((program) => [program.name, program.outcome.kind]),
       ]),
   };
-  const isInStep = (row: RowResult): boolean => new Set(roundsOfSubjects(row)).size <= 1;
+  const isInStep = (row: RowResult): boolean => new Set(roundsOfPrograms(row)).size <= 1;
   return [
     ...(separate < MIN_RUNS ? [`${MIN_RUNS} separate runs are needed, not ${separate}`] : []),
     ...(separate < runs.length ? ["a run is given twice"] : []),
@@ -66,22 +66,22 @@ export function pooled(runs: readonly ResultSet[]): ResultSet {
 }
 
 function pooledRow(rows: readonly RowResult[]): RowResult {
-  const { answers, subjects, ...plan } = rows[0] as RowResult;
-  const joinedSubjects = subjects.map(({ summary: _summary, ...subject }, i) => ({
-    ...subject,
+  const { answers: comparisons, subjects: programs, ...plan } = rows[0] as RowResult;
+  const joinedPrograms = programs.map(({ summary: _summary, ...program }, i) => ({
+    ...program,
     outcome: rows.map((row) => row.subjects[i]?.outcome as Outcome).reduce(joined),
   }));
-  const pairs = answers.map(pairOf);
-  const roundsOfRuns = rows.map((row) => roundsOfSubjects(row)[0] ?? 0);
-  return answeredRow({ ...plan, subjects: joinedSubjects, roundsOfRuns }, pairs);
+  const pairs = comparisons.map(pairOf);
+  const roundsOfRuns = rows.map((row) => roundsOfPrograms(row)[0] ?? 0);
+  return comparedRow({ ...plan, subjects: joinedPrograms, roundsOfRuns }, pairs);
 }
 
 function joined(before: Outcome, now: Outcome): Outcome {
   return before.kind === "measured" && now.kind === "measured" ? measuredJoined(before, now) : now;
 }
 
-function roundsOfSubjects({ subjects }: RowResult): readonly number[] {
-  return subjects.flatMap(({ outcome }) =>
+function roundsOfPrograms({ subjects: programs }: RowResult): readonly number[] {
+  return programs.flatMap(({ outcome }) =>
     outcome.kind === "measured" ? outcome.samples.length : [],
   );
 }
@@ -105,7 +105,7 @@ export function objectionsTo(
     ...(ended === "early" ? ["it ended early"] : []),
     ...needed.filter((name) => !present.includes(name)).map((name) => `${name} is missing`),
     ...[...rows]
-      .filter(([id, { subjects }]) => !subjects.every((subject) => isSound(id, subject)))
+      .filter(([id, { subjects: programs }]) => !programs.every((program) => isSound(id, program)))
       .map(([name]) => `${name} has a failure or fewer than ${MIN_ROUNDS} rounds`),
   ];
 }

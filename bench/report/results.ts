@@ -1,8 +1,8 @@
 /** The tables and charts of docs/results.md. */
 
 import { latencyCharts } from "../../src/tools/benchmark/raft/offered-load.ts";
-import { rowIn } from "../../src/tools/benchmark/report/answers.ts";
-import { subjectsOf } from "../../src/tools/benchmark/report/findings.ts";
+import { rowIn } from "../../src/tools/benchmark/report/comparisons.ts";
+import { programsOf } from "../../src/tools/benchmark/report/findings.ts";
 import type { LineChart } from "../../src/tools/benchmark/report/presentation.ts";
 import { renderMissing } from "../../src/tools/benchmark/report/summary.ts";
 import { markdownTable, type Table } from "../../src/tools/benchmark/report/table.ts";
@@ -68,7 +68,7 @@ function between(suite: string, one: string, other: string, wanted: RegExp = /./
     rowsOf(results, suite)
       .filter(
         (row) =>
-          wanted.test(row.name) && subjectsOf(row, { one, other }).every((each) => each?.summary),
+          wanted.test(row.name) && programsOf(row, { one, other }).every((each) => each?.summary),
       )
       .map(({ name, title }): Line => [title, `${suite}/${name}`, one, other])
       .sort(([a], [b]) =>

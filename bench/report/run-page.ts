@@ -7,7 +7,7 @@ import { sweepCharts } from "../../src/tools/benchmark/report/charts.ts";
 import {
   type Findings,
   type Metric,
-  subjectsOf,
+  programsOf,
 } from "../../src/tools/benchmark/report/findings.ts";
 import { derivedSettings, originOf } from "../../src/tools/benchmark/report/origin.ts";
 import type { LineChart } from "../../src/tools/benchmark/report/presentation.ts";
@@ -26,8 +26,8 @@ import type { RowResult } from "../../src/tools/benchmark/results.ts";
 import { barsChart } from "./charts/bars.ts";
 import { type Chart, standalone } from "./charts/draw.ts";
 import { colour } from "./charts/palette.ts";
+import { distinctColours } from "./charts/programs.ts";
 import { type Line, ratiosChart } from "./charts/ratios.ts";
-import { distinctColours } from "./charts/subjects.ts";
 import { sweepChart } from "./charts/sweep.ts";
 import {
   type Block,
@@ -124,8 +124,8 @@ function tableBlock(source: Table): Block {
 }
 
 function coloursOf(findings: Findings): ReturnType<typeof distinctColours> {
-  const subjects = findings.rows.flatMap((row) => row.subjects);
-  return distinctColours(subjects, (subject) => findings.nameOf(subject));
+  const programs = findings.rows.flatMap((row) => row.subjects);
+  return distinctColours(programs, (program) => findings.nameOf(program));
 }
 
 function withLink(
@@ -154,13 +154,16 @@ function figureCharts(findings: Findings, metric: Metric): readonly Block[] {
   const what = metric.legend?.(first) ?? `${capitalized(first.operation || first.title)}.`;
   if (metric.rows.length > 1)
     return sweepCharts(findings, metric, what).flatMap((chart) => lineChart(findings, chart));
-  const subjects = first.subjects.map((subject) => ({
-    ...subject,
-    title: findings.nameOf(subject),
+  const programs = first.subjects.map((program) => ({
+    ...program,
+    title: findings.nameOf(program),
   }));
   const colourOf = coloursOf(findings);
-  const bars = barsChart(slug(metric.name), metric.title, { ...first, subjects }, (subject) =>
-    colour(colourOf(subject)),
+  const bars = barsChart(
+    slug(metric.name),
+    metric.title,
+    { ...first, subjects: programs },
+    (program) => colour(colourOf(program)),
   );
   // The heading of the section is its title.
   return withLink(findings, what, bars && { ...bars, title: "" });
@@ -177,11 +180,11 @@ function ratioChart(
     rows
       .filter(({ unit }) => isSpeed(unit))
       .flatMap((row) =>
-        row.answers.flatMap((answer): Line[] => {
-          const [{ ratio, verdict }, [one, other]] = [answer, subjectsOf(row, answer)];
-          if (ratio === undefined || one === undefined || !findings.hasLine(answer)) return [];
+        row.answers.flatMap((comparison): Line[] => {
+          const [{ ratio, verdict }, [one, other]] = [comparison, programsOf(row, comparison)];
+          if (ratio === undefined || one === undefined || !findings.hasLine(comparison)) return [];
           const match = matches?.find(
-            ({ pair }) => pair.one === one.name && pair.other === answer.other,
+            ({ pair }) => pair.one === one.name && pair.other === comparison.other,
           );
           const parts = [
             axes.length > 0

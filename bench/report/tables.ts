@@ -4,8 +4,8 @@
  */
 
 import { caveatOf } from "../../src/tools/benchmark/raft/metrics.ts";
-import { answerBetween, floorOf, rowIn } from "../../src/tools/benchmark/report/answers.ts";
-import { subjectsOf, verdictText } from "../../src/tools/benchmark/report/findings.ts";
+import { comparisonBetween, floorOf, rowIn } from "../../src/tools/benchmark/report/comparisons.ts";
+import { programsOf, verdictText } from "../../src/tools/benchmark/report/findings.ts";
 import { markdownTable } from "../../src/tools/benchmark/report/table.ts";
 import {
   amount,
@@ -17,7 +17,7 @@ import {
   times,
   withClock,
 } from "../../src/tools/benchmark/report/words.ts";
-import type { Answer, ResultSet, RowResult } from "../../src/tools/benchmark/results.ts";
+import type { Comparison, ResultSet, RowResult } from "../../src/tools/benchmark/results.ts";
 import { isTie } from "./figures/tie.ts";
 
 /** The generated parts of a page, by the names in their markers. */
@@ -41,10 +41,11 @@ export function withSections(page: string, sections: Sections, results: ResultSe
 /** A line of a table: its label, its `suite/row`, and its two programs. */
 export type Line = readonly [label: string, row: string, one: string, other: string];
 
-function winnerOf(row: RowResult, answer: Answer | undefined): string | undefined {
-  if (answer?.ratio === undefined || isTie(shownRatio(row, answer.ratio).mean)) return undefined;
-  if (answer.verdict === "better") return answer.one;
-  return answer.verdict === "worse" ? answer.other : undefined;
+function winnerOf(row: RowResult, comparison: Comparison | undefined): string | undefined {
+  if (comparison?.ratio === undefined || isTie(shownRatio(row, comparison.ratio).mean))
+    return undefined;
+  if (comparison.verdict === "better") return comparison.one;
+  return comparison.verdict === "worse" ? comparison.other : undefined;
 }
 
 /** Returns a table of both figures, with the winner in bold. A fourth heading adds their ratio. */
@@ -56,32 +57,32 @@ export function pairTable(
   const rows = lines.map(([label, id, one, other]) => {
     const row = rowIn(suites, id);
     if (row === undefined) return [label, "not measured"];
-    const answer = answerBetween(row, one, other);
-    const subjects = subjectsOf(row, { one, other });
-    const figures = subjects.map((subject) => {
+    const comparison = comparisonBetween(row, one, other);
+    const programs = programsOf(row, { one, other });
+    const figures = programs.map((program) => {
       // A figure stays on one line with its unit.
-      const text = figureOf(row, subject).replace(" ", "\u00a0") || "not measured";
-      return subject && subject.name === winnerOf(row, answer) ? `**${text}**` : text;
+      const text = figureOf(row, program).replace(" ", "\u00a0") || "not measured";
+      return program && program.name === winnerOf(row, comparison) ? `**${text}**` : text;
     });
-    const status = subjects.map((subject) => subject && caveatOf(subject)?.status).find(Boolean);
-    const floor = floorOf(subjects);
+    const status = programs.map((program) => program && caveatOf(program)?.status).find(Boolean);
+    const floor = floorOf(programs);
     return [
       withClock(capitalized(label), row).replace(/^P99/, "p99"),
       ...figures,
-      status ?? ratioCell(row, answer),
+      status ?? ratioCell(row, comparison),
       floor > 0 ? amount(floor, row.unit) : "",
     ];
   });
   return markdownTable({ head, rows, holds: "figures" });
 }
 
-function ratioCell(row: RowResult, answer: Answer | undefined): string {
-  if (answer?.ratio === undefined) return answer?.words ?? "";
-  const shown = shownRatio(row, answer.ratio);
-  if (answer.verdict === "noisy")
-    return `${verdictText(row, answer)} ${ratioText(shown, true)}`.trimEnd();
+function ratioCell(row: RowResult, comparison: Comparison | undefined): string {
+  if (comparison?.ratio === undefined) return comparison?.words ?? "";
+  const shown = shownRatio(row, comparison.ratio);
+  if (comparison.verdict === "noisy")
+    return `${verdictText(row, comparison)} ${ratioText(shown, true)}`.trimEnd();
   const text = times(shown.low) === times(shown.high) ? times(shown.mean) : ratioText(shown, false);
-  // An answer states any difference in work after its interval.
-  const work = /\)(, with [^,]* messages [^,]*)/.exec(answer.words)?.[1] ?? "";
+  // A comparison states any difference in work after its interval.
+  const work = /\)(, with [^,]* messages [^,]*)/.exec(comparison.words)?.[1] ?? "";
   return `${text}${isSpeed(row.unit) ? "" : " the size"}${work}`;
 }

@@ -16,7 +16,7 @@ import {
 import { electionCharts } from "../../bench/report/figures/elections.ts";
 import { ownOrPublished } from "../../bench/report/reference-run.ts";
 import { latencyCharts } from "../../src/tools/benchmark/raft/offered-load.ts";
-import { answerBetween, rowIn } from "../../src/tools/benchmark/report/answers.ts";
+import { comparisonBetween, rowIn } from "../../src/tools/benchmark/report/comparisons.ts";
 import { capitalized, withClock } from "../../src/tools/benchmark/report/words.ts";
 import type { Run } from "../../src/tools/benchmark/results.ts";
 import { LIBRARY_SUITES } from "../report-folder.ts";
@@ -56,7 +56,7 @@ function libraries({ suites }: Run): readonly Block[] {
     .filter(({ name }) => LIBRARY_SUITES.includes(name))
     .flatMap(({ name, rows }) =>
       rows
-        .filter(({ answers }) => answers.length > 0)
+        .filter(({ answers: comparisons }) => comparisons.length > 0)
         .map((row) => barsChart(`${name}-${row.name}`, capitalized(row.title), row)),
     );
   return charts(
@@ -83,7 +83,7 @@ function againstEtcd({ suites }: Run): readonly Block[] {
   const rows = suites.find(({ name }) => name === "raft")?.rows ?? [];
   const drawn = ETCD.map(([name, title, ours, theirs]) => {
     const lines = rows.flatMap((row): Line[] => {
-      const ratio = answerBetween(row, ours, theirs)?.ratio;
+      const ratio = comparisonBetween(row, ours, theirs)?.ratio;
       return ratio && row.unit === "1/s"
         ? [{ label: withClock(row.title, row), ratio, colour: "go" }]
         : [];
@@ -111,7 +111,7 @@ function sweeps(run: Run): readonly Block[] {
 }
 
 function everything({ suites }: Run): readonly Block[] {
-  const answers = suites.flatMap(({ name: suite, rows }) =>
+  const comparisons = suites.flatMap(({ name: suite, rows }) =>
     rows.flatMap((row) =>
       row.answers.map(({ one, words }) => {
         const program = row.subjects.find(({ name }) => name === one)?.title ?? one;
@@ -119,12 +119,12 @@ function everything({ suites }: Run): readonly Block[] {
       }),
     ),
   );
-  if (answers.length === 0) return [];
+  if (comparisons.length === 0) return [];
   const head = ["Benchmark", "Program", "Ratio"];
   return [
     folded(
       "All ratios of the run",
-      table("Each ratio has its 95 % interval in brackets.", "words", head, answers),
+      table("Each ratio has its 95 % interval in brackets.", "words", head, comparisons),
     ),
   ];
 }

@@ -3,8 +3,8 @@
 import { barsChart } from "../../bench/report/charts/bars.ts";
 import { curveChart } from "../../bench/report/charts/curve.ts";
 import type { Chart } from "../../bench/report/charts/draw.ts";
+import { styleColourOf } from "../../bench/report/charts/programs.ts";
 import { ratiosChart } from "../../bench/report/charts/ratios.ts";
-import { styleColourOf } from "../../bench/report/charts/subjects.ts";
 import { ratiosByClients } from "../../bench/report/figures/clients.ts";
 import { withClock } from "../../src/tools/benchmark/report/words.ts";
 import { complexityChart } from "../charts/complexity.ts";
@@ -52,13 +52,13 @@ export function timelines({ election, failover }: PageData): readonly Chart[] {
 function smallRaft(name: string, facts: Facts): Chart | undefined {
   const row = facts.row("small");
   if (row === undefined) return undefined;
-  const subjects = ["go", "go-mutex", "csp", "threads", "python-queue", "python"].flatMap(
-    (program) => facts.subject("small", program) ?? [],
+  const programs = ["go", "go-mutex", "csp", "threads", "python-queue", "python"].flatMap(
+    (program) => facts.program("small", program) ?? [],
   );
   return barsChart(
     name,
     withClock("Small Raft throughput", row),
-    { ...row, subjects },
+    { ...row, subjects: programs },
     styleColourOf,
   );
 }

@@ -5,8 +5,8 @@
  */
 
 import { medianLimit } from "../../bench/report/figures/scale.ts";
-import { answerBetween, rowIn } from "../../src/tools/benchmark/report/answers.ts";
-import type { RowResult, SubjectResult } from "../../src/tools/benchmark/results.ts";
+import { comparisonBetween, rowIn } from "../../src/tools/benchmark/report/comparisons.ts";
+import type { ProgramResult, RowResult } from "../../src/tools/benchmark/results.ts";
 import type { Ratio } from "../../src/tools/benchmark/statistics.ts";
 import type { PageData } from "../page-data.ts";
 import { countOf, METRICS } from "./code.ts";
@@ -50,18 +50,18 @@ export class Facts {
   }
 
   /** The full Rafts on one event loop go by "csp" and "threads", like the small ones. */
-  subject(row: string, program: string): SubjectResult | undefined {
+  program(row: string, programName: string): ProgramResult | undefined {
     return this.row(row)?.subjects.find(
-      ({ name }) => name === program || name === `${program}-event-loop`,
+      ({ name }) => name === programName || name === `${programName}-event-loop`,
     );
   }
 
   /** A result in the unit of its row, or a code metric. */
-  value(row: string, program: string): number {
-    if (row in METRICS) return countOf(this.pageData, row, program);
-    const subject = this.subject(row, program);
+  value(row: string, programName: string): number {
+    if (row in METRICS) return countOf(this.pageData, row, programName);
+    const program = this.program(row, programName);
     const isSearch = ROWS[row]?.startsWith("scale/");
-    return (isSearch ? medianLimit(subject)?.held : subject?.summary?.mean) ?? Number.NaN;
+    return (isSearch ? medianLimit(program)?.held : program?.summary?.mean) ?? Number.NaN;
   }
 
   /** The factor by which the first program is better, if the benchmark compared the two. */
@@ -69,10 +69,10 @@ export class Facts {
     if (row in METRICS) return undefined;
     const [found, first, second] = [
       this.row(row),
-      this.subject(row, one),
-      this.subject(row, other),
+      this.program(row, one),
+      this.program(row, other),
     ];
-    return found && first && second && answerBetween(found, first.name, second.name)?.ratio;
+    return found && first && second && comparisonBetween(found, first.name, second.name)?.ratio;
   }
 
   /** The first value divided by the second. It agrees with `ratio`, which may rest on more rounds than the values. */
@@ -83,13 +83,13 @@ export class Facts {
   }
 
   /** A program's value in one row divided by that in another. */
-  gain(row: string, otherRow: string, program: string): number {
-    return this.value(row, program) / this.value(otherRow, program);
+  gain(row: string, otherRow: string, programName: string): number {
+    return this.value(row, programName) / this.value(otherRow, programName);
   }
 
   /** The time of one commit, from a row of throughputs. */
-  costNs(row: string, program: string): number {
-    return 1e9 / this.value(row, program);
+  costNs(row: string, programName: string): number {
+    return 1e9 / this.value(row, programName);
   }
 
   extraNs(row: string, one: string, other: string): number {

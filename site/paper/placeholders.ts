@@ -15,7 +15,7 @@ type Format = (facts: Facts, ...args: string[]) => string | undefined;
 const FORMATS: Readonly<Record<string, Format>> = {
   figure(facts, name, program) {
     const row = facts.row(name);
-    return (row && unbroken(figureOf(row, facts.subject(name, program)))) || undefined;
+    return (row && unbroken(figureOf(row, facts.program(name, program)))) || undefined;
   },
   count: (facts, metric, program) => shown(facts.value(metric, program), whole),
   ratio(facts, row, one, other) {
@@ -43,12 +43,12 @@ const FORMATS: Readonly<Record<string, Format>> = {
   extra: (facts, row, one, other) => shown(facts.extraNs(row, one, other), duration),
   limit(facts, row, program) {
     const median = shown(facts.value(row, program), twoDigits);
-    const range = rangeOf(limitsOf(facts.subject(row, program)).map(({ held }) => held));
+    const range = rangeOf(limitsOf(facts.program(row, program)).map(({ held }) => held));
     return range === median ? median : `${median} (${range})`;
   },
   messages: (facts, row) =>
     rangeOf(
-      facts.row(row)?.subjects.flatMap((subject) => medianLimit(subject)?.messages ?? []) ?? [],
+      facts.row(row)?.subjects.flatMap((program) => medianLimit(program)?.messages ?? []) ?? [],
     ),
   version: ({ pageData }, name) => pageData.results.versions[name],
   run({ pageData }, field) {

@@ -9,7 +9,10 @@ import {
   table,
 } from "../../bench/report/document/document.ts";
 import { digits } from "../../src/tools/benchmark/report/words.ts";
-import type { ResultSet, SubjectResult as Subject } from "../../src/tools/benchmark/results.ts";
+import type {
+  ProgramResult as MeasuredProgram,
+  ResultSet,
+} from "../../src/tools/benchmark/results.ts";
 
 const RUN_LENGTHS = {
   quick: "quick: every program once on a small input",
@@ -24,7 +27,7 @@ export function warningsAbout({
   notices,
 }: ResultSet): readonly Block[] {
   const failed = suites
-    .flatMap(({ rows }) => rows.flatMap(({ subjects }) => subjects))
+    .flatMap(({ rows }) => rows.flatMap(({ subjects: programs }) => programs))
     .filter(({ outcome }) => outcome.kind === "failed").length;
   return [
     runLength === "quick" &&
@@ -65,13 +68,13 @@ export function detailsOf(results: ResultSet): readonly Block[] {
 /** Every missing result with its reason. */
 function leftOut({ suites }: ResultSet): readonly Block[] {
   const reasons = suites.flatMap(({ rows }) =>
-    rows.flatMap(({ title, subjects }) =>
-      subjects.flatMap((subject) => {
-        const why = reasonOf(subject);
+    rows.flatMap(({ title, subjects: programs }) =>
+      programs.flatMap((program) => {
+        const why = reasonOf(program);
         if (why === "") return [];
-        const [name = ""] = subject.title.split(",");
+        const [name = ""] = program.title.split(",");
         // Some reasons begin with the name.
-        return [{ what: why.startsWith(name) ? why : `${subject.title}: ${why}`, where: title }];
+        return [{ what: why.startsWith(name) ? why : `${program.title}: ${why}`, where: title }];
       }),
     ),
   );
@@ -89,7 +92,7 @@ function leftOut({ suites }: ResultSet): readonly Block[] {
   ];
 }
 
-function reasonOf({ outcome }: Subject): string {
+function reasonOf({ outcome }: MeasuredProgram): string {
   switch (outcome.kind) {
     case "measured":
       return "";

@@ -16,10 +16,10 @@ async function runAt(slowness: number) {
       ...suite,
       // The first build compiles the package, and etcd's raft without a cache.
       prepare: async () => void (nowMs += i === 0 ? 15_000 : 1_000),
-      measure: () => async (row, subjects) => {
+      measure: () => async (row, programs) => {
         const { ms = Number.NaN, rounds = 1 } = row.cost ?? {};
         nowMs += (slowness * ms) / rounds;
-        return subjects.map(() => ({
+        return programs.map(() => ({
           kind: "measured",
           samples: [1 + (((turn++) ** 2 * 37) % 101)],
           work: ONE_OPERATION,
@@ -50,8 +50,8 @@ describe("the default run", () => {
       const { rows, shownMs } = await runAt(slowness);
       expect(shownMs[0]).toBeLessThan(45_000);
       expect(shownMs.at(-1)).toBeLessThan(LIMIT_MS);
-      const rounds = rows.flatMap(({ subjects }) =>
-        subjects.map(({ outcome }) => (outcome.kind === "measured" ? outcome.samples.length : 0)),
+      const rounds = rows.flatMap(({ subjects: programs }) =>
+        programs.map(({ outcome }) => (outcome.kind === "measured" ? outcome.samples.length : 0)),
       );
       expect(Math.min(...rounds)).toBeGreaterThanOrEqual(3);
     },
@@ -85,8 +85,10 @@ describe("the default run", () => {
     ["raft/commit-throughput", undefined],
     ["small-raft/commit-throughput", undefined],
   ])("in %s, gives a ratio in spite of different work: %s", async (name, isSameJob) => {
-    const answers = (await runAt(1)).rows.find(({ id }) => id === name)?.answers;
-    expect(new Set(answers?.map((answer) => answer.isSameJob))).toEqual(new Set([isSameJob]));
+    const comparisons = (await runAt(1)).rows.find(({ id }) => id === name)?.answers;
+    expect(new Set(comparisons?.map((comparison) => comparison.isSameJob))).toEqual(
+      new Set([isSameJob]),
+    );
   });
 
   it("has a curve from 1 to 4,096 clients, and says which rows wait", async () => {
@@ -99,8 +101,10 @@ describe("the default run", () => {
   });
 
   it("has ts-chan in each row of channels", async () => {
-    for (const { subjects } of (await runAt(1)).rows.filter(({ id }) => id.startsWith("channels/")))
-      expect(subjects.map(({ name }) => name)).toContain("ts-chan-unsafe");
+    for (const { subjects: programs } of (await runAt(1)).rows.filter(({ id }) =>
+      id.startsWith("channels/"),
+    ))
+      expect(programs.map(({ name }) => name)).toContain("ts-chan-unsafe");
   });
 });
 

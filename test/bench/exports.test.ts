@@ -106,7 +106,7 @@ describe("the CSV file", () => {
     const report = savedReport("site/reference-run.json", {});
     const verdicts = parseCsv(toCsv(report)).filter(({ verdict }) => verdict);
     expect(verdicts).toHaveLength(
-      report.flatMap(({ rows }) => rows.flatMap(({ answers }) => answers)).length,
+      report.flatMap(({ rows }) => rows.flatMap(({ answers: comparisons }) => comparisons)).length,
     );
     expect(verdicts).toContainEqual(
       expect.objectContaining({ program: "Go with channels", baseline: "Python with a lock" }),
@@ -162,8 +162,8 @@ describe("an open-loop load", () => {
   });
 
   it("is charted against the achieved rate, also from a reference run", async () => {
-    const measure: MeasureRound = async (row, subjects) =>
-      subjects.map((subject) => loaded(row, subject, 0));
+    const measure: MeasureRound = async (row, programs) =>
+      programs.map((program) => loaded(row, program, 0));
     const { suites } = await runSuites(
       {
         runLength: "brief",

@@ -5,7 +5,7 @@ import { afterEach, describe, expect, it, vi } from "vitest";
 import { START } from "../../bench/presets.ts";
 import { stylesCaption, stylesTable } from "../../bench/report/headlines/small-raft.ts";
 import { headlinesOf } from "../../bench/report/headlines.ts";
-import { renderAnswered, renderSummary } from "../../src/tools/benchmark/report/summary.ts";
+import { renderDecided, renderSummary } from "../../src/tools/benchmark/report/summary.ts";
 import type { ResultSet } from "../../src/tools/benchmark/results.ts";
 import { ROOT, readText } from "../../src/tools/root.ts";
 import { wrapText } from "../../src/tools/wrap.ts";
@@ -87,7 +87,7 @@ describe("the headlines", () => {
     expect(stylesCaption(results)).not.toContain("Python");
   });
 
-  it("fill at most twelve lines of a terminal, with their heading and the count of answers", () => {
+  it("fill at most twelve lines of a terminal, with their heading and the count of comparisons", () => {
     // A terminal shows one run, so its sentences have no ranges.
     const single = JSON.parse(
       JSON.stringify(reference, (key, value) => (/runs$/i.test(key) ? undefined : value)),
@@ -98,7 +98,7 @@ describe("the headlines", () => {
     const summary = renderSummary({ ...single, headlines: headlinesOf(single) });
     expect(summary[0]).toMatch(/^On this machine, the Raft with goroutines/);
     expect(summary[1]).toMatch(/Go .* Python/);
-    expect(summary.at(-1)).toBe(renderAnswered(single));
+    expect(summary.at(-1)).toBe(renderDecided(single));
     expect(
       1 + summary.flatMap((text) => wrapText(text, 80).split("\n")).length,
     ).toBeLessThanOrEqual(12);

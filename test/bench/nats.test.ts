@@ -10,9 +10,9 @@ describe("the target of the NATS suite", () => {
     operation: "",
     unit: "ns",
     better: "lower",
-    subjects: Object.entries(samples).map(([subject, values]) => ({
-      name: subject,
-      title: subject,
+    subjects: Object.entries(samples).map(([program, values]) => ({
+      name: program,
+      title: program,
       side: "library",
       outcome: { kind: "measured", samples: values, work: ONE_OPERATION },
     })),

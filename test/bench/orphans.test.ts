@@ -57,10 +57,10 @@ async function orphansOf(
 
 describe.runIf(process.platform === "linux")("a load that is killed", { timeout: 300_000 }, () => {
   it.for(["csp-processes", "etcd-server"])("leaves no server of %s", async (name, { skip }) => {
-    const subjects = PROGRAM_LIST.filter((subject) => subject.name === name);
+    const programs = PROGRAM_LIST.filter((program) => program.name === name);
     await buildPrograms();
-    await buildLibraries(subjects, new AbortController().signal);
-    const start = subjects[0]?.start();
+    await buildLibraries(programs, new AbortController().signal);
+    const start = programs[0]?.start();
     if (start !== undefined && "kind" in start && start.kind === "not installed") skip();
     expect(start).toHaveProperty("command");
     const { command } = start as { command: readonly string[] };

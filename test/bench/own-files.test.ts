@@ -3,7 +3,7 @@
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import { sessionOf } from "../../bench/cli/options.ts";
-import { runComparison } from "../../src/tools/benchmark/comparison.ts";
+import { measureSuites } from "../../src/tools/benchmark/measure-suites.ts";
 import { toCsv } from "../../src/tools/benchmark/report/csv.ts";
 import type { MeasureRound } from "../../src/tools/benchmark/row.ts";
 import { folderWith } from "../temporary-folder.ts";
@@ -106,9 +106,9 @@ it.each([
 ])("Ctrl-C keeps %i of 50 rounds, and says so", async (finished, notice) => {
   const { suite, rows } = await session(["a.ts"]);
   const stop = new AbortController();
-  const measure: MeasureRound = async (row, subjects) =>
-    subjects.map((each) => costing()(row, each, 0));
-  const { notices, suites } = await runComparison(
+  const measure: MeasureRound = async (row, programs) =>
+    programs.map((each) => costing()(row, each, 0));
+  const { notices, suites } = await measureSuites(
     { runLength: "brief", rounds: 50, lanes: 1, signal: stop.signal },
     [{ suite: { ...suite, prepare: async () => {}, measure: () => measure }, rows }],
     { round: ({ round }) => round > finished && stop.abort() },

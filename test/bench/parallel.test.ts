@@ -1,9 +1,9 @@
-/** The worker-thread benchmark: its payloads, expected answers and peers. */
+/** The worker-thread benchmark: its payloads, expected answers and programs. */
 
 import { describe, expect, it } from "vitest";
 import { KINDS, PAYLOADS, weightOf } from "../../bench/suites/parallel/payload.ts";
-import { type Abilities, peerOf } from "../../bench/suites/parallel/peer.ts";
 import { countPrimes } from "../../bench/suites/parallel/primes.ts";
+import { type Abilities, programSetOf } from "../../bench/suites/parallel/program-set.ts";
 import { CPU_PARTS, WORKLOAD_NAMES, WORKLOADS } from "../../bench/suites/parallel/workload.ts";
 
 describe("a payload", () => {
@@ -24,10 +24,13 @@ describe("the CPU workload", () => {
   });
 });
 
-describe("a peer", () => {
+describe("a program set", () => {
   it("has a program or a reason for not having one for every workload", () => {
     const call = async () => 0;
-    const { programs } = peerOf({ call, fanOut: (workers) => async () => workers }, "no channels");
+    const { programs } = programSetOf(
+      { call, fanOut: (workers) => async () => workers },
+      "no channels",
+    );
     const can = WORKLOAD_NAMES.filter((name) => !("cannot" in programs[name]));
     expect(can).toEqual(["fan-out-2", "fan-out-4", "call", "start"]);
     expect(programs["ping-pong"]).toEqual({ cannot: "no channels" });
@@ -40,7 +43,7 @@ describe("a peer", () => {
       return async () => 0;
     };
     const abilities: Abilities = { stream: note, select: note, cpu: note, fanOut: note };
-    peerOf(abilities, "");
+    programSetOf(abilities, "");
     expect(asked).toContainEqual([0, "int"]);
     expect(asked).toContainEqual([128, "bytes-1024"]);
     expect(asked).toContainEqual([32]);

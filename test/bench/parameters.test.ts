@@ -24,7 +24,7 @@ async function settingsFor(options: Options, only = "throughput"): Promise<Clust
   let args: readonly string[] = [];
   const suite = raftSweep({
     ...fullRafts(),
-    startOf(_subject, flags) {
+    startOf(_program, flags) {
       args = withFlags({ command: [], env: {} }, flags).command;
       return { kind: "cannot", reason: "only its flags are needed" };
     },

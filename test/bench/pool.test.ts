@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from "vitest";
 import { objectionsToPooling, pooled } from "../../bench/report/pool.ts";
-import { answerBetween, rowIn } from "../../src/tools/benchmark/report/answers.ts";
+import { comparisonBetween, rowIn } from "../../src/tools/benchmark/report/comparisons.ts";
 import type { ResultSet } from "../../src/tools/benchmark/results.ts";
 import { resultsOf } from "../tools/benchmark/results.ts";
 
@@ -18,9 +18,9 @@ function runsWith(...times: readonly number[]): Promise<ResultSet[]> {
   );
 }
 
-const answerIn = (results: ResultSet, one: string, other: string) => {
+const comparisonIn = (results: ResultSet, one: string, other: string) => {
   const row = rowIn(results.suites, ROW);
-  return row && answerBetween(row, one, other);
+  return row && comparisonBetween(row, one, other);
 };
 
 describe("pooled runs", () => {
@@ -36,14 +36,17 @@ describe("pooled runs", () => {
 
   it("have an interval that contains each run, from both sides", async () => {
     const results = pooled(await runsWith(4, 8, 5));
-    const [ratio, inverse] = [answerIn(results, "go", "python"), answerIn(results, "python", "go")];
+    const [ratio, inverse] = [
+      comparisonIn(results, "go", "python"),
+      comparisonIn(results, "python", "go"),
+    ];
     expect([ratio?.ratio?.low, ratio?.ratio?.high]).toEqual([expect.closeTo(4), expect.closeTo(8)]);
     expect(inverse?.ratio?.runs).toEqual([0.25, 0.125, 0.2].map((run) => expect.closeTo(run)));
   });
 
   it("have no winner if one run disagrees", async () => {
     const results = pooled(await runsWith(1.5, 1.5, 0.98));
-    expect(answerIn(results, "go", "python")?.verdict).toBe("noisy");
+    expect(comparisonIn(results, "go", "python")?.verdict).toBe("noisy");
   });
 });
 

@@ -5,13 +5,13 @@ import { describe, expect, it } from "vitest";
 import { PROGRAM_LIST, REFERENCE, VARIANTS } from "../../bench/suites/channels/program-list.ts";
 import { WORKLOADS } from "../../bench/suites/channels/workload.ts";
 
-const libraries = PROGRAM_LIST.flatMap(({ subject: { name }, runtime }) =>
-  runtime.kind === "node" ? [{ name, file: `peers/${name}.ts` }] : [],
+const libraries = PROGRAM_LIST.flatMap(({ program: { name }, runtime }) =>
+  runtime.kind === "node" ? [{ name, file: `programs/${name}.ts` }] : [],
 );
 
 describe("the roster", () => {
-  it("names each peer once", () => {
-    const names = PROGRAM_LIST.map(({ subject }) => subject.name);
+  it("names each program once", () => {
+    const names = PROGRAM_LIST.map(({ program }) => program.name);
     expect(new Set(names).size).toBe(names.length);
   });
 
@@ -22,7 +22,7 @@ describe("the roster", () => {
   });
 
   it("contains the reference of all ratios", () => {
-    expect(PROGRAM_LIST.map(({ subject }) => subject.name)).toContain(REFERENCE);
+    expect(PROGRAM_LIST.map(({ program }) => program.name)).toContain(REFERENCE);
   });
 
   it("has limits only for workloads of a fixed size, and only below that of a full run", () => {
@@ -36,8 +36,8 @@ describe("the roster", () => {
 
   it("contains our async and our generator programs in their usual style", () => {
     const usual = PROGRAM_LIST.filter(
-      ({ subject }) => subject.side === "ours" && !VARIANTS.includes(subject.name),
+      ({ program }) => program.side === "ours" && !VARIANTS.includes(program.name),
     );
-    expect(usual.map(({ subject }) => subject.name)).toEqual(["ours-async", "ours-generator"]);
+    expect(usual.map(({ program }) => program.name)).toEqual(["ours-async", "ours-generator"]);
   });
 });

@@ -10,7 +10,7 @@ import { readReferenceRun } from "../../bench/report/reference-run.ts";
 import { RESULTS_SECTIONS } from "../../bench/report/results.ts";
 import { pairTable, withSections } from "../../bench/report/tables.ts";
 import { ECHOES } from "../../bench/suites/everyday/workload.ts";
-import { rowIn } from "../../src/tools/benchmark/report/answers.ts";
+import { rowIn } from "../../src/tools/benchmark/report/comparisons.ts";
 import { ROOT, readText } from "../../src/tools/root.ts";
 import { resultsOf } from "../tools/benchmark/results.ts";
 

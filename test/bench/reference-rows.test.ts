@@ -19,19 +19,19 @@ function find(id: string, variants: VariantSet = "usual") {
   const [suiteName, name = ""] = id.split("/");
   const suite = SUITES.find((each) => each.name === suiteName) as Suite;
   const row = suite.plan("brief", variants).find((each) => each.name === name);
-  return { suite, name, row, subjects: row?.subjects.map((subject) => subject.name) };
+  return { suite, name, row, subjects: row?.subjects.map((program) => program.name) };
 }
 
-/** Measures one round, and returns the outcomes of a row by subject. Those that are not installed are missing. */
-async function measured(id: string, peers: readonly string[], beside: readonly string[] = []) {
+/** Measures one round, and returns the outcomes of a row by program. Those that are not installed are missing. */
+async function measured(id: string, names: readonly string[], beside: readonly string[] = []) {
   const { signal } = new AbortController();
   const only = [id, ...beside].join();
   const { suites } = await runSuites(
-    { runLength: "brief", rounds: 1, only, peers: peers.join(), signal },
+    { runLength: "brief", rounds: 1, only, peers: names.join(), signal },
     SUITES,
   );
-  const subjects = suites[0]?.rows.find(({ name }) => name === find(id).name)?.subjects ?? [];
-  const installed = subjects.filter(({ outcome }) => outcome.kind !== "not installed");
+  const programs = suites[0]?.rows.find(({ name }) => name === find(id).name)?.subjects ?? [];
+  const installed = programs.filter(({ outcome }) => outcome.kind !== "not installed");
   for (const { outcome } of installed) expect(outcome).toMatchObject({ kind: "measured" });
   return installed.map(({ outcome }) => outcome as Measured);
 }
@@ -50,9 +50,9 @@ describe("the reference run", { timeout: 300_000 }, () => {
     ["everyday/jobs-long", ["ours-pool", "piscina-pool"]],
     ["everyday/ping-pong", ["ours", "effection"]],
   ])("has %s with %j", (id, expected) => {
-    const { suite, name, subjects } = find(id);
+    const { suite, name, subjects: programs } = find(id);
     expect(suite.defaultRows?.("brief")).toContain(name);
-    expect(subjects).toEqual(expected);
+    expect(programs).toEqual(expected);
   });
 
   it("compares failover with etcd's, but not between the idioms", () => {
@@ -67,7 +67,7 @@ describe("the reference run", { timeout: 300_000 }, () => {
       (suite): Suite => ({
         ...suite,
         prepare: async () => {},
-        measure: () => async (_row, subjects) => subjects.map(() => outcome),
+        measure: () => async (_row, programs) => programs.map(() => outcome),
       }),
     );
     const { signal } = new AbortController();
@@ -81,8 +81,8 @@ describe("the reference run", { timeout: 300_000 }, () => {
       suites,
     );
     const rounds = results.suites.flatMap((suite) =>
-      suite.rows.map(({ name, subjects }) => {
-        const counts = subjects.map((subject) => subject.summary?.rounds ?? 0);
+      suite.rows.map(({ name, subjects: programs }) => {
+        const counts = programs.map((program) => program.summary?.rounds ?? 0);
         return [`${suite.name}/${name}`, Math.min(...counts)] as const;
       }),
     );
@@ -119,8 +119,8 @@ describe("the reference run", { timeout: 300_000 }, () => {
     "has the peak memory of a Raft's own process, and not that of its parent",
     async () => {
       const ballast = Buffer.alloc(400e6, 1);
-      const peers = ["csp-event-loop", "etcd-raft"];
-      const outcomes = await measured("raft/peak-memory", peers, ["raft/commit-throughput"]);
+      const names = ["csp-event-loop", "etcd-raft"];
+      const outcomes = await measured("raft/peak-memory", names, ["raft/commit-throughput"]);
       expect(outcomes.length).toBeGreaterThan(0);
       for (const { samples } of outcomes) {
         expect(samples[0]).toBeGreaterThan(5e6);

@@ -82,7 +82,7 @@ it.each(
   const session = planned(suite);
   const { findings } = await syntheticRun(session);
   const figures = parseCsv(toCsv([findings])).filter(({ metric }) => !metric?.endsWith("-ratio"));
-  expect(figures).toHaveLength(session.rows.flatMap(({ subjects }) => subjects).length);
+  expect(figures).toHaveLength(session.rows.flatMap(({ subjects: programs }) => programs).length);
   const drawn = chartsOf(runDocument([findings]));
   expect(new Set(drawn.map(({ name }) => name)).size).toBe(drawn.length);
   expect(
@@ -163,8 +163,8 @@ describe("a comparison with a baseline", () => {
     const spy: Suite = {
       ...raftSuite,
       prepare: async (_rows, _signal, tree) => void built.push(tree?.commit),
-      measure: () => async (_row, subjects) =>
-        subjects.map(({ name, tree }) => ({ kind: "cannot", reason: `${name} ${tree?.commit}` })),
+      measure: () => async (_row, programs) =>
+        programs.map(({ name, tree }) => ({ kind: "cannot", reason: `${name} ${tree?.commit}` })),
     };
     const { suite, rows } = interleaved(planned(spy), "abc", "HEAD");
     const [row, { signal }] = [rows[0] as (typeof rows)[number], new AbortController()];

@@ -8,7 +8,7 @@ import { readSavedRun } from "../../bench/cli/saved-run.ts";
 import { folderWith } from "../temporary-folder.ts";
 
 const TEXT = readFileSync(join(import.meta.dirname, "fixtures", "sweep-0.6.0.json"), "utf8");
-const SUBJECT = "suites[0].rows[1].subjects[1]";
+const PROGRAM = "suites[0].rows[1].subjects[1]";
 
 function fileOf(content: string | Buffer): string {
   const file = join(folderWith({}), "run.json");
@@ -24,22 +24,22 @@ function edited(path: string, json: string): string {
 }
 
 it.each([
-  [`${SUBJECT}.outcome.samples[1]`, '"12"', '"12"; it must be a number'],
-  [`${SUBJECT}.outcome.samples[1]`, "null", "null; it must be a number"],
-  [`${SUBJECT}.outcome.samples[0]`, "[3]", "[3]; it must be a number"],
-  [`${SUBJECT}.outcome.samples[0]`, "1e999", "Infinity; it must be a number"],
-  [`${SUBJECT}.outcome.samples`, "[]", "[]; it must be a list that is not empty"],
-  [`${SUBJECT}.outcome.beside[0].samples[1]`, "true", "true; it must be a number"],
-  [`${SUBJECT}.outcome.work[0].samples[0]`, '"1,5"', '"1,5"; it must be a number'],
-  [`${SUBJECT}.summary.mean`, '"fast"', '"fast"; it must be a number'],
-  [`${SUBJECT}.title`, "7", "7; it must be a string"],
+  [`${PROGRAM}.outcome.samples[1]`, '"12"', '"12"; it must be a number'],
+  [`${PROGRAM}.outcome.samples[1]`, "null", "null; it must be a number"],
+  [`${PROGRAM}.outcome.samples[0]`, "[3]", "[3]; it must be a number"],
+  [`${PROGRAM}.outcome.samples[0]`, "1e999", "Infinity; it must be a number"],
+  [`${PROGRAM}.outcome.samples`, "[]", "[]; it must be a list that is not empty"],
+  [`${PROGRAM}.outcome.beside[0].samples[1]`, "true", "true; it must be a number"],
+  [`${PROGRAM}.outcome.work[0].samples[0]`, '"1,5"', '"1,5"; it must be a number'],
+  [`${PROGRAM}.summary.mean`, '"fast"', '"fast"; it must be a number'],
+  [`${PROGRAM}.title`, "7", "7; it must be a string"],
   ["suites[0].rows[0].answers[0].ratio.low", "null", "null; it must be a number"],
 ])("refuses %s = %s", (path, json, reason) => {
   expect(() => readSavedRun(edited(path, json))).toThrow(`${path} is ${reason}`);
 });
 
 it("names the row and the program of a bad sample, also for --against", async () => {
-  const against = edited(`${SUBJECT}.outcome.samples[1]`, "null");
+  const against = edited(`${PROGRAM}.outcome.samples[1]`, "null");
   await expect(sessionOf("raft", { against })).rejects.toThrow(
     /run\.json: row "latency, .*": program "threads, event loop": suites/,
   );

@@ -6,9 +6,9 @@ import { Findings } from "../../src/tools/benchmark/report/findings.ts";
 import type {
   Measured,
   MeasureRound,
+  ProgramPlan,
   RowPlan,
   SideBySide,
-  SubjectPlan,
 } from "../../src/tools/benchmark/row.ts";
 import { ONE_OPERATION } from "../../src/tools/benchmark/work.ts";
 import { runSession, type Session } from "../../src/tools/cli/compare/session.ts";
@@ -17,7 +17,7 @@ import { folderWith } from "../temporary-folder.ts";
 
 export const GOROUTINES = "csp-event-loop";
 
-export type Invent = (row: RowPlan, subject: SubjectPlan, round: number) => Measured;
+export type Invent = (row: RowPlan, program: ProgramPlan, round: number) => Measured;
 
 /** `costs` has the relative time of programs in each round; that of the others is 1. */
 export function costing(costs: Record<string, readonly number[]> = {}): Invent {
@@ -40,14 +40,14 @@ export async function syntheticRun(
   invent: Invent = costing(),
 ): Promise<{ findings: Findings; screen: string }> {
   const rounds = new Map<string, number>();
-  const measure: MeasureRound = async (row, subjects) => {
+  const measure: MeasureRound = async (row, programs) => {
     const round = rounds.get(row.name) ?? 0;
     rounds.set(row.name, round + 1);
     const sharedRows = session.rows.filter(({ sameAs }) => sameAs?.name === row.name);
-    return subjects.map((subject) => ({
-      ...invent(row, subject, round),
+    return programs.map((program) => ({
+      ...invent(row, program, round),
       sharedResults: Object.fromEntries(
-        sharedRows.map((guest) => [guest.name, invent(guest, subject, round)]),
+        sharedRows.map((guest) => [guest.name, invent(guest, program, round)]),
       ),
     }));
   };

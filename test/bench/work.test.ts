@@ -1,4 +1,4 @@
-/** Subjects are compared only if they did the same work. */
+/** Programs are compared only if they did the same work. */
 
 import { describe, expect, it } from "vitest";
 import { judge, type Line } from "../../bench/harness/programs.ts";
@@ -31,7 +31,7 @@ function raft({ messages = 400_000, drops = 0, medianUs = 150, processorMs = 1_0
   );
 }
 
-describe("the work of two subjects", () => {
+describe("the work of two programs", () => {
   it.each([
     {
       says: "the cost of one operation each",
@@ -112,9 +112,9 @@ describe.each([
 describe.each(SUITES.map((suite) => suite.named ?? suite))(
   "the comparisons of $name",
   ({ plan }) => {
-    it.each(efforts)("are between subjects of the same row, %s", (runLength) => {
-      for (const { subjects, pairs } of plan(runLength, "all")) {
-        const names = subjects.map(({ name }) => name);
+    it.each(efforts)("are between programs of the same row, %s", (runLength) => {
+      for (const { subjects: programs, pairs } of plan(runLength, "all")) {
+        const names = programs.map(({ name }) => name);
         for (const { one, other } of pairs) {
           expect(one).not.toBe(other);
           expect(names).toEqual(expect.arrayContaining([one, other]));

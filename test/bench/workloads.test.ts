@@ -54,7 +54,7 @@ describe("judge", () => {
     });
   });
 
-  it("passes on the reason why a peer cannot run a workload", () => {
+  it("passes on the reason why a library cannot run a workload", () => {
     const reason = "it has no select";
     expect(judge({ workload: "select-2", cannot: reason })).toEqual({ kind: "cannot", reason });
   });

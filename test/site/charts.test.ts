@@ -22,8 +22,8 @@ async function rowsOf(found: Outcomes, options: RunOptions = {}) {
   return suites.flatMap(({ rows }) => rows);
 }
 
-async function rowOf(subjects: Outcomes[string], options: RunOptions = {}) {
-  const [row] = await rowsOf({ "channels/ping-pong": subjects }, options);
+async function rowOf(programs: Outcomes[string], options: RunOptions = {}) {
+  const [row] = await rowsOf({ "channels/ping-pong": programs }, options);
   if (row === undefined) throw new Error("no row");
   return row;
 }
@@ -75,7 +75,7 @@ describe("a chart of ratios", () => {
 });
 
 describe("distributionsChart", () => {
-  it("describes each subject by its median and 99th percentile", async () => {
+  it("describes each program by its median and 99th percentile", async () => {
     const distribution = quantiles.map((share, i) => ({ share, value: i + 1 }));
     const row = await rowOf(
       { ours: [6, 6, 6], "go-1": [6, 6, 6] },

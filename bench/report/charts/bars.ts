@@ -5,25 +5,25 @@ import { figureOf, isSpeed, withClock } from "../../../src/tools/benchmark/repor
 import type { RowResult } from "../../../src/tools/benchmark/results.ts";
 import { type Chart, drawTwice } from "./draw.ts";
 import { colour } from "./palette.ts";
+import { colourOf } from "./programs.ts";
 import { rowChart } from "./rows.ts";
-import { colourOf } from "./subjects.ts";
 
-/** Undefined if fewer than two subjects have a figure. */
+/** Undefined if fewer than two programs have a figure. */
 export function barsChart(
   name: string,
   title: string,
   row: RowResult,
   colourFor: typeof colourOf = colourOf,
 ): Chart | undefined {
-  const { subjects, unit, better } = row;
-  const bars = subjects.flatMap((subject) => {
-    const mean = subject.summary?.mean;
+  const { subjects: programs, unit, better } = row;
+  const bars = programs.flatMap((program) => {
+    const mean = program.summary?.mean;
     if (mean === undefined) return [];
     return {
-      label: subject.title,
+      label: program.title,
       mean,
-      value: `${figureOf(row, subject)}${subject.isUneven ? ", uneven" : ""}`,
-      colour: colourFor(subject),
+      value: `${figureOf(row, program)}${program.isUneven ? ", uneven" : ""}`,
+      colour: colourFor(program),
     };
   });
   if (bars.length < 2) return undefined;

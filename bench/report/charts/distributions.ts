@@ -1,18 +1,18 @@
 /**
- * Latency distributions: for each subject, a thin line over 90 % of all waits, a thick one over the middle half, a
+ * Latency distributions: for each program, a thin line over 90 % of all waits, a thick one over the middle half, a
  * dot at the median, and a tick at the 99th percentile.
  */
 
 import * as Plot from "@observablehq/plot";
 import { amount } from "../../../src/tools/benchmark/report/words.ts";
 import type {
+  ProgramResult as MeasuredProgram,
   RowResult as Row,
-  SubjectResult as Subject,
 } from "../../../src/tools/benchmark/results.ts";
 import type { Measured } from "../../../src/tools/benchmark/row.ts";
 import { type Chart, drawTwice } from "./draw.ts";
+import { colourOf } from "./programs.ts";
 import { rowChart } from "./rows.ts";
-import { colourOf } from "./subjects.ts";
 
 interface Box {
   readonly label: string;
@@ -31,22 +31,22 @@ const SHORTEST = 1e-3;
 
 type Distribution = NonNullable<Measured["distribution"]>;
 
-/** The quantiles of a subject; empty if it has none. */
-function distributionOf({ outcome }: Subject): Distribution {
+/** The quantiles of a program; empty if it has none. */
+function distributionOf({ outcome }: MeasuredProgram): Distribution {
   return (outcome.kind === "measured" && outcome.distribution) || [];
 }
 
-/** Undefined if fewer than two subjects have a distribution. */
+/** Undefined if fewer than two programs have a distribution. */
 export function distributionsChart(name: string, row: Row): Chart | undefined {
-  const boxes = row.subjects.flatMap((subject): Box[] => {
-    const distribution = distributionOf(subject);
+  const boxes = row.subjects.flatMap((program): Box[] => {
+    const distribution = distributionOf(program);
     if (distribution.length === 0) return [];
     const at = (share: number) => Math.max(SHORTEST, quantileAt(distribution, share));
     return [
       {
-        label: subject.title,
+        label: program.title,
         value: amount(at(0.5), row.unit),
-        colour: colourOf(subject),
+        colour: colourOf(program),
         p5: at(0.05),
         p25: at(0.25),
         p50: at(0.5),

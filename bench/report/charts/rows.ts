@@ -1,5 +1,5 @@
 /**
- * The layout of charts with one row for each subject: its name at the left, its mark in the middle and its figure at
+ * The layout of charts with one row for each program: its name at the left, its mark in the middle and its figure at
  * the right, all level. Names wrap, so they fit their column even in a wide font.
  */
 

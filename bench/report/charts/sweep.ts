@@ -13,7 +13,7 @@ import { cellsOf } from "../../../src/tools/cells.ts";
 import { wrapLine } from "../../../src/tools/wrap.ts";
 import { CHARACTER_PX, type Chart, drawTwice } from "./draw.ts";
 import { colour } from "./palette.ts";
-import { colourOf } from "./subjects.ts";
+import { colourOf } from "./programs.ts";
 
 const LINE_PX = 17;
 const MARGIN_LEFT = 76;

@@ -1,6 +1,6 @@
 /** The two full Rafts by number of clients, for the paper's chart and the summary of a run. */
 
-import { answerBetween } from "../../../src/tools/benchmark/report/answers.ts";
+import { comparisonBetween } from "../../../src/tools/benchmark/report/comparisons.ts";
 import type { Run } from "../../../src/tools/benchmark/results.ts";
 import type { Ratio } from "../../../src/tools/benchmark/statistics.ts";
 
@@ -8,7 +8,7 @@ import type { Ratio } from "../../../src/tools/benchmark/statistics.ts";
 export function ratiosByClients({ suites }: Run): readonly { at: number; ratio: Ratio }[] {
   const ratios = new Map<number, Ratio>();
   for (const row of suites.find(({ name }) => name === "raft")?.rows ?? []) {
-    const ratio = answerBetween(row, "csp-event-loop", "threads-event-loop")?.ratio;
+    const ratio = comparisonBetween(row, "csp-event-loop", "threads-event-loop")?.ratio;
     if (ratio !== undefined && row.scale?.series === "Commits by clients")
       ratios.set(row.scale.at, ratio);
   }

@@ -2,7 +2,7 @@
 
 import type { LineChart, Series } from "../../../src/tools/benchmark/report/presentation.ts";
 import type { Table } from "../../../src/tools/benchmark/report/table.ts";
-import type { RowResult, SubjectResult } from "../../../src/tools/benchmark/results.ts";
+import type { ProgramResult, RowResult } from "../../../src/tools/benchmark/results.ts";
 
 /** The names of the figures beside each median. */
 export const FIGURES = {
@@ -22,16 +22,16 @@ const COLOURS = ["ink", "threads", "python", "leader", "keyword", "go"] as const
 /** Returns a table for each timing: the paper's medians beside ours. */
 export function electionTables(rows: readonly RowResult[]): readonly Table[] {
   return byTiming(rows).map(([timing, own]) => {
-    const subjects = own.flatMap((row) => row.subjects);
-    const limitMs = figureOf(subjects, "limit");
-    const isUnstable = subjects.some((subject) => figureOf([subject], "unstable"));
+    const programs = own.flatMap((row) => row.subjects);
+    const limitMs = figureOf(programs, "limit");
+    const isUnstable = programs.some((program) => figureOf([program], "unstable"));
     const notes = [
       NO_PRE_VOTE,
       limitMs &&
         `No leader: trials that elected nobody within ${limitMs / 1_000} s; they count towards the median and p90.`,
       isUnstable && "Unstable: trials left out because no leader lasted until the crash.",
       ...new Set(
-        subjects.map(({ outcome }) => "reason" in outcome && `No figure: ${outcome.reason}.`),
+        programs.map(({ outcome }) => "reason" in outcome && `No figure: ${outcome.reason}.`),
       ),
     ];
     return {
@@ -40,8 +40,8 @@ export function electionTables(rows: readonly RowResult[]): readonly Table[] {
       rows: (own[0] as RowResult).subjects.flatMap(({ name }) =>
         own.flatMap((row) =>
           row.subjects
-            .filter((subject) => subject.name === name)
-            .map((subject) => cellsOf(row, subject)),
+            .filter((program) => program.name === name)
+            .map((program) => cellsOf(row, program)),
         ),
       ),
       folds: [[0]],
@@ -58,8 +58,8 @@ export function medianTables(rows: readonly RowResult[]): readonly Table[] {
     rows: own.map((row) => [
       rangeOf(row),
       whole(figureOf(row.subjects, "paper")),
-      ...row.subjects.map((subject) =>
-        subject.outcome.kind === "measured" ? timeOf(subject, subject.outcome.samples[0]) : "-",
+      ...row.subjects.map((program) =>
+        program.outcome.kind === "measured" ? timeOf(program, program.outcome.samples[0]) : "-",
       ),
     ]),
     note: NO_PRE_VOTE,
@@ -71,25 +71,25 @@ function whole(ms: number | undefined): string {
 }
 
 /** A time at the limit of a trial is a lower bound. */
-function timeOf(subject: SubjectResult, ms = 0): string {
-  return `${ms >= (figureOf([subject], "limit") ?? 0) ? "> " : ""}${whole(ms)}`;
+function timeOf(program: ProgramResult, ms = 0): string {
+  return `${ms >= (figureOf([program], "limit") ?? 0) ? "> " : ""}${whole(ms)}`;
 }
 
-function cellsOf(row: RowResult, subject: SubjectResult): readonly string[] {
-  const { title, outcome } = subject;
+function cellsOf(row: RowResult, program: ProgramResult): readonly string[] {
+  const { title, outcome } = program;
   const labels = [title, rangeOf(row), whole(figureOf(row.subjects, "paper"))];
   if (outcome.kind !== "measured") return [...labels, "-", "-", "-", ""];
-  const own = (name: keyof typeof FIGURES): number => figureOf([subject], name) ?? 0;
+  const own = (name: keyof typeof FIGURES): number => figureOf([program], name) ?? 0;
   return [
     ...labels,
-    timeOf(subject, outcome.samples[0]),
-    timeOf(subject, own("p90")),
+    timeOf(program, outcome.samples[0]),
+    timeOf(program, own("p90")),
     `${own("noLeader")} of ${own("trials") - own("unstable")}`,
     `${own("unstable") || ""}`,
   ];
 }
 
-/** Returns the cumulative distributions of downtime: a chart for each timing, panel and subject. */
+/** Returns the cumulative distributions of downtime: a chart for each timing, panel and program. */
 export function electionCharts(rows: readonly RowResult[]): readonly LineChart[] {
   return byTiming(rows).flatMap(([timing, own], i, timings) =>
     panelsOf(own).flatMap(([panel, ranges]) =>
@@ -106,8 +106,8 @@ export function electionCharts(rows: readonly RowResult[]): readonly LineChart[]
             // Counted from the end, so that 150-300 ms has the same colour in both of the paper's panels.
             colour: COLOURS.at((at - ranges.length) % COLOURS.length) ?? "ink",
             points: row.subjects
-              .filter((subject) => subject.name === name)
-              .flatMap((subject) => curveOf(row, subject)),
+              .filter((program) => program.name === name)
+              .flatMap((program) => curveOf(row, program)),
           })),
         }),
       ),
@@ -130,14 +130,14 @@ function panelsOf(
 }
 
 /** A curve starts at 0%, and runs on to the time limit if some trials elected nobody. */
-function curveOf(row: RowResult, subject: SubjectResult): Series["points"] {
-  if (subject.outcome.kind !== "measured") return [];
-  const points = (subject.outcome.distribution ?? []).map(({ share, value }) => ({
+function curveOf(row: RowResult, program: ProgramResult): Series["points"] {
+  if (program.outcome.kind !== "measured") return [];
+  const points = (program.outcome.distribution ?? []).map(({ share, value }) => ({
     x: value,
     y: share,
   }));
   const reached = points.at(-1)?.y ?? 0;
-  const rest = reached < 1 ? [{ x: figureOf([subject], "limit") ?? 0, y: reached }] : [];
+  const rest = reached < 1 ? [{ x: figureOf([program], "limit") ?? 0, y: reached }] : [];
   return [{ x: points[0]?.x ?? endsOf(row).min, y: 0 }, ...points, ...rest];
 }
 
@@ -161,12 +161,12 @@ function endsOf(row: RowResult): { min: number; max: number } {
   return { min, max };
 }
 
-/** Returns the figure of the first subject that has it. All rounds agree, since they run the same seeds. */
+/** Returns the figure of the first program that has it. All rounds agree, since they run the same seeds. */
 function figureOf(
-  subjects: readonly SubjectResult[],
+  programs: readonly ProgramResult[],
   name: keyof typeof FIGURES,
 ): number | undefined {
-  return subjects
+  return programs
     .flatMap(({ outcome }) => (outcome.kind === "measured" && outcome.beside) || [])
     .find(({ what }) => what === FIGURES[name])?.samples[0];
 }

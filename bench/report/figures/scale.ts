@@ -7,7 +7,7 @@
 
 import type { Table } from "../../../src/tools/benchmark/report/table.ts";
 import { amount, capitalized } from "../../../src/tools/benchmark/report/words.ts";
-import type { RowResult, SubjectResult } from "../../../src/tools/benchmark/results.ts";
+import type { ProgramResult, RowResult } from "../../../src/tools/benchmark/results.ts";
 import type { Figure, Unit } from "../../../src/tools/benchmark/row.ts";
 
 /** The phases of a trial, and the caps that can end one. Saved runs number them from 1, so only append. */
@@ -76,10 +76,10 @@ export function besideOf(
   }));
 }
 
-/** Returns a subject's searches, from the smallest limit to the largest. */
-export function limitsOf(subject: SubjectResult | undefined): readonly Limit[] {
-  if (subject?.outcome.kind !== "measured") return [];
-  const { samples, beside = [] } = subject.outcome;
+/** Returns a program's searches, from the smallest limit to the largest. */
+export function limitsOf(program: ProgramResult | undefined): readonly Limit[] {
+  if (program?.outcome.kind !== "measured") return [];
+  const { samples, beside = [] } = program.outcome;
   const limitOf = (held: number, round: number): Limit => {
     const figures = Object.entries(FIGURES).map(([key, [name]]) => [
       key,
@@ -90,8 +90,8 @@ export function limitsOf(subject: SubjectResult | undefined): readonly Limit[] {
   return samples.map(limitOf).sort((one, other) => one.held - other.held);
 }
 
-export function medianLimit(subject: SubjectResult | undefined): Limit | undefined {
-  const limits = limitsOf(subject);
+export function medianLimit(program: ProgramResult | undefined): Limit | undefined {
+  const limits = limitsOf(program);
   return limits[(limits.length - 1) >> 1];
 }
 
@@ -101,10 +101,10 @@ const roughly = (value: number, unit: Unit): string => amount(Number(value.toPre
 
 /** Returns two tables for each row: the largest sizes that passed, and the smallest that failed. */
 export function scaleTables(rows: readonly RowResult[]): readonly Table[] {
-  return rows.flatMap(({ title, subjects }): Table[] => {
-    const found = subjects.flatMap((subject) => {
-      const limit = medianLimit(subject);
-      return limit === undefined ? [] : { program: subject.title, ...limit };
+  return rows.flatMap(({ title, subjects: programs }): Table[] => {
+    const found = programs.flatMap((program) => {
+      const limit = medianLimit(program);
+      return limit === undefined ? [] : { program: program.title, ...limit };
     });
     const held = {
       title: `${capitalized(title)}: the largest size that passed`,

@@ -5,12 +5,12 @@
 
 import { existsSync } from "node:fs";
 import { delimiter, join } from "node:path";
-import { rowIn } from "../../../src/tools/benchmark/report/answers.ts";
+import { rowIn } from "../../../src/tools/benchmark/report/comparisons.ts";
 import type { Run } from "../../../src/tools/benchmark/results.ts";
 import { readReferenceRun } from "../reference-run.ts";
-import { causeInWords, languagesInWords, SMALL_RAFT } from "./answer.ts";
+import { causeInWords, languagesInWords, SMALL_RAFT } from "./sentences.ts";
 
-/** The download pages, by the subject of the small Raft. */
+/** The download pages, by the program of the small Raft. */
 const PAGES = {
   go: "https://go.dev/dl/",
   python: "https://www.python.org/downloads/",
@@ -32,18 +32,18 @@ const WINDOWS = { go: "winget install GoLang.Go", python: "winget install Python
 
 /** Returns the sentences that compare Go with Python: the run's own, or else the published one, marked as such. */
 export function languagesOrPublished(run: Run): readonly string[] {
-  const subjects = rowIn(run.suites, SMALL_RAFT)?.subjects ?? [];
+  const programs = rowIn(run.suites, SMALL_RAFT)?.subjects ?? [];
   const missing = (["go", "python"] as const).flatMap((language) => {
-    const outcome = subjects.find(({ name }) => name === language)?.outcome;
+    const outcome = programs.find(({ name }) => name === language)?.outcome;
     return outcome?.kind === "not installed" ? { language, what: outcome.what } : [];
   });
   if (missing.length === 0) return [languagesInWords(run)];
   const published = readReferenceRun();
-  const answer = [languagesInWords(published), causeInWords(published)].filter(Boolean).join(" ");
+  const finding = [languagesInWords(published), causeInWords(published)].filter(Boolean).join(" ");
   const advice = missing.map(
     ({ language, what }) => `For your own figure, install ${what}: ${howToInstall(language, run)}`,
   );
-  return [`Published, not measured here: ${answer}`, ...advice];
+  return [`Published, not measured here: ${finding}`, ...advice];
 }
 
 /** A distribution's version may be too old, so the language's own page is always named. */

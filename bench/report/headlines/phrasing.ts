@@ -23,7 +23,7 @@ export interface Case {
  * Empty if there are no cases.
  */
 export function speedsInWords(
-  [subject, verb]: readonly [string, "run" | "runs"],
+  [program, verb]: readonly [string, "run" | "runs"],
   other: string,
   cases: readonly Case[],
 ): string {
@@ -36,8 +36,8 @@ export function speedsInWords(
       return i === 0 ? `${speed} the speed of ${other} ${where}` : `${speed} ${where}`;
     });
   if (speeds.length === 0)
-    return open.length === 0 ? "" : `the speed of ${subject} relative to ${other} ${undecided}.`;
-  return `${subject} ${verb} at ${listed(speeds)}${open.length === 0 ? "" : `; the result ${undecided}`}.`;
+    return open.length === 0 ? "" : `the speed of ${program} relative to ${other} ${undecided}.`;
+  return `${program} ${verb} at ${listed(speeds)}${open.length === 0 ? "" : `; the result ${undecided}`}.`;
 }
 
 function listed(parts: readonly string[]): string {

@@ -1,16 +1,16 @@
 /** The small Raft by language and style, as a table for the terminal. */
 
-import { rowIn } from "../../../src/tools/benchmark/report/answers.ts";
+import { rowIn } from "../../../src/tools/benchmark/report/comparisons.ts";
 import { figureOf, times } from "../../../src/tools/benchmark/report/words.ts";
 import type { Run } from "../../../src/tools/benchmark/results.ts";
 import { verdictOf } from "../../../src/tools/benchmark/statistics.ts";
-import { LANGUAGES, ratioIn, SMALL_RAFT } from "./answer.ts";
+import { LANGUAGES, ratioIn, SMALL_RAFT } from "./sentences.ts";
 
 /** The caption of `stylesTable`, which mentions only the languages that ran. */
 export function stylesCaption({ suites }: Run): string {
-  const ran = (subject: string): boolean =>
+  const ran = (program: string): boolean =>
     rowIn(suites, SMALL_RAFT)?.subjects.some(
-      ({ name, summary }) => name === subject && summary !== undefined,
+      ({ name, summary }) => name === program && summary !== undefined,
     ) ?? false;
   return [
     "Small Raft throughput with 16 clients, in commits per second of CPU time.",
@@ -19,12 +19,12 @@ export function stylesCaption({ suites }: Run): string {
   ].join(" ");
 }
 
-/** Returns the lines of a table of three languages by two styles, its head first; none if the row has no answers. */
+/** Returns the lines of a table of three languages by two styles, its head first; none if the row has no comparisons. */
 export function stylesTable({ suites }: Run): readonly (readonly string[])[] {
   const row = rowIn(suites, SMALL_RAFT);
   if (row === undefined || row.answers.length === 0) return [];
-  const cellOf = (subject: string): string => {
-    const found = row.subjects.find(({ name }) => name === subject);
+  const cellOf = (program: string): string => {
+    const found = row.subjects.find(({ name }) => name === program);
     return found?.summary === undefined ? (found?.outcome.kind ?? "") : figureOf(row, found);
   };
   const lines = LANGUAGES.map(({ language, channels, lock }) => {

@@ -1,4 +1,4 @@
-/** The measured process for Node peers of the channel benchmark. */
+/** The measured process for the Node programs of the channel benchmark. */
 
 import type { RunLength } from "../../../src/tools/benchmark/row.ts";
 import { runChild } from "../../harness/child.ts";
@@ -15,11 +15,11 @@ import {
 } from "../../harness/measure.ts";
 import type { Cannot } from "../../harness/program.ts";
 import { measureLatency } from "./latency.ts";
-import { type Peer, programOf } from "./peer.ts";
+import { type ProgramSet, programOf } from "./program-set.ts";
 import { type LatencyName, WORKLOAD_NAMES, WORKLOADS, type WorkloadName } from "./workload.ts";
 
 async function measure(
-  peer: Peer,
+  programSet: ProgramSet,
   name: WorkloadName,
   size: number,
   runLength: RunLength,
@@ -27,25 +27,27 @@ async function measure(
   const workload = WORKLOADS[name];
   const phases = runLength === "full" ? FULL_PHASES : BRIEF_PHASES;
   if (workload.kind === "latency") {
-    if ("cannot" in peer.pingPongUntil) return peer.pingPongUntil;
+    if ("cannot" in programSet.pingPongUntil) return programSet.pingPongUntil;
     await HERE.nextSlice();
-    return measureLatency(name as LatencyName, peer.pingPongUntil, size, () => performance.now());
+    return measureLatency(name as LatencyName, programSet.pingPongUntil, size, () =>
+      performance.now(),
+    );
   }
   if (workload.kind === "parked") {
-    if ("cannot" in peer.park) return peer.park;
+    if ("cannot" in programSet.park) return programSet.park;
     await HERE.nextSlice();
     if (name === "memory")
-      return measureMemory(peer.park, size, collector(), () => process.memoryUsage.rss());
+      return measureMemory(programSet.park, size, collector(), () => process.memoryUsage.rss());
     return measureWake(
-      peer.park,
+      programSet.park,
       size,
       runLength === "quick" ? "once" : "enough",
       HERE.clock,
       phases,
     );
   }
-  const program = programOf(peer, name);
-  if (program === undefined) throw new Error(`the peer has no program for ${name}`);
+  const program = programOf(programSet, name);
+  if (program === undefined) throw new Error(`the library has no program for ${name}`);
   if ("cannot" in program) return program;
   if (runLength === "quick") return measureOnce(program, workload, size, HERE.clock);
   return measureSpeed(program, workload, size, phases, HERE);

@@ -1,5 +1,5 @@
 /**
- * Programs shared by the two js-csp peers, for which trying first makes no difference. Goroutines resume by
+ * Programs shared by the two js-csp variants, for which trying first makes no difference. Goroutines resume by
  * setImmediate, so each yield takes one iteration of the event loop.
  *
  * At most 1,024 goroutines can wait on a js-csp channel, so more are spread over several channels.

@@ -9,7 +9,7 @@
 import { stat } from "node:fs";
 import { quantile } from "../../../src/tools/benchmark/statistics.ts";
 import { LATENCY_SHARES, type Measurement } from "../../harness/measure.ts";
-import type { EndlessProgram } from "./peer.ts";
+import type { EndlessProgram } from "./program-set.ts";
 import type { LatencyName } from "./workload.ts";
 
 /** The number of round trips between two readings of the clock. */

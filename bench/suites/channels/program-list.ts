@@ -1,17 +1,17 @@
-/** The peers of the channel suite. */
+/** The programs of the channel suite. */
 
-import type { SubjectPlan } from "../../../src/tools/benchmark/row.ts";
+import type { ProgramPlan } from "../../../src/tools/benchmark/row.ts";
 import type { ProgramEntry as Entry } from "../../harness/program-suite.ts";
 import type { WorkloadName } from "./workload.ts";
 
 type ProgramEntry = Entry<WorkloadName>;
 
-/** The subject that all ratios refer to. */
+/** The program that all ratios refer to. */
 export const REFERENCE = "go-1";
 
-function node(subject: SubjectPlan, packageName: string): ProgramEntry {
+function node(program: ProgramPlan, packageName: string): ProgramEntry {
   return {
-    subject: { ...subject, substrate: "event loop" },
+    program: { ...program, substrate: "event loop" },
     runtime: { kind: "node", packageName },
   };
 }
@@ -26,7 +26,7 @@ function library(name: string, title: string, packageName: string): ProgramEntry
 
 function go(maxProcs: number, title: string): ProgramEntry {
   return {
-    subject: {
+    program: {
       name: `go-${maxProcs}`,
       title: `Go, ${title}`,
       side: "language",
@@ -38,7 +38,7 @@ function go(maxProcs: number, title: string): ProgramEntry {
 }
 
 const python: ProgramEntry = {
-  subject: {
+  program: {
     name: "python",
     title: "Python, threading",
     side: "language",
@@ -72,7 +72,7 @@ export const PROGRAM_LIST: readonly ProgramEntry[] = [
   library("p-limit", "p-limit", "p-limit"),
 ];
 
-/** The peers that use their library in a way that few users would. Most rows have them only with `--all`. */
-export const VARIANTS: readonly string[] = PROGRAM_LIST.map(({ subject }) => subject.name).filter(
+/** The programs that use their library in a way that few users would. Most rows have them only with `--all`. */
+export const VARIANTS: readonly string[] = PROGRAM_LIST.map(({ program }) => program.name).filter(
   (name) => name.endsWith("-try") || name === "go-2" || name === "ts-chan",
 );

@@ -7,7 +7,7 @@
 
 import { type Cannot, cannot, type Program } from "../../harness/program.ts";
 import { allStarted } from "../../harness/started.ts";
-import { type Peer, type Search } from "./peer.ts";
+import { type ProgramSet, type Search } from "./program-set.ts";
 
 export interface PromiseChannels<Channel, Received> {
   /** Makes a channel. For capacity 0, it is unbuffered, or as close to it as the library allows. */
@@ -34,13 +34,13 @@ export interface Limits {
 
 const UNLIMITED: Limits = { waitersAChannel: Number.POSITIVE_INFINITY };
 
-/** Returns the peer. None of these libraries has a mutex or goroutines. */
-export function promiseChannelsPeer<Channel, Received>(
+/** Returns the programs. None of these libraries has a mutex or goroutines. */
+export function promiseChannelPrograms<Channel, Received>(
   libraryName: string,
   channels: PromiseChannels<Channel, Received>,
   select: MakeSelect<Channel> | Cannot,
   limits: Limits = UNLIMITED,
-): Peer {
+): ProgramSet {
   const noMutex = cannot(`${libraryName} has no mutex`);
   const selecting = (width: number, senders: Senders<Channel, Received>) =>
     typeof select === "function" ? selectProgram(channels, select, width, senders) : select;

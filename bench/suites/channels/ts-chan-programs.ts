@@ -8,8 +8,8 @@
 
 import * as tsChan from "ts-chan";
 import { cannot } from "../../harness/program.ts";
-import type { Peer } from "./peer.ts";
-import { promiseChannelsPeer } from "./promise-channels.ts";
+import type { ProgramSet } from "./program-set.ts";
+import { promiseChannelPrograms } from "./promise-channels.ts";
 
 export interface Received<T = number> {
   readonly value: T;
@@ -61,8 +61,8 @@ export function selected(select: Select, index: number): number {
   return select.recv(ready).value;
 }
 
-export function tsChanPeer(safety: Safety): Peer {
-  const peer = promiseChannelsPeer(
+export function tsChanPrograms(safety: Safety): ProgramSet {
+  const programSet = promiseChannelPrograms(
     "ts-chan",
     {
       make: (capacity) => makeChan(capacity, safety),
@@ -83,7 +83,7 @@ export function tsChanPeer(safety: Safety): Peer {
     "for-select-15": (size: number) => forSelect(15, size, safety),
     "spawn-100": cannot("ts-chan has no goroutines"),
   };
-  return { ...peer, uses };
+  return { ...programSet, uses };
 }
 
 async function pingPongUnder(signal: AbortSignal, size: number, safety: Safety): Promise<number> {

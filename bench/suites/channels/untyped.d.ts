@@ -1,4 +1,4 @@
-/** Types for peers without type declarations, limited to what the programs use. */
+/** Types for libraries without type declarations, limited to what the programs use. */
 
 declare module "js-csp" {
   export interface Channel<T> {

@@ -8,7 +8,7 @@ import { type Workload as Judged, oneEach, type Size, sumBelow } from "../../har
 import { firstPrimes, handOvers } from "./sieve.ts";
 
 /**
- * A peer has a program for each workload of the kind "speed", and only some peers for those of the kind "use". The others
+ * Every library has a program for each workload of the kind "speed", and only some for those of the kind "use". The others
  * park goroutines first, or watch the event loop while two goroutines ping-pong.
  */
 type Kind = "speed" | "use" | "parked" | "latency";

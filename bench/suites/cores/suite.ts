@@ -1,6 +1,6 @@
 /**
  * The suite about cores: what does a computation gain if it is split in two? Each process alternates between running
- * the job whole and running it in two parts, so it gives the figures of two subjects, such as "go" and "go-2".
+ * the job whole and running it in two parts, so it gives the figures of two programs, such as "go" and "go-2".
  */
 
 import { fileURLToPath } from "node:url";
@@ -13,9 +13,9 @@ import {
 import type {
   MeasureRound,
   Outcome,
+  ProgramPlan,
   RowPlan,
   RunLength,
-  SubjectPlan,
   Unavailable,
 } from "../../../src/tools/benchmark/row.ts";
 import { geometricMean } from "../../../src/tools/benchmark/statistics.ts";
@@ -43,11 +43,11 @@ interface Jobs {
   readonly long: Job;
 }
 
-function jobsOf(program: string): Jobs {
-  if (program.endsWith("python"))
+function jobsOf(runtime: string): Jobs {
+  if (runtime.endsWith("python"))
     return { short: { limit: 20_000, primes: 2_261 }, long: { limit: 120_000, primes: 11_300 } };
   const short = { limit: 300_000, primes: 25_996 };
-  if (program === "go") return { short, long: { limit: 1_400_000, primes: 107_125 } };
+  if (runtime === "go") return { short, long: { limit: 1_400_000, primes: 107_125 } };
   return { short, long: { limit: 1_200_000, primes: 92_937 } };
 }
 
@@ -80,7 +80,7 @@ const ROW: RowPlan = {
   note: "The limit is 120,000 in Python, 1,200,000 in TypeScript and 1,400,000 in Go, so compare each program only with itself.",
   unit: "ms",
   better: "lower",
-  subjects: PROGRAMS.flatMap(({ name, title, unit, ...rest }): SubjectPlan[] => [
+  subjects: PROGRAMS.flatMap(({ name, title, unit, ...rest }): ProgramPlan[] => [
     { ...rest, name, title: `${title} with 1 ${unit}`, hasManyCores: true },
     { ...rest, name: `${name}-2`, title: `${title} with 2 ${unit}s`, hasManyCores: true },
   ]),
@@ -118,13 +118,13 @@ export const coresSuite: Suite = {
 };
 
 function measure(runLength: RunLength): MeasureRound {
-  return async (_row, subjects, signal) => {
-    const programOf = ({ name }: SubjectPlan): string => name.replace(/-2$/, "");
-    const keyOf = (subject: SubjectPlan): string => `${programOf(subject)} ${subject.tree?.folder}`;
+  return async (_row, programs, signal) => {
+    const runtimeOf = ({ name }: ProgramPlan): string => name.replace(/-2$/, "");
+    const keyOf = (program: ProgramPlan): string => `${runtimeOf(program)} ${program.tree?.folder}`;
     const plans = new Map(
-      subjects.map((each) => [
+      programs.map((each) => [
         keyOf(each),
-        { ...startOf(programOf(each), each), jobs: jobsOf(programOf(each)) },
+        { ...startOf(runtimeOf(each), each), jobs: jobsOf(runtimeOf(each)) },
       ]),
     );
     const starts = [...plans.values()].filter((plan) => "command" in plan);
@@ -135,13 +135,13 @@ function measure(runLength: RunLength): MeasureRound {
       signal,
       instructionsOf(jobs, runLength),
     );
-    return subjects.map((subject) => {
-      const at = starts.findIndex((start) => start === plans.get(keyOf(subject)));
-      if (at === -1) return startOf(programOf(subject), subject) as Unavailable;
+    return programs.map((program) => {
+      const at = starts.findIndex((start) => start === plans.get(keyOf(program)));
+      if (at === -1) return startOf(runtimeOf(program), program) as Unavailable;
       return judge(
         ended[at] as Ended<Line>,
-        subject.name.endsWith("-2") ? 2 : 1,
-        slicesOfJobs(jobsOf(programOf(subject)), runLength),
+        program.name.endsWith("-2") ? 2 : 1,
+        slicesOfJobs(jobsOf(runtimeOf(program)), runLength),
       );
     });
   };
@@ -170,14 +170,14 @@ function* instructionsOf(jobs: readonly Jobs[], runLength: RunLength): Schedule 
   for (const i of instructions[0]?.keys() ?? []) yield instructions.map((own) => own[i] ?? null);
 }
 
-function startOf(name: string, subject: SubjectPlan): Command | Unavailable {
+function startOf(name: string, program: ProgramPlan): Command | Unavailable {
   if (name === "event-loop" || name === "workers")
-    return onTwoCores(nodeStart(subject, "cores/child.js", [name]));
-  const program =
+    return onTwoCores(nodeStart(program, "cores/child.js", [name]));
+  const runtime =
     languages[name === "free-python" ? "freePython" : name === "go" ? "go" : "python"];
-  if ("kind" in program) return program;
+  if ("kind" in runtime) return runtime;
   const env = { GOMAXPROCS: "2", PYTHON_GIL: name === "free-python" ? "0" : "1" };
-  return onTwoCores({ command: program.command, env });
+  return onTwoCores({ command: runtime.command, env });
 }
 
 function judge({ lines, error }: Ended<Line>, parts: number, slices: readonly Slice[]): Outcome {

@@ -10,10 +10,10 @@ import {
 import { runInterleaved } from "../../../src/tools/benchmark/processes/group.ts";
 import type {
   Outcome,
+  ProgramPlan,
   RowPlan,
   RunLength,
   Setting,
-  SubjectPlan,
 } from "../../../src/tools/benchmark/row.ts";
 import type { Suite } from "../../../src/tools/benchmark/suite.ts";
 import { buildPrograms } from "../../build.ts";
@@ -98,11 +98,11 @@ export const electionsSuite: Suite = {
     return sweep(PARAMETERS, all, () => [DOWNTIME]);
   },
   prepare: (_rows, signal, tree) => buildPrograms(signal, tree),
-  // In virtual time the subjects cannot disturb each other, so they need not take turns.
+  // In virtual time the programs cannot disturb each other, so they need not take turns.
   measure:
     (runLength) =>
-    ({ parameters = {} }, subjects, signal) =>
-      Promise.all(subjects.map((subject) => measure(subject, parameters, runLength, signal))),
+    ({ parameters = {} }, programs, signal) =>
+      Promise.all(programs.map((program) => measure(program, parameters, runLength, signal))),
   roundMs: ({ parameters }) => 500 + 10 * Number(parameters?.["trials"]),
   caveatOf: ({ outcome }) =>
     outcome.kind === "measured" && outcome.samples.includes(LIMIT_MS)
@@ -114,14 +114,14 @@ export const electionsSuite: Suite = {
 };
 
 async function measure(
-  subject: SubjectPlan,
+  program: ProgramPlan,
   setting: Setting,
   runLength: RunLength,
   signal: AbortSignal,
 ): Promise<Outcome> {
   const range = String(setting["timeout"]);
   const [minMs = 0, maxMs = 0] = range.split("-").map(Number);
-  const preVote = subject.name === "pre-vote";
+  const preVote = program.name === "pre-vote";
   const conditions: Conditions = {
     minMs,
     maxMs,
@@ -132,7 +132,7 @@ async function measure(
   const asked = runLength === "quick" ? 3 : Number(setting["trials"]);
   // Without randomness, nearly every trial runs to the limit. The paper also makes only a tenth as many of those.
   const trials = minMs === maxMs && !preVote ? Math.ceil(asked / 10) : asked;
-  const start = nodeStart(subject, "elections/child.js", [`${trials}`, JSON.stringify(conditions)]);
+  const start = nodeStart(program, "elections/child.js", [`${trials}`, JSON.stringify(conditions)]);
   const [ended] = await runInterleaved<{ downtimes: Downtime[] }>(
     [start],
     60_000 + 5_000 * trials,

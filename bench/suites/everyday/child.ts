@@ -10,14 +10,14 @@ import {
 } from "../../harness/measure.ts";
 import type { Program } from "../../harness/program.ts";
 import { oneEach } from "../../harness/size.ts";
-import type { Peer } from "./programs.ts";
+import type { ProgramSet } from "./program-set.ts";
 import { WORKLOADS, type WorkloadName } from "./workload.ts";
 
 await runChild(
   Object.keys(WORKLOADS) as WorkloadName[],
-  async (peer: Peer, name, size, runLength) => {
+  async (programSet: ProgramSet, name, size, runLength) => {
     const workload = { size: WORKLOADS[name].size, operations: oneEach };
-    const program = peer[name] as Program;
+    const program = programSet[name] as Program;
     if (runLength === "quick") return measureOnce(program, workload, size, HERE.clock);
     return measureSpeed(
       program,

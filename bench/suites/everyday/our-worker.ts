@@ -2,7 +2,7 @@
 
 import { GOMAXPROCS, transfer } from "goroutine-kit/parallel";
 import { copy, move } from "./bodies/ours.ts";
-import type { Echo } from "./programs.ts";
+import type { Echo } from "./program-set.ts";
 
 GOMAXPROCS(1);
 

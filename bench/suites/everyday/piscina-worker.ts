@@ -1,7 +1,7 @@
 /** One worker of piscina. */
 
 import { Piscina } from "piscina";
-import type { Echo } from "./programs.ts";
+import type { Echo } from "./program-set.ts";
 import { piscinaOptions } from "./workload.ts";
 
 const pool = new Piscina({

@@ -1,14 +1,14 @@
 /** The everyday suite: common uses of the package, each beside the library that people would otherwise take. */
 
-import type { SubjectPlan } from "../../../src/tools/benchmark/row.ts";
+import type { ProgramPlan } from "../../../src/tools/benchmark/row.ts";
 import type { Suite } from "../../../src/tools/benchmark/suite.ts";
 import { type ProgramEntry, programSuite } from "../../harness/program-suite.ts";
-import { subjectsOf, WORKLOADS } from "./workload.ts";
+import { programsOf, WORKLOADS } from "./workload.ts";
 
-function entry(name: string, packageName: string, more: Partial<SubjectPlan> = {}): ProgramEntry {
+function entry(name: string, packageName: string, more: Partial<ProgramPlan> = {}): ProgramEntry {
   const side = packageName === "goroutine-kit" ? "ours" : "library";
   return {
-    subject: { name, title: packageName, side, substrate: "event loop", ...more },
+    program: { name, title: packageName, side, substrate: "event loop", ...more },
     runtime: { kind: "node", packageName },
   };
 }
@@ -30,6 +30,6 @@ export const everydaySuite: Suite = programSuite({
     entry("piscina-sparse", "piscina", threads),
     ...["p-map", "p-retry", "p-limit", "p-queue", "effection"].map((name) => entry(name, name)),
   ],
-  takesPart: (peer, name) => subjectsOf(name).includes(peer),
-  pairsOf: ([ours, peer]) => (ours && peer ? [{ one: ours.name, other: peer.name }] : []),
+  takesPart: (program, name) => programsOf(name).includes(program),
+  pairsOf: ([ours, program]) => (ours && program ? [{ one: ours.name, other: program.name }] : []),
 });

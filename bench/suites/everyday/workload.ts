@@ -103,8 +103,8 @@ export const WORKLOADS = {
 export type WorkloadName = keyof typeof WORKLOADS;
 export type EchoName = keyof typeof ECHOES;
 
-/** Our subject and its peer in a row. */
-export function subjectsOf(name: WorkloadName): readonly [ours: string, peer: string] {
+/** The two programs of a row. */
+export function programsOf(name: WorkloadName): readonly [ours: string, other: string] {
   if (name.startsWith("jobs")) return ["ours-pool", "piscina-pool"];
   if (name in ECHOES || name === "small-calls") return ["ours-worker", "piscina-worker"];
   if (name.startsWith("sparse-calls")) return ["ours-sparse", "piscina-sparse"];

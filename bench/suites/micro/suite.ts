@@ -28,11 +28,11 @@ export const microSuite: Suite = {
   canProfile: () => true,
   prepare: (_rows, signal, tree) => buildPrograms(signal, tree),
   plan: () => ROWS.map((row, i) => (i === 0 ? row : { ...row, sameAs: ROWS[0] as RowPlan })),
-  measure: (runLength, rows) => (row, subjects, signal, lane) =>
+  measure: (runLength, rows) => (row, programs, signal, lane) =>
     measureValues(
-      subjects.map((subject) =>
+      programs.map((program) =>
         onOneCore(
-          nodeStart(subject, "micro/child.js", [
+          nodeStart(program, "micro/child.js", [
             runLength,
             ...withSharedRows(row, rows).map(({ name }) => name),
           ]),

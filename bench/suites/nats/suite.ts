@@ -168,9 +168,9 @@ export const NO_SERVER = natsServer === null ? "nats-server is not installed" : 
 
 /** Returns our time over the plain client's, for each row that has both. */
 function slowdowns(rows: readonly Row[]): readonly (readonly [title: string, factor: number])[] {
-  return rows.flatMap(({ title, subjects }) => {
+  return rows.flatMap(({ title, subjects: programs }) => {
     const [own = [], other = []] = ["ours", "plain"].map((side) => {
-      const outcome = subjects.find(({ name }) => name === side)?.outcome;
+      const outcome = programs.find(({ name }) => name === side)?.outcome;
       return outcome?.kind === "measured" ? outcome.samples : [];
     });
     const ratio = ratioOf(own, other, "higher");
@@ -210,9 +210,9 @@ export const natsSuite: Suite = {
   },
   targets,
   plan: () => ROWS,
-  measure: (runLength) => async (row, subjects) => {
+  measure: (runLength) => async (row, programs) => {
     const outcomes: Measured[] = [];
-    for (const { name, tree } of subjects) {
+    for (const { name, tree } of programs) {
       const times = await measure(
         sides.get(`${name} ${tree?.commit}`) as Side,
         runLength === "quick" ? 500 : 20_000,

@@ -2,23 +2,23 @@
 
 import type { Program } from "../../harness/program.ts";
 import { sizeFor } from "../../harness/size.ts";
-import type { Peer } from "../everyday/programs.ts";
-import { subjectsOf, WORKLOADS, type WorkloadName } from "../everyday/workload.ts";
+import type { ProgramSet } from "../everyday/program-set.ts";
+import { programsOf, WORKLOADS, type WorkloadName } from "../everyday/workload.ts";
 import { type Row, summing } from "./row.ts";
 
-/** Returns the rows of one of our subjects. Its peer is loaded at the first use, since an earlier commit may lack its imports. */
+/** Returns the rows of one of our programs. Its module is loaded at the first use, since an earlier commit may lack its imports. */
 export function everydayRows(
   group: string,
-  subject: string,
-  load: () => Promise<{ readonly peer: Peer }>,
+  program: string,
+  load: () => Promise<{ readonly programSet: ProgramSet }>,
 ): [string, Row][] {
-  let peer: Peer | undefined;
+  let programSet: ProgramSet | undefined;
   const names = (Object.keys(WORKLOADS) as WorkloadName[]).filter(
-    (name) => subjectsOf(name)[0] === subject,
+    (name) => programsOf(name)[0] === program,
   );
   return names.map((name) => {
     const program: Program = async (size) =>
-      ((peer ??= (await load()).peer)[name] as Program)(size);
+      ((programSet ??= (await load()).programSet)[name] as Program)(size);
     return [`${group}/${name}`, summing(program, sizeFor(WORKLOADS[name].size, "brief"))];
   });
 }

@@ -1,13 +1,13 @@
 /** The rows of the operations suite that have worker threads: our programs of the suites `parallel` and `everyday`. */
 
-import type { Peer } from "../parallel/peer.ts";
-import { peer as awaits } from "../parallel/peers/ours-async.ts";
-import { peer as blocks } from "../parallel/peers/ours-blocking.ts";
+import type { ProgramSet } from "../parallel/program-set.ts";
+import { programSet as awaits } from "../parallel/programs/ours-async.ts";
+import { programSet as blocks } from "../parallel/programs/ours-blocking.ts";
 import { WORKLOADS } from "../parallel/workload.ts";
 import { everydayRows } from "./everyday-rows.ts";
 import { type Row, type Rows, SIZE, timed } from "./row.ts";
 
-function rowsOf(group: string, { programs }: Peer): [string, Row][] {
+function rowsOf(group: string, { programs }: ProgramSet): [string, Row][] {
   return Object.values(WORKLOADS).flatMap((workload): [string, Row][] => {
     const { name, unit } = workload;
     const program = programs[name];
@@ -30,11 +30,11 @@ export const PARALLEL_ROWS: Rows = new Map([
   ...everydayRows(
     "parallel/everyday",
     "ours-worker",
-    () => import("../everyday/peers/ours-worker.ts"),
+    () => import("../everyday/programs/ours-worker.ts"),
   ),
   ...everydayRows(
     "parallel/everyday",
     "ours-sparse",
-    () => import("../everyday/peers/ours-sparse.ts"),
+    () => import("../everyday/programs/ours-sparse.ts"),
   ),
 ]);

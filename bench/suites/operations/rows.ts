@@ -1,10 +1,10 @@
 /** The rows of the operations suite that have one thread: our programs of three suites, and uses.ts. */
 
-import { type Peer, programOf } from "../channels/peer.ts";
-import { peer as awaits } from "../channels/peers/ours-async.ts";
-import { peer as generators } from "../channels/peers/ours-generator.ts";
+import { type ProgramSet, programOf } from "../channels/program-set.ts";
+import { programSet as awaits } from "../channels/programs/ours-async.ts";
+import { programSet as generators } from "../channels/programs/ours-generator.ts";
 import { WORKLOAD_NAMES, WORKLOADS, type WorkloadName } from "../channels/workload.ts";
-import { OPERATIONS, parkThreads, startAndJoin } from "../threading/subjects.ts";
+import { OPERATIONS, parkThreads, startAndJoin } from "../threading/program-set.ts";
 import { everydayRows } from "./everyday-rows.ts";
 import { heap, type Row, type Rows, SIZE, summing, timed, waking } from "./row.ts";
 import { STORE_ROWS } from "./store-rows.ts";
@@ -16,22 +16,22 @@ const THREADS = 10_000;
  * Returns null for the latency workloads. They only measure the scheduler's time slice, which is the same in every
  * commit.
  */
-function channelRow(peer: Peer, name: WorkloadName): Row | null {
+function channelRow(programSet: ProgramSet, name: WorkloadName): Row | null {
   const workload = WORKLOADS[name];
   const size = workload.size.kind === "fixed" ? workload.size.brief : SIZE;
   if (workload.kind === "speed" || workload.kind === "use") {
-    const program = programOf(peer, name);
+    const program = programOf(programSet, name);
     if (program === undefined || "cannot" in program) return null;
     const [operations, expected] = [workload.operations(size), workload.expected(size)];
     return timed(program, { size, operations, expected });
   }
-  if (workload.kind !== "parked" || "cannot" in peer.park) return null;
-  return (name === "memory" ? heap : waking)(peer.park, size);
+  if (workload.kind !== "parked" || "cannot" in programSet.park) return null;
+  return (name === "memory" ? heap : waking)(programSet.park, size);
 }
 
-function channelRows(group: string, peer: Peer): [string, Row][] {
+function channelRows(group: string, programSet: ProgramSet): [string, Row][] {
   return WORKLOAD_NAMES.flatMap((name): [string, Row][] => {
-    const row = channelRow(peer, name);
+    const row = channelRow(programSet, name);
     return row === null ? [] : [[`${group}/${name}`, row]];
   });
 }
@@ -46,6 +46,6 @@ export const ROWS: Rows = new Map([
   ["threading/start", summing(startAndJoin, THREADS)],
   ["threading/memory", heap(parkThreads, THREADS)],
   ...USES,
-  ...everydayRows("everyday", "ours", () => import("../everyday/peers/ours.ts")),
+  ...everydayRows("everyday", "ours", () => import("../everyday/programs/ours.ts")),
   ...STORE_ROWS,
 ]);

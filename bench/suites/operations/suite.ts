@@ -5,7 +5,7 @@
 
 import { join } from "node:path";
 import { type Command, onOneCore } from "../../../src/tools/benchmark/processes/cores.ts";
-import type { RowPlan, RunLength, SubjectPlan } from "../../../src/tools/benchmark/row.ts";
+import type { ProgramPlan, RowPlan, RunLength } from "../../../src/tools/benchmark/row.ts";
 import type { Suite } from "../../../src/tools/benchmark/suite.ts";
 import { Scratch } from "../../build.ts";
 import { profileEnvironment } from "../../harness/languages.ts";
@@ -25,7 +25,7 @@ const ALL: ReadonlyMap<string, Row> = new Map([
 
 const scratch = new Scratch();
 
-/** The rows that compare two programs of the working tree instead of two commits, with their two subjects. */
+/** The rows that compare two programs of the working tree instead of two commits, with their two programs. */
 const WITHIN: Readonly<Record<string, readonly [string, string]>> = {
   require: ["require", "import"],
   "p-map": ["map", "pMapIterable"],
@@ -50,17 +50,17 @@ function planOf(name: string): RowPlan {
   };
 }
 
-function startOf(row: string, subject: SubjectPlan, runLength: RunLength, lane: number): Command {
-  const { name, hasManyCores, tree } = subject;
+function startOf(row: string, program: ProgramPlan, runLength: RunLength, lane: number): Command {
+  const { name, hasManyCores, tree } = program;
   const format = name === "require" ? "require" : "import";
-  const program = join((tree ?? scratch).folder, PROGRAMS[hasManyCores ? "parallel" : format]);
+  const script = join((tree ?? scratch).folder, PROGRAMS[hasManyCores ? "parallel" : format]);
   const measured = row === "require" ? REQUIRED : name === "map" ? "map" : row;
   // Both sides start with a large young generation. Otherwise, the side that loads more modules would make V8 grow it
   // sooner, and look faster.
   const node = [process.execPath, "--min-semi-space-size=16"];
   const start = {
-    command: [...node, program, measured, ...(runLength === "quick" ? ["once"] : [])],
-    env: profileEnvironment(subject),
+    command: [...node, script, measured, ...(runLength === "quick" ? ["once"] : [])],
+    env: profileEnvironment(program),
   };
   return hasManyCores ? start : onOneCore(start, lane);
 }
@@ -75,11 +75,11 @@ export const operationsSuite: Suite = {
     buildTree(tree ?? { folder: scratch.create(), commit: null }, signal),
   close: scratch.remove,
   plan: () => [...ALL.keys()].map(planOf),
-  measure: (runLength) => (row, subjects, signal, lane) =>
+  measure: (runLength) => (row, programs, signal, lane) =>
     measureValues(
-      subjects.map((subject) => startOf(row.name, subject, runLength, lane)),
+      programs.map((program) => startOf(row.name, program, runLength, lane)),
       signal,
     ),
-  roundMs: ({ subjects }, _rows, runLength) =>
-    subjects.length * (runLength === "quick" ? 300 : 1_500),
+  roundMs: ({ subjects: programs }, _rows, runLength) =>
+    programs.length * (runLength === "quick" ? 300 : 1_500),
 };

@@ -1,4 +1,4 @@
-/** The measured process for Node peers of the thread benchmark. */
+/** The measured process for the Node programs of the thread benchmark. */
 
 import type { RunLength } from "../../../src/tools/benchmark/row.ts";
 import { runChild } from "../../harness/child.ts";
@@ -12,7 +12,7 @@ import {
   type PhaseLengths,
 } from "../../harness/measure.ts";
 import type { Cannot } from "../../harness/program.ts";
-import type { Peer } from "./peer.ts";
+import type { ProgramSet } from "./program-set.ts";
 import { WORKLOAD_NAMES, WORKLOADS, type Workload, type WorkloadName } from "./workload.ts";
 
 const NS_IN_MS = 1e6;
@@ -48,13 +48,13 @@ function measured({ size, unit }: Workload): Measured {
 }
 
 async function measure(
-  peer: Peer,
+  programSet: ProgramSet,
   name: WorkloadName,
   size: number,
   runLength: RunLength,
 ): Promise<Measurement | Cannot> {
   const workload = WORKLOADS[name];
-  const program = peer.programs[name];
+  const program = programSet.programs[name];
   if ("cannot" in program) return program;
   // A process has only one first call.
   if (runLength === "quick" || name === "start") {

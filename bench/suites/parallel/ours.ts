@@ -1,10 +1,10 @@
-/** Shared by both goroutine-kit peers: calls, the CPU-bound job and warm workers. */
+/** Shared by both goroutine-kit variants: calls, the CPU-bound job and warm workers. */
 
 import { GOMAXPROCS } from "goroutine-kit/parallel";
 import type { Program } from "../../harness/program.ts";
 import { identity, primes } from "./bodies/ours.ts";
-import type { Abilities } from "./peer.ts";
-import { oneByOne, primesBy, sixtyFourAtOnce, unevenBy } from "./peer.ts";
+import type { Abilities } from "./program-set.ts";
+import { oneByOne, primesBy, sixtyFourAtOnce, unevenBy } from "./program-set.ts";
 
 /** Gives the pool as many workers as the other programs of a row have, whatever the number of cores. */
 export function workers(count: number): void {

@@ -1,7 +1,14 @@
 /** The programs of worker pools. */
 
 import { fileURLToPath } from "node:url";
-import { type Identity, oneByOne, peerOf, primesBy, sixtyFourAtOnce, unevenBy } from "./peer.ts";
+import {
+  type Identity,
+  oneByOne,
+  primesBy,
+  programSetOf,
+  sixtyFourAtOnce,
+  unevenBy,
+} from "./program-set.ts";
 import { BATCH } from "./workload.ts";
 
 /** The options common to all pools. */
@@ -16,8 +23,8 @@ interface Pool {
   run(args: readonly unknown[]): Promise<number>;
 }
 
-/** Returns the peer of a library with such pools. */
-export function poolPeer(makePool: (options: PoolOptions) => Pool) {
+/** Returns the programs of a library with such pools. */
+export function poolPrograms(makePool: (options: PoolOptions) => Pool) {
   const pools = new Map<number, Pool>();
   /**
    * Returns the pool with this many workers. A single worker takes several calls at once to avoid idle time. Several
@@ -36,7 +43,7 @@ export function poolPeer(makePool: (options: PoolOptions) => Pool) {
     return made;
   };
   const identity: Identity = (n) => pool(1).run([n]);
-  return peerOf(
+  return programSetOf(
     {
       cpu: (workers) => primesBy((limit, part) => pool(workers).run([limit, part]), workers),
       uneven: unevenBy((limit, part) => pool(2).run([limit, part])),

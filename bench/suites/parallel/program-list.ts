@@ -1,13 +1,13 @@
-/** The peers of the thread suite. All of them run on two cores. */
+/** The programs of the thread suite. All of them run on two cores. */
 
-import type { SubjectPlan } from "../../../src/tools/benchmark/row.ts";
+import type { ProgramPlan } from "../../../src/tools/benchmark/row.ts";
 import type { ProgramEntry, Runtime } from "../../harness/program-suite.ts";
 
-/** The subject that the targets refer to. */
+/** The program that the targets refer to. */
 export const REFERENCE = "message-port";
 
-function entry(subject: SubjectPlan, runtime: Runtime): ProgramEntry {
-  return { subject: { substrate: "worker threads", ...subject, hasManyCores: true }, runtime };
+function entry(program: ProgramPlan, runtime: Runtime): ProgramEntry {
+  return { program: { substrate: "worker threads", ...program, hasManyCores: true }, runtime };
 }
 
 function ours(name: string, title: string): ProgramEntry {

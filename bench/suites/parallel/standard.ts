@@ -1,4 +1,4 @@
-/** Polyfills that a peer needs on Node 20, loaded first with `node --import`. */
+/** Polyfills that a library needs on Node 20, loaded first with `node --import`. */
 
 import { availableParallelism } from "node:os";
 

@@ -15,19 +15,19 @@ export const parallelSuite: Suite = programSuite({
   sized: { rows: ["cpu-1", "cpu-2"], most: 10_000_000, step: 2_000 },
   programList: PROGRAM_LIST,
   // Uneven calls test the scheduling of pools, and mixed shapes the encoding of JavaScript's objects.
-  takesPart(peer, name) {
-    if (name === "uneven") return ["ours-async", "piscina", "tinypool"].includes(peer);
-    return !/^(go|python)-/.test(peer) || !name.endsWith("-mixed");
+  takesPart(program, name) {
+    if (name === "uneven") return ["ours-async", "piscina", "tinypool"].includes(program);
+    return !/^(go|python)-/.test(program) || !name.endsWith("-mixed");
   },
   // A brief run compares ours with Node's own MessagePort and with Go, and for calls also with piscina, the
   // best-known pool.
-  isUsual(peer, name, runLength) {
+  isUsual(program, name, runLength) {
     if (runLength !== "brief") return true;
-    if (peer === "piscina") return /^(call|cpu|uneven|start)/.test(name);
-    return ["ours-async", REFERENCE, "go-free"].includes(peer);
+    if (program === "piscina") return /^(call|cpu|uneven|start)/.test(name);
+    return ["ours-async", REFERENCE, "go-free"].includes(program);
   },
-  pairsOf: (subjects) =>
-    subjects
+  pairsOf: (programs) =>
+    programs
       .filter(({ side }) => side !== "ours")
       .map(({ name }) => ({ one: name, other: "ours-async" })),
 });

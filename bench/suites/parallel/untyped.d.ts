@@ -1,4 +1,4 @@
-/** Types for peer modules without type declarations, limited to what the programs use. */
+/** Types for libraries without type declarations, limited to what the programs use. */
 
 declare module "comlink/dist/esm/node-adapter.mjs" {
   import type { MessagePort, Worker } from "node:worker_threads";

@@ -14,24 +14,24 @@ import {
   type Style,
   snapshotIntervalOf,
 } from "../../../src/tools/benchmark/raft/cluster.ts";
+import { fullRaftProgram } from "../../../src/tools/benchmark/raft/programs.ts";
 import {
   type ClusterCommand,
   type Flags,
   withFlags,
 } from "../../../src/tools/benchmark/raft/round.ts";
 import type { ClusterConfig } from "../../../src/tools/benchmark/raft/rows.ts";
-import { fullRaftSubject } from "../../../src/tools/benchmark/raft/subjects.ts";
-import type { Outcome, SubjectPlan, Unavailable } from "../../../src/tools/benchmark/row.ts";
+import type { Outcome, ProgramPlan, Unavailable } from "../../../src/tools/benchmark/row.ts";
 import { buildGo, NO_GO, outputOf, type Toolchain } from "../../build.ts";
 import { nodeStart } from "../../harness/languages.ts";
 
-export interface ProgramEntry extends SubjectPlan {
-  /** Returns why the subject does not support a measurement, or null if it does. */
+export interface ProgramEntry extends ProgramPlan {
+  /** Returns why the program does not support a measurement, or null if it does. */
   cannot(config: ClusterConfig): string | null;
   /** The library that must be built for it, if any. */
   readonly needs?: GoLibrary;
   /** The command that starts it, or the missing program. */
-  start(subject?: SubjectPlan): Command | Unavailable;
+  start(program?: ProgramPlan): Command | Unavailable;
 }
 
 const OTHER_PLACE = "measured in other rows";
@@ -40,7 +40,7 @@ const NO_DELAY = "its network has no delay";
 function ours(style: Style, deployment: Deployment): ProgramEntry {
   const args = ["--idiom", style, "--substrate", deployment];
   return {
-    ...fullRaftSubject(style, deployment),
+    ...fullRaftProgram(style, deployment),
     cannot({ measure, where, nodes, delayMs, commandBytes, allocation }) {
       if (allocation === "json" || deployment === "tcp")
         return allocation === "json" && deployment === "tcp" ? null : OTHER_PLACE;
@@ -53,7 +53,7 @@ function ours(style: Style, deployment: Deployment): ProgramEntry {
         ? "needs a worker thread for each node"
         : null;
     },
-    start: (subject) => nodeStart(subject ?? {}, "raft/child.js", args),
+    start: (program) => nodeStart(program ?? {}, "raft/child.js", args),
   };
 }
 
@@ -83,7 +83,7 @@ const HASHICORP: GoLibrary = {
 const DEBIAN_GOPATH = "/usr/share/gocode";
 
 const found: Record<string, string> = {};
-const programs = new Map<GoLibrary, Toolchain | Unavailable>();
+const binaries = new Map<GoLibrary, Toolchain | Unavailable>();
 
 function library(go: GoLibrary, threads: number): ProgramEntry {
   return {
@@ -104,9 +104,9 @@ function library(go: GoLibrary, threads: number): ProgramEntry {
         : null;
     },
     start() {
-      const program = programs.get(go) ?? NO_GO;
-      if ("kind" in program) return program;
-      return { command: program.command, env: { GOMAXPROCS: `${threads}` } };
+      const binary = binaries.get(go) ?? NO_GO;
+      if ("kind" in binary) return binary;
+      return { command: binary.command, env: { GOMAXPROCS: `${threads}` } };
     },
   };
 }
@@ -129,14 +129,14 @@ const etcdServer: ProgramEntry = {
   needs: ETCD_SERVER,
   cannot: ({ where }) => (where === "processes" ? null : OTHER_PLACE),
   start() {
-    const program = programs.get(ETCD_SERVER) ?? NO_GO;
-    return "kind" in program ? program : { command: program.command, env: {} };
+    const binary = binaries.get(ETCD_SERVER) ?? NO_GO;
+    return "kind" in binary ? binary : { command: binary.command, env: {} };
   },
 };
 
-function onPath(program: string): boolean {
+function onPath(binary: string): boolean {
   const folders = (process.env.PATH ?? "").split(delimiter);
-  return folders.some((folder) => existsSync(join(folder, program)));
+  return folders.some((folder) => existsSync(join(folder, binary)));
 }
 
 export const PROGRAM_LIST: readonly ProgramEntry[] = [
@@ -155,16 +155,16 @@ export const PROGRAM_LIST: readonly ProgramEntry[] = [
   etcdServer,
 ];
 
-/** Returns the command of a subject, or the reason why it has none. */
+/** Returns the command of a program, or the reason why it has none. */
 export function startOf(
-  subject: SubjectPlan,
+  program: ProgramPlan,
   flags: Flags,
   config: ClusterConfig,
 ): ClusterCommand | Outcome {
-  const entry = PROGRAM_LIST.find((each) => each.name === subject.name) as ProgramEntry;
+  const entry = PROGRAM_LIST.find((each) => each.name === program.name) as ProgramEntry;
   const reason = entry.cannot(config);
   if (reason !== null) return { kind: "cannot", reason };
-  const start = entry.start(subject);
+  const start = entry.start(program);
   if ("kind" in start) return start;
   const placed = config.collectors === "tuned" ? withTunedCollector(entry, start) : start;
   if (entry.side === "ours") return withFlags(placed, flags);
@@ -185,14 +185,14 @@ function withTunedCollector({ side }: ProgramEntry, { command, env }: Command): 
   return { command: command.toSpliced(1, 0, ...semiSpace), env };
 }
 
-/** Builds the programs of those subjects whose libraries are installed. */
+/** Builds the programs whose libraries are installed. */
 export async function buildLibraries(
-  subjects: readonly SubjectPlan[],
+  programs: readonly ProgramPlan[],
   signal: AbortSignal,
 ): Promise<void> {
-  const entries = PROGRAM_LIST.filter((entry) => subjects.some(({ name }) => name === entry.name));
+  const entries = PROGRAM_LIST.filter((entry) => programs.some(({ name }) => name === entry.name));
   for (const go of new Set(entries.flatMap(({ needs }) => needs ?? [])))
-    programs.set(go, await build(go, signal));
+    binaries.set(go, await build(go, signal));
 }
 
 async function build(go: GoLibrary, signal: AbortSignal): Promise<Toolchain | Unavailable> {
@@ -201,14 +201,14 @@ async function build(go: GoLibrary, signal: AbortSignal): Promise<Toolchain | Un
   const path = goPaths().find((base) => existsSync(join(base, "src", go.folder)));
   if (path === undefined) return { kind: "not installed", what: go.title, debian: go.packageName };
   const folder = fileURLToPath(new URL("go", import.meta.url));
-  const program = await buildGo(folder, `raft-${go.tag}`, signal, {
+  const binary = await buildGo(folder, `raft-${go.tag}`, signal, {
     flags: ["-tags", go.tag],
     env: { GO111MODULE: "off", GOPATH: path },
   });
-  if ("kind" in program) return program;
-  found["Go"] = program.version;
+  if ("kind" in binary) return binary;
+  found["Go"] = binary.version;
   found[go.title] = (await versionOf(go, path)) ?? "unknown";
-  return program;
+  return binary;
 }
 
 /** A GOPATH records no versions, so they come from the package manager or from git. */

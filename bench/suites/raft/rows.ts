@@ -3,6 +3,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { peakBytes } from "../../../src/tools/benchmark/processes/slice.ts";
 import type { Batching, StorageKind } from "../../../src/tools/benchmark/raft/cluster.ts";
+import { FAILOVER_NOTE, FULL_RAFT_PAIRS } from "../../../src/tools/benchmark/raft/programs.ts";
 import {
   type ClusterConfig,
   failover,
@@ -13,8 +14,7 @@ import {
   throughput,
   USUAL,
 } from "../../../src/tools/benchmark/raft/rows.ts";
-import { FAILOVER_NOTE, FULL_RAFT_PAIRS } from "../../../src/tools/benchmark/raft/subjects.ts";
-import type { Pair, RunLength, SubjectPlan, VariantSet } from "../../../src/tools/benchmark/row.ts";
+import type { Pair, ProgramPlan, RunLength, VariantSet } from "../../../src/tools/benchmark/row.ts";
 import { JSON_COMMAND_BYTES } from "./json-commands.ts";
 import { PROGRAM_LIST } from "./program-list.ts";
 
@@ -37,7 +37,7 @@ export const IMPOSSIBLE: ReadonlyMap<string, string> = new Map(
 interface NamedRow extends RowSpec {
   /** The earlier row whose processes measure this one too. */
   readonly host?: string | undefined;
-  /** Its subjects, if it does not have all that support it. */
+  /** Its programs, if it does not have all that support it. */
   readonly only?: readonly string[];
 }
 
@@ -174,36 +174,36 @@ export function namedRows(runLength: RunLength, variants: VariantSet): readonly 
   const rows: RaftRow[] = [];
   for (const { host, only, ...spec } of ROWS) {
     if (runLength === "quick" && !QUICK.includes(spec.name)) continue;
-    const subjects = subjectsOf(spec.config)
+    const programs = programsOf(spec.config)
       .filter(({ name }) => only?.includes(name) ?? true)
-      .filter((subject) => !isShort || isUsual(subject, spec, variants));
+      .filter((program) => !isShort || isUsual(program, spec, variants));
     const pairs = PAIRS.filter(
       (pair) => spec.name !== "failover" || !FULL_RAFT_PAIRS.includes(pair),
     );
-    const hasEtcd = subjects.some(({ name }) => name === "etcd-raft");
+    const hasEtcd = programs.some(({ name }) => name === "etcd-raft");
     const note = [spec.note, hasEtcd && ETCD_NOTE].filter(Boolean).join(" ");
-    const row = rowOf({ ...spec, ...(note && { note }) }, subjects, pairs);
+    const row = rowOf({ ...spec, ...(note && { note }) }, programs, pairs);
     const sameAs = rows.find((other) => other.name === host || isSame(other, row));
     rows.push(sameAs ? { ...row, sameAs } : row);
   }
   return rows;
 }
 
-/** All subjects that support a cluster. Rows without batching also list hashicorp's, since its reason is worth knowing. */
-function subjectsOf(config: ClusterConfig): readonly SubjectPlan[] {
+/** All programs that support a cluster. Rows without batching also list hashicorp's, since its reason is worth knowing. */
+function programsOf(config: ClusterConfig): readonly ProgramPlan[] {
   return PROGRAM_LIST.filter(
     ({ cannot, name }) =>
       cannot(config) === null || (config.batching === "off" && name === "hashicorp-raft"),
-  ).map(({ cannot: _cannot, start: _start, needs: _needs, ...subject }) => subject);
+  ).map(({ cannot: _cannot, start: _start, needs: _needs, ...program }) => program);
 }
 
 /**
- * Reports whether a brief run includes a subject in a row. Such a run has our two Rafts in only one deployment per
+ * Reports whether a brief run includes a program in a row. Such a run has our two Rafts in only one deployment per
  * row, and compares only the one with goroutines with etcd's server. It has etcd's raft in the rows with the usual
  * number of nodes, except for failover, unless only the main variants are asked for.
  */
 function isUsual(
-  { name, substrate: deployment }: SubjectPlan,
+  { name, substrate: deployment }: ProgramPlan,
   row: RowSpec,
   variants: VariantSet,
 ): boolean {

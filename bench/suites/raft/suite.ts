@@ -10,9 +10,9 @@
 import { productOf } from "../../../src/tools/benchmark/parameters.ts";
 import { fullRafts } from "../../../src/tools/benchmark/raft/full-rafts.ts";
 import { RAFT_PARAMETERS } from "../../../src/tools/benchmark/raft/parameters.ts";
+import { fullRaftProgram, settingOf } from "../../../src/tools/benchmark/raft/programs.ts";
 import { measureClusters } from "../../../src/tools/benchmark/raft/round.ts";
 import { configIn, USUAL } from "../../../src/tools/benchmark/raft/rows.ts";
-import { fullRaftSubject, settingOf } from "../../../src/tools/benchmark/raft/subjects.ts";
 import { raftSweep } from "../../../src/tools/benchmark/raft/sweep.ts";
 import type {
   MeasureRound,
@@ -29,42 +29,42 @@ import { ON, PLACES, placeOf, refuse } from "./places.ts";
 import { buildLibraries, startOf, versions } from "./program-list.ts";
 import { IMPOSSIBLE, namedRows } from "./rows.ts";
 
-const programs = fullRafts((subject) =>
+const rafts = fullRafts((program) =>
   nodeStart(
-    subject,
+    program,
     "raft/child.js",
-    ["--substrate", subject.name.replace(/^\w+-/, "")],
+    ["--substrate", program.name.replace(/^\w+-/, "")],
     [process.execPath],
   ),
 );
 
 const common = {
-  name: programs.name,
-  title: programs.title,
+  name: rafts.name,
+  title: rafts.title,
   sources: ["src/raft/csp", "src/raft/threads"],
   async prepare(rows, signal, tree) {
     await buildPrograms(signal, tree);
     await buildLibraries(
-      rows.flatMap(({ subjects }) => subjects),
+      rows.flatMap(({ subjects: programs }) => programs),
       signal,
     );
   },
 } satisfies Partial<Suite>;
 
 const sweep: Suite = raftSweep({
-  ...programs,
+  ...rafts,
   ...common,
-  rows: [...programs.rows, "peak-memory", "idle-memory"].filter((row) => !IMPOSSIBLE.has(row)),
+  rows: [...rafts.rows, "peak-memory", "idle-memory"].filter((row) => !IMPOSSIBLE.has(row)),
   parameters: [...RAFT_PARAMETERS, ON],
   refuse,
-  subjectsOf: (setting) =>
+  programsOf: (setting) =>
     (["csp", "threads"] as const).map((style) =>
-      fullRaftSubject(style, placeOf(setting).substrate),
+      fullRaftProgram(style, placeOf(setting).substrate),
     ),
   caveats(settings) {
     const places = [...new Set(settings.map(placeOf))];
     return places.every((place) => place === PLACES.loop)
-      ? programs.caveats(settings)
+      ? rafts.caveats(settings)
       : places.map(({ caveat }) => caveat);
   },
 });
@@ -112,15 +112,15 @@ export function loadSuite(rates: readonly number[]): Suite {
 
 function measure(runLength: RunLength, wanted: readonly RowPlan[]): MeasureRound {
   const round = measureClusters(wanted, { runLength, scratch: BENCH_DIST, startOf });
-  return async (row, subjects, ...rest) => {
+  return async (row, programs, ...rest) => {
     const reason = IMPOSSIBLE.get(row.name);
-    if (reason !== undefined) return subjects.map(() => ({ kind: "cannot", reason }));
-    if (configIn(row).measure !== "stable") return round(row, subjects, ...rest);
+    if (reason !== undefined) return programs.map(() => ({ kind: "cannot", reason }));
+    if (configIn(row).measure !== "stable") return round(row, programs, ...rest);
     const outcomes: Outcome[] = [];
-    for (const subject of subjects)
+    for (const program of programs)
       outcomes.push(
         await largestStable((nodes) =>
-          round({ ...row, config: { ...row.config, nodes } }, [subject], ...rest),
+          round({ ...row, config: { ...row.config, nodes } }, [program], ...rest),
         ),
       );
     return outcomes;
@@ -139,6 +139,6 @@ async function largestStable(
     if (outcome?.kind !== "measured" || outcome.samples[0] !== 1) break;
     largest = nodes;
   }
-  // The result is a size, so all subjects had the same task.
+  // The result is a size, so all programs had the same task.
   return { kind: "measured", samples: [largest], work: ONE_OPERATION };
 }

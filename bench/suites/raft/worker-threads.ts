@@ -4,7 +4,7 @@ import { go, type RecvChan, type SendChan } from "goroutine-kit";
 import { GOMAXPROCS, parallel, type SharedChan, sharedChan } from "goroutine-kit/parallel";
 import { WorkerTransport } from "goroutine-kit/raft/transport";
 import type { ClusterSettings } from "../../../src/tools/benchmark/raft/cluster.ts";
-import { type Answer, type Exchange, newRemoteNode, type Request } from "./remote-node.ts";
+import { type Comparison, type Exchange, newRemoteNode, type Request } from "./remote-node.ts";
 
 /** The capacity of an inbox, in messages. */
 const INBOX_MESSAGES = 4_096;
@@ -17,7 +17,7 @@ const runNode = parallel(
     id: number,
     inboxes: SharedChan<Uint8Array>[],
     requests: RecvChan<Request>,
-    answers: SendChan<Answer>,
+    answers: SendChan<Comparison>,
   ): Promise<void> {
     const transport = new WorkerTransport(id, new Map(inboxes.map((inbox, i) => [i + 1, inbox])));
     const exchange = await newRemoteNode(settings, id, transport);
@@ -34,7 +34,7 @@ export async function startWorkers(settings: ClusterSettings): Promise<readonly 
     sharedChan<Uint8Array>(INBOX_MESSAGES),
   );
   return inboxes.map((_, i) => {
-    const [requests, answers] = [sharedChan<Request>(1), sharedChan<Answer>(1)];
+    const [requests, answers] = [sharedChan<Request>(1), sharedChan<Comparison>(1)];
     go(runNode, settings, i + 1, inboxes, requests, answers);
     return async (request) => {
       await requests.send(request);

@@ -16,7 +16,7 @@ import {
 import { configIn } from "../../../src/tools/benchmark/raft/rows.ts";
 import type { PhaseLengths } from "../../../src/tools/benchmark/raft/slices.ts";
 import { failureOf } from "../../../src/tools/benchmark/rounds.ts";
-import type { Outcome, RowPlan, SubjectPlan, Tree } from "../../../src/tools/benchmark/row.ts";
+import type { Outcome, ProgramPlan, RowPlan, Tree } from "../../../src/tools/benchmark/row.ts";
 import type { Suite } from "../../../src/tools/benchmark/suite.ts";
 import { extensionOf } from "../../../src/tools/checker/extension.ts";
 import { ROOT } from "../../../src/tools/root.ts";
@@ -47,15 +47,15 @@ const HOME = "bench/suites/small-raft";
  */
 const SLOW_SHARE = 1 / 6;
 
-export interface Program {
+export interface ProgramSource {
   /** Relative to the example's folder, or absolute for a reader's own program. */
   readonly file: string;
   readonly driver?: "rules" | "scale/driver";
   readonly args?: readonly string[];
 }
 
-/** By the name of the subject, without the "-2" of two cores. */
-export const PROGRAMS: Readonly<Record<string, Program>> = {
+/** By the name of the program, without the "-2" of two cores. */
+export const PROGRAMS: Readonly<Record<string, ProgramSource>> = {
   csp: { file: "raft.ts" },
   threads: { file: "raft.threads.ts" },
   go: { file: "raft.go" },
@@ -73,33 +73,33 @@ type Builds = Required<
   Pick<Suite, "prepare" | "close" | "versions" | "notices" | "sources" | "hasBaseline">
 > &
   Pick<Clusters, "startOf"> & {
-    /** Reports whether the program of a subject compiled. */
-    isBuilt(subject: SubjectPlan): boolean;
+    /** Reports whether a program compiled. */
+    isBuilt(program: ProgramPlan): boolean;
   };
 
-export function smallRaftBuilds(programs: typeof PROGRAMS = PROGRAMS): Builds {
+export function smallRaftBuilds(sources: typeof PROGRAMS = PROGRAMS): Builds {
   const scratch = new Scratch();
   const built = new Map<string, Toolchain | Outcome>();
   const languages = { ...NO_LANGUAGES };
-  const nameOf = ({ name }: SubjectPlan): string => name.replace(/-2$/, "");
-  const keyOf = (subject: SubjectPlan, tree: Tree | undefined): string =>
-    `${nameOf(subject)} ${tree?.folder}`;
+  const nameOf = ({ name }: ProgramPlan): string => name.replace(/-2$/, "");
+  const keyOf = (program: ProgramPlan, tree: Tree | undefined): string =>
+    `${nameOf(program)} ${tree?.folder}`;
   const build = async (
-    subject: SubjectPlan,
+    program: ProgramPlan,
     { folder, commit }: Tree,
     signal: AbortSignal,
   ): Promise<Toolchain | Outcome> => {
-    const name = nameOf(subject);
-    const { file, driver = "load" } = programs[name] as Program;
-    const program = resolve(folder, SMALL_RAFT, file);
-    if (!existsSync(program))
+    const name = nameOf(program);
+    const { file, driver = "load" } = sources[name] as ProgramSource;
+    const source = resolve(folder, SMALL_RAFT, file);
+    if (!existsSync(source))
       return {
         kind: "cannot",
         reason: `${commit?.slice(0, 8) ?? "the working tree"} has no ${file}`,
       };
     if (extensionOf(file) === ".go") {
       const own = driver === "load" ? undefined : new URL(`${driver}.go`, import.meta.url);
-      const options = { driver: own, program, signal };
+      const options = { driver: own, program: source, signal };
       const go = await builtWithGo(() =>
         (isAbsolute(file) ? buildInWorkspace : buildGoDriver)(join(folder, "go", name), options),
       );
@@ -118,36 +118,36 @@ export function smallRaftBuilds(programs: typeof PROGRAMS = PROGRAMS): Builds {
       return compilePython(python, file, signal).then(() => python, failureOf);
     }
     const bundle = join(folder, `${name}.bundle.mjs`);
-    const command = ["--idiom", subject.idiom === "go" ? "csp" : "threads", "--bundle", bundle];
-    return bundleRaft(program, bundle).then(() => ({ command, version: "" }), failureOf);
+    const command = ["--idiom", program.idiom === "go" ? "csp" : "threads", "--bundle", bundle];
+    return bundleRaft(source, bundle).then(() => ({ command, version: "" }), failureOf);
   };
   return {
     async prepare(rows, signal, tree) {
-      const subjects = rows
+      const programs = rows
         .flatMap((row) => row.subjects)
-        .filter((subject) => nameOf(subject) in programs);
-      if (tree !== undefined || subjects.some(({ side }) => side === "ours"))
+        .filter((program) => nameOf(program) in sources);
+      if (tree !== undefined || programs.some(({ side }) => side === "ours"))
         await buildPrograms(signal, tree);
       if (tree === undefined)
         for (const path of [SMALL_RAFT, HOME, "bench/harness"])
           cpSync(join(ROOT, path), join(scratch.create(), path), { recursive: true });
-      for (const [key, subject] of new Map(subjects.map((each) => [keyOf(each, tree), each])))
+      for (const [key, program] of new Map(programs.map((each) => [keyOf(each, tree), each])))
         built.set(
           key,
-          await build(subject, tree ?? { folder: scratch.folder, commit: null }, signal),
+          await build(program, tree ?? { folder: scratch.folder, commit: null }, signal),
         );
     },
-    startOf(subject, flags) {
-      const found = built.get(keyOf(subject, subject.tree)) as Toolchain | Outcome;
+    startOf(program, flags) {
+      const found = built.get(keyOf(program, program.tree)) as Toolchain | Outcome;
       if ("kind" in found) return found;
-      const program = programs[nameOf(subject)] as Program;
-      const start = startOf(subject, program, found, flags);
-      if (!isAbsolute(program.file)) return start;
+      const source = sources[nameOf(program)] as ProgramSource;
+      const start = startOf(program, source, found, flags);
+      if (!isAbsolute(source.file)) return start;
       // As in the checker, a Raft that saves files must not find those of an earlier run.
       const empty = mkdtempSync(join(scratch.create(), "tmp-"));
       return { ...start, env: { ...start.env, TMPDIR: empty, TEMP: empty, TMP: empty } };
     },
-    isBuilt: (subject) => !("kind" in (built.get(keyOf(subject, subject.tree)) ?? {})),
+    isBuilt: (program) => !("kind" in (built.get(keyOf(program, program.tree)) ?? {})),
     sources: [SMALL_RAFT],
     hasBaseline: () => true,
     close: scratch.remove,
@@ -158,15 +158,15 @@ export function smallRaftBuilds(programs: typeof PROGRAMS = PROGRAMS): Builds {
 
 /** The command of a TypeScript program has only the driver's arguments. */
 function startOf(
-  subject: SubjectPlan,
-  { file, driver, args = [] }: Program,
+  program: ProgramPlan,
+  { file, driver, args = [] }: ProgramSource,
   { command }: Toolchain,
   { measure = "", nodes = "", clients = "", "delay-ms": delayMs = 0 }: Flags,
 ): ClusterCommand {
-  const { name, side, hasManyCores } = subject;
+  const { name, side, hasManyCores } = program;
   const flags = { ...(driver === undefined && { measure, "delay-ms": delayMs }), nodes, clients };
   if (side === "ours")
-    return withFlags(nodeStart(subject, `small-raft/${driver ?? "load"}.js`, command), flags);
+    return withFlags(nodeStart(program, `small-raft/${driver ?? "load"}.js`, command), flags);
   const env = {
     GOMAXPROCS: hasManyCores ? "2" : "1",
     PYTHON_GIL: name.startsWith("free") ? "0" : "1",

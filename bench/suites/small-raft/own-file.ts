@@ -4,7 +4,7 @@ import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { basename } from "node:path";
 import { OTHER_CLOCK_ROWS, raftSweep } from "../../../src/tools/benchmark/raft/sweep.ts";
-import type { SideBySide, SubjectPlan } from "../../../src/tools/benchmark/row.ts";
+import type { ProgramPlan, SideBySide } from "../../../src/tools/benchmark/row.ts";
 import type { Suite } from "../../../src/tools/benchmark/suite.ts";
 import { extensionOf } from "../../../src/tools/checker/extension.ts";
 import { UsageError } from "../../../src/tools/cli/command-line.ts";
@@ -29,7 +29,7 @@ export interface OwnFile {
 }
 
 /** The files of a run are named "yours", "yours2" and so on, so only their titles identify them across runs. */
-export function isOwnFile({ name }: SubjectPlan): boolean {
+export function isOwnFile({ name }: ProgramPlan): boolean {
   return name.startsWith("yours");
 }
 
@@ -51,7 +51,7 @@ export async function ownRafts(
     const isUnique = files.filter((file) => basename(file.path) === basename(path)).length === 1;
     const [title, source] = [isUnique ? basename(path) : typed, readFileSync(path)];
     const example = exampleFor(path, style);
-    const subject: SubjectPlan = {
+    const program: ProgramPlan = {
       ...example,
       name: i === 0 ? "yours" : `yours${i + 1}`,
       title,
@@ -61,19 +61,19 @@ export async function ownRafts(
     return {
       path,
       typed,
-      subject,
+      program,
       example,
       version: `sha256:${createHash("sha256").update(source).digest("hex")}`,
     };
   });
-  const { subject: first, example } = own[0] as (typeof own)[number];
-  const programs = smallRafts(languages);
-  const added = programs
-    .subjectsOf({})
+  const { program: first, example } = own[0] as (typeof own)[number];
+  const rafts = smallRafts(languages);
+  const added = rafts
+    .programsOf({})
     .filter(({ idiom }) => style === undefined || idiom === (style === "csp" ? "go" : "threads"));
   const needsExample = (own.length === 1 || style !== undefined) && !added.includes(example);
   const others = [
-    ...own.slice(1).map(({ subject }) => subject),
+    ...own.slice(1).map(({ program }) => program),
     ...(needsExample
       ? [{ ...example, title: example.title.replace(" with", " example with") }]
       : []),
@@ -83,33 +83,33 @@ export async function ownRafts(
   const styleName = example.idiom === "go" ? "channel" : "lock";
   const { isBuilt, ...builds } = smallRaftBuilds({
     ...PROGRAMS,
-    ...Object.fromEntries(own.map(({ subject, path }) => [subject.name, { file: path }])),
+    ...Object.fromEntries(own.map(({ program, path }) => [program.name, { file: path }])),
   });
   const queued = new Map<string, string>();
   return raftSweep({
-    ...programs,
+    ...rafts,
     ...builds,
     // The drivers' `network` normally calls `deliver` directly, so a `deliver` that waits for its receiver can
     // deadlock. Whether it does depends on how the program sends and on the load. A program therefore runs without
     // queues first, and gets them (`--queued`) only after it has got stuck. TypeScript needs none, since it cannot
     // block there, and a delayed network already has a queue.
-    startOf(subject, flags, config) {
-      const start = builds.startOf(subject, flags, config);
-      if ("kind" in start || !isOwnFile(subject) || subject.side === "ours" || config.delayMs > 0)
+    startOf(program, flags, config) {
+      const start = builds.startOf(program, flags, config);
+      if ("kind" in start || !isOwnFile(program) || program.side === "ours" || config.delayMs > 0)
         return start;
-      const queuedAfter = queued.get(subject.name);
+      const queuedAfter = queued.get(program.name);
       return queuedAfter
         ? { ...start, command: [...start.command, "--queued"], queuedAfter }
         : {
             ...start,
-            fallBack: (reason) => queued.set(subject.name, queued.get(subject.name) ?? reason),
+            fallBack: (reason) => queued.set(program.name, queued.get(program.name) ?? reason),
           };
     },
     title: `your ${first.title} beside ${isPlain ? `${SMALL_RAFT}/${PROGRAMS[example.name]?.file} (${styleName} style)` : new Intl.ListFormat("en-GB").format(others.map(({ title }) => title))}`,
     // CPU time alone would flatter a Raft that waits.
-    rows: [...programs.rows, ...OTHER_CLOCK_ROWS],
+    rows: [...rafts.rows, ...OTHER_CLOCK_ROWS],
     adapt: (config, metric) => ({ ...adapt(config, metric), mayWait: true }),
-    subjectsOf: () => [first, ...others],
+    programsOf: () => [first, ...others],
     sideBySide: {
       ...firstAgainst(first, others),
       ...(isPlain && { sides: ["your Raft", `${styleName} style`] }),
@@ -120,12 +120,12 @@ export async function ownRafts(
     timeoutMs: TIMEOUT_MS,
     versions: () => ({
       ...builds.versions(),
-      ...Object.fromEntries(own.map(({ subject, version }) => [subject.title, version])),
+      ...Object.fromEntries(own.map(({ program, version }) => [program.title, version])),
     }),
     adviceOn({ name, title }) {
-      const file = own.find(({ subject }) => subject.name === name);
+      const file = own.find(({ program }) => program.name === name);
       if (file === undefined) return undefined;
-      if (!isBuilt(file.subject)) return `${title} gets no figure until it compiles.`;
+      if (!isBuilt(file.program)) return `${title} gets no figure until it compiles.`;
       return `${title} gets no figure. To find its bug, run: npm run simulate -- ${shellWords([file.typed])}
 If that passes, see "In the benchmark" in docs/raft-checker.md.`;
     },
@@ -133,14 +133,14 @@ If that passes, see "In the benchmark" in docs/raft-checker.md.`;
 }
 
 /** The default style is that of `simulate --init`: a lock in Python, and channels in the other languages. */
-function exampleFor(path: string, style: Style | undefined): SubjectPlan {
+function exampleFor(path: string, style: Style | undefined): ProgramPlan {
   const language = ({ ".go": "go", ".py": "py" } as const)[extensionOf(path)] ?? "ts";
   const hasLock = style === undefined ? language === "py" : style === "threads";
   const example = LANGUAGES[language][hasLock ? "other" : "one"];
-  return CELLS.find(({ name }) => name === example) as SubjectPlan;
+  return CELLS.find(({ name }) => name === example) as ProgramPlan;
 }
 
-function firstAgainst(first: SubjectPlan, others: readonly SubjectPlan[]): SideBySide {
+function firstAgainst(first: ProgramPlan, others: readonly ProgramPlan[]): SideBySide {
   const only = others.length === 1 ? others[0] : undefined;
   return {
     sides: [first.title, only?.title ?? "the other"],

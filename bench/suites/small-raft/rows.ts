@@ -1,5 +1,5 @@
 /**
- * The named rows of the small Raft. The main subjects are the six programs of examples/27-raft: three languages, each
+ * The named rows of the small Raft. The main programs are the six in examples/27-raft: three languages, each
  * in the channel style and the lock style. Two more run Go and Python on each other's kind of thread, to separate the
  * cost of the threads from that of the language. Another two run the Raft rules alone, and one row gives Go and
  * Python a second core.
@@ -12,13 +12,13 @@ import {
   rowOf,
   throughput,
 } from "../../../src/tools/benchmark/raft/rows.ts";
-import { type Pair, type SubjectPlan, type VariantSet } from "../../../src/tools/benchmark/row.ts";
+import { type Pair, type ProgramPlan, type VariantSet } from "../../../src/tools/benchmark/row.ts";
 
 const ours = { side: "ours", substrate: "event loop" } as const;
 const go = { side: "language", idiom: "go", substrate: "goroutines" } as const;
 const python = { side: "language", idiom: "threads", substrate: "OS threads" } as const;
 
-export const CELLS: readonly SubjectPlan[] = [
+export const CELLS: readonly ProgramPlan[] = [
   { ...go, name: "go", title: "Go with channels" },
   { ...go, name: "go-mutex", title: "Go with a mutex", idiom: "threads" },
   { ...ours, name: "csp", title: "TypeScript with channels", idiom: "go" },
@@ -28,7 +28,7 @@ export const CELLS: readonly SubjectPlan[] = [
 ];
 
 /** Go with a mutex and Python with a queue, each on the other's kind of thread. */
-const OTHER_THREADS: readonly SubjectPlan[] = [
+const OTHER_THREADS: readonly ProgramPlan[] = [
   { ...python, name: "go-os-threads", title: "Go on OS threads" },
   {
     ...python,
@@ -40,7 +40,7 @@ const OTHER_THREADS: readonly SubjectPlan[] = [
 ];
 
 /** The rules of the programs with a lock, with no threads, locks or timers. */
-const RULES: readonly SubjectPlan[] = [
+const RULES: readonly ProgramPlan[] = [
   { side: "language", name: "go-rules", title: "the rules alone in Go" },
   { side: "language", name: "python-rules", title: "the rules alone in Python" },
 ];
@@ -65,7 +65,7 @@ const PAIRS: readonly Pair[] = [
 ];
 
 /** The languages that can spread a cluster over cores. */
-const SPREAD: readonly SubjectPlan[] = [
+const SPREAD: readonly ProgramPlan[] = [
   { ...go, name: "go", title: "Go" },
   { ...python, name: "python", title: "Python" },
   { ...python, name: "free-python", title: "free-threaded Python" },
@@ -83,12 +83,12 @@ const spread = throughput(
 
 const twoCores = rowOf(
   { ...spread, clock: "wall" },
-  SPREAD.flatMap((subject): SubjectPlan[] => [
-    { ...subject, title: `${subject.title} on one core` },
+  SPREAD.flatMap((program): ProgramPlan[] => [
+    { ...program, title: `${program.title} on one core` },
     {
-      ...subject,
-      name: `${subject.name}-2`,
-      title: `${subject.title} on two cores`,
+      ...program,
+      name: `${program.name}-2`,
+      title: `${program.title} on two cores`,
       hasManyCores: true,
     },
   ]),
@@ -107,11 +107,11 @@ const NO_WINNER =
   "It is mostly a random timeout of 150 to 300 ms, which each program draws independently, so it has no winner.";
 
 export function namedRows(variants: VariantSet): readonly RaftRow[] {
-  const subjects = variants === "main" ? CELLS : [...CELLS, ...OTHER_THREADS];
-  const first = rowOf(commits, variants === "main" ? subjects : [...subjects, ...RULES], PAIRS);
+  const programs = variants === "main" ? CELLS : [...CELLS, ...OTHER_THREADS];
+  const first = rowOf(commits, variants === "main" ? programs : [...programs, ...RULES], PAIRS);
   return [
     first,
-    { ...rowOf(latency(), subjects, PAIRS), sameAs: first },
+    { ...rowOf(latency(), programs, PAIRS), sameAs: first },
     ...[1, 5].map(delayed),
     twoCores,
     rowOf(failover(NO_WINNER), CELLS, []),

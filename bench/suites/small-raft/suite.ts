@@ -83,7 +83,7 @@ export function smallRafts(languages: readonly Language[]): RaftPrograms {
         ? `--clients is ${clients}; with ${nodes} small Raft nodes the limit is ${most}, so that no inbox overflows`
         : undefined;
     },
-    subjectsOf: () =>
+    programsOf: () =>
       CELLS.filter(({ name }) => chosen.some(({ one, other }) => name === one || name === other)),
     sideBySide: {
       sides: ["channels", "a lock"],
@@ -116,18 +116,18 @@ export const smallRaftSuite: Suite = {
     plan: (_runLength, variants) => namedRows(variants),
     measure:
       (runLength, wanted) =>
-      async (row, subjects, ...rest) =>
+      async (row, programs, ...rest) =>
         row.name === "two-cores" && !canPin()
-          ? subjects.map(() => ({ kind: "cannot", reason: "needs pinning, which takes Linux" }))
+          ? programs.map(() => ({ kind: "cannot", reason: "needs pinning, which takes Linux" }))
           : measureClusters(wanted, { ...builds, runLength, scratch: BENCH_DIST, phasesOf })(
               row,
-              subjects,
+              programs,
               ...rest,
             ),
     canProfile: ({ name }) => name !== "failover",
     coresOf: (_row, { hasManyCores }) => (hasManyCores ? 2 : 1),
-    roundMs: ({ subjects }, _rows, runLength) =>
-      subjects.length * { quick: 500, brief: 1_500, full: 3_000 }[runLength],
+    roundMs: ({ subjects: programs }, _rows, runLength) =>
+      programs.length * { quick: 500, brief: 1_500, full: 3_000 }[runLength],
   },
 };
 

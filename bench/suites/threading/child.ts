@@ -1,4 +1,4 @@
-/** The measured process for Node peers of the threading benchmark. */
+/** The measured process for the Node programs of the threading benchmark. */
 
 import { runChild } from "../../harness/child.ts";
 import {
@@ -11,14 +11,14 @@ import {
   measureSpeed,
 } from "../../harness/measure.ts";
 import { oneEach } from "../../harness/size.ts";
-import { type Peer, parkThreads, startAndJoin } from "./subjects.ts";
+import { type ProgramSet, parkThreads, startAndJoin } from "./program-set.ts";
 import { WORKLOADS, type WorkloadName } from "./workload.ts";
 
 await runChild(
   Object.keys(WORKLOADS) as WorkloadName[],
-  async (peer: Peer, name, size, runLength) => {
+  async (programSet: ProgramSet, name, size, runLength) => {
     const workload = { size: WORKLOADS[name].size, operations: oneEach };
-    const program = peer[name]?.program;
+    const program = programSet[name]?.program;
     if (program !== undefined && runLength !== "quick")
       return measureSpeed(
         program,

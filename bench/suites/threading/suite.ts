@@ -16,15 +16,15 @@ export const threadingSuite: Suite = programSuite({
   sized: { rows: ["start", "memory"], most: 10_000 },
   programList: [
     {
-      subject: { ...ours, name: "ours-thread", title: "goroutine-kit, threads", idiom: "threads" },
+      program: { ...ours, name: "ours-thread", title: "goroutine-kit, threads", idiom: "threads" },
       runtime: node,
     },
     {
-      subject: { ...ours, name: "ours-async", title: "goroutine-kit, goroutines", idiom: "go" },
+      program: { ...ours, name: "ours-async", title: "goroutine-kit, goroutines", idiom: "go" },
       runtime: node,
     },
     {
-      subject: {
+      program: {
         name: "python",
         title: "Python, threading",
         side: "language",
@@ -34,9 +34,9 @@ export const threadingSuite: Suite = programSuite({
       runtime: { kind: "python" },
     },
   ],
-  takesPart(peer, name) {
-    if (peer === "ours-async") return name === "lock" || name === "queue";
-    return peer !== "python" || name === "start" || name === "memory";
+  takesPart(program, name) {
+    if (program === "ours-async") return name === "lock" || name === "queue";
+    return program !== "python" || name === "start" || name === "memory";
   },
   pairsOf: () => ["ours-async", "python"].map((other) => ({ one: "ours-thread", other })),
 });

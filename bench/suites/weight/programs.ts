@@ -1,5 +1,5 @@
 /**
- * The weight of the package beside its peers: the time to import it, the time of the first call to a worker, and the
+ * The weight of the package beside other libraries: the time to import it, the time of the first call to a worker, and the
  * size of a bundle.
  *
  * Invariants:
@@ -18,7 +18,7 @@ import { build } from "esbuild";
 import { ROOT } from "../../../src/tools/root.ts";
 import { buildPackage } from "../../harness/tree.ts";
 
-/** A project that has the package and its peers. */
+/** A project that has the package and the other libraries. */
 export interface Project extends Disposable {
   readonly folder: string;
 }
@@ -36,7 +36,7 @@ export interface WeightRow {
 }
 
 const OURS = "goroutine-kit";
-const PEERS = ["ts-chan", "p-limit", "piscina"];
+const LIBRARIES = ["ts-chan", "p-limit", "piscina"];
 
 const newFolder = (): string => mkdtempSync(join(tmpdir(), "goroutine-kit-weight-"));
 const remove = (folder: string): void =>
@@ -47,8 +47,8 @@ export function makeProject(built: string, folder: string = newFolder()): Projec
   try {
     const modules = join(folder, "node_modules");
     mkdirSync(modules);
-    for (const peer of [...PEERS, "effection"])
-      symlinkSync(join(ROOT, "node_modules", peer), join(modules, peer), "junction");
+    for (const library of [...LIBRARIES, "effection"])
+      symlinkSync(join(ROOT, "node_modules", library), join(modules, library), "junction");
     symlinkSync(built, join(modules, OURS), "junction");
   } catch (error) {
     remove(folder);
@@ -109,7 +109,7 @@ function loading(file: string, load: (name: string) => string): WeightRow["subje
     (name: string): Sample =>
     (project) =>
       numberFrom(project, { [file]: timed(load(name)) });
-  return Object.fromEntries([OURS, ...PEERS].map((name) => [name, sampleOf(name)]));
+  return Object.fromEntries([OURS, ...LIBRARIES].map((name) => [name, sampleOf(name)]));
 }
 
 /** The time from the first call to its answer, which includes the start of the thread. */

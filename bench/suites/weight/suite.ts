@@ -9,8 +9,8 @@ import { buildProject, type Project, WEIGHT_ROWS, type WeightRow } from "./progr
 
 const OURS = "goroutine-kit";
 
-function planOf({ name, title, unit, subjects }: WeightRow): RowPlan {
-  const names = Object.keys(subjects);
+function planOf({ name, title, unit, subjects: programs }: WeightRow): RowPlan {
+  const names = Object.keys(programs);
   return {
     name,
     title: unit === "bytes" ? `${title}, gzipped` : title,
@@ -57,11 +57,11 @@ export const weightSuite: Suite = {
     }
   },
   plan: () => WEIGHT_ROWS.map(planOf),
-  measure: () => async (row, subjects, signal) => {
-    if (projects.size === 0) return subjects.map(() => NEEDS_LINKS);
+  measure: () => async (row, programs, signal) => {
+    if (projects.size === 0) return programs.map(() => NEEDS_LINKS);
     const samples = WEIGHT_ROWS.find(({ name }) => name === row.name)?.subjects ?? {};
     const outcomes: Outcome[] = [];
-    for (const { name, tree } of subjects) {
+    for (const { name, tree } of programs) {
       signal.throwIfAborted();
       const outcome = await samples[name]?.(projects.get(tree?.commit ?? null) as Project).then(
         (sample): Outcome => ({ kind: "measured", samples: [sample], work: ONE_OPERATION }),

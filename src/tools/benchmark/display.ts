@@ -4,7 +4,7 @@
  */
 
 import { wrapText } from "../wrap.ts";
-import type { Listener, Progress } from "./comparison.ts";
+import type { Listener, Progress } from "./measure-suites.ts";
 import { MAX_CELLS, renderRow } from "./report/blocks.ts";
 import { printable } from "./report/escape.ts";
 import { renderFailures, renderSummary, renderWarnings } from "./report/summary.ts";

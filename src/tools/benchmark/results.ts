@@ -10,29 +10,29 @@ import { join } from "node:path";
 import { cores } from "../../workers/platform/cores.ts";
 import { ROOT } from "../root.ts";
 import { canPin } from "./processes/cores.ts";
-import type { Pair, Row, RunLength, SideBySide, Subject } from "./row.ts";
+import type { MeasuredProgram, Pair, Row, RunLength, SideBySide } from "./row.ts";
 import type { Ratio, Verdict } from "./statistics.ts";
 
-/** A summary of a subject's samples, in the row's unit. */
+/** A summary of a program's samples, in the row's unit. */
 export interface Summary {
   /** The figure that reports show: `typical` of the first `rounds` samples. */
   readonly mean: number;
   /** Of the first `rounds` samples. */
   readonly median: number;
-  /** The rounds that all subjects of the row have. In later ones, the machine may have had another speed. */
+  /** The rounds that all programs of the row have. In later ones, the machine may have had another speed. */
   readonly rounds: number;
   readonly min: number;
   readonly max: number;
 }
 
-export type SubjectResult = Subject & {
+export type ProgramResult = MeasuredProgram & {
   readonly summary?: Summary;
   /** Set if its figure is a median latency that misleads, and so is not compared (report/uneven.ts). */
   readonly isUneven?: true;
 };
 
-/** The answer to a question: is the first of a pair better than the other, and by how much? */
-export interface Answer extends Pair {
+/** The comparison of a pair: is the first better than the other, and by how much? */
+export interface Comparison extends Pair {
   readonly verdict: Verdict | "different work";
   /** Set if there is no winner because the difference is below the harness's floor. */
   readonly isWithinFloor?: true;
@@ -43,9 +43,9 @@ export interface Answer extends Pair {
 }
 
 export type RowResult = Omit<Row, "subjects" | "pairs"> & {
-  readonly subjects: readonly SubjectResult[];
-  /** For each pair with figures for both subjects. */
-  readonly answers: readonly Answer[];
+  readonly subjects: readonly ProgramResult[];
+  /** A comparison for each pair with figures for both programs. Saved runs have them under this key. */
+  readonly answers: readonly Comparison[];
 };
 
 export interface SuiteResult {

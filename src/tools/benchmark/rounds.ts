@@ -1,6 +1,6 @@
 /**
- * Repeats the measurement of a row, because one sample says nothing about noise. A round measures each subject once, in
- * a fresh process (processes/group.ts). If the subjects need only one core, several rounds run at once, each on a core
+ * Repeats the measurement of a row, because one sample says nothing about noise. A round measures each program once, in
+ * a fresh process (processes/group.ts). If the programs need only one core, several rounds run at once, each on a core
  * of its own. This file also divides a run's time budget among its rows.
  *
  * Invariants:
@@ -8,11 +8,11 @@
  *   invalidate the confidence intervals.
  * - The samples of a pair come from the same rounds.
  * - An interrupted row keeps its finished rounds.
- * - A subject that is unsupported, not installed or failed is not measured again.
- * - Each round starts with a different subject.
+ * - A program that is unsupported, not installed or failed is not measured again.
+ * - Each round starts with a different program.
  */
 
-import type { Cost, Figure, Measured, MeasureRound, Outcome, RowPlan, SubjectPlan } from "./row.ts";
+import type { Cost, Figure, Measured, MeasureRound, Outcome, ProgramPlan, RowPlan } from "./row.ts";
 import { sum } from "./statistics.ts";
 
 /** The fewest rounds whose figures may be quoted. */
@@ -21,9 +21,9 @@ export const MIN_ROUNDS = 3;
 export interface Rounds {
   /** The rounds that are measured even if the time is up. */
   readonly least: number;
-  /** The rounds that every subject gets if there is time. */
+  /** The rounds that every program gets if there is time. */
   readonly all: number;
-  /** The limit for the subjects of pairs that are expected to be close (`isClose`), which get further rounds. */
+  /** The limit for the programs of pairs that are expected to be close (`isClose`), which get further rounds. */
   readonly most: number;
 }
 
@@ -40,10 +40,10 @@ export interface RowRequest {
   readonly clock: () => number;
 }
 
-/** Outcomes by the name of their subject. */
+/** Outcomes by the name of their program. */
 export type Outcomes = ReadonlyMap<string, Outcome>;
 
-/** Measures a row. Subjects that were not reached have no outcome. If `measure` throws, its subjects have failed. */
+/** Measures a row. Programs that were not reached have no outcome. If `measure` throws, its programs have failed. */
 export async function measureRow(
   row: RowPlan,
   { rounds, timeMs, lanes, signal, onRound, clock }: RowRequest,
@@ -59,13 +59,13 @@ export async function measureRow(
       if (due.length === 0 || (index >= rounds.least && beganMs + lastMs > untilMs)) return;
       const outcomes = new Map<string, Outcome>();
       onRound(found.push(outcomes));
-      const subjects = rotated(due, index);
-      const measured = await measure(row, subjects, signal, lane).catch((error: unknown) =>
-        subjects.map(() => failureOf(error)),
+      const programs = rotated(due, index);
+      const measured = await measure(row, programs, signal, lane).catch((error: unknown) =>
+        programs.map(() => failureOf(error)),
       );
       // The output of a process that is being stopped is ignored.
       if (signal.aborted) return;
-      for (const [i, { name }] of subjects.entries()) outcomes.set(name, measured[i] as Outcome);
+      for (const [i, { name }] of programs.entries()) outcomes.set(name, measured[i] as Outcome);
       lastMs = clock() - beganMs;
     }
   };
@@ -75,12 +75,12 @@ export async function measureRow(
   return joined(found);
 }
 
-export function needsAllCores({ needsWholeMachine, subjects }: RowPlan): boolean {
-  return needsWholeMachine ?? subjects.some(({ hasManyCores }) => hasManyCores);
+export function needsAllCores({ needsWholeMachine, subjects: programs }: RowPlan): boolean {
+  return needsWholeMachine ?? programs.some(({ hasManyCores }) => hasManyCores);
 }
 
-/** The first row ends by this time, so that a reader soon has an answer. */
-const FIRST_ANSWER_MS = 40_000;
+/** The first row ends by this time, so that a reader soon has a verdict. */
+const FIRST_VERDICT_MS = 40_000;
 
 /** Returns the time for the row at `index`: its part of what is left, by the planned costs of all rows. */
 export function shareMs(
@@ -91,7 +91,7 @@ export function shareMs(
 ): number {
   const [ownMs = 0, ...laterMs] = costs.slice(index).map(({ ms }) => ms);
   const partMs = ((totalMs - elapsedMs) * ownMs) / (ownMs + sum(laterMs) || 1);
-  return index === 0 ? Math.min(partMs, FIRST_ANSWER_MS - elapsedMs) : partMs;
+  return index === 0 ? Math.min(partMs, FIRST_VERDICT_MS - elapsedMs) : partMs;
 }
 
 /** Returns the outcome of a program whose build or measurement threw this error. */
@@ -100,11 +100,11 @@ export function failureOf(error: unknown): Extract<Outcome, { kind: "failed" }> 
 }
 
 function dueIn(
-  { subjects, pairs }: RowPlan,
+  { subjects: programs, pairs }: RowPlan,
   isForAll: boolean,
   outcomes: Outcomes,
-): readonly SubjectPlan[] {
-  const running = subjects.filter(
+): readonly ProgramPlan[] {
+  const running = programs.filter(
     ({ name }) => (outcomes.get(name)?.kind ?? "measured") === "measured",
   );
   const close = pairs
@@ -120,7 +120,7 @@ function rotated<T>(all: readonly T[], by: number): readonly T[] {
   return [...all.slice(first), ...all.slice(0, first)];
 }
 
-/** Joins the outcomes of rounds, in their order. A subject that has no figure in one of them has none at all. */
+/** Joins the outcomes of rounds, in their order. A program that has no figure in one of them has none at all. */
 function joined(rounds: readonly Outcomes[]): Outcomes {
   const all = new Map<string, Outcome>();
   for (const [name, now] of rounds.flatMap((round) => [...round])) {

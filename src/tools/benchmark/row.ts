@@ -1,11 +1,11 @@
 /**
  * Rows, planned and measured. A suite has rows, one for each measured quantity, and a row has
- * subjects, the measured programs.
+ * the programs that it measures.
  *
  * Invariants of the results:
  * - A measured outcome has one sample per round, in the row's unit. A wrong answer is a failure without a
  *   sample.
- * - Names are stable: a row's `name` is unique in its suite, and a subject's name refers to the same program
+ * - Names are stable: a row's `name` is unique in its suite, and a name refers to the same program
  *   in all rows of a suite and in all runs.
  * - A missing figure has a reason: unsupported, not installed, failed or not reached.
  */
@@ -36,8 +36,9 @@ export interface RowPlan {
   /** The measured quantity and its setting, in a suite with parameters. */
   readonly metric?: string;
   readonly parameters?: Setting;
-  readonly subjects: readonly SubjectPlan[];
-  /** The pairs of subjects to compare. Reports call each a question. */
+  /** The programs. Saved runs have them under this key. */
+  readonly subjects: readonly ProgramPlan[];
+  /** The pairs of programs to compare. */
   readonly pairs: readonly Pair[];
   /**
    * An earlier row whose processes measure this one too, which saves starting and warming up new ones. For example, the
@@ -89,15 +90,15 @@ export function baselineName(name: string): string {
 /** Processor time counts all threads of a process, and no waiting. Virtual time is that of a simulation. */
 export type Clock = "processor" | "wall" | "virtual";
 
-/** Returns the clock of a subject's figure. Processor time would hide what a program gains from a second core. */
+/** Returns the clock of a program's figure. Processor time would hide what a program gains from a second core. */
 export function clockOf(
   { clock = "wall" }: Pick<RowPlan, "clock">,
-  { hasManyCores }: Pick<SubjectPlan, "hasManyCores">,
+  { hasManyCores }: Pick<ProgramPlan, "hasManyCores">,
 ): Clock {
   return hasManyCores ? "wall" : clock;
 }
 
-/** Two subjects of a row, by name: how many times better is the first? */
+/** Two programs of a row, by name: how many times better is the first? */
 export interface Pair {
   readonly one: string;
   readonly other: string;
@@ -105,7 +106,7 @@ export interface Pair {
   readonly isSameJob?: true;
   /** Set if the two encode their messages differently, so that their bytes are not compared. */
   readonly hasOtherEncoding?: true;
-  /** Set if the two are expected to be close. They get more rounds than the other subjects of their row. */
+  /** Set if the two are expected to be close. They get more rounds than the other programs of their row. */
   readonly isClose?: true;
   /**
    * Set if the other is an earlier version of the first, from the same rounds or from a saved run. See
@@ -123,7 +124,7 @@ export interface Scale {
 }
 
 /** A measured program. */
-export interface SubjectPlan {
+export interface ProgramPlan {
   readonly name: string;
   readonly title: string;
   /** The title in a narrow column. Default: the title up to its first comma. */
@@ -144,13 +145,13 @@ export interface SubjectPlan {
   readonly profileTo?: string;
 }
 
-/** The outcome of a subject in a row. */
+/** The outcome of a program in a row. */
 export type Outcome =
   | Measured
-  /** The subject has no such feature; the reason is one line. */
+  /** The program has no such feature; the reason is one line. */
   | { readonly kind: "cannot"; readonly reason: string }
   | Unavailable
-  /** The run ended before the subject had finished a round. */
+  /** The run ended before the program had finished a round. */
   | { readonly kind: "not reached" };
 
 /** The outcome of a program that should have had a figure. */
@@ -166,7 +167,7 @@ export interface Measured {
   readonly samples: readonly number[];
   /**
    * The amount of work behind a sample, such as goroutines parked, numbers tried or messages per commit. Two
-   * subjects are compared only if these agree (work.ts), and not at all if there are none.
+   * programs are compared only if these agree (work.ts), and not at all if there are none.
    */
   readonly work: readonly Figure[];
   /** One per round: processor time over wall time, where a program only computes. Far below 1, others had its core. */
@@ -202,21 +203,24 @@ export interface Profile {
   readonly failure?: string;
 }
 
-export type Subject = SubjectPlan & { readonly outcome: Outcome; readonly profile?: Profile };
+export type MeasuredProgram = ProgramPlan & {
+  readonly outcome: Outcome;
+  readonly profile?: Profile;
+};
 
 export type Row = Omit<RowPlan, "subjects" | "pairs" | "sameAs" | "cost" | "rounds" | "config"> & {
-  readonly subjects: readonly Subject[];
+  readonly subjects: readonly MeasuredProgram[];
   /** If the samples come from several runs, one after another: the number of rounds of each. */
   readonly roundsOfRuns?: readonly number[];
 };
 
 /**
- * Measures subjects of a row once, in alternating slices if possible. Returns an outcome for each, with one sample. May
+ * Measures programs of a row once, in alternating slices if possible. Returns an outcome for each, with one sample. May
  * reject after the signal is aborted. Rounds that run at the same time have different lanes (processes/cores.ts).
  */
 export type MeasureRound = (
   row: RowPlan,
-  subjects: readonly SubjectPlan[],
+  programs: readonly ProgramPlan[],
   signal: AbortSignal,
   lane: number,
 ) => Promise<readonly Outcome[]>;

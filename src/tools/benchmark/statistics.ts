@@ -1,7 +1,7 @@
 /**
  * The statistics of the benchmarks: the typical figure of one program's samples, and the ratio of two programs.
  *
- * The ratio is taken within each round, where both ran under the same conditions. The answer is the geometric mean of
+ * The ratio is taken within each round, where both ran under the same conditions. The result is the geometric mean of
  * these ratios, with Student's 95 % interval on their logarithms. The interval holds because the number of rounds never
  * depends on their results (rounds.ts).
  */
@@ -63,7 +63,7 @@ export interface Ratio {
 }
 
 /**
- * Returns the ratio of two subjects over the rounds that both have; round i of one corresponds to round i of
+ * Returns the ratio of two programs over the rounds that both have; round i of one corresponds to round i of
  * the other. Undefined if there are fewer than two rounds or a sample is not positive.
  */
 export function ratioOf(
@@ -188,7 +188,7 @@ export const NOISE = 1.02;
 
 /**
  * Returns the verdict on an edit, given its 99% interval. One run asks about several programs and metrics, and with six
- * questions the usual rule would find a change in identical code in one run out of four.
+ * comparisons the usual rule would find a change in identical code in one run out of four.
  */
 export function verdictOnChange({ mean, low, high }: Ratio): Verdict {
   if (low > NOISE) return "better";

@@ -4,11 +4,11 @@ import type { Presentation } from "./report/presentation.ts";
 import {
   type MeasureRound,
   type Profile,
+  type ProgramPlan,
   plainName,
   type RowPlan,
   type RunLength,
   type Setting,
-  type SubjectPlan,
   type Tree,
   type VariantSet,
 } from "./row.ts";
@@ -28,7 +28,7 @@ export interface Suite extends Presentation {
   readonly rows?: readonly string[];
   /** Returns the rows to measure without `--only`. Default: all. */
   readonly defaultRows?: (runLength: RunLength) => readonly string[] | undefined;
-  /** Further names for `--only` and `--peers`, and the rows or subjects that they stand for. */
+  /** Further names for `--only` and `--peers`, and the rows or programs that they stand for. */
   readonly aliases?: Readonly<Record<string, readonly string[]>>;
   /** Returns the reason why a selected row cannot be measured in its setting, which ends the command with status 2. */
   readonly refuse?: (row: RowPlan) => string | undefined;
@@ -37,7 +37,7 @@ export interface Suite extends Presentation {
 
   /** Builds the programs for these rows, and checks what is installed. `--against` calls it for each tree. */
   prepare(rows: readonly RowPlan[], signal: AbortSignal, tree?: Tree): Promise<void>;
-  /** Measures each subject in its own process. `rows` are all those of the run. */
+  /** Measures each program in its own process. `rows` are all those of the run. */
   measure(runLength: RunLength, rows: readonly RowPlan[]): MeasureRound;
   /** Releases what `prepare` has acquired, even if that failed or was skipped. */
   close?(): void | Promise<void>;
@@ -52,11 +52,11 @@ export interface Suite extends Presentation {
 
   /** The folders of the measured programs, which the commit of `--against` must have. */
   readonly sources?: readonly string[];
-  /** Reports whether `--against` measures a second version of a subject. Default: if it is ours. */
-  readonly hasBaseline?: (subject: SubjectPlan) => boolean;
+  /** Reports whether `--against` measures a second version of a program. Default: if it is ours. */
+  readonly hasBaseline?: (program: ProgramPlan) => boolean;
   /** Reports whether `--profile` covers a row, whose programs must then honour `profileTo`, as `nodeStart` does. */
   readonly canProfile?: (row: RowPlan, rows: readonly RowPlan[]) => boolean;
-  /** Runs after the rounds of a row, with its measured subjects. Returns their profiles by name. */
+  /** Runs after the rounds of a row, with its measured programs. Returns their profiles by name. */
   readonly profile?: (row: RowPlan, signal: AbortSignal) => Promise<ReadonlyMap<string, Profile>>;
 }
 

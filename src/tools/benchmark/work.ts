@@ -1,4 +1,4 @@
-/** Checks that two subjects did the same work, since only then are their speeds compared. */
+/** Checks that two programs did the same work, since only then are their speeds compared. */
 
 import type { Figure, Measured } from "./row.ts";
 import { median } from "./statistics.ts";
@@ -37,7 +37,7 @@ export interface WorkDifference {
 }
 
 /**
- * Returns the kinds of work in which two subjects differ. Work that was not counted is reported as a difference, since
+ * Returns the kinds of work in which two programs differ. Work that was not counted is reported as a difference, since
  * it is not known to be equal.
  */
 export function differencesInWork(

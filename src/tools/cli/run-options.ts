@@ -2,7 +2,7 @@
 
 import { accessSync, constants, mkdirSync } from "node:fs";
 import { resolve } from "node:path";
-import { type ComparisonRequest } from "../benchmark/comparison.ts";
+import { type SuitesRequest } from "../benchmark/measure-suites.ts";
 import { UsageError, type Values, wholeNumber } from "./command-line.ts";
 
 export const RUN_OPTIONS = {
@@ -17,7 +17,7 @@ export const RUN_OPTIONS = {
 /** @throws {UsageError} if the options contradict each other. */
 export function readRunLength(
   values: Partial<Values<typeof RUN_OPTIONS>>,
-): Pick<ComparisonRequest, "runLength" | "rounds"> {
+): Pick<SuitesRequest, "runLength" | "rounds"> {
   if (values.quick && values.full) throw new UsageError("--quick and --full cannot be combined");
   const rounds = values.rounds === undefined ? null : wholeNumber("--rounds", values.rounds);
   return values.quick

@@ -9,7 +9,7 @@ import {
   figureOf,
   ratioText,
 } from "../../../src/tools/benchmark/report/words.ts";
-import type { Answer, SubjectResult } from "../../../src/tools/benchmark/results.ts";
+import type { Comparison, ProgramResult } from "../../../src/tools/benchmark/results.ts";
 
 describe("amount", () => {
   it.each([
@@ -53,7 +53,7 @@ it("an interval just below 1 keeps its ends in order", () => {
 });
 
 it("a noisy figure keeps its third digit beside a ratio", () => {
-  const subject: SubjectResult = {
+  const program: ProgramResult = {
     name: "threads",
     title: "threads",
     side: "ours",
@@ -61,7 +61,7 @@ it("a noisy figure keeps its third digit beside a ratio", () => {
     outcome: { kind: "measured", samples: [1.26e6, 1.36e6, 1.47e6], work: [] },
     summary: { mean: 1.36e6, median: 1.36e6, rounds: 3, min: 1.26e6, max: 1.47e6 },
   };
-  const answer = { ratio: { mean: 0.97, low: 0.95, high: 0.99, rounds: 3 } } as Answer;
-  expect(figureOf({ unit: "1/s", answers: [answer] }, subject)).toBe("1.36 M/s");
-  expect(figureOf({ unit: "1/s", answers: [] }, subject)).toBe("1.4 M/s");
+  const comparison = { ratio: { mean: 0.97, low: 0.95, high: 0.99, rounds: 3 } } as Comparison;
+  expect(figureOf({ unit: "1/s", answers: [comparison] }, program)).toBe("1.36 M/s");
+  expect(figureOf({ unit: "1/s", answers: [] }, program)).toBe("1.4 M/s");
 });

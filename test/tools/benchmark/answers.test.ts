@@ -2,12 +2,12 @@
 
 import fc from "fast-check";
 import { expect, it } from "vitest";
-import { answeredRow } from "../../../src/tools/benchmark/report/answers.ts";
 import { besideInWords } from "../../../src/tools/benchmark/report/blocks.ts";
-import type { Subject } from "../../../src/tools/benchmark/row.ts";
+import { comparedRow } from "../../../src/tools/benchmark/report/comparisons.ts";
+import type { MeasuredProgram } from "../../../src/tools/benchmark/row.ts";
 import { ONE_OPERATION } from "../../../src/tools/benchmark/work.ts";
 
-const measured = (name: string, samples: number[]): Subject => ({
+const measured = (name: string, samples: number[]): MeasuredProgram => ({
   name,
   title: name,
   side: "ours",
@@ -20,7 +20,7 @@ const measured = (name: string, samples: number[]): Subject => ({
 });
 
 it("the figures of a row come from the same rounds, so a machine that speeds up favours no program", () => {
-  const subjects: Subject[] = [
+  const programs: MeasuredProgram[] = [
     measured("slow", [20, 20, 160, 5, 5, 5, 5]),
     measured("fast", [5, 10, 20]),
     {
@@ -30,8 +30,8 @@ it("the figures of a row come from the same rounds, so a machine that speeds up 
       outcome: { kind: "cannot", reason: "no select" },
     },
   ];
-  const row = answeredRow(
-    { name: "a", title: "a", operation: "a", unit: "ms", better: "lower", subjects },
+  const row = comparedRow(
+    { name: "a", title: "a", operation: "a", unit: "ms", better: "lower", subjects: programs },
     [],
   );
   expect(row.subjects.map(({ summary }) => summary?.median)).toEqual([20, 10, undefined]);
@@ -50,14 +50,21 @@ it("the quotient of two figures is their ratio, so that a table and a sentence n
   );
   fc.assert(
     fc.property(rounds, (pairs) => {
-      const subjects = ([0, 1] as const).map((i) =>
+      const programs = ([0, 1] as const).map((i) =>
         measured(
           `${i}`,
           pairs.map((pair) => pair[i]),
         ),
       );
-      const row = answeredRow(
-        { name: "a", title: "a", operation: "a", unit: "1/s", better: "higher", subjects },
+      const row = comparedRow(
+        {
+          name: "a",
+          title: "a",
+          operation: "a",
+          unit: "1/s",
+          better: "higher",
+          subjects: programs,
+        },
         [{ one: "0", other: "1" }],
       );
       const [one = 0, other = 0] = row.subjects.map(({ summary }) => summary?.mean);
@@ -68,7 +75,7 @@ it("the quotient of two figures is their ratio, so that a table and a sentence n
 });
 
 it("a figure whose samples are not all positive is their median", () => {
-  const subjects = [measured("memory", [-8, 0, 24])];
+  const programs = [measured("memory", [-8, 0, 24])];
   const plan = { name: "a", title: "a", operation: "a", unit: "B", better: "lower" } as const;
-  expect(answeredRow({ ...plan, subjects }, []).subjects[0]?.summary?.mean).toBe(0);
+  expect(comparedRow({ ...plan, subjects: programs }, []).subjects[0]?.summary?.mean).toBe(0);
 });

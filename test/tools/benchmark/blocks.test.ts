@@ -3,7 +3,7 @@
 import { describe, expect, it } from "vitest";
 import { renderRow } from "../../../src/tools/benchmark/report/blocks.ts";
 import {
-  renderAnswered,
+  renderDecided,
   renderFailures,
   renderMissing,
   renderRight,
@@ -18,7 +18,7 @@ function renderBlocks({ suites }: ResultSet, width: number): string {
 }
 
 describe("the block of a row", () => {
-  it("has the clock, and for each subject its median, its p99 and all its answers", async () => {
+  it("has the clock, and for each program its median, its p99 and all its comparisons", async () => {
     const beside = [{ what: "p99 latency", unit: "us", samples: [70] }] as const;
     const results = await resultsOf(
       { "channels/ping-pong": { ours: [100], "go-1": [300], python: [46_300] } },
@@ -54,7 +54,7 @@ describe("the block of a row", () => {
     }
   });
 
-  it("says why a subject cannot do this, and marks failed ones", async () => {
+  it("says why a program cannot do this, and marks failed ones", async () => {
     const results = await resultsOf({
       "threading/lock": {
         ours: [10, 10, 10],
@@ -71,13 +71,13 @@ describe("the block of a row", () => {
 });
 
 describe("the summary", () => {
-  it("counts the answered questions, and says why the others are open", async () => {
+  it("counts the decided comparisons, and says why the others are open", async () => {
     const results = await resultsOf({
       "threading/lock": { ours: [10, 10, 10], other: [20, 20, 20] },
       "threading/queue": { ours: [10, 10, 30], other: [20, 10, 20] },
     });
-    expect(renderAnswered(results)).toBe(
-      "1 of 2 questions answered; 1 undecided (add --rounds; --full takes hours).",
+    expect(renderDecided(results)).toBe(
+      "1 of 2 comparisons decided; 1 undecided (add --rounds; --full takes hours).",
     );
   });
 

@@ -1,9 +1,9 @@
-/** Comparisons: the results of several suites, with an answer for each question. */
+/** The results of several suites, with a comparison for each pair. */
 
 import { once } from "node:events";
 import { describe, expect, it } from "vitest";
 import { headlinesOf } from "../../../bench/report/headlines.ts";
-import { type ComparisonRequest } from "../../../src/tools/benchmark/comparison.ts";
+import { type SuitesRequest } from "../../../src/tools/benchmark/measure-suites.ts";
 import { renderWarnings } from "../../../src/tools/benchmark/report/summary.ts";
 import type { ResultSet } from "../../../src/tools/benchmark/results.ts";
 import type { Outcome, RowPlan } from "../../../src/tools/benchmark/row.ts";
@@ -12,19 +12,19 @@ import { workOf } from "../../../src/tools/benchmark/work.ts";
 import { type Selection, selectPlan } from "../../../src/tools/cli/compare/selection.ts";
 import { type Outcomes, runSuites, suitesOf } from "./suites.ts";
 
-const request: ComparisonRequest = {
+const request: SuitesRequest = {
   runLength: "brief",
   rounds: 3,
   lanes: 1,
   signal: new AbortController().signal,
 };
 
-async function resultsOf(found: Outcomes, changes: Partial<ComparisonRequest & Selection> = {}) {
+async function resultsOf(found: Outcomes, changes: Partial<SuitesRequest & Selection> = {}) {
   return runSuites({ ...request, headlinesOf, ...changes }, suitesOf(found));
 }
 
 describe("a comparison", () => {
-  it("contains the results of each suite, with medians, ranges and answers", async () => {
+  it("contains the results of each suite, with medians, ranges and comparisons", async () => {
     const {
       suites,
       versions,
@@ -56,7 +56,7 @@ describe("a comparison", () => {
     expect({ ended, runLength }).toEqual({ ended: "complete", runLength: "brief" });
   });
 
-  it("does not compare subjects that did different work, and says how it differed", async () => {
+  it("does not compare programs that did different work, and says how it differed", async () => {
     const measured = (samples: number, each: number): Outcome => ({
       kind: "measured",
       samples: [samples],
@@ -75,7 +75,7 @@ describe("a comparison", () => {
     ]);
   });
 
-  it("has no answer for a subject that was not measured", async () => {
+  it("has no comparison for a program that was not measured", async () => {
     const { suites } = await resultsOf({
       "channels/ping-pong": {
         ours: [1, 1],
@@ -96,13 +96,13 @@ describe("a comparison", () => {
     expect(ended).toBe("early");
   });
 
-  it("can be limited to a suite, a row or a subject", async () => {
+  it("can be limited to a suite, a row or a program", async () => {
     const found: Outcomes = {
       "channels/ping-pong": { ours: [1], other: [1] },
       "channels/spawn": { ours: [1] },
       "raft/failover": { ours: [1] },
     };
-    const rowsOf = async (changes: Partial<ComparisonRequest & Selection>) =>
+    const rowsOf = async (changes: Partial<SuitesRequest & Selection>) =>
       (await resultsOf(found, changes)).suites.flatMap((suite) =>
         suite.rows.map((row) => `${suite.name}/${row.name}: ${row.subjects.length}`),
       );
@@ -142,7 +142,7 @@ describe("a comparison", () => {
         ],
       },
     ]);
-    expect(suites[0]?.rows.map(({ subjects }) => subjects[0]?.outcome)).toEqual([
+    expect(suites[0]?.rows.map(({ subjects: programs }) => programs[0]?.outcome)).toEqual([
       { kind: "measured", samples: [1, 2, 3], work: [] },
       { kind: "measured", samples: [10, 20, 30], work: [] },
     ]);
@@ -210,7 +210,7 @@ describe("the results of a run", () => {
     const [first, second] = two();
     const stuck: Suite = {
       ...second,
-      measure: () => (_row, _subjects, signal) => once(signal, "abort").then(() => []),
+      measure: () => (_row, _programs, signal) => once(signal, "abort").then(() => []),
     };
     const results = await runSuites({ ...request, limitMs: 1 }, [first, stuck]);
     expect(outcomesOf(results)).toMatchObject([{ kind: "measured" }, { kind: "not reached" }]);
@@ -247,8 +247,8 @@ describe("the results of a run", () => {
       const counted: Suite = {
         ...suite,
         plan: (...args) => suite.plan(...args).map((row) => ({ ...row, pairs })),
-        measure: () => async (_row, subjects) =>
-          subjects.map(({ name }) => ({
+        measure: () => async (_row, programs) =>
+          programs.map(({ name }) => ({
             kind: "measured",
             samples: [name === "ours" ? 3 : 1],
             work: [workOf("messages a commit", name === "ours" ? 4 : theirs)],

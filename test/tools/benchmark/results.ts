@@ -15,7 +15,7 @@ export interface RunOptions extends SuiteOptions {
   readonly machine?: Partial<Machine>;
 }
 
-/** Runs a comparison whose subjects report `outcomes`, and returns its results as read from their JSON. */
+/** Runs suites whose programs report `outcomes`, and returns the results as read from their JSON. */
 export async function resultsOf(found: Outcomes, options: RunOptions = {}): Promise<ResultSet> {
   const { runLength = "brief", signal = new AbortController().signal } = options;
   const request = {

@@ -11,8 +11,8 @@ const DEADLOCK = "fatal error: all goroutines are asleep - deadlock!";
 
 /** Runs a round of programs that run these scripts at first, and work on any later attempt. */
 async function round(scripts: readonly string[], timeoutMs = 60_000) {
-  const subjects = scripts.map((name) => ({ name, title: name, side: "ours" as const }));
-  const row = rowOf(failover(""), subjects, []);
+  const programs = scripts.map((name) => ({ name, title: name, side: "ours" as const }));
+  const row = rowOf(failover(""), programs, []);
   const [untried, reasons] = [new Set(scripts), [] as string[]];
   const outcomes = await measureClusters([row], {
     runLength: "brief",
@@ -26,7 +26,7 @@ async function round(scripts: readonly string[], timeoutMs = 60_000) {
             fallBack: (reason) => reasons.push(reason),
           }
         : { command: [process.execPath, "-e", FINE], env: {} },
-  })(row, subjects, new AbortController().signal, 0);
+  })(row, programs, new AbortController().signal, 0);
   return { outcomes, reasons };
 }
 

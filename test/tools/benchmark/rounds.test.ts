@@ -2,12 +2,12 @@
 
 import { describe, expect, it } from "vitest";
 import { measureRow, type RowRequest } from "../../../src/tools/benchmark/rounds.ts";
-import type { Measured, Outcome, RowPlan, SubjectPlan } from "../../../src/tools/benchmark/row.ts";
+import type { Measured, Outcome, ProgramPlan, RowPlan } from "../../../src/tools/benchmark/row.ts";
 import { ONE_OPERATION, workOf } from "../../../src/tools/benchmark/work.ts";
 import { type MeasureOne, oneByOne } from "./suites.ts";
 
-const subjects = ["ours", "other", "third"].map(
-  (name): SubjectPlan => ({ name, title: name, side: "ours" }),
+const programs = ["ours", "other", "third"].map(
+  (name): ProgramPlan => ({ name, title: name, side: "ours" }),
 );
 
 /** A row of three that compares the first two. */
@@ -17,10 +17,10 @@ const row: RowPlan = {
   operation: "",
   unit: "ns",
   better: "lower",
-  subjects,
+  subjects: programs,
   pairs: [{ one: "ours", other: "other", isClose: true }],
 };
-const alone: RowPlan = { ...row, subjects: subjects.slice(0, 1), pairs: [] };
+const alone: RowPlan = { ...row, subjects: programs.slice(0, 1), pairs: [] };
 
 const measured = (sample: number): Measured => ({
   kind: "measured",
@@ -41,7 +41,7 @@ async function run(plan: RowPlan, measure: MeasureOne, changes: Partial<RowReque
   return [...(await measureRow(plan, request, oneByOne(measure))).values()];
 }
 
-/** The number of samples of each subject that has an outcome. */
+/** The number of samples of each program that has an outcome. */
 async function samplesOf(...args: Parameters<typeof run>) {
   return (await run(...args)).map((outcome) =>
     outcome.kind === "measured" ? outcome.samples.length : 0,
@@ -56,7 +56,7 @@ function noisy(factor: number): MeasureOne {
 }
 
 describe("the rounds of a row", () => {
-  it("start with another subject each", async () => {
+  it("start with another program each", async () => {
     const turns: string[] = [];
     await run(row, async (_, { name }) => {
       turns.push(name);
@@ -85,7 +85,7 @@ describe("the rounds of a row", () => {
     { kind: "cannot", reason: "it has no select" },
     { kind: "not installed", what: "Go", debian: "golang" },
     { kind: "failed", reason: "wrong answer" },
-  ])("end for a subject whose outcome is $kind, even after a figure", async (outcome) => {
+  ])("end for a program whose outcome is $kind, even after a figure", async (outcome) => {
     let calls = 0;
     expect(await run(alone, async () => (++calls === 2 ? outcome : measured(1)))).toEqual([
       outcome,
@@ -131,7 +131,7 @@ describe("the rounds of a row", () => {
     expect(await lanesOf(row)).toBe(2);
     expect(await lanesOf({ ...row, needsWholeMachine: true })).toBe(1);
     expect(
-      await lanesOf({ ...row, subjects: subjects.map((one) => ({ ...one, hasManyCores: true })) }),
+      await lanesOf({ ...row, subjects: programs.map((one) => ({ ...one, hasManyCores: true })) }),
     ).toBe(1);
   });
 

@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from "vitest";
 import { measureRow } from "../../../src/tools/benchmark/rounds.ts";
-import type { RowPlan, SubjectPlan } from "../../../src/tools/benchmark/row.ts";
+import type { ProgramPlan, RowPlan } from "../../../src/tools/benchmark/row.ts";
 import {
   inverseOf,
   median,
@@ -15,8 +15,8 @@ import {
 import { ONE_OPERATION } from "../../../src/tools/benchmark/work.ts";
 import { oneByOne } from "./suites.ts";
 
-const one: SubjectPlan = { name: "one", title: "one", side: "ours" };
-const other: SubjectPlan = { name: "other", title: "other", side: "library" };
+const one: ProgramPlan = { name: "one", title: "one", side: "ours" };
+const other: ProgramPlan = { name: "other", title: "other", side: "library" };
 
 const row: RowPlan = {
   name: "ping-pong",
@@ -57,7 +57,7 @@ interface Conditions {
 }
 
 /** The result of one simulated run, of 3 to 16 rounds. */
-async function answerUnder(
+async function ratioUnder(
   { ratio, spread, noise }: Conditions,
   random: () => number,
 ): Promise<Ratio> {
@@ -87,17 +87,17 @@ const RUNS = 1_000;
 /** 5 % of the runs, and three standard deviations more. */
 const MAX_ERRORS = RUNS * 0.05 + 3 * Math.sqrt(RUNS * 0.05 * 0.95);
 
-async function answersUnder(conditions: Conditions): Promise<readonly Ratio[]> {
+async function ratiosUnder(conditions: Conditions): Promise<readonly Ratio[]> {
   const random = randomOf(0x5eed);
-  const answers: Ratio[] = [];
-  for (let run = 0; run < RUNS; run++) answers.push(await answerUnder(conditions, random));
-  return answers;
+  const ratios: Ratio[] = [];
+  for (let run = 0; run < RUNS; run++) ratios.push(await ratioUnder(conditions, random));
+  return ratios;
 }
 
-const count = (answers: readonly Ratio[], verdict: Verdict) =>
-  answers.filter((answer) => verdictOf(answer) === verdict).length;
+const count = (ratios: readonly Ratio[], verdict: Verdict) =>
+  ratios.filter((found) => verdictOf(found) === verdict).length;
 
-describe("the answers of runs", () => {
+describe("the comparisons of runs", () => {
   it.each([
     { ratio: 1, spread: 0.03, noise: normal },
     { ratio: 1, spread: 0.1, noise: normal },
@@ -110,9 +110,9 @@ describe("the answers of runs", () => {
   ])(
     "contain the true ratio in 95 % of runs: $ratio, spread $spread",
     async (conditions) => {
-      const answers = await answersUnder(conditions);
+      const ratios = await ratiosUnder(conditions);
       const { ratio } = conditions;
-      const wrong = answers.filter(({ low, high }) => low > ratio || high < ratio);
+      const wrong = ratios.filter(({ low, high }) => low > ratio || high < ratio);
       expect(wrong.length).toBeLessThan(MAX_ERRORS);
     },
     30_000,
@@ -125,16 +125,16 @@ describe("the answers of runs", () => {
   ])(
     "call identical programs different in at most 5 % of runs: spread $spread",
     async (conditions) => {
-      const answers = await answersUnder(conditions);
-      expect(count(answers, "better") + count(answers, "worse")).toBeLessThan(MAX_ERRORS);
+      const ratios = await ratiosUnder(conditions);
+      expect(count(ratios, "better") + count(ratios, "worse")).toBeLessThan(MAX_ERRORS);
     },
     30_000,
   );
 
   it("are found if there is little noise", async () => {
-    const same = await answersUnder({ ratio: 1, spread: 0.02, noise: normal });
+    const same = await ratiosUnder({ ratio: 1, spread: 0.02, noise: normal });
     expect(count(same, "same")).toBeGreaterThan(0.9 * RUNS);
-    const twice = await answersUnder({ ratio: 2, spread: 0.05, noise: normal });
+    const twice = await ratiosUnder({ ratio: 2, spread: 0.05, noise: normal });
     expect(count(twice, "better")).toBe(RUNS);
   }, 30_000);
 });
@@ -151,7 +151,7 @@ describe("ratioOf", () => {
     expect(ratioOf([10, 10], [20, 20], "higher")?.mean).toBeCloseTo(0.5);
   });
 
-  it("uses only rounds that both subjects have", () => {
+  it("uses only rounds that both programs have", () => {
     expect(ratioOf([10, 10, 10], [20, 20], "lower")?.rounds).toBe(2);
   });
 

@@ -1,24 +1,24 @@
 /** Fake benchmark suites, which report given results instead of measuring programs. */
 
 import {
-  type ComparisonRequest,
   type Listener,
-  runComparison,
-} from "../../../src/tools/benchmark/comparison.ts";
+  measureSuites,
+  type SuitesRequest,
+} from "../../../src/tools/benchmark/measure-suites.ts";
 import type { ResultSet } from "../../../src/tools/benchmark/results.ts";
 import type {
   Measured,
   MeasureRound,
   Outcome,
+  ProgramPlan,
   Row,
   RowPlan,
-  SubjectPlan,
 } from "../../../src/tools/benchmark/row.ts";
 import type { Suite } from "../../../src/tools/benchmark/suite.ts";
 import { ONE_OPERATION } from "../../../src/tools/benchmark/work.ts";
 import { type Selection, selectPlan } from "../../../src/tools/cli/compare/selection.ts";
 
-/** The samples of each subject, one per round, or its outcome; by `suite/row` and the subject's name. */
+/** The samples of each program, one per round, or its outcome; by `suite/row` and the program's name. */
 export type Outcomes = Readonly<
   Record<string, Readonly<Record<string, readonly number[] | Outcome>>>
 >;
@@ -26,27 +26,27 @@ export type Outcomes = Readonly<
 export interface SuiteOptions {
   readonly unit?: Row["unit"];
   readonly better?: Row["better"];
-  /** Added to the outcome of each measured subject. */
+  /** Added to the outcome of each measured program. */
   readonly measured?: Partial<Measured>;
 }
 
-/** Measures a subject of a row once. */
+/** Measures a program of a row once. */
 export type MeasureOne = (
   row: RowPlan,
-  subject: SubjectPlan,
+  program: ProgramPlan,
   signal: AbortSignal,
 ) => Promise<Outcome>;
 
-/** Measures the subjects of a row one after another. */
+/** Measures the programs of a row one after another. */
 export function oneByOne(measure: MeasureOne): MeasureRound {
-  return async (row, subjects, signal) => {
+  return async (row, programs, signal) => {
     const outcomes: Outcome[] = [];
-    for (const subject of subjects) outcomes.push(await measure(row, subject, signal));
+    for (const program of programs) outcomes.push(await measure(row, program, signal));
     return outcomes;
   };
 }
 
-/** Suites whose rows compare every pair of their subjects. */
+/** Suites whose rows compare every pair of their programs. */
 export function suitesOf(outcomes: Outcomes, options: SuiteOptions = {}): readonly Suite[] {
   const names = [...new Set(Object.keys(outcomes).map((id) => id.split("/")[0] ?? ""))];
   return names.map((name): Suite => {
@@ -60,12 +60,12 @@ export function suitesOf(outcomes: Outcomes, options: SuiteOptions = {}): readon
       plan: () => rows,
       measure() {
         const turns = new Map<string, number>();
-        return oneByOne(async (row, subject) => {
+        return oneByOne(async (row, program) => {
           const id = `${name}/${row.name}`;
-          const given = outcomes[id]?.[subject.name] ?? { kind: "not reached" };
+          const given = outcomes[id]?.[program.name] ?? { kind: "not reached" };
           if (isOutcome(given)) return given;
-          const turn = turns.get(`${id} ${subject.name}`) ?? 0;
-          turns.set(`${id} ${subject.name}`, turn + 1);
+          const turn = turns.get(`${id} ${program.name}`) ?? 0;
+          turns.set(`${id} ${program.name}`, turn + 1);
           const sample = given[turn % given.length] as number;
           return { kind: "measured", samples: [sample], work: ONE_OPERATION, ...options.measured };
         });
@@ -77,7 +77,7 @@ export function suitesOf(outcomes: Outcomes, options: SuiteOptions = {}): readon
 
 function rowOf(
   name: string,
-  subjects: readonly string[],
+  programs: readonly string[],
   { unit = "ns", better = "lower" }: SuiteOptions,
 ): RowPlan {
   const scale = /^(.*)-(\d+)-(nodes|clients|workers)$/.exec(name);
@@ -90,17 +90,17 @@ function rowOf(
     ...(scale === null
       ? {}
       : { scale: { series: `${scale[1]}`, axis: `${scale[3]}`, at: Number(scale[2]) } }),
-    subjects: subjects.map((subject) => ({
-      name: subject,
-      title: subject,
+    subjects: programs.map((program) => ({
+      name: program,
+      title: program,
       side:
-        subject.startsWith("go") || subject === "python"
+        program.startsWith("go") || program === "python"
           ? "language"
-          : subject.startsWith("lib")
+          : program.startsWith("lib")
             ? "library"
             : "ours",
     })),
-    pairs: subjects.flatMap((one, i) => subjects.slice(i + 1).map((other) => ({ one, other }))),
+    pairs: programs.flatMap((one, i) => programs.slice(i + 1).map((other) => ({ one, other }))),
   };
 }
 
@@ -110,10 +110,10 @@ function isOutcome(given: readonly number[] | Outcome): given is Outcome {
 
 /** Selects rows as a command does, and measures them. */
 export function runSuites(
-  request: ComparisonRequest & Selection,
+  request: SuitesRequest & Selection,
   suites: readonly Suite[],
   listener?: Listener,
   clock?: () => number,
 ): Promise<ResultSet> {
-  return runComparison(request, selectPlan(suites, request), listener, clock);
+  return measureSuites(request, selectPlan(suites, request), listener, clock);
 }

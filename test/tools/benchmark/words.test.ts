@@ -1,8 +1,8 @@
-/** Answers and ratios in words. */
+/** Comparisons and ratios in words. */
 
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { answerInWords, figure } from "../../../src/tools/benchmark/report/words.ts";
+import { comparisonInWords, figure } from "../../../src/tools/benchmark/report/words.ts";
 import type { RowPlan } from "../../../src/tools/benchmark/row.ts";
 
 type Row = Pick<RowPlan, "unit" | "better" | "clock">;
@@ -11,10 +11,10 @@ const computes: Row = { unit: "ns", better: "lower", clock: "processor" };
 const memory: Row = { unit: "B", better: "lower" };
 
 function wordsOf([mean = 0, low = 0, high = 0]: readonly number[], row = computes): string {
-  return answerInWords(row, { title: "Go, one core" }, { mean, low, high, rounds: 4 });
+  return comparisonInWords(row, { title: "Go, one core" }, { mean, low, high, rounds: 4 });
 }
 
-describe("answerInWords", () => {
+describe("comparisonInWords", () => {
   it.each([
     [[1.5, 1.3, 1.8], computes, "1.50x the speed of Go (1.30 to 1.80)"],
     [[0.5, 0.4, 0.625], computes, "0.50x the speed of Go (0.40 to 0.63)"],

@@ -1,4 +1,4 @@
-/** The worker functions of peers/message-port.ts, called by name with a port. */
+/** The worker functions of programs/message-port.ts, called by name with a port. */
 
 import { type MessagePort, parentPort } from "node:worker_threads";
 import { KINDS, type Payload } from "../payload.ts";

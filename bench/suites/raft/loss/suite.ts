@@ -6,13 +6,13 @@
 import { count, parameter, sweep, withUnits } from "../../../../src/tools/benchmark/parameters.ts";
 import type { Command } from "../../../../src/tools/benchmark/processes/cores.ts";
 import { runInterleaved } from "../../../../src/tools/benchmark/processes/group.ts";
-import { fullRaftSubject } from "../../../../src/tools/benchmark/raft/subjects.ts";
+import { fullRaftProgram } from "../../../../src/tools/benchmark/raft/programs.ts";
 import type {
   MeasureRound,
   Outcome,
+  ProgramPlan,
   RowPlan,
   RunLength,
-  SubjectPlan,
   Unavailable,
 } from "../../../../src/tools/benchmark/row.ts";
 import type { Suite } from "../../../../src/tools/benchmark/suite.ts";
@@ -40,8 +40,8 @@ const PARAMETERS = [
   }),
 ];
 
-const FULL_RAFTS = [fullRaftSubject("csp", "event-loop"), fullRaftSubject("threads", "event-loop")];
-const ETCD: SubjectPlan = { name: "etcd-raft", title: "etcd's raft", side: "library", idiom: "go" };
+const FULL_RAFTS = [fullRaftProgram("csp", "event-loop"), fullRaftProgram("threads", "event-loop")];
+const ETCD: ProgramPlan = { name: "etcd-raft", title: "etcd's raft", side: "library", idiom: "go" };
 
 const WRITE: RowPlan = {
   name: "write-time",
@@ -66,7 +66,7 @@ export const lossSuite: Suite = {
   async prepare(rows, signal, tree) {
     await buildPrograms(signal, tree);
     await buildLibraries(
-      rows.flatMap(({ subjects }) => subjects),
+      rows.flatMap(({ subjects: programs }) => programs),
       signal,
     );
   },
@@ -78,7 +78,7 @@ export const lossSuite: Suite = {
 /** The seed of a round is its number, so a run can be repeated exactly. */
 function measure(runLength: RunLength): MeasureRound {
   const rounds = new Map<string, number>();
-  return async ({ name, parameters = {} }, subjects, signal) => {
+  return async ({ name, parameters = {} }, programs, signal) => {
     const seed = (rounds.get(name) ?? 0) + 1;
     rounds.set(name, seed);
     const conditions: Conditions = {
@@ -91,17 +91,17 @@ function measure(runLength: RunLength): MeasureRound {
       seed,
     };
     const outcomes: Outcome[] = [];
-    for (const subject of subjects) outcomes.push(await outcomeOf(subject, conditions, signal));
+    for (const program of programs) outcomes.push(await outcomeOf(program, conditions, signal));
     return outcomes;
   };
 }
 
 async function outcomeOf(
-  subject: SubjectPlan,
+  program: ProgramPlan,
   conditions: Conditions,
   signal: AbortSignal,
 ): Promise<Outcome> {
-  const start = startOf(subject, JSON.stringify(conditions));
+  const start = startOf(program, JSON.stringify(conditions));
   if ("kind" in start) return start;
   const [ended] = await runInterleaved<Result>([start], 120_000, signal);
   const line = ended?.lines[0];
@@ -116,10 +116,10 @@ async function outcomeOf(
   };
 }
 
-function startOf(subject: SubjectPlan, conditions: string): Command | Unavailable {
-  if (subject.side === "ours")
-    return nodeStart(subject, "raft/loss/child.js", [`${subject.idiom}`, conditions]);
-  const start = (PROGRAM_LIST.find(({ name }) => name === subject.name) as ProgramEntry).start();
+function startOf(program: ProgramPlan, conditions: string): Command | Unavailable {
+  if (program.side === "ours")
+    return nodeStart(program, "raft/loss/child.js", [`${program.idiom}`, conditions]);
+  const start = (PROGRAM_LIST.find(({ name }) => name === program.name) as ProgramEntry).start();
   if ("kind" in start) return start;
   return { ...start, command: [...start.command, "-measure", "loss", "-conditions", conditions] };
 }

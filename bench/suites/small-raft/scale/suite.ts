@@ -6,9 +6,9 @@ import { USUAL } from "../../../../src/tools/benchmark/raft/rows.ts";
 import { failureOf } from "../../../../src/tools/benchmark/rounds.ts";
 import type {
   Outcome,
+  ProgramPlan,
   RowPlan,
   RunLength,
-  SubjectPlan,
 } from "../../../../src/tools/benchmark/row.ts";
 import type { Suite } from "../../../../src/tools/benchmark/suite.ts";
 import { besideOf, scaleTables } from "../../../report/figures/scale.ts";
@@ -81,12 +81,12 @@ export const scaleSuite: Suite = {
   rounds: 1,
   ...builds,
   plan: (_runLength, _variants, settings) => sweep(PARAMETERS, settings, () => ROWS),
-  roundMs: ({ subjects, parameters }, _rows, runLength) =>
-    subjects.length * (runLength === "quick" || parameters?.["size"] ? 4_000 : 25_000),
-  measure: (runLength) => async (row, subjects, signal) => {
+  roundMs: ({ subjects: programs, parameters }, _rows, runLength) =>
+    programs.length * (runLength === "quick" || parameters?.["size"] ? 4_000 : 25_000),
+  measure: (runLength) => async (row, programs, signal) => {
     const outcomes: Outcome[] = [];
-    for (const subject of subjects)
-      outcomes.push(await measureLimit(row, subject, runLength, signal).catch(failureOf));
+    for (const program of programs)
+      outcomes.push(await measureLimit(row, program, runLength, signal).catch(failureOf));
     return outcomes;
   },
   hasOwnReport: true,
@@ -98,7 +98,7 @@ function shapeOf({ metric }: RowPlan, size: number): Shape {
 }
 
 /** Returns the sizes to search, or the reason why the requested one is too large. */
-function sizesOf(row: RowPlan, { name }: SubjectPlan, runLength: RunLength): Sizes | string {
+function sizesOf(row: RowPlan, { name }: ProgramPlan, runLength: RunLength): Sizes | string {
   const nodes = Math.min(
     MAX_NODES[row.metric as keyof typeof MAX_NODES],
     MAX_THREADS / (THREADS_PER_NODE[name] ?? 0),
@@ -114,15 +114,15 @@ function sizesOf(row: RowPlan, { name }: SubjectPlan, runLength: RunLength): Siz
 
 async function measureLimit(
   row: RowPlan,
-  subject: SubjectPlan,
+  program: ProgramPlan,
   runLength: RunLength,
   signal: AbortSignal,
 ): Promise<Outcome> {
   if (process.platform === "win32")
     return { kind: "cannot", reason: "a trial's memory cannot be capped on Windows; use WSL" };
-  const start = startOf(subject, {}, USUAL);
+  const start = startOf(program, {}, USUAL);
   if ("kind" in start) return start;
-  const sizes = sizesOf(row, subject, runLength);
+  const sizes = sizesOf(row, program, runLength);
   if (typeof sizes === "string") return { kind: "cannot", reason: sizes };
   const { held, failed } = await findLimit(sizes, async (size) => {
     signal.throwIfAborted();

@@ -2,26 +2,26 @@
 
 import { fileURLToPath } from "node:url";
 import type { Command } from "../processes/cores.ts";
-import type { SubjectPlan } from "../row.ts";
+import type { ProgramPlan } from "../row.ts";
 import { conflictIn, RAFT_PARAMETERS } from "./parameters.ts";
+import { FULL_RAFT_PAIRS, fullRaftProgram } from "./programs.ts";
 import { withFlags } from "./round.ts";
-import { FULL_RAFT_PAIRS, fullRaftSubject } from "./subjects.ts";
 import type { RaftPrograms } from "./sweep.ts";
 
 /** The smallest cluster that has a majority without its leader. */
 const FAILOVER_NODES = 3;
 
-/** `childOf` starts the measured process of a subject; by default, child.ts. */
-export function fullRafts(childOf: (subject: SubjectPlan) => Command = ownChild): RaftPrograms {
+/** `childOf` starts the measured process of a program; by default, child.ts. */
+export function fullRafts(childOf: (program: ProgramPlan) => Command = ownChild): RaftPrograms {
   return {
     name: "raft",
     title: "Raft, with goroutines and with threads",
     rows: ["commit-throughput", "commit-latency", "commit-latency-p99", "failover"],
     parameters: RAFT_PARAMETERS,
     refuse: ({ parameters }) => conflictIn(parameters),
-    subjectsOf: () => [
-      fullRaftSubject("csp", "event-loop"),
-      fullRaftSubject("threads", "event-loop"),
+    programsOf: () => [
+      fullRaftProgram("csp", "event-loop"),
+      fullRaftProgram("threads", "event-loop"),
     ],
     sideBySide: {
       sides: ["goroutines", "threads"],
@@ -30,12 +30,12 @@ export function fullRafts(childOf: (subject: SubjectPlan) => Command = ownChild)
     },
     caveats: () => ["Both are TypeScript on one event loop: the threads are cooperative."],
     prepare: async () => {},
-    startOf(subject, flags, { measure, nodes }) {
+    startOf(program, flags, { measure, nodes }) {
       if (measure === "failover" && nodes < FAILOVER_NODES)
         return { kind: "cannot", reason: `a failover needs ${FAILOVER_NODES} nodes` };
-      return withFlags(childOf(subject), {
+      return withFlags(childOf(program), {
         ...flags,
-        idiom: subject.idiom === "go" ? "csp" : "threads",
+        idiom: program.idiom === "go" ? "csp" : "threads",
       });
     },
   };

@@ -3,7 +3,7 @@
 import { samplesBeside } from "../report/findings.ts";
 import type { Caveat, MetricStyle } from "../report/presentation.ts";
 import { MEAN_LATENCY } from "../report/uneven.ts";
-import type { SubjectResult } from "../results.ts";
+import type { ProgramResult } from "../results.ts";
 import { BYTES, LEADER_CHANGES, MESSAGES } from "../work.ts";
 import { isSaturated } from "./offered-load.ts";
 import { ACHIEVED, LATENESS, P99_LATENCY, QUEUED, STALLS } from "./outcomes.ts";
@@ -73,16 +73,16 @@ const SATURATED: Caveat = {
   hasNoRatio: true,
 };
 
-export function caveatOf(subject: SubjectResult): Caveat | undefined {
-  if (isSaturated(subject)) return SATURATED;
+export function caveatOf(program: ProgramResult): Caveat | undefined {
+  if (isSaturated(program)) return SATURATED;
   // A run of 0.9.0 has no reason, and may have had a crash.
-  const reason = subject.outcome.kind === "measured" && subject.outcome.queuedAfter;
+  const reason = program.outcome.kind === "measured" && program.outcome.queuedAfter;
   const trouble = reason ? `got stuck (${reason})` : "hung or crashed";
-  if (samplesBeside(subject, QUEUED))
+  if (samplesBeside(program, QUEUED))
     return {
       status: "queued",
-      note: `${subject.title} ${trouble} when network called deliver directly, so the benchmark then passed its messages through a queue for each node. Its figures include this extra work`,
+      note: `${program.title} ${trouble} when network called deliver directly, so the benchmark then passed its messages through a queue for each node. Its figures include this extra work`,
       isOfProgram: true,
     };
-  return samplesBeside(subject, STALLS)?.includes(1) ? STALLED : undefined;
+  return samplesBeside(program, STALLS)?.includes(1) ? STALLED : undefined;
 }

@@ -4,14 +4,14 @@
  */
 
 import { type Parameter, settingsOf, sweptIn } from "../parameters.ts";
-import { floorOf } from "../report/answers.ts";
 import { lineCharts } from "../report/charts.ts";
+import { floorOf } from "../report/comparisons.ts";
 import { samplesBeside } from "../report/findings.ts";
 import type { LineChart, Series } from "../report/presentation.ts";
 import type { Table } from "../report/table.ts";
 import { cellOf } from "../report/tables.ts";
 import { estimateOf, shortTitle } from "../report/words.ts";
-import type { RowResult, SubjectResult } from "../results.ts";
+import type { ProgramResult, RowResult } from "../results.ts";
 import { median, typical } from "../statistics.ts";
 import { ACHIEVED, LATENESS, OFFERED } from "./outcomes.ts";
 import { RATE } from "./parameters.ts";
@@ -21,8 +21,8 @@ const KEEPS_UP = 0.98;
 
 const QUANTILES = { latency: "Median latency", "latency-p99": "p99 latency" };
 
-export function isSaturated(subject: SubjectResult): boolean {
-  const [offered, achieved] = [samplesBeside(subject, OFFERED), samplesBeside(subject, ACHIEVED)];
+export function isSaturated(program: ProgramResult): boolean {
+  const [offered, achieved] = [samplesBeside(program, OFFERED), samplesBeside(program, ACHIEVED)];
   return (
     offered !== undefined && achieved !== undefined && median(achieved) < KEEPS_UP * median(offered)
   );
@@ -48,20 +48,20 @@ export function offeredLoadTable(
 ): Table {
   const others = otherAxes(rows, parameters);
   const lines = loadedRows(rows, rows[0]?.metric).flatMap((row) =>
-    row.subjects.flatMap((subject) => {
+    row.subjects.flatMap((program) => {
       const [achieved, lateness] = [
-        samplesBeside(subject, ACHIEVED),
-        samplesBeside(subject, LATENESS),
+        samplesBeside(program, ACHIEVED),
+        samplesBeside(program, LATENESS),
       ];
       if (achieved === undefined || lateness === undefined) return [];
       const labels = [...others, RATE].map((each) => cellOf(row.parameters, each));
       return [
         [
           ...labels,
-          shortTitle(subject),
+          shortTitle(program),
           estimateOf(achieved, "1/s"),
           estimateOf(lateness, "us"),
-          isSaturated(subject) ? "saturated" : "keeps up",
+          isSaturated(program) ? "saturated" : "keeps up",
         ],
       ];
     }),
@@ -79,7 +79,7 @@ export function offeredLoadTable(
     folds: [[...others.keys()]],
     note:
       "Latency runs from the time a command was due. Lateness is the part of it that passes before the load generator sends the command; the generator shares the leader's thread. " +
-      (floorOf(rows.flatMap(({ subjects }) => subjects)) > 0
+      (floorOf(rows.flatMap(({ subjects: programs }) => programs)) > 0
         ? "The floor is the latency of the same load without a Raft, and a smaller difference has no winner. "
         : "") +
       "Each client has one command in flight, so more --clients may raise the achieved rate.",
@@ -101,15 +101,15 @@ export function latencyCharts(
       x: { label: "achieved throughput", unit: "1/s" },
       y: { label: "wall time, lower is better", unit: "ms" },
     } as const;
-    const drawn = lineCharts(chart, own, otherAxes(rows, parameters), (_row, subject) => ({
-      label: shortTitle(subject),
-      x: typical(samplesBeside(subject, ACHIEVED) ?? [0]),
-      ...(isSaturated(subject) && { note: "saturated" }),
+    const drawn = lineCharts(chart, own, otherAxes(rows, parameters), (_row, program) => ({
+      label: shortTitle(program),
+      x: typical(samplesBeside(program, ACHIEVED) ?? [0]),
+      ...(isSaturated(program) && { note: "saturated" }),
     }));
     const points = [...new Set(own.map(rateOf))]
       .map((x) => {
-        const subjects = own.filter((row) => rateOf(row) === x).flatMap((row) => row.subjects);
-        return { x, y: floorOf(subjects.filter((subject) => !isSaturated(subject))) };
+        const programs = own.filter((row) => rateOf(row) === x).flatMap((row) => row.subjects);
+        return { x, y: floorOf(programs.filter((program) => !isSaturated(program))) };
       })
       .filter(({ y }) => y > 0);
     const floor: Series[] =

@@ -6,8 +6,8 @@ import {
   clockOf,
   type Figure,
   type Measured,
+  type ProgramPlan,
   type RowPlan,
-  type SubjectPlan,
   type Unit,
 } from "../row.ts";
 import {
@@ -30,7 +30,7 @@ export const LATENESS = "p99 lateness";
 export const STALLS = "stalls";
 export const QUEUED = "queued delivery";
 
-export function outcomeOf(row: RowPlan, subject: SubjectPlan, lines: readonly object[]): Measured {
+export function outcomeOf(row: RowPlan, program: ProgramPlan, lines: readonly object[]): Measured {
   const config = configIn(row);
   if (config.measure === "failover") return ofFailover(lines[0] as FailoverLine, config);
   if (config.measure !== "commits") {
@@ -44,7 +44,7 @@ export function outcomeOf(row: RowPlan, subject: SubjectPlan, lines: readonly ob
   if (row.unit === "B") return ofPeakMemory(line);
   return config.rate
     ? ofOpenLoop(line, config)
-    : ofCommits(line, row.unit, clockOf(row, subject), config.mayWait);
+    : ofCommits(line, row.unit, clockOf(row, program), config.mayWait);
 }
 
 /** Returns the outcome in a row of commits a second, or in one of the median latency. */

@@ -1,6 +1,6 @@
 /** The lengths of a cluster's warm-up and measurement. */
 
-import type { RunLength, SubjectPlan } from "../row.ts";
+import type { ProgramPlan, RunLength } from "../row.ts";
 import { type ClusterConfig, waits } from "./rows.ts";
 import type { PhaseLengths } from "./slices.ts";
 
@@ -38,7 +38,7 @@ const SERVER_WARM_UP_MS = 30_000;
 /** Adapts the usual lengths to a cluster. */
 export function phasesOf(
   config: ClusterConfig,
-  subjects: readonly SubjectPlan[],
+  programs: readonly ProgramPlan[],
   usual: PhaseLengths,
 ): PhaseLengths {
   if (config.commandsEach !== undefined) return { ...usual, commandsEach: config.commandsEach };
@@ -48,7 +48,7 @@ export function phasesOf(
     ? { ...usual, rate, isContinuous: true, runMs: 2 * usual.runMs }
     : usual;
   if (config.loss !== undefined) return { ...phases, isContinuous: true };
-  const hasWorkers = subjects.every(({ hasManyCores }) => hasManyCores);
+  const hasWorkers = programs.every(({ hasManyCores }) => hasManyCores);
   if (!waits(closedLoop) && !hasWorkers) return phases;
   // A single client would spend its warm-up waiting for a disk, a network or another thread.
   const compileCommits = [phases.compileCommits[0] * 6, 0] as const;

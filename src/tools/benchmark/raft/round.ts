@@ -1,7 +1,7 @@
 /**
- * One round of a Raft row: starts a process for each subject, and turns their lines into outcomes.
+ * One round of a Raft row: starts a process for each program, and turns their lines into outcomes.
  *
- * Invariants: the subjects of a round get the same settings; their files are removed even if they were killed.
+ * Invariants: the programs of a round get the same settings; their files are removed even if they were killed.
  */
 
 import { randomInt } from "node:crypto";
@@ -13,9 +13,9 @@ import {
   type Measured,
   type MeasureRound,
   type Outcome,
+  type ProgramPlan,
   type RowPlan,
   type RunLength,
-  type SubjectPlan,
   withSharedRows,
 } from "../row.ts";
 import { sum } from "../statistics.ts";
@@ -71,8 +71,8 @@ export interface Clusters {
   readonly timeoutMs?: number;
   /** The durations of the phases, if its programs need different ones from the two full Rafts. */
   readonly phasesOf?: (usual: PhaseLengths, row: RowPlan) => PhaseLengths;
-  /** Returns the command of a subject, with those of the flags that it takes, or the reason why it has none. */
-  startOf(subject: SubjectPlan, flags: Flags, config: ClusterConfig): ClusterCommand | Outcome;
+  /** Returns the command of a program, with those of the flags that it takes, or the reason why it has none. */
+  startOf(program: ProgramPlan, flags: Flags, config: ClusterConfig): ClusterCommand | Outcome;
 }
 
 /** Returns `start` with these flags appended. */
@@ -83,8 +83,8 @@ export function withFlags({ command, env }: Command, flags: Flags): Command {
 
 /** Returns the function that measures a round. A row's processes also measure the rows of `wanted` that share them. */
 export function measureClusters(wanted: readonly RowPlan[], clusters: Clusters): MeasureRound {
-  return (row, subjects, signal, lane) =>
-    runRound({ ...row, subjects }, wanted, clusters, { lane, signal });
+  return (row, programs, signal, lane) =>
+    runRound({ ...row, subjects: programs }, wanted, clusters, { lane, signal });
 }
 
 /** Returns the numbers of clients that a round measures, in rising order, and the lengths of its phases. */
@@ -101,7 +101,7 @@ function scheduleOf(
 }
 
 /**
- * Measures all subjects in alternating slices. If one of them lost its leader or needs its fallback, the round is
+ * Measures all programs in alternating slices. If one of them lost its leader or needs its fallback, the round is
  * repeated, but without those that have failed: a second try would hide a rare crash.
  */
 async function runRound(
@@ -110,19 +110,19 @@ async function runRound(
   clusters: Clusters,
   { lane, signal }: { readonly lane: number; readonly signal: AbortSignal },
 ): Promise<readonly Outcome[]> {
-  const [config, { subjects }] = [configIn(row), row];
+  const [config, { subjects: programs }] = [configIn(row), row];
   const { loads, phases } = scheduleOf(row, wanted, clusters);
   const folder =
     config.storage === "disk" ? await mkdtemp(join(clusters.scratch, "goroutine-kit-logs-")) : null;
-  const failed = new Map<SubjectPlan, Outcome>();
+  const failed = new Map<ProgramPlan, Outcome>();
   try {
     for (let attempt = 1; ; attempt++) {
       const flags: Flags = {
         ...flagsOf({ ...config, clients: Math.max(...loads) }, attempt),
         ...(folder === null ? {} : { folder }),
       };
-      const plans = subjects.map(
-        (subject) => failed.get(subject) ?? pinnedStart(subject, flags, config, lane, clusters),
+      const plans = programs.map(
+        (program) => failed.get(program) ?? pinnedStart(program, flags, config, lane, clusters),
       );
       const starts = plans.filter((plan) => "command" in plan);
       const parts = starts.map((start) => ({ compiles: true, share: 1, planted: 0, ...start }));
@@ -143,7 +143,7 @@ async function runRound(
           start.fallBack(reason);
           hasFallenBack = true;
         } else
-          failed.set(subjects[plans.indexOf(start)] as SubjectPlan, { kind: "failed", reason });
+          failed.set(programs[plans.indexOf(start)] as ProgramPlan, { kind: "failed", reason });
       }
       if (hasFallenBack && !signal.aborted) {
         attempt--;
@@ -164,7 +164,7 @@ async function runRound(
           plan.command.includes("--election-ms");
         const outcomeIn = (each: RowPlan): Measured => ({
           ...withQueuesMarked(
-            outcomeOf(each, subjects[i] as SubjectPlan, (ended[at] as Ended<Line>).lines),
+            outcomeOf(each, programs[i] as ProgramPlan, (ended[at] as Ended<Line>).lines),
             plan,
           ),
           ...(isDerived && {
@@ -189,18 +189,18 @@ function withQueuesMarked(outcome: Measured, { queuedAfter }: ClusterCommand): M
 }
 
 /**
- * Returns the command of a subject, pinned to the lane's core. A subject that uses several cores is not pinned, and
+ * Returns the command of a program, pinned to the lane's core. A program that uses several cores is not pinned, and
  * neither is a cluster with a disk, whose writes run on other OS threads.
  */
 function pinnedStart(
-  subject: SubjectPlan,
+  program: ProgramPlan,
   flags: Flags,
   config: ClusterConfig,
   lane: number,
   clusters: Clusters,
 ): ClusterCommand | Outcome {
-  const start = clusters.startOf(subject, flags, config);
-  if ("kind" in start || subject.hasManyCores || config.storage === "disk") return start;
+  const start = clusters.startOf(program, flags, config);
+  if ("kind" in start || program.hasManyCores || config.storage === "disk") return start;
   return { ...start, ...onOneCore(start, lane) };
 }
 
@@ -214,9 +214,9 @@ export function estimateRoundMs(
   wanted: readonly RowPlan[],
   clusters: Clusters,
 ): number {
-  const [config, { subjects }] = [configIn(row), row];
+  const [config, { subjects: programs }] = [configIn(row), row];
   if (config.measure !== "commits")
-    return subjects.length * (START_MS + 2.5 * Number(flagsOf(config, 1)["election-ms"]));
+    return programs.length * (START_MS + 2.5 * Number(flagsOf(config, 1)["election-ms"]));
   const { loads, phases } = scheduleOf(row, wanted, clusters);
   const [many, one] = phases.compileCommits;
   const commitMs = NODE_COMMIT_MS * config.nodes;
@@ -228,7 +228,7 @@ export function estimateRoundMs(
   const loadsMs = sum(loads.map((clients) => phases.warmMs + passes * runMsOf(phases, clients)));
   // Go and Python compile nothing, and their slices are shorter.
   return sum(
-    subjects.map(({ side }) => START_MS + (side === "ours" ? compileMs + loadsMs : loadsMs / 2)),
+    programs.map(({ side }) => START_MS + (side === "ours" ? compileMs + loadsMs : loadsMs / 2)),
   );
 }
 

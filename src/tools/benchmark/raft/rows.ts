@@ -1,10 +1,10 @@
 /** The kinds of rows that measure a Raft cluster. */
 
-import type { Pair, RowPlan, SubjectPlan } from "../row.ts";
+import type { Pair, ProgramPlan, RowPlan } from "../row.ts";
 import { type Allocation, COMMAND_BYTES } from "./applied-commands.ts";
 import type { Batching, StorageKind } from "./cluster.ts";
 
-/** The measurement of a row, for all its subjects. */
+/** The measurement of a row, for all its programs. */
 export interface ClusterConfig {
   readonly measure: "commits" | "failover" | "memory" | "heap" | "stable";
   readonly storage: StorageKind;
@@ -52,7 +52,7 @@ export const USUAL: ClusterConfig = {
   where: "one process",
 };
 
-/** A row before its subjects are chosen. */
+/** A row before its programs are chosen. */
 export type RowSpec = Omit<RaftRow, "subjects" | "pairs">;
 
 /** True if a cluster waits for a disk, a network, an election or its load, and so is measured by wall time. */
@@ -95,20 +95,20 @@ export function failover(note: string, differs: Partial<ClusterConfig> = {}): Ro
   };
 }
 
-/** Returns a row for these subjects. It keeps only the pairs whose two subjects are both among them. */
+/** Returns a row for these programs. It keeps only the pairs whose two programs are both among them. */
 export function rowOf(
   spec: RowSpec,
-  subjects: readonly SubjectPlan[],
+  programs: readonly ProgramPlan[],
   pairs: readonly Pair[],
 ): RaftRow {
   const { config } = spec;
-  const names = subjects.map(({ name }) => name);
+  const names = programs.map(({ name }) => name);
   const asked = pairs
     .filter(({ one, other }) => names.includes(one) && names.includes(other))
     // The timing of a disk or a network decides the size of a batch, and so the number of messages.
     .map((pair): Pair => (waits(config) ? { ...pair, isSameJob: true } : pair));
   const shared = config.storage === "disk" || config.measure === "stable";
-  return { ...spec, ...(shared && { needsWholeMachine: true }), subjects, pairs: asked };
+  return { ...spec, ...(shared && { needsWholeMachine: true }), subjects: programs, pairs: asked };
 }
 
 /** Returns the cluster of a row that `rowOf` has made. */

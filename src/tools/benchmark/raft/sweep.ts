@@ -8,11 +8,12 @@
  */
 
 import { productOf, settingText, sweep, sweptIn, valueIn } from "../parameters.ts";
-import type { Cost, Pair, RowPlan, Setting, SubjectPlan } from "../row.ts";
+import type { Cost, Pair, ProgramPlan, RowPlan, Setting } from "../row.ts";
 import type { Suite } from "../suite.ts";
 import { caveatOf, METRICS } from "./metrics.ts";
 import { latencyCharts, offeredLoadTable } from "./offered-load.ts";
 import { configOf, RAFT_PARAMETERS } from "./parameters.ts";
+import { FAILOVER_NOTE } from "./programs.ts";
 import { type Clusters, estimateRoundMs, measureClusters } from "./round.ts";
 import {
   type ClusterConfig,
@@ -24,13 +25,12 @@ import {
   throughput,
   waits,
 } from "./rows.ts";
-import { FAILOVER_NOTE } from "./subjects.ts";
 
 export interface RaftPrograms
   extends Omit<Suite, "plan" | "measure" | "rows" | "parameters" | "sideBySide">,
     Required<Pick<Suite, "rows" | "parameters" | "sideBySide">>,
     Omit<Clusters, "runLength" | "scratch"> {
-  subjectsOf(setting: Setting): readonly SubjectPlan[];
+  programsOf(setting: Setting): readonly ProgramPlan[];
   /** Adapts the cluster of a metric to these programs. */
   adapt?(config: ClusterConfig, metric: string): ClusterConfig;
   /** Further pairs, which are compared below the table. */
@@ -58,8 +58,8 @@ export const OTHER_CLOCK_ROWS: readonly string[] = [
 const MAX_SWEEP_ROUNDS = 12;
 
 /** Logs on disk go into a temporary folder within the working directory. */
-export function raftSweep(programs: RaftPrograms): Suite {
-  const clusters = { ...programs, scratch: process.cwd() };
+export function raftSweep(rafts: RaftPrograms): Suite {
+  const clusters = { ...rafts, scratch: process.cwd() };
   return {
     defaultRows: () => Object.keys(COSTS),
     metrics: METRICS,
@@ -71,19 +71,19 @@ export function raftSweep(programs: RaftPrograms): Suite {
       memory: ["peak-memory", "idle-memory"],
     },
     caveatOf,
-    tables: (rows) => [offeredLoadTable(rows, programs.parameters)],
-    charts: (rows) => latencyCharts(rows, programs.parameters),
+    tables: (rows) => [offeredLoadTable(rows, rafts.parameters)],
+    charts: (rows) => latencyCharts(rows, rafts.parameters),
     // A row under the same load as an earlier one would have the same profile.
     canProfile: ({ metric, sameAs }, rows) =>
       metric === "latency-one-client" ||
       (metric !== "failover" && !rows.some(({ name }) => name === sameAs?.name)),
     leadingColumns: { nodes: "", clients: "", bytes: "", delay_ms: 0, loss: 0, storage: "memory" },
-    plan: (_runLength, _variants, settings = productOf(programs.parameters)) =>
-      withoutRepeats(programs, rowsOf(programs, settings)),
+    plan: (_runLength, _variants, settings = productOf(rafts.parameters)) =>
+      withoutRepeats(rafts, rowsOf(rafts, settings)),
     measure: (runLength, rows) => measureClusters(rows, { ...clusters, runLength }),
     roundMs: (row, rows, runLength) => estimateRoundMs(row, rows, { ...clusters, runLength }),
-    conditions: (settings) => [...programs.caveats(settings), conditionsOf(programs, settings)],
-    ...programs,
+    conditions: (settings) => [...rafts.caveats(settings), conditionsOf(rafts, settings)],
+    ...rafts,
   };
 }
 
@@ -131,18 +131,18 @@ function memory(kind: string, operation: string, config: ClusterConfig): RowSpec
 
 type Metric = keyof typeof SPECS;
 
-function rowsOf(programs: RaftPrograms, settings: readonly Setting[]): readonly RowPlan[] {
-  const { parameters, sideBySide, otherPairs = [] } = programs;
+function rowsOf(rafts: RaftPrograms, settings: readonly Setting[]): readonly RowPlan[] {
+  const { parameters, sideBySide, otherPairs = [] } = rafts;
   const pairs = [...sideBySide.matches.map(({ pair }) => pair), ...otherPairs];
   const isSweep = settings.length > 1;
-  const clock = settings.some((setting) => waits(configOf(setting)) || isSpread(programs, setting))
+  const clock = settings.some((setting) => waits(configOf(setting)) || isSpread(rafts, setting))
     ? "wall"
     : "processor";
   return sweep(parameters, settings, (setting) => {
     const of = (metric: Metric): RowPlan => ({
       ...rowOf(
-        SPECS[metric](programs.adapt?.(configOf(setting), metric) ?? configOf(setting)),
-        programs.subjectsOf(setting),
+        SPECS[metric](rafts.adapt?.(configOf(setting), metric) ?? configOf(setting)),
+        rafts.programsOf(setting),
         METRICS[metric]?.hasNoWinner ? [] : pairs,
       ),
       // The title of a throughput names its clients, as does the setting that a sweep appends.
@@ -170,7 +170,7 @@ function rowsOf(programs: RaftPrograms, settings: readonly Setting[]): readonly 
       ...(isOpen ? [] : [of("idle-memory"), of("failover")]),
     ];
     return rows
-      .filter(({ name }) => programs.rows.includes(name))
+      .filter(({ name }) => rafts.rows.includes(name))
       .map((row) => {
         const cost = COSTS[(row.sameAs ?? row).name];
         return {
@@ -182,8 +182,8 @@ function rowsOf(programs: RaftPrograms, settings: readonly Setting[]): readonly 
   });
 }
 
-function isSpread(programs: RaftPrograms, setting: Setting): boolean {
-  return programs.subjectsOf(setting).some(({ hasManyCores }) => hasManyCores);
+function isSpread(rafts: RaftPrograms, setting: Setting): boolean {
+  return rafts.programsOf(setting).some(({ hasManyCores }) => hasManyCores);
 }
 
 /** Settings that differ only in parameters that a metric ignores share one measurement of it. */
@@ -205,16 +205,16 @@ function withoutRepeats(
 const ALWAYS_STATED = ["clients", "bytes", "storage"];
 
 /** For example "3 nodes run in one process: 256 clients, 16 B commands, logs in memory." */
-function conditionsOf(programs: RaftPrograms, settings: readonly Setting[]): string {
-  const [first = {}, swept] = [settings[0], sweptIn(settings, programs.parameters)];
-  const fixed = programs.parameters.filter(
+function conditionsOf(rafts: RaftPrograms, settings: readonly Setting[]): string {
+  const [first = {}, swept] = [settings[0], sweptIn(settings, rafts.parameters)];
+  const fixed = rafts.parameters.filter(
     (each) =>
       each.key !== "nodes" &&
       !swept.includes(each) &&
       (ALWAYS_STATED.includes(each.key) || valueIn(first, each) !== each.default),
   );
   const nodes = swept.some(({ key }) => key === "nodes") ? "All" : first["nodes"];
-  const where = settings.some((setting) => isSpread(programs, setting))
+  const where = settings.some((setting) => isSpread(rafts, setting))
     ? "on this machine"
     : "in one process";
   return `${[`${nodes} ${nodes === 1 ? "node runs" : "nodes run"} ${where}`, settingText(first, fixed)].filter(Boolean).join(": ")}.`;

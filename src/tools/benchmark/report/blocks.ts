@@ -1,14 +1,14 @@
 /**
- * Benchmark results for the terminal: a block for each row, with a line for each subject that has its figure, its
- * additional figures and its answers.
+ * Benchmark results for the terminal: a block for each row, with a line for each program that has its figure, its
+ * additional figures and its comparisons.
  *
  * Invariants: no line is wider than the terminal or than MAX_CELLS; every figure has its unit; every
- * answer of a row is shown.
+ * comparison of a row is shown.
  */
 
 import { wrapLine } from "../../wrap.ts";
-import type { RowResult as Row, SubjectResult as Subject } from "../results.ts";
-import { floorOf } from "./answers.ts";
+import type { ProgramResult as MeasuredProgram, RowResult as Row } from "../results.ts";
+import { floorOf } from "./comparisons.ts";
 import { hasUnevenMedian } from "./uneven.ts";
 import { amount, capitalized, clockInWords, digits, estimateOf, figureOf } from "./words.ts";
 
@@ -24,9 +24,9 @@ interface Line {
   readonly remarks: readonly string[];
 }
 
-/** Returns the block of a row; empty if none of its subjects was reached. */
+/** Returns the block of a row; empty if none of its programs was reached. */
 export function renderRow(row: Row, width: number): string {
-  const lines = row.subjects.flatMap((subject) => lineOf(row, subject));
+  const lines = row.subjects.flatMap((program) => lineOf(row, program));
   if (lines.length === 0) return "";
   const cells = Math.min(width, MAX_CELLS);
   const labels = Math.max(...lines.map(({ label }) => label.length));
@@ -51,8 +51,8 @@ function headingOf(row: Row): string {
 }
 
 /** The size of the work, if it is the same whole number in all rounds. */
-function sizeOf(subjects: readonly Subject[]): string {
-  const [figure] = subjects.flatMap(({ outcome }) =>
+function sizeOf(programs: readonly MeasuredProgram[]): string {
+  const [figure] = programs.flatMap(({ outcome }) =>
     outcome.kind === "measured" ? outcome.work : [],
   );
   const [size = 0] = figure?.samples ?? [];
@@ -60,25 +60,27 @@ function sizeOf(subjects: readonly Subject[]): string {
   return figure === undefined || !isFixed ? "" : `${digits(size)} ${figure.what}`;
 }
 
-/** Subjects that are not installed or were not reached are left to the summary. */
-function lineOf(row: Row, subject: Subject): readonly Line[] {
-  const { name, title: label, outcome, summary } = subject;
+/** Programs that are not installed or were not reached are left to the summary. */
+function lineOf(row: Row, program: MeasuredProgram): readonly Line[] {
+  const { name, title: label, outcome, summary } = program;
   if (outcome.kind === "failed") return [{ label, figure: "FAILED", remarks: [] }];
   if (outcome.kind === "cannot") return [{ label, figure: "", remarks: [outcome.reason] }];
   if (summary === undefined) return [];
-  const answers = row.answers.flatMap((answer) => (answer.one === name ? answer.words : []));
-  const floor = floorOf([subject]);
+  const comparisons = row.answers.flatMap((comparison) =>
+    comparison.one === name ? comparison.words : [],
+  );
+  const floor = floorOf([program]);
   const remarks = [
-    besideInWords(subject),
-    hasUnevenMedian(subject) ? UNEVEN_REMARK : "",
+    besideInWords(program),
+    hasUnevenMedian(program) ? UNEVEN_REMARK : "",
     floor > 0 ? `floor ${amount(floor, row.unit, 2)}` : "",
-    ...answers,
+    ...comparisons,
   ].filter((remark) => remark !== "");
-  return [{ label, figure: figureOf(row, subject), remarks }];
+  return [{ label, figure: figureOf(row, program), remarks }];
 }
 
-/** The additional times of a subject, for example "median 610 µs, p99 1.2 ms". */
-export function besideInWords({ outcome, summary }: Subject): string {
+/** The additional times of a program, for example "median 610 µs, p99 1.2 ms". */
+export function besideInWords({ outcome, summary }: MeasuredProgram): string {
   const figures = outcome.kind === "measured" ? (outcome.beside ?? []) : [];
   return figures
     .map(

@@ -1,7 +1,7 @@
 /** The data of a sweep's line charts. */
 
 import { type Parameter, settingsOf, settingText, valueIn, valuesIn } from "../parameters.ts";
-import type { RowResult, SubjectResult } from "../results.ts";
+import type { ProgramResult, RowResult } from "../results.ts";
 import type { Value } from "../row.ts";
 import { intervalAround } from "../statistics.ts";
 import type { Findings, Metric } from "./findings.ts";
@@ -34,10 +34,10 @@ export function sweepCharts(
     y: { label: `${better} is better`, unit },
   };
   const sorted = rows.toSorted((a, b) => Number(xOf(a)) - Number(xOf(b)) || 0);
-  return lineCharts(chart, sorted, others, (row, subject) => ({
-    label: findings.nameOf(subject),
+  return lineCharts(chart, sorted, others, (row, program) => ({
+    label: findings.nameOf(program),
     x: xOf(row),
-    ...(subject.isUneven && { note: UNEVEN_NOTE }),
+    ...(program.isUneven && { note: UNEVEN_NOTE }),
   }));
 }
 
@@ -49,17 +49,17 @@ export function lineCharts(
   chart: Omit<LineChart, "series">,
   rows: readonly RowResult[],
   others: readonly Parameter[],
-  placeOf: (row: RowResult, subject: SubjectResult) => { label: string; x: Value; note?: string },
+  placeOf: (row: RowResult, program: ProgramResult) => { label: string; x: Value; note?: string },
 ): readonly LineChart[] {
   const panels = new Map<string, Map<string, Series>>();
   for (const row of rows) {
     const panel = settingText(row.parameters, others);
     const lines = panels.get(panel) ?? new Map<string, Series>();
     panels.set(panel, lines);
-    for (const subject of row.subjects) {
-      const { outcome, summary } = subject;
+    for (const program of row.subjects) {
+      const { outcome, summary } = program;
       if (outcome.kind !== "measured" || summary === undefined) continue;
-      const { label, ...place } = placeOf(row, subject);
+      const { label, ...place } = placeOf(row, program);
       const point = {
         ...place,
         y: summary.mean,
@@ -67,7 +67,7 @@ export function lineCharts(
       };
       lines.set(label, {
         label,
-        colour: subject,
+        colour: program,
         points: [...(lines.get(label)?.points ?? []), point],
       });
     }

@@ -3,7 +3,7 @@
  */
 
 import type { Machine } from "../results.ts";
-import type { Row, SubjectPlan } from "../row.ts";
+import type { ProgramPlan, Row } from "../row.ts";
 import type { Presentation } from "./presentation.ts";
 
 /** The measured rows of a suite. */
@@ -13,7 +13,7 @@ interface Measurements {
 }
 
 /** Every suite sets GOMAXPROCS for Go, so that limit holds even where a process cannot be pinned. */
-const isGo = ({ substrate: deployment }: SubjectPlan): boolean => deployment === "goroutines";
+const isGo = ({ substrate: deployment }: ProgramPlan): boolean => deployment === "goroutines";
 
 /**
  * Returns undefined for virtual time, which no core affects, and for a run from before 0.4.0, which did not record it.
@@ -22,28 +22,28 @@ export function coresOf(
   { cores, canPin }: Machine,
   presentation: Measurements["presentation"],
   row: Row,
-  subject: SubjectPlan,
+  program: ProgramPlan,
 ): number | undefined {
   if (row.clock === "virtual" || canPin === undefined) return undefined;
-  const isSpread = subject.hasManyCores || row.parameters?.["storage"] === "disk";
-  const planned = presentation.coresOf?.(row, subject) ?? (isSpread ? "all" : 1);
-  return planned !== "all" && (canPin || isGo(subject)) ? Math.min(planned, cores) : cores;
+  const isSpread = program.hasManyCores || row.parameters?.["storage"] === "disk";
+  const planned = presentation.coresOf?.(row, program) ?? (isSpread ? "all" : 1);
+  return planned !== "all" && (canPin || isGo(program)) ? Math.min(planned, cores) : cores;
 }
 
 /** For example "Each program ran on one core (GOMAXPROCS=1 in Go)." Empty if that is unknown. */
 export function coresInWords(machine: Machine, suites: readonly Measurements[]): string {
   const all = suites.flatMap(({ presentation, rows }) =>
     rows.flatMap((row) =>
-      row.subjects.flatMap((subject) => {
-        const cores = coresOf(machine, presentation, row, subject);
-        return cores && subject.outcome.kind === "measured" ? { row, subject, cores } : [];
+      row.subjects.flatMap((program) => {
+        const cores = coresOf(machine, presentation, row, program);
+        return cores && program.outcome.kind === "measured" ? { row, program, cores } : [];
       }),
     ),
   );
   const counts = [...new Set(all.map(({ cores }) => cores))].sort((a, b) => a - b);
   const [least, ...more] = counts;
   if (least === undefined) return "";
-  const hasLimitedGo = all.some(({ subject, cores }) => isGo(subject) && cores === 1);
+  const hasLimitedGo = all.some(({ program, cores }) => isGo(program) && cores === 1);
   const inWords = (cores: number): string =>
     cores === 1
       ? "one core"
@@ -54,10 +54,10 @@ export function coresInWords(machine: Machine, suites: readonly Measurements[]):
     // If a program has a different number of cores in other rows, name the row instead of the program.
     const elsewhere = all
       .filter((each) => each.cores !== cores)
-      .map(({ subject }) => subject.title);
+      .map(({ program }) => program.title);
     const names = all
       .filter((each) => each.cores === cores)
-      .map(({ row, subject }) => (elsewhere.includes(subject.title) ? row.title : subject.title));
+      .map(({ row, program }) => (elsewhere.includes(program.title) ? row.title : program.title));
     return ` These could use ${inWords(cores)}: ${[...new Set(names)].join("; ")}.`;
   });
   return [

@@ -6,12 +6,12 @@
  */
 
 import { valueIn } from "../parameters.ts";
-import type { Answer, RowResult, SubjectResult } from "../results.ts";
+import type { Comparison, ProgramResult, RowResult } from "../results.ts";
 import { clockOf, type Figure, type Value } from "../row.ts";
 import { intervalAround, sum, typical } from "../statistics.ts";
 import { coresOf } from "./cores.ts";
 import { csvField } from "./escape.ts";
-import { caveatsOf, type Findings, metricOf, subjectsOf, verdictText } from "./findings.ts";
+import { caveatsOf, type Findings, metricOf, programsOf, verdictText } from "./findings.ts";
 import type { Caveat, CsvFigure } from "./presentation.ts";
 import { hasUnevenMedian, MEDIAN_LATENCY, UNEVEN, unevenInWords } from "./uneven.ts";
 import { isSpeed, shownRatio, slug } from "./words.ts";
@@ -55,7 +55,7 @@ function suiteRecords(findings: Findings): readonly CsvRecord[] {
   // Rows that share their processes can report the same figure. A row's own record has the ratio, so it wins.
   const records = new Map<string, CsvRecord>();
   for (const row of findings.rows)
-    for (const record of row.subjects.flatMap((subject) => recordsOf(findings, row, subject))) {
+    for (const record of row.subjects.flatMap((program) => recordsOf(findings, row, program))) {
       const key = JSON.stringify([
         row.parameters,
         record["metric"],
@@ -71,14 +71,14 @@ function suiteRecords(findings: Findings): readonly CsvRecord[] {
 function recordsOf(
   findings: Findings,
   row: RowResult,
-  subject: SubjectResult,
+  program: ProgramResult,
 ): readonly CsvRecord[] {
   const { leadingColumns, parameters = [], metrics } = findings.presentation;
-  const { outcome, summary } = subject;
+  const { outcome, summary } = program;
   const { commit, dirty, startedAt, command } = findings.results;
   const { derived = [], beside = [], work = [] } = outcome.kind === "measured" ? outcome : {};
   const metric = metricOf(row);
-  const caveat = caveatsOf(findings.presentation, subject).find(({ isOfProgram }) => isOfProgram);
+  const caveat = caveatsOf(findings.presentation, program).find(({ isOfProgram }) => isOfProgram);
   const { csvUnit = row.unit, csvFigures } = metrics?.[metric] ?? {};
   const common: CsvRecord = {
     ...leadingColumns,
@@ -95,22 +95,22 @@ function recordsOf(
     started_at: startedAt,
     note: "reason" in outcome ? outcome.reason.replace(/\s+/g, " ") : caveat?.note,
     command,
-    cores: summary && coresOf(findings.results.machine, findings.presentation, row, subject),
-    program: findings.nameOf(subject),
-    status: statusOf(findings, subject),
+    cores: summary && coresOf(findings.results.machine, findings.presentation, row, program),
+    program: findings.nameOf(program),
+    status: statusOf(findings, program),
   };
-  const answers = row.answers.filter(({ one }) => one === subject.name);
-  const main = answers.find((answer) => findings.hasLine(answer));
+  const comparisons = row.answers.filter(({ one }) => one === program.name);
+  const main = comparisons.find((comparison) => findings.hasLine(comparison));
   return [
     {
       metric,
       unit: csvUnit,
-      ...(isSpeed(row.unit) && { clock: clockOf(row, subject).replace("processor", "cpu") }),
+      ...(isSpeed(row.unit) && { clock: clockOf(row, program).replace("processor", "cpu") }),
       ...(outcome.kind === "measured" && estimateOf(outcome.samples.slice(0, summary?.rounds))),
-      ...(main && answerRecord(findings, row, main)),
-      ...(subject.isUneven && {
-        note: unevenInWords(subject),
-        status: statusOf(findings, subject, UNEVEN),
+      ...(main && comparisonRecord(findings, row, main)),
+      ...(program.isUneven && {
+        note: unevenInWords(program),
+        status: statusOf(findings, program, UNEVEN),
       }),
     },
     ...[...beside, ...work]
@@ -120,17 +120,20 @@ function recordsOf(
           ? csvFigures[figure.what]
           : { metric: `${metric}-${slug(figure.what)}` };
         if (style === undefined) return [];
-        const isUneven = figure.what === MEDIAN_LATENCY && hasUnevenMedian(subject);
+        const isUneven = figure.what === MEDIAN_LATENCY && hasUnevenMedian(program);
         const record = figureRecord(figure, style, summary?.rounds);
-        return [isUneven ? { ...record, status: statusOf(findings, subject, UNEVEN) } : record];
+        return [isUneven ? { ...record, status: statusOf(findings, program, UNEVEN) } : record];
       }),
     ...(outcome.kind === "measured" && outcome.floor
       ? [{ metric: `${metric}-floor`, unit: csvUnit, clock: "wall", ...estimateOf(outcome.floor) }]
       : []),
-    ...answers
-      .filter((answer) => answer !== main)
-      .map((answer) => ({ metric: `${metric}-ratio`, ...answerRecord(findings, row, answer) })),
-    ...(subject.profile?.functions ?? []).map(({ name, share }) => ({
+    ...comparisons
+      .filter((comparison) => comparison !== main)
+      .map((comparison) => ({
+        metric: `${metric}-ratio`,
+        ...comparisonRecord(findings, row, comparison),
+      })),
+    ...(program.profile?.functions ?? []).map(({ name, share }) => ({
       metric: `${metric}-self-time`,
       function: name,
       value: share,
@@ -145,25 +148,25 @@ function recordsOf(
  */
 function statusOf(
   { presentation, results }: Findings,
-  subject: SubjectResult,
+  program: ProgramResult,
   ofRecord?: Caveat,
 ): string {
-  const { kind } = subject.outcome;
+  const { kind } = program.outcome;
   if (kind !== "measured") return kind === "cannot" ? "not applicable" : kind;
-  const caveat = caveatsOf(presentation, subject).find((each) => each !== UNEVEN);
+  const caveat = caveatsOf(presentation, program).find((each) => each !== UNEVEN);
   if (caveat && !caveat.isOfProgram) return caveat.status;
   return results.effort === "quick" ? "quick" : ((ofRecord ?? caveat)?.status ?? kind);
 }
 
-function answerRecord(findings: Findings, row: RowResult, answer: Answer): CsvRecord {
-  const ratio = answer.ratio && shownRatio(row, answer.ratio);
+function comparisonRecord(findings: Findings, row: RowResult, comparison: Comparison): CsvRecord {
+  const ratio = comparison.ratio && shownRatio(row, comparison.ratio);
   return {
-    baseline: findings.nameOf(subjectsOf(row, answer)[1]),
+    baseline: findings.nameOf(programsOf(row, comparison)[1]),
     ratio: ratio?.mean,
     ratio_low: ratio?.low,
     ratio_high: ratio?.high,
-    verdict: verdictText(row, answer),
-    ...(answer.verdict === "different work" && { note: answer.words }),
+    verdict: verdictText(row, comparison),
+    ...(comparison.verdict === "different work" && { note: comparison.words }),
   };
 }
 

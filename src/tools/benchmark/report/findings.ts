@@ -1,7 +1,7 @@
 /** The results of one suite, grouped by metric and explained, for the terminal, the exports and the HTML page. */
 
 import { type Parameter, settingsOf, settingText, sweptIn } from "../parameters.ts";
-import type { Answer, ResultSet, RowResult, SubjectResult, SuiteResult } from "../results.ts";
+import type { Comparison, ProgramResult, ResultSet, RowResult, SuiteResult } from "../results.ts";
 import { baselineName, type Pair, type RowPlan, type Setting, type SideBySide } from "../row.ts";
 import { NOISE } from "../statistics.ts";
 import { coresInWords } from "./cores.ts";
@@ -34,7 +34,7 @@ export class Findings {
     this.results = results;
     this.suite = suite;
     this.presentation = presentation;
-    this.rows = suite.rows.map((row) => withSoundAnswers(presentation, row));
+    this.rows = suite.rows.map((row) => withSoundComparisons(presentation, row));
     this.swept = sweptIn(settingsOf(this.rows), presentation.parameters ?? []);
     this.metrics = [...new Set(this.rows.map(metricOf))]
       .flatMap((name) => withMeanIfUneven(this.#metric(name)))
@@ -70,7 +70,9 @@ export class Findings {
   }
 
   get hasFigures(): boolean {
-    return this.rows.some(({ subjects }) => subjects.some(({ summary }) => summary !== undefined));
+    return this.rows.some(({ subjects: programs }) =>
+      programs.some(({ summary }) => summary !== undefined),
+    );
   }
 
   /** False if the suite's own tables and charts are the whole report. */
@@ -97,10 +99,10 @@ export class Findings {
       return "A quick run only checks correctness. Do not quote its figures.";
     const [one, other] = this.sideBySide?.sides ?? ["a program", "the other"];
     const compared = this.hasUsualReport
-      ? this.rows.filter(({ answers }) => answers.length > 0)
+      ? this.rows.filter(({ answers: comparisons }) => comparisons.length > 0)
       : [];
-    const answers = compared.flatMap((row) => row.answers);
-    const rule = answers.some(({ baseline }) => baseline)
+    const comparisons = compared.flatMap((row) => row.answers);
+    const rule = comparisons.some(({ baseline }) => baseline)
       ? `99% confidence interval; a change counts only if all of it is more than ${Math.round(100 * (NOISE - 1))}% from 1`
       : "95% confidence interval; there is a winner only if it excludes 1";
     return [
@@ -108,8 +110,8 @@ export class Findings {
         `The ratio is the speed of ${one} relative to ${other}: above 1x is faster.`,
       compared.some(({ unit }) => !isSpeed(unit)) &&
         `A size ratio is that of ${one} to ${other}: above 1x is larger.`,
-      answers.length > 0 && `In parentheses is its ${rule}.`,
-      answers.some(({ verdict, isWithinFloor }) => verdict === "noisy" && !isWithinFloor) &&
+      comparisons.length > 0 && `In parentheses is its ${rule}.`,
+      comparisons.some(({ verdict, isWithinFloor }) => verdict === "noisy" && !isWithinFloor) &&
         '"Undecided" needs more --rounds or a quieter machine.',
       ...this.metrics.map(({ legend, rows }) => legend?.(rows[0] as RowResult)),
     ]
@@ -120,7 +122,9 @@ export class Findings {
   /** The caveats about whole programs, which a chart must state too. */
   get programNotes(): readonly string[] {
     const notes = this.rows
-      .flatMap(({ subjects }) => subjects.flatMap((each) => caveatsOf(this.presentation, each)))
+      .flatMap(({ subjects: programs }) =>
+        programs.flatMap((each) => caveatsOf(this.presentation, each)),
+      )
       .flatMap(({ isOfProgram, note }) => (isOfProgram ? `${note}.` : []));
     return [...new Set(notes)];
   }
@@ -134,31 +138,32 @@ export class Findings {
         const where = [row.answers.length > 0 ? label : title, settingText(row.parameters, axes)]
           .filter(Boolean)
           .join(", ");
-        const reasons = row.subjects.flatMap((subject) => {
+        const reasons = row.subjects.flatMap((program) => {
           // The table marks a figure without a ratio, so one note below explains them all.
-          if (subject.outcome.kind !== "cannot")
-            return caveatsOf(this.presentation, subject).map((caveat) =>
+          if (program.outcome.kind !== "cannot")
+            return caveatsOf(this.presentation, program).map((caveat) =>
               caveat === UNEVEN
-                ? `${this.nameOf(subject)} ${unevenInWords(subject)}`
+                ? `${this.nameOf(program)} ${unevenInWords(program)}`
                 : !caveat.hasNoRatio && !caveat.isOfProgram && caveat.note,
             );
-          return `${this.sideBySide ? "" : `${subject.title}: `}${subject.outcome.reason}`;
+          return `${this.sideBySide ? "" : `${program.title}: `}${program.outcome.reason}`;
         });
-        const answers = row.answers.filter((answer) =>
-          this.hasLine(answer) ? answer.verdict === "different work" : index === 0,
+        const comparisons = row.answers.filter((comparison) =>
+          this.hasLine(comparison) ? comparison.verdict === "different work" : index === 0,
         );
         return [
           ...[...reasons, !this.sideBySide && row.note?.replace(/\.$/, "")]
             .filter(Boolean)
             .map((reason) => `${where}: ${reason}.`),
-          ...answers.map(
-            (answer) => `${where}, ${this.nameOf(subjectsOf(row, answer)[0])}: ${answer.words}.`,
+          ...comparisons.map(
+            (comparison) =>
+              `${where}, ${this.nameOf(programsOf(row, comparison)[0])}: ${comparison.words}.`,
           ),
         ];
       }),
     );
-    const caveats = this.rows.flatMap(({ subjects }) =>
-      subjects.flatMap((subject) => caveatsOf(this.presentation, subject)),
+    const caveats = this.rows.flatMap(({ subjects: programs }) =>
+      programs.flatMap((program) => caveatsOf(this.presentation, program)),
     );
     return [
       ...new Set([
@@ -176,16 +181,17 @@ export class Findings {
   }
 
   /** The name of a program in tables, charts and the CSV file. */
-  nameOf(subject: Pick<SubjectResult, "title"> = { title: "" }): string {
+  nameOf(program: Pick<ProgramResult, "title"> = { title: "" }): string {
     // A heading of the table may be the name of a file, whose commas must not cut it short.
-    const isWhole = this.sideBySide?.sides.includes(subject.title) ?? true;
-    return isWhole ? subject.title : shortTitle(subject);
+    const isWhole = this.sideBySide?.sides.includes(program.title) ?? true;
+    return isWhole ? program.title : shortTitle(program);
   }
 }
 
 function withMeanIfUneven(median: Metric): readonly Metric[] {
   const { name, title, axes, rows } = median;
-  if (!rows.some(({ subjects }) => subjects.some(({ isUneven }) => isUneven))) return [median];
+  if (!rows.some(({ subjects: programs }) => programs.some(({ isUneven }) => isUneven)))
+    return [median];
   const own = title.replace(/^((median|commit) )?latency/i, "Mean latency");
   const mean: Metric = {
     name: `${name}-mean`,
@@ -200,19 +206,19 @@ function withMeanIfUneven(median: Metric): readonly Metric[] {
   return [median, mean];
 }
 
-export function caveatsOf({ caveatOf }: Presentation, subject: SubjectResult): readonly Caveat[] {
-  return [caveatOf?.(subject) ?? [], subject.isUneven ? UNEVEN : []].flat();
+export function caveatsOf({ caveatOf }: Presentation, program: ProgramResult): readonly Caveat[] {
+  return [caveatOf?.(program) ?? [], program.isUneven ? UNEVEN : []].flat();
 }
 
 /**
- * Drops the answers that would mislead: those of a metric that has no winner, and those with a caveat that forbids a
- * ratio. A run saved by an older release may contain such answers too.
+ * Drops the comparisons that would mislead: those of a metric that has no winner, and those with a caveat that forbids a
+ * ratio. A run saved by an older release may contain such comparisons too.
  */
-export function withSoundAnswers(presentation: Presentation, measured: RowResult): RowResult {
+export function withSoundComparisons(presentation: Presentation, measured: RowResult): RowResult {
   const row = withUnevenMarked(measured);
-  const isSound = (answer: Answer): boolean =>
-    (answer.baseline !== undefined || !presentation.metrics?.[metricOf(row)]?.hasNoWinner) &&
-    reasonForNoRatio(presentation, row, answer) === undefined;
+  const isSound = (comparison: Comparison): boolean =>
+    (comparison.baseline !== undefined || !presentation.metrics?.[metricOf(row)]?.hasNoWinner) &&
+    reasonForNoRatio(presentation, row, comparison) === undefined;
   return { ...row, answers: row.answers.filter(isSound) };
 }
 
@@ -222,8 +228,8 @@ export function reasonForNoRatio(
   row: RowResult,
   pair: Pair,
 ): Caveat | undefined {
-  return subjectsOf(row, pair)
-    .flatMap((subject) => (subject ? caveatsOf(presentation, subject) : []))
+  return programsOf(row, pair)
+    .flatMap((program) => (program ? caveatsOf(presentation, program) : []))
     .find(({ hasNoRatio }) => hasNoRatio);
 }
 
@@ -231,13 +237,13 @@ export function reasonForNoRatio(
 function beforeAndAfter(rows: readonly RowResult[]): SideBySide | undefined {
   const all = rows.flatMap((row) => row.subjects);
   // Only a baseline that has a figure knows the name of its file.
-  const subjects = new Map(
+  const programs = new Map(
     [...all, ...all.filter(({ summary }) => summary)].map((each) => [each.name, each]),
   );
   let version: string | undefined;
-  const matches = [...subjects].flatMap(([one, subject]) => {
-    const [other, name] = [baselineName(one), shortTitle(subject)];
-    const [, earlier, own] = /^(.*) \((.*)\)$/s.exec(subjects.get(other)?.title ?? "") ?? [];
+  const matches = [...programs].flatMap(([one, program]) => {
+    const [other, name] = [baselineName(one), shortTitle(program)];
+    const [, earlier, own] = /^(.*) \((.*)\)$/s.exec(programs.get(other)?.title ?? "") ?? [];
     version ??= own;
     if (earlier === undefined) return [];
     return { label: earlier === name ? name : `${name} against ${earlier}`, pair: { one, other } };
@@ -256,7 +262,7 @@ export function metricOf({ metric, name }: Pick<RowPlan, "metric" | "name">): st
 /** For example "faster", "larger" or "undecided". */
 export function verdictText(
   { unit, better }: RowResult,
-  { verdict, isWithinFloor }: Answer,
+  { verdict, isWithinFloor }: Comparison,
 ): string {
   if (isWithinFloor) return NO_WINNER.floor;
   const sizes =
@@ -270,20 +276,20 @@ export function verdictText(
   }[verdict];
 }
 
-export function subjectsOf(
-  { subjects }: RowResult,
+export function programsOf(
+  { subjects: programs }: RowResult,
   { one, other }: Pair,
-): readonly (SubjectResult | undefined)[] {
-  return [one, other].map((name) => subjects.find((subject) => subject.name === name));
+): readonly (ProgramResult | undefined)[] {
+  return [one, other].map((name) => programs.find((program) => program.name === name));
 }
 
-/** Returns the samples of one of a subject's additional figures. */
+/** Returns the samples of one of a program's additional figures. */
 export function samplesBeside(
-  subject: SubjectResult | undefined,
+  program: ProgramResult | undefined,
   name: string,
 ): readonly number[] | undefined {
-  if (subject?.outcome.kind !== "measured") return undefined;
-  return subject.outcome.beside?.find(({ what }) => what === name)?.samples;
+  if (program?.outcome.kind !== "measured") return undefined;
+  return program.outcome.beside?.find(({ what }) => what === name)?.samples;
 }
 
 /** Describes what all settings have in common. */

@@ -24,13 +24,13 @@ export function machineNotices({ canPin }: Machine, rows: readonly Row[]): reado
     ),
   );
   const sign = sharingInWords(measured) ?? driftInWords(steady);
-  const busy = `The machine was busy during the run: ${sign}. A quiet machine answers more questions.`;
+  const busy = `The machine was busy during the run: ${sign}. A quiet machine decides more comparisons.`;
   return [...(canPin ? [] : [NOT_PINNED]), ...(sign === null ? [] : [busy])];
 }
 
 function measuredIn(rows: readonly Row[]): readonly Measured[] {
-  return rows.flatMap(({ subjects }) =>
-    subjects.flatMap(({ outcome }) => (outcome.kind === "measured" ? outcome : [])),
+  return rows.flatMap(({ subjects: programs }) =>
+    programs.flatMap(({ outcome }) => (outcome.kind === "measured" ? outcome : [])),
   );
 }
 

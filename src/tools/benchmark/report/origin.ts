@@ -13,8 +13,8 @@ export function originOf({ results, metrics }: Findings): readonly string[] {
   const { command, baseline, startedAt, machine, versions } = results;
   const rounds = byMetric(metrics, ({ rows }) =>
     rangeText(
-      rows.flatMap(({ subjects }) =>
-        subjects.flatMap(({ outcome }) =>
+      rows.flatMap(({ subjects: programs }) =>
+        programs.flatMap(({ outcome }) =>
           outcome.kind === "measured" ? outcome.samples.length : [],
         ),
       ),
@@ -71,8 +71,8 @@ export function derivedSettings({ rows, metrics }: Findings): readonly string[] 
   });
 }
 
-function derivedIn({ subjects }: RowResult): readonly Figure[] {
-  return subjects.flatMap(({ outcome }) =>
+function derivedIn({ subjects: programs }: RowResult): readonly Figure[] {
+  return programs.flatMap(({ outcome }) =>
     outcome.kind === "measured" ? (outcome.derived ?? []) : [],
   );
 }

@@ -5,8 +5,8 @@
 
 import type { PALETTE } from "../../palette.ts";
 import type { Parameter } from "../parameters.ts";
-import type { RowResult, SubjectResult } from "../results.ts";
-import type { Row, Setting, SideBySide, SubjectPlan, Unit } from "../row.ts";
+import type { ProgramResult, RowResult } from "../results.ts";
+import type { ProgramPlan, Row, Setting, SideBySide, Unit } from "../row.ts";
 import type { Table } from "./table.ts";
 
 export interface Presentation {
@@ -19,16 +19,16 @@ export interface Presentation {
    * a sweep.
    */
   readonly parameters?: readonly Parameter[];
-  /** Returns the line to print if a subject has failed. */
-  readonly adviceOn?: (subject: SubjectPlan) => string | undefined;
+  /** Returns the line to print if a program has failed. */
+  readonly adviceOn?: (program: ProgramPlan) => string | undefined;
   /** Describes what all settings have in common. Default: `setting`, and the parameters with one value. */
   readonly conditions?: (settings: readonly Setting[]) => readonly string[];
   readonly metrics?: Readonly<Record<string, MetricStyle>>;
   /** The first CSV columns, with their values where no parameter supplies one. Default: those of the parameters. */
   readonly leadingColumns?: Setting;
-  readonly caveatOf?: (subject: SubjectResult) => Caveat | undefined;
+  readonly caveatOf?: (program: ProgramResult) => Caveat | undefined;
   /** Returns the cores that `measure` gives a program. Default: all if it `hasManyCores` or a disk, and otherwise one. */
-  readonly coresOf?: (row: Row, subject: SubjectPlan) => number | "all" | undefined;
+  readonly coresOf?: (row: Row, program: ProgramPlan) => number | "all" | undefined;
   /** Further tables and charts. They may depend only on the rows, since a saved run is exported without measuring. */
   readonly tables?: (rows: readonly RowResult[]) => readonly Table[];
   readonly charts?: (rows: readonly RowResult[]) => readonly LineChart[];
@@ -94,8 +94,8 @@ export interface ChartAxis {
 
 export interface Series {
   readonly label: string;
-  /** A subject has the same colour in all charts. Series of one colour differ in their dashes. */
-  readonly colour: keyof typeof PALETTE | SubjectPlan;
+  /** A program has the same colour in all charts. Series of one colour differ in their dashes. */
+  readonly colour: keyof typeof PALETTE | ProgramPlan;
   /** In drawing order. `low` and `high` are the ends of an error bar, and a `note` gets a ring and a legend entry. */
   readonly points: readonly {
     readonly x: number | string;

@@ -5,8 +5,8 @@
  */
 
 import { settingText } from "../parameters.ts";
-import type { Answer, RowResult, SubjectResult } from "../results.ts";
-import { type Findings, type Metric, subjectsOf } from "./findings.ts";
+import type { Comparison, ProgramResult, RowResult } from "../results.ts";
+import { type Findings, type Metric, programsOf } from "./findings.ts";
 import { figureOf, isSpeed, shortTitle, shownRatio, times } from "./words.ts";
 
 /** The most comparisons in the sentence. It refers to the table for the rest. */
@@ -24,22 +24,22 @@ export function resultInWords(findings: Findings): string {
 }
 
 function comparisonsInWords(findings: Findings, { label, rows }: Metric): string {
-  const pairs = new Map<string, { one: string; other: string; answers: Answer[] }>();
+  const pairs = new Map<string, { one: string; other: string; answers: Comparison[] }>();
   for (const row of rows)
-    for (const answer of row.answers.filter((each) => each.ratio && findings.hasLine(each))) {
-      const [one = "", other = ""] = subjectsOf(row, answer).map((each) =>
+    for (const comparison of row.answers.filter((each) => each.ratio && findings.hasLine(each))) {
+      const [one = "", other = ""] = programsOf(row, comparison).map((each) =>
         nameIn(findings, row, each),
       );
       const key = JSON.stringify([one, other]);
-      pairs.set(key, { one, other, answers: [...(pairs.get(key)?.answers ?? []), answer] });
+      pairs.set(key, { one, other, answers: [...(pairs.get(key)?.answers ?? []), comparison] });
     }
   if (pairs.size === 0) return "";
   const clauses = [...pairs.values()]
     .slice(0, MAX_PAIRS)
-    .map(({ one, other, answers }) =>
+    .map(({ one, other, answers: comparisons }) =>
       rows.length === 1
-        ? verdictInWords(rows[0] as RowResult, one, other, answers[0] as Answer)
-        : tallyInWords(rows, one, other, answers),
+        ? verdictInWords(rows[0] as RowResult, one, other, comparisons[0] as Comparison)
+        : tallyInWords(rows, one, other, comparisons),
     );
   const rest = pairs.size - clauses.length;
   if (rest > 0) clauses.push(`the table has ${rest} more comparison${rest === 1 ? "" : "s"}`);
@@ -48,11 +48,11 @@ function comparisonsInWords(findings: Findings, { label, rows }: Metric): string
 }
 
 /** The comma of a title such as "etcd's raft, one core" would split the sentence, so the title is cut short or quoted. */
-function nameIn(findings: Findings, row: RowResult, subject: SubjectResult | undefined): string {
-  const name = findings.nameOf(subject);
-  if (subject === undefined || !name.includes(",")) return name;
-  const namesakes = row.subjects.filter((each) => shortTitle(each) === shortTitle(subject));
-  return findings.sideBySide || namesakes.length > 1 ? `“${name}”` : shortTitle(subject);
+function nameIn(findings: Findings, row: RowResult, program: ProgramResult | undefined): string {
+  const name = findings.nameOf(program);
+  if (program === undefined || !name.includes(",")) return name;
+  const namesakes = row.subjects.filter((each) => shortTitle(each) === shortTitle(program));
+  return findings.sideBySide || namesakes.length > 1 ? `“${name}”` : shortTitle(program);
 }
 
 /** The verbs are in the past tense, which suits both "mine.go" and "goroutines". */
@@ -62,8 +62,13 @@ function wordsFor({ unit, better }: RowResult) {
   return { verb: "came out", better: first, worse: second, quantity: "size" };
 }
 
-function verdictInWords(row: RowResult, one: string, other: string, answer: Answer): string {
-  const { verdict, ratio } = answer;
+function verdictInWords(
+  row: RowResult,
+  one: string,
+  other: string,
+  comparison: Comparison,
+): string {
+  const { verdict, ratio } = comparison;
   if (verdict === "same") return `there was no difference between ${one} and ${other}`;
   if (ratio === undefined || (verdict !== "better" && verdict !== "worse"))
     return `the run does not decide between ${one} and ${other}`;
@@ -76,13 +81,13 @@ function tallyInWords(
   rows: readonly RowResult[],
   one: string,
   other: string,
-  answers: readonly Answer[],
+  comparisons: readonly Comparison[],
 ): string {
   const words = wordsFor(rows[0] as RowResult);
   const [first, second] = (["better", "worse"] as const)
     .map((kind) => ({
       word: words[kind],
-      count: answers.filter(({ verdict }) => verdict === kind).length,
+      count: comparisons.filter(({ verdict }) => verdict === kind).length,
     }))
     .filter(({ count }) => count > 0)
     .sort((a, b) => b.count - a.count);
@@ -101,17 +106,17 @@ function tallyInWords(
  * is used.
  */
 function figuresInWords(findings: Findings, { label, axes, rows }: Metric): string {
-  const all = rows.flatMap((row) => row.subjects.map((subject) => ({ row, subject })));
-  if (all.some(({ subject }) => subject.isUneven)) return "";
+  const all = rows.flatMap((row) => row.subjects.map((program) => ({ row, program })));
+  if (all.some(({ program }) => program.isUneven)) return "";
   const measured = all
-    .filter(({ subject }) => subject.summary)
-    .sort((a, b) => Number(a.subject.summary?.mean) - Number(b.subject.summary?.mean));
-  const figures = measured.map(({ row, subject }) => figureOf(row, subject));
+    .filter(({ program }) => program.summary)
+    .sort((a, b) => Number(a.program.summary?.mean) - Number(b.program.summary?.mean));
+  const figures = measured.map(({ row, program }) => figureOf(row, program));
   // Figures from different settings do not compare programs, and names beside them would suggest that they do.
   const hasOneSetting = new Set(measured.map(({ row }) => row)).size === 1;
-  const texts = measured.map(({ row, subject }, i) => {
+  const texts = measured.map(({ row, program }, i) => {
     const where = [
-      hasOneSetting && findings.nameOf(subject),
+      hasOneSetting && findings.nameOf(program),
       settingText(row.parameters, axes),
     ].filter(Boolean);
     return where.length === 0 ? figures[i] : `${figures[i]} (${where.join(", ")})`;

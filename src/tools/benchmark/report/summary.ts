@@ -1,6 +1,6 @@
-/** The end of a run in the terminal: what was answered, what failed and what is missing. */
+/** The end of a run in the terminal: what was decided, what failed and what is missing. */
 
-import type { Answer, ResultSet, RowResult, SuiteResult } from "../results.ts";
+import type { Comparison, ResultSet, RowResult, SuiteResult } from "../results.ts";
 import { printable } from "./escape.ts";
 
 type RowName = (suite: SuiteResult, row: RowResult) => string;
@@ -15,9 +15,9 @@ export function renderWarnings(
   );
 }
 
-/** Returns the sentences of the summary: the answer first. */
+/** Returns the sentences of the summary: the findings first. */
 export function renderSummary(results: ResultSet): readonly string[] {
-  const tally = results.effort === "quick" ? renderRight(results) : renderAnswered(results);
+  const tally = results.effort === "quick" ? renderRight(results) : renderDecided(results);
   return [...results.headlines, tally].filter(Boolean);
 }
 
@@ -26,7 +26,9 @@ function renderUnreached({ ended, suites }: ResultSet, nameOf: RowName): string 
   if (ended === "complete") return "";
   const rows = suites.flatMap((suite) =>
     suite.rows
-      .filter(({ subjects }) => subjects.some(({ outcome }) => outcome.kind === "not reached"))
+      .filter(({ subjects: programs }) =>
+        programs.some(({ outcome }) => outcome.kind === "not reached"),
+      )
       .map((row) => ({ isSwept: row.name.includes("@"), name: nameOf(suite, row) })),
   );
   const swept = rows.filter(({ isSwept }) => isSwept).length;
@@ -35,12 +37,12 @@ function renderUnreached({ ended, suites }: ResultSet, nameOf: RowName): string 
   return names.length === 0 ? "Ended early." : `Ended early. Not measured: ${names.join(", ")}.`;
 }
 
-/** The number of decided questions, and the reasons for the others. */
-export function renderAnswered({ suites }: ResultSet): string {
-  const answers = suites.flatMap(({ rows }) => rows.flatMap((row) => row.answers));
-  if (answers.length === 0) return "";
-  const count = (verdict: Answer["verdict"]) =>
-    answers.filter((answer) => answer.verdict === verdict).length;
+/** The number of decided comparisons, and the reasons for the others. */
+export function renderDecided({ suites }: ResultSet): string {
+  const comparisons = suites.flatMap(({ rows }) => rows.flatMap((row) => row.answers));
+  if (comparisons.length === 0) return "";
+  const count = (verdict: Comparison["verdict"]) =>
+    comparisons.filter((comparison) => comparison.verdict === verdict).length;
   const [noisy, different] = [count("noisy"), count("different work")];
   const lacking = [
     ...(noisy === 0 ? [] : [`${noisy} undecided (add --rounds; --full takes hours)`]),
@@ -48,18 +50,18 @@ export function renderAnswered({ suites }: ResultSet): string {
       ? []
       : [`${different} not compared, because the programs did different work`]),
   ];
-  const answered = answers.length - noisy - different;
-  const of = `${answered} of ${answers.length} questions answered`;
+  const decided = comparisons.length - noisy - different;
+  const of = `${decided} of ${comparisons.length} comparisons decided`;
   return `${[of, ...lacking].join("; ")}.`;
 }
 
 /** One line for each failure. A failed build fails many measurements, so a reason of several lines is printed once. */
 export function renderFailures({ suites }: ResultSet): string[] {
   const failures = suites.flatMap(({ rows }) =>
-    rows.flatMap(({ title, subjects }) =>
-      subjects.flatMap(({ title: subject, outcome }) =>
+    rows.flatMap(({ title, subjects: programs }) =>
+      programs.flatMap(({ title: program, outcome }) =>
         outcome.kind === "failed"
-          ? { what: printable(`${title}, ${subject}`), reason: outcome.reason }
+          ? { what: printable(`${title}, ${program}`), reason: outcome.reason }
           : [],
       ),
     ),
@@ -81,7 +83,7 @@ export function renderRight({ suites }: ResultSet): string {
   const kinds = suites.flatMap(({ rows }) =>
     rows
       .filter(({ metric }) => !metric?.startsWith("throughput-"))
-      .flatMap(({ subjects }) => subjects.map(({ outcome }) => outcome.kind)),
+      .flatMap(({ subjects: programs }) => programs.map(({ outcome }) => outcome.kind)),
   );
   const count = (kind: string) => kinds.filter((each) => each === kind).length;
   const [right, failed] = [count("measured"), count("failed")];
@@ -93,7 +95,7 @@ export function renderRight({ suites }: ResultSet): string {
 /** Programs that are not installed, with the command to install them; empty if there are none. */
 export function renderMissing({ suites }: ResultSet): string {
   const outcomes = suites
-    .flatMap(({ rows }) => rows.flatMap(({ subjects }) => subjects))
+    .flatMap(({ rows }) => rows.flatMap(({ subjects: programs }) => programs))
     .flatMap(({ outcome }) => (outcome.kind === "not installed" ? [outcome] : []));
   if (outcomes.length === 0) return "";
   const distinct = (names: readonly string[]) => [...new Set(names)];

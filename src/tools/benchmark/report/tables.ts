@@ -1,17 +1,17 @@
 /** The tables of a suite's results. Invariant: an undecided ratio is shown only as its interval. */
 
 import { type Parameter, settingText, valueIn } from "../parameters.ts";
-import type { Answer, RowResult, SubjectResult } from "../results.ts";
+import type { Comparison, ProgramResult, RowResult } from "../results.ts";
 import type { Pair, Setting, SideBySide } from "../row.ts";
 import { sum } from "../statistics.ts";
 import { BYTES, LEADER_CHANGES, MESSAGES } from "../work.ts";
-import { floorOf } from "./answers.ts";
+import { floorOf } from "./comparisons.ts";
 import {
   type Findings,
   type Metric,
+  programsOf,
   reasonForNoRatio,
   samplesBeside,
-  subjectsOf,
   verdictText,
 } from "./findings.ts";
 import type { Cell, Table } from "./table.ts";
@@ -55,20 +55,20 @@ function settingCells({ swept }: Findings, { axes }: Metric, row: RowResult): re
   return swept.map((each) => (axes.includes(each) ? cellOf(row.parameters, each) : ""));
 }
 
-function figureCell(row: RowResult, subject: SubjectResult | undefined): string {
-  if (subject?.summary !== undefined) return figureOf(row, subject);
-  return subject?.outcome.kind === "failed" ? "FAILED" : "n/a";
+function figureCell(row: RowResult, program: ProgramResult | undefined): string {
+  if (program?.summary !== undefined) return figureOf(row, program);
+  return program?.outcome.kind === "failed" ? "FAILED" : "n/a";
 }
 
-function answerCells(
+function comparisonCells(
   row: RowResult,
-  answer: Answer,
+  comparison: Comparison,
   verdicts: readonly string[] = [],
 ): readonly string[] {
-  const { ratio, verdict } = answer;
+  const { ratio, verdict } = comparison;
   return [
     ratio === undefined ? "" : ratioText(shownRatio(row, ratio), verdict === "noisy"),
-    verdicts[["better", "worse"].indexOf(verdict)] ?? verdictText(row, answer),
+    verdicts[["better", "worse"].indexOf(verdict)] ?? verdictText(row, comparison),
   ];
 }
 
@@ -78,22 +78,26 @@ function ratioHead({ rows }: Findings): readonly string[] {
 
 /** One line for each program, or for each of its comparisons. */
 function listTable(findings: Findings): Table {
-  const ours = (subject: SubjectResult | undefined): string =>
-    findings.nameOf(subject).replace(/^goroutine-kit, /, "our ");
+  const ours = (program: ProgramResult | undefined): string =>
+    findings.nameOf(program).replace(/^goroutine-kit, /, "our ");
   const rows = findings.metrics.flatMap((metric) =>
     metric.rows.flatMap((row) =>
-      row.subjects.flatMap((subject) => {
+      row.subjects.flatMap((program) => {
         const own = [
           metric.label,
           ...settingCells(findings, metric, row),
-          ours(subject),
-          figureCell(row, subject),
+          ours(program),
+          figureCell(row, program),
         ];
         const lines = row.answers
-          .filter(({ one }) => one === subject.name)
-          .map((answer) => [...own, ours(subjectsOf(row, answer)[1]), ...answerCells(row, answer)]);
-        if (subject.isUneven) return [[...own, "", "", UNEVEN.status]];
-        return lines.length > 0 || subject.outcome.kind === "not reached" ? lines : [own];
+          .filter(({ one }) => one === program.name)
+          .map((comparison) => [
+            ...own,
+            ours(programsOf(row, comparison)[1]),
+            ...comparisonCells(row, comparison),
+          ]);
+        if (program.isUneven) return [[...own, "", "", UNEVEN.status]];
+        return lines.length > 0 || program.outcome.kind === "not reached" ? lines : [own];
       }),
     ),
   );
@@ -113,7 +117,7 @@ function pairedTable(findings: Findings, { sides, verdicts, matches }: SideBySid
       metric.rows.flatMap((row) => {
         const match = matches.find(
           (each) =>
-            each.label === label && subjectsOf(row, each.pair).some((subject) => subject?.summary),
+            each.label === label && programsOf(row, each.pair).some((program) => program?.summary),
         );
         const cells = match && cellsOf(row, match.pair);
         return cells
@@ -130,12 +134,14 @@ function pairedTable(findings: Findings, { sides, verdicts, matches }: SideBySid
     );
   const figures = (row: RowResult, pair: Pair): readonly string[] => {
     const caveat = reasonForNoRatio(findings.presentation, row, pair);
-    const answer = row.answers.find(({ one, other }) => one === pair.one && other === pair.other);
-    const floor = floorOf(subjectsOf(row, pair));
+    const comparison = row.answers.find(
+      ({ one, other }) => one === pair.one && other === pair.other,
+    );
+    const floor = floorOf(programsOf(row, pair));
     return [
-      ...subjectsOf(row, pair).map((subject) => figureCell(row, subject)),
+      ...programsOf(row, pair).map((program) => figureCell(row, program)),
       floor > 0 ? amount(floor, row.unit, 2) : "",
-      ...(answer ? answerCells(row, answer, verdicts) : ["", caveat?.status ?? ""]),
+      ...(comparison ? comparisonCells(row, comparison, verdicts) : ["", caveat?.status ?? ""]),
     ];
   };
   const changes = capitalized(LEADER_CHANGES);
@@ -162,7 +168,7 @@ function pairedTable(findings: Findings, { sides, verdicts, matches }: SideBySid
 }
 
 function leaderChanges(row: RowResult, pair: Pair): readonly string[] | undefined {
-  const counts = subjectsOf(row, pair).map((subject) => samplesBeside(subject, LEADER_CHANGES));
+  const counts = programsOf(row, pair).map((program) => samplesBeside(program, LEADER_CHANGES));
   const isNotable = counts.some(
     (samples) => samples && (row.parameters?.["loss"] || sum(samples) > 0),
   );
@@ -182,28 +188,28 @@ function profileTables({ metrics }: Findings): readonly Table[] {
   );
 }
 
-function profileTable(where: string, subjects: readonly SubjectResult[]): Table {
-  const all = subjects
+function profileTable(where: string, programs: readonly ProgramResult[]): Table {
+  const all = programs
     .flatMap(({ profile }) => profile?.functions ?? [])
     .sort((a, b) => b.share - a.share);
-  const shareCell = ({ profile }: SubjectResult, name: string): string => {
+  const shareCell = ({ profile }: ProgramResult, name: string): string => {
     const share = profile?.functions.find((each) => each.name === name)?.share;
     return share === undefined ? "-" : `${Math.round(100 * share) || "<1"}%`;
   };
-  const workCell = ({ outcome }: SubjectResult, what: string): string => {
+  const workCell = ({ outcome }: ProgramResult, what: string): string => {
     const figure = outcome.kind === "measured" && outcome.work.find((each) => each.what === what);
     return figure ? estimateOf(figure.samples, figure.unit) : "";
   };
   const work = Object.entries({ "Messages per commit": MESSAGES, "Bytes per commit": BYTES }).map(
-    ([label, what]) => [label, ...subjects.map((subject) => workCell(subject, what))],
+    ([label, what]) => [label, ...programs.map((program) => workCell(program, what))],
   );
   return {
     title: `${where}: hottest functions, by self time`,
-    head: ["", ...subjects.map((subject) => shortTitle(subject).replace(/^TypeScript /, ""))],
+    head: ["", ...programs.map((program) => shortTitle(program).replace(/^TypeScript /, ""))],
     rows: [
       ...[...new Set(all.map(({ name }) => name))].map((name) => [
         name,
-        ...subjects.map((subject) => shareCell(subject, name)),
+        ...programs.map((program) => shareCell(program, name)),
       ]),
       ...work.filter(([, first]) => first !== ""),
     ],

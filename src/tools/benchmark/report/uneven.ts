@@ -8,11 +8,11 @@
  * Invariant: the result depends only on the saved figures, so it is the same for a run of an earlier release.
  */
 
-import type { Answer, RowResult, SubjectResult } from "../results.ts";
+import type { Comparison, ProgramResult, RowResult } from "../results.ts";
 import type { Figure, Measured } from "../row.ts";
 import { typical } from "../statistics.ts";
 import { IN_FLIGHT } from "../work.ts";
-import { answeredRow, pairOf } from "./answers.ts";
+import { comparedRow, pairOf } from "./comparisons.ts";
 import type { Caveat } from "./presentation.ts";
 import { estimateOf } from "./words.ts";
 
@@ -28,40 +28,40 @@ const MAX_SKEW = 5;
  */
 const MAX_RELATIVE_SKEW = 1.5;
 
-/** Marks the subjects whose median misleads, if the row's figure is the median latency of a closed loop. */
+/** Marks the programs whose median misleads, if the row's figure is the median latency of a closed loop. */
 export function withUnevenMarked(saved: RowResult): RowResult {
   if (saved.unit !== "ms") return saved;
   const row = { ...saved, subjects: saved.subjects.map((each) => withMean(saved, each)) };
-  const flattered = row.answers.map((answer) => flatteredIn(row, answer));
-  const subjects = row.subjects.map((subject) =>
-    skewOf(subject) > MAX_SKEW || flattered.includes(subject)
-      ? { ...subject, isUneven: true as const }
-      : subject,
+  const flattered = row.answers.map((comparison) => flatteredIn(row, comparison));
+  const programs = row.subjects.map((program) =>
+    skewOf(program) > MAX_SKEW || flattered.includes(program)
+      ? { ...program, isUneven: true as const }
+      : program,
   );
-  return { ...row, subjects };
+  return { ...row, subjects: programs };
 }
 
-/** Returns the subject of a pair whose median makes it look better than its mean does, if that changes the verdict. */
-function flatteredIn(row: RowResult, answer: Answer): SubjectResult | undefined {
+/** Returns the program of a pair whose median makes it look better than its mean does, if that changes the verdict. */
+function flatteredIn(row: RowResult, comparison: Comparison): ProgramResult | undefined {
   const [even, skewed] = row.subjects
-    .filter(({ name }) => name === answer.one || name === answer.other)
+    .filter(({ name }) => name === comparison.one || name === comparison.other)
     .sort((a, b) => skewOf(a) - skewOf(b));
   if (!(even && skewed && skewOf(skewed) > MAX_RELATIVE_SKEW * skewOf(even))) return undefined;
-  if (answer.ratio === undefined || answer.verdict === "noisy") return undefined;
-  const [byMeans] = answeredRow(rowOfMeans(row), [pairOf(answer)]).answers;
-  return byMeans?.verdict === answer.verdict ? undefined : skewed;
+  if (comparison.ratio === undefined || comparison.verdict === "noisy") return undefined;
+  const [byMeans] = comparedRow(rowOfMeans(row), [pairOf(comparison)]).answers;
+  return byMeans?.verdict === comparison.verdict ? undefined : skewed;
 }
 
 /** Up to 0.8.0, a run saved no mean. With several clients, it follows from the median times the throughput. */
-function withMean({ parameters }: RowResult, subject: SubjectResult): SubjectResult {
-  const { outcome } = subject;
-  if (outcome.kind !== "measured" || besideOf(outcome, MEAN_LATENCY)) return subject;
+function withMean({ parameters }: RowResult, program: ProgramResult): ProgramResult {
+  const { outcome } = program;
+  if (outcome.kind !== "measured" || besideOf(outcome, MEAN_LATENCY)) return program;
   const clients = Number(parameters?.["clients"]);
   const inFlight = outcome.work?.find(({ what }) => what === IN_FLIGHT)?.samples ?? [];
   const samples = outcome.samples.map((ms, i) => (1_000 * ms * clients) / Number(inFlight[i]));
-  if (!samples.every(Number.isFinite)) return subject;
+  if (!samples.every(Number.isFinite)) return program;
   const mean: Figure = { what: MEAN_LATENCY, unit: "us", samples };
-  return { ...subject, outcome: { ...outcome, beside: [...(outcome.beside ?? []), mean] } };
+  return { ...program, outcome: { ...outcome, beside: [...(outcome.beside ?? []), mean] } };
 }
 
 function besideOf({ beside }: Measured, name: string): readonly number[] | undefined {
@@ -72,30 +72,30 @@ function besideOf({ beside }: Measured, name: string): readonly number[] | undef
  * Returns NaN without a mean. The median is an additional figure of a throughput, or else the row's own in
  * milliseconds.
  */
-function skewOf({ outcome }: SubjectResult): number {
+function skewOf({ outcome }: ProgramResult): number {
   const means = outcome.kind === "measured" && besideOf(outcome, MEAN_LATENCY);
   if (!means) return Number.NaN;
   const medians = besideOf(outcome, MEDIAN_LATENCY) ?? outcome.samples.map((ms) => 1_000 * ms);
   return typical(means) / typical(medians);
 }
 
-/** Reports whether a subject's median misleads, also if that is only an additional figure of its throughput. */
-export function hasUnevenMedian(subject: SubjectResult): boolean {
-  return subject.isUneven ?? skewOf(subject) > MAX_SKEW;
+/** Reports whether a program's median misleads, also if that is only an additional figure of its throughput. */
+export function hasUnevenMedian(program: ProgramResult): boolean {
+  return program.isUneven ?? skewOf(program) > MAX_SKEW;
 }
 
-/** Returns a row of median latencies with the means in their place, and without answers. */
+/** Returns a row of median latencies with the means in their place, and without comparisons. */
 export function rowOfMeans(row: RowResult): RowResult {
-  const subjects = row.subjects.map(({ summary: _summary, isUneven: _isUneven, ...subject }) => {
-    const { outcome } = subject;
-    if (outcome.kind !== "measured") return subject;
+  const programs = row.subjects.map(({ summary: _summary, isUneven: _isUneven, ...program }) => {
+    const { outcome } = program;
+    if (outcome.kind !== "measured") return program;
     const samples = besideOf(outcome, MEAN_LATENCY)?.map((us) => us / 1_000);
     return {
-      ...subject,
+      ...program,
       outcome: samples ? { ...outcome, samples, beside: [] } : ({ kind: "not reached" } as const),
     };
   });
-  return answeredRow({ ...row, subjects }, []);
+  return comparedRow({ ...row, subjects: programs }, []);
 }
 
 export const UNEVEN: Caveat = {
@@ -105,7 +105,7 @@ export const UNEVEN: Caveat = {
 };
 
 /** For example "served commands unevenly, with a median of 3.6 µs but a mean of 145 µs". */
-export function unevenInWords({ outcome }: SubjectResult): string {
+export function unevenInWords({ outcome }: ProgramResult): string {
   const measured = outcome as Measured;
   const mean = estimateOf(besideOf(measured, MEAN_LATENCY) ?? [0], "us");
   return `served commands unevenly, with a median of ${estimateOf(measured.samples, "ms")} but a mean of ${mean}`;

@@ -1,12 +1,12 @@
 /**
- * Figures and answers in words: "173 ns", "1.90x the speed of Go (1.62 to 2.2)".
+ * Figures and comparisons in words: "173 ns", "1.90x the speed of Go (1.62 to 2.2)".
  *
  * Invariants: a figure without a ratio shows no more digits than its interval supports; each verdict has one name;
  * every ratio has the form "1.90x", and an undecided one is shown only as its interval.
  */
 
-import type { RowResult, SubjectResult } from "../results.ts";
-import { clockOf, type RowPlan, type SubjectPlan, type Unit } from "../row.ts";
+import type { ProgramResult, RowResult } from "../results.ts";
+import { clockOf, type ProgramPlan, type RowPlan, type Unit } from "../row.ts";
 import {
   intervalAround,
   inverseOf,
@@ -28,9 +28,9 @@ export const NO_WINNER = {
 } as const;
 
 /** Compares a pair in words that follow the name and figure of the first. */
-export function answerInWords(
+export function comparisonInWords(
   row: Pick<RowPlan, "unit" | "better">,
-  other: Pick<SubjectPlan, "title">,
+  other: Pick<ProgramPlan, "title">,
   ratio: Ratio,
   verdict: Verdict = verdictOf(ratio),
 ): string {
@@ -93,7 +93,7 @@ export function differenceInWords({ what, one, other }: WorkDifference): string 
 export function shortTitle({
   title,
   shortTitle: own,
-}: Pick<SubjectPlan, "title" | "shortTitle">): string {
+}: Pick<ProgramPlan, "title" | "shortTitle">): string {
   return own ?? title.replace(/^goroutine-kit, /, "our ").replace(/,.*$/, "");
 }
 
@@ -174,18 +174,22 @@ export function estimateOf(samples: readonly number[], unit: Unit): string {
 }
 
 /**
- * Formats the figure of a subject; empty if it has none. A published or compared figure has three digits, so that its
+ * Formats the figure of a program; empty if it has none. A published or compared figure has three digits, so that its
  * ratios can be recomputed.
  */
 export function figureOf(
-  { unit, roundsOfRuns, answers }: Pick<RowResult, "unit" | "roundsOfRuns" | "answers">,
-  subject: SubjectResult | undefined,
+  {
+    unit,
+    roundsOfRuns,
+    answers: comparisons,
+  }: Pick<RowResult, "unit" | "roundsOfRuns" | "answers">,
+  program: ProgramResult | undefined,
 ): string {
-  if (subject?.summary === undefined || subject.outcome.kind !== "measured") return "";
-  const { mean, rounds } = subject.summary;
-  return roundsOfRuns !== undefined || answers.some(({ ratio }) => ratio !== undefined)
+  if (program?.summary === undefined || program.outcome.kind !== "measured") return "";
+  const { mean, rounds } = program.summary;
+  return roundsOfRuns !== undefined || comparisons.some(({ ratio }) => ratio !== undefined)
     ? amount(mean, unit)
-    : estimateOf(subject.outcome.samples.slice(0, rounds), unit);
+    : estimateOf(program.outcome.samples.slice(0, rounds), unit);
 }
 
 /** Three significant digits, or four from 1,000 on, with thousands separators: 0.123, 1.23, 123, 4,096. */
@@ -198,7 +202,7 @@ export function digits(value: number): string {
 /** Names the clock of a row's figures; empty if they are neither times nor rates. */
 export function clockInWords(row: RowResult): string {
   if (!isSpeed(row.unit)) return "";
-  const clocks = new Set(row.subjects.map((subject) => clockOf(row, subject)));
+  const clocks = new Set(row.subjects.map((program) => clockOf(row, program)));
   if (clocks.size > 1) return "CPU time on one core, else wall time";
   if (clocks.has("virtual")) return "virtual time";
   return clocks.has("processor") ? "CPU time" : "wall time";

@@ -66,15 +66,15 @@ export async function present(report: readonly Findings[], outlets: Outlets): Pr
     ...renderWarnings(results),
   ]);
   const status = display.finish(results);
-  const subjects = report.flatMap(({ rows }) => rows.flatMap((row) => row.subjects));
-  const advice = subjects.map((subject) => {
-    const { title, outcome, profile } = subject;
+  const programs = report.flatMap(({ rows }) => rows.flatMap((row) => row.subjects));
+  const advice = programs.map((program) => {
+    const { title, outcome, profile } = program;
     return outcome.kind === "failed"
-      ? presentation.adviceOn?.(subject)
+      ? presentation.adviceOn?.(program)
       : profile?.failure && `No profile of ${title}: ${profile.failure}`;
   });
   for (const line of new Set(advice.filter(Boolean))) output.err(`${line}\n`);
-  const profile = subjects.find((subject) => subject.profile?.functions.length)?.profile;
+  const profile = programs.find((program) => program.profile?.functions.length)?.profile;
   const page =
     runFile &&
     !isQuick &&

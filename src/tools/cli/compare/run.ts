@@ -7,17 +7,17 @@
  */
 
 import {
-  type ComparisonRequest,
   type Listener,
-  runComparison,
+  measureSuites,
   type SuitePlan,
-} from "../../benchmark/comparison.ts";
+  type SuitesRequest,
+} from "../../benchmark/measure-suites.ts";
 import type { ResultSet } from "../../benchmark/results.ts";
 import { openHistory, saveRun } from "../run-history.ts";
 
 export interface Run {
   readonly plan: readonly SuitePlan[];
-  readonly request: ComparisonRequest;
+  readonly request: SuitesRequest;
   /** The report folder. */
   readonly out?: string | undefined;
   /** Prints the introduction, and returns the listener that shows the progress. */
@@ -40,7 +40,7 @@ export async function execute({
   report,
 }: Run): Promise<number> {
   const folder = out === undefined ? undefined : openHistory(out);
-  const measured = await runComparison(request, plan, begin());
+  const measured = await measureSuites(request, plan, begin());
   const results = amend?.(measured) ?? measured;
   return report(results, save?.(results) ?? (folder && saveRun(folder, results)));
 }

@@ -1,6 +1,6 @@
 /** The rows and programs that `--only` and `--peers` select, in every benchmark command. */
 
-import type { SuitePlan } from "../../benchmark/comparison.ts";
+import type { SuitePlan } from "../../benchmark/measure-suites.ts";
 import { metricOf } from "../../benchmark/report/findings.ts";
 import {
   plainName,
@@ -54,7 +54,7 @@ export function selectRows(
   const missing = missingFrom(planned);
   if (missing !== undefined) throw missingRowError(suite, planned, missing);
   const programs = peers?.split(",").flatMap((name) => suite.aliases?.[name] ?? name);
-  const known = programsOf(suite, settings);
+  const known = programNames(suite, settings);
   const unknown = programs?.find((name) => !known.includes(name));
   if (unknown !== undefined)
     throw new UsageError(`--peers: unknown name ${unknown}; choose from ${known.join(", ")}`);
@@ -68,9 +68,9 @@ export function selectRows(
   }));
 }
 
-export function programsOf(suite: Suite, settings?: readonly Setting[]): readonly string[] {
-  const subjects = suite.plan("full", "all", settings).flatMap((row) => row.subjects);
-  return [...new Set(subjects.map(({ name }) => name))];
+export function programNames(suite: Suite, settings?: readonly Setting[]): readonly string[] {
+  const programs = suite.plan("full", "all", settings).flatMap((row) => row.subjects);
+  return [...new Set(programs.map(({ name }) => name))];
 }
 
 /** Returns "failover" for "raft/failover". */

@@ -3,16 +3,16 @@
  * `goroutine-kit compare` and `npm run bench` share it.
  */
 
+import type { Display, Output } from "../../benchmark/display.ts";
 import {
-  type ComparisonRequest,
   type Listener,
   roundsFor,
   type SuitePlan,
-} from "../../benchmark/comparison.ts";
-import type { Display, Output } from "../../benchmark/display.ts";
+  type SuitesRequest,
+} from "../../benchmark/measure-suites.ts";
 import { settingsOf } from "../../benchmark/parameters.ts";
 import { LANES } from "../../benchmark/processes/cores.ts";
-import { fullRaftsInWords } from "../../benchmark/raft/subjects.ts";
+import { fullRaftsInWords } from "../../benchmark/raft/programs.ts";
 import { conditionsOf, Findings } from "../../benchmark/report/findings.ts";
 import { estimateText, ProgressBar } from "../../benchmark/report/progress.ts";
 import { capitalized } from "../../benchmark/report/words.ts";
@@ -101,7 +101,7 @@ export async function runSession(
   const { suite, rows, remarks = [] } = session;
   const settings = new Set(settingsOf(rows).map((setting) => JSON.stringify(setting))).size;
   const asked = readRunLength(values);
-  const request: ComparisonRequest = {
+  const request: SuitesRequest = {
     ...asked,
     ...(settings === 1 && asked.runLength === "brief" && asked.rounds === null && session.time),
     baseline: session.baseline,
@@ -151,7 +151,7 @@ const BUILD_MS = 2_000;
 const PROGRAM_MS = { quick: 100, brief: 700, full: 2_500 };
 
 /** Returns the expected durations of the build and of each row. */
-function stepsOf({ suite, rows }: Session, request: ComparisonRequest): readonly number[] {
+function stepsOf({ suite, rows }: Session, request: SuitesRequest): readonly number[] {
   const { runLength, budgetMs = Number.POSITIVE_INFINITY } = request;
   const [firstMs = 0, ...laterMs] = rows.map((row) => {
     if (rows.some(({ name }) => name === row.sameAs?.name)) return 0;

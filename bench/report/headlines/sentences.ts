@@ -1,0 +1,147 @@
+/**
+ * The sentences of the summary that `npm start` prints. They are built from comparisons. A comparison is the result of
+ * comparing two programs in a row: their ratio and a verdict.
+ *
+ * Invariant: each claim follows from a comparison of the run. Without that comparison, the sentence is empty or says why.
+ */
+
+import { comparisonBetween, rowIn } from "../../../src/tools/benchmark/report/comparisons.ts";
+import type { Comparison, Run, SuiteResult } from "../../../src/tools/benchmark/results.ts";
+import type { Ratio } from "../../../src/tools/benchmark/statistics.ts";
+import { ratiosByClients } from "../figures/clients.ts";
+import { type Case, relation, speedsInWords } from "./phrasing.ts";
+
+type Suites = readonly SuiteResult[];
+
+/** A comparison that has a winner, or that shows there is none. */
+type Decided = Comparison & { readonly ratio: Ratio };
+
+export const SMALL_RAFT = "small-raft/commit-throughput";
+
+/** Returns the comparison of two programs of `suite/row`, as seen from the first, if it is decided. */
+export function decided(
+  suites: Suites,
+  id: string,
+  one: string,
+  other: string,
+): Decided | undefined {
+  const row = rowIn(suites, id);
+  const comparison = row && comparisonBetween(row, one, other);
+  return comparison?.ratio === undefined || comparison.verdict === "noisy"
+    ? undefined
+    : (comparison as Decided);
+}
+
+/** Returns the paired ratio of two programs of `suite/row`, as seen from the first. */
+export function ratioIn(suites: Suites, id: string, one: string, other: string): Ratio | undefined {
+  const row = rowIn(suites, id);
+  return row && comparisonBetween(row, one, other)?.ratio;
+}
+
+/** The small Raft's programs: in each language, the one with channels and the one with a lock. */
+export const LANGUAGES = [
+  { language: "Go", channels: "go", lock: "go-mutex" },
+  { language: "TypeScript", channels: "csp", lock: "threads" },
+  { language: "Python", channels: "python-queue", lock: "python" },
+] as const;
+
+export function languagesInWords({ suites, machine }: Run): string {
+  const comparison = decided(suites, SMALL_RAFT, "go", "python");
+  if (comparison === undefined) {
+    const isUndecided = ratioIn(suites, SMALL_RAFT, "go", "python") !== undefined;
+    return isUndecided ? "This run does not decide between Go and Python." : "";
+  }
+  const where = machine.canPin ? "On one core" : "Without pinning, which slows Python";
+  return `${where}, a small Raft in Go with channels runs at ${relation(comparison.ratio)} one in Python with a lock (16 clients).`;
+}
+
+/** The speed with channels relative to that with a lock, in each language that has both figures. */
+function styleRatios(suites: Suites): readonly { language: string; ratio: Ratio }[] {
+  return LANGUAGES.flatMap(({ language, channels, lock }) => {
+    const ratio = ratioIn(suites, SMALL_RAFT, channels, lock);
+    return ratio === undefined ? [] : { language, ratio };
+  });
+}
+
+const CAUSES = {
+  runtime: "That comes from the runtime, not the style",
+  style: "The style makes most of the difference",
+} as const;
+
+/** Names what makes Go differ from Python; empty if the run does not tell. */
+export function causeInWords({ suites }: Run): string {
+  const cause = causeOf(suites);
+  return cause === "unknown" ? "" : `${CAUSES[cause]}.`;
+}
+
+/** The cause, and the effect of the style in all languages together. */
+export function stylesInWords({ suites }: Run): string {
+  const styles = styleRatios(suites);
+  if (styles.length === 0) return "";
+  const cases = styles.map(({ language, ratio }) => ({ where: `in ${language}`, ratio }));
+  const cause = causeOf(suites);
+  const start = cause === "unknown" ? "With" : `${CAUSES[cause]}: with`;
+  return `${start} 16 clients, ${speedsInWords(["channels", "run"], "a lock", cases)}`;
+}
+
+/**
+ * Returns the main reason why Go with channels and Python with a lock differ in speed: the runtime or the style.
+ *
+ * The style's part is its effect within one language, as a share of the whole difference on a log scale. Suppose that
+ * Go is 16 times as fast as Python, and channels are twice as fast as a lock. Then the style explains a quarter. A
+ * cause is named only if it explains more than half in both languages, and at both ends of their confidence
+ * intervals.
+ */
+function causeOf(suites: Suites): "runtime" | "style" | "unknown" {
+  const styles = styleRatios(suites).filter(({ language }) => language !== "TypeScript");
+  const lead = decided(suites, SMALL_RAFT, "go", "python");
+  if (styles.length < 2 || lead === undefined || lead.verdict === "same") return "unknown";
+  const parts = styles
+    .flatMap(({ ratio }) => [ratio.low, ratio.high])
+    .map((end) => Math.log(end) / Math.log(lead.ratio.mean));
+  if (parts.every((part) => part < 0.5)) return "runtime";
+  return parts.every((part) => part > 0.5) ? "style" : "unknown";
+}
+
+/** The programs that get a second core: their name with one, and their title. */
+const ON_TWO_CORES = [
+  ["go", "Go"],
+  ["workers", "TypeScript"],
+  ["free-python", "free-threaded Python"],
+  ["python", "Python with the GIL"],
+] as const;
+
+/** Returns the gains from a second core in `suite/row`, as the end of a sentence; empty if it has none. */
+function gainsIn(suites: Suites, id: string): string {
+  const gains = ON_TWO_CORES.flatMap(([name, title]) => {
+    const ratio = ratioIn(suites, id, `${name}-2`, name);
+    return ratio === undefined ? [] : { where: `in ${title}`, ratio };
+  });
+  return speedsInWords(["two cores", "run"], "one", gains);
+}
+
+export function coresInWords({ suites }: Pick<Run, "suites">): string {
+  const gains = gainsIn(suites, "cores/computation");
+  return gains && `Counting primes, ${gains}`;
+}
+
+/** Compares the two full Rafts at the usual 256 clients, and at the fewest and the most that were measured. */
+export function fullRaftsInBrief(run: Run): string {
+  const ratio = ratioIn(
+    run.suites,
+    "raft/commit-throughput",
+    "csp-event-loop",
+    "threads-event-loop",
+  );
+  if (ratio === undefined) return "";
+  const points = ratiosByClients(run);
+  const ends = points
+    .filter(({ at }, i) => at !== 256 && (i === 0 || i === points.length - 1))
+    .map(caseOf);
+  const cases = [caseOf({ at: 256, ratio }), ...ends];
+  return `On this machine, ${speedsInWords(["the Raft with goroutines", "runs"], "the one with threads", cases)}`;
+}
+
+function caseOf({ at, ratio }: { at: number; ratio: Ratio }): Case {
+  return { where: `with ${at.toLocaleString("en")} client${at === 1 ? "" : "s"}`, ratio };
+}

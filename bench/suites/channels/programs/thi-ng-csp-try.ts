@@ -1,0 +1,25 @@
+/** @thi.ng/csp 3 with `offer` and `poll` tried first, the only way in which it benefits from a buffer. */
+
+import { channel } from "@thi.ng/csp";
+import { open } from "../open.ts";
+import type { ProgramSet } from "../program-set.ts";
+import { programSet as awaiting } from "./thi-ng-csp.ts";
+
+async function bufferedStream(size: number): Promise<number> {
+  const numbers = channel<number>(128);
+  const produce = async () => {
+    for (let i = 0; i < size; i++) {
+      if (!numbers.offer(i)) await numbers.write(i);
+    }
+  };
+  const producing = produce();
+  let sum = 0;
+  for (let i = 0; i < size; i++) sum += numbers.poll() ?? open(await numbers.read());
+  await producing;
+  return sum;
+}
+
+export const programSet: ProgramSet = {
+  ...awaiting,
+  programs: { ...awaiting.programs, "stream-128": bufferedStream },
+};

@@ -1,0 +1,130 @@
+/** The parts that the programs of all libraries share, so that they do the same work. */
+
+import { setTimeout as sleep } from "node:timers/promises";
+import type { Program } from "../../harness/program.ts";
+import { type Job, keyOf } from "./job.ts";
+import { type EchoName, IN_FLIGHT, ITERATIONS, type WorkloadName } from "./workload.ts";
+
+/** The programs of a library. */
+export type ProgramSet = Readonly<Partial<Record<WorkloadName, Program>>>;
+
+type Step = (n: number) => PromiseLike<number>;
+
+export const same = async (n: number): Promise<number> => n;
+
+export async function* counting(size: number): AsyncGenerator<number> {
+  for (let n = 0; n < size; n++) yield n;
+}
+
+export async function sumOf(values: AsyncIterable<number>): Promise<number> {
+  let sum = 0;
+  for await (const n of values) sum += n;
+  return sum;
+}
+
+/** Runs the steps in `lanes` concurrent loops. */
+export function inLanes(lanes: number, step: Step): Program {
+  return async (size) => {
+    let [next, sum] = [0, 0];
+    const lane = async () => {
+      while (next < size) {
+        const n = await step(next++);
+        sum += n;
+      }
+    };
+    await Promise.all(Array.from({ length: lanes }, lane));
+    return sum;
+  };
+}
+
+export function allAtOnce(step: Step): Program {
+  return async (size) => {
+    const numbers = await Promise.all(Array.from({ length: size }, (_, n) => step(n)));
+    return numbers.reduce((sum, n) => sum + n, 0);
+  };
+}
+
+export function priorityOf(n: number): number {
+  return (n * 7) % 10;
+}
+
+/** A worker that returns its argument. */
+export interface Echo {
+  copy<T>(value: T): Promise<T>;
+  move(bytes: Uint8Array<ArrayBuffer>): Promise<Uint8Array<ArrayBuffer>>;
+}
+
+const WARM_UP_CALLS = 10_000;
+
+/** At one call per millisecond, the harness's own warm-up ends before V8 has optimised the calls. */
+export function sparseCalls(worker: Echo): ProgramSet {
+  const sparse = inLanes(1, async (n) => sleep(1, await worker.copy(n)));
+  let runs = 0;
+  return {
+    "sparse-calls": sparse,
+    "sparse-calls-warm": async (size) => {
+      // The second run is still within the harness's warm-up, and a quick check makes only one.
+      if (++runs === 2) await inLanes(1, (n) => worker.copy(n))(WARM_UP_CALLS);
+      return sparse(size);
+    },
+  };
+}
+
+// Split and joined, which gives a flat string, as reading a file does.
+const prose = (mark: string): string =>
+  `${"The quick brown fox jumps over the lazy dog. ".repeat(22)}and so on${mark}`
+    .repeat(100)
+    .split("")
+    .join("");
+
+const records = () =>
+  Array.from({ length: 1000 }, (_, id) => ({
+    id,
+    name: `user ${id}`,
+    email: `user${id}@example.com`,
+    active: true,
+    score: id / 7,
+    tags: ["a", "b"],
+    at: new Date(1.7e12 + id),
+  }));
+
+const megabyte = (): Uint8Array<ArrayBuffer> => new Uint8Array(1 << 20).fill(3);
+
+export function echoes(worker: Echo): Record<EchoName | "small-calls", Program> {
+  function copied<T>(make: () => T, sample: (value: T) => unknown): Program {
+    let value: T | undefined;
+    return inLanes(IN_FLIGHT, async (n) => {
+      value ??= make();
+      return sample(await worker.copy(value)) === sample(value) ? n : Number.NaN;
+    });
+  }
+  const lastCharacter = (text: string) => text.at(-1);
+  const spare: Uint8Array<ArrayBuffer>[] = [];
+  return {
+    "small-calls": inLanes(
+      1,
+      async (id) => (await worker.copy({ id, name: "user", active: true })).id,
+    ),
+    "echo-ascii": copied(() => prose("."), lastCharacter),
+    "echo-text": copied(() => prose("€"), lastCharacter),
+    "echo-records": copied(records, (all) => all.at(-1)?.at.getTime()),
+    "echo-bytes": copied(megabyte, (bytes) => bytes.at(-1)),
+    "echo-transfer": inLanes(IN_FLIGHT, async (n) => {
+      const bytes = await worker.move(spare.pop() ?? megabyte());
+      spare.push(bytes);
+      return bytes.at(-1) === 3 ? n : Number.NaN;
+    }),
+  };
+}
+
+/** Submits all jobs at once, and checks each key. */
+export function batches(run: (job: Job) => PromiseLike<string>): ProgramSet {
+  const batch = (iterations: number): Program => {
+    const jobs = ["one", "two", "three"].map((password) => ({ password, iterations }));
+    const keys = jobs.map(keyOf);
+    return allAtOnce(async (n) =>
+      (await run(jobs[n % jobs.length] as Job)) === keys[n % jobs.length] ? n : Number.NaN,
+    );
+  };
+  return { "jobs-short": batch(ITERATIONS.short), "jobs-long": batch(ITERATIONS.long) };
+}

@@ -1,0 +1,6 @@
+/** goroutine-kit with a worker that is mostly idle, so that processor time counts. */
+
+import { worker } from "../our-worker.ts";
+import { type ProgramSet, sparseCalls } from "../program-set.ts";
+
+export const programSet: ProgramSet = sparseCalls(worker);

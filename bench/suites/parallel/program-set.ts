@@ -1,0 +1,128 @@
+/**
+ * The programs of a library, or the reasons why it has none.
+ *
+ * Invariants: a set has an entry for every workload, so none is omitted silently; the first run starts the
+ * threads, and later runs reuse them; values are created by the sender and checksummed by the receiver.
+ */
+
+import { type Cannot, cannot, type Program } from "../../harness/program.ts";
+import type { Payload } from "./payload.ts";
+import { BATCH, CPU_PARTS, SHORT_CALLS, WORKLOAD_NAMES, type WorkloadName } from "./workload.ts";
+
+export interface ProgramSet {
+  readonly programs: Readonly<Record<WorkloadName, Program | Cannot>>;
+}
+
+export type Capacity = 0 | 128;
+
+/** The programs of a library by kind of workload. Missing ones are not supported. */
+export interface Abilities {
+  readonly pingPong?: Program;
+  readonly stream?: (capacity: Capacity, payload: Payload) => Program | Cannot;
+  readonly batches?: Program | Cannot;
+  readonly fanOut?: (workers: number) => Program;
+  /** `capacity` is the capacity of each channel. */
+  readonly select?: (capacity: 0 | 32) => Program;
+  readonly cpu?: (workers: number) => Program;
+  readonly uneven?: Program;
+  readonly call?: Program;
+  readonly calls?: Program;
+}
+
+/** Returns a set with these programs; `reason` explains the missing ones. */
+export function programSetOf(abilities: Abilities, reason: string): ProgramSet {
+  const programs = WORKLOAD_NAMES.map((name): [WorkloadName, Program | Cannot] => [
+    name,
+    programOf(abilities, name) ?? cannot(reason),
+  ]);
+  return { programs: Object.fromEntries(programs) as ProgramSet["programs"] };
+}
+
+function programOf(abilities: Abilities, name: WorkloadName): Program | Cannot | undefined {
+  const [shape, parameter, payload] = partsOf(name);
+  switch (shape) {
+    case "ping-pong":
+      return abilities.pingPong;
+    case "stream":
+      if (payload === "batches") return abilities.batches;
+      return abilities.stream?.(Number(parameter) as Capacity, payload as Payload);
+    case "fan-out":
+      return abilities.fanOut?.(Number(parameter));
+    case "select":
+      return abilities.select?.(payload === "0" ? 0 : 32);
+    case "cpu":
+      return abilities.cpu?.(Number(parameter));
+    case "uneven":
+      return abilities.uneven;
+    case "call":
+      return parameter === undefined ? abilities.call : abilities.calls;
+    default:
+      // "start" is the first call of a process. It differs only in how it is measured.
+      return abilities.call && ((size) => (abilities.call as Program)(size));
+  }
+}
+
+// Splits a name: "stream-128-bytes-64" is a stream with a buffer of 128 and the payload bytes-64.
+function partsOf(
+  name: WorkloadName,
+): [shape: string, parameter: string | undefined, payload: string | undefined] {
+  const [, shape = "", parameter, payload] =
+    /^(ping-pong|fan-out|[a-z]+)(?:-(\d+))?(?:-(.+))?$/.exec(name) ?? [];
+  return [shape, parameter, payload];
+}
+
+/** Returns its argument from another thread. */
+export type Identity = (n: number) => Promise<number>;
+
+/** Makes one call at a time. */
+export function oneByOne(identity: Identity): Program {
+  return async (size) => {
+    let sum = 0;
+    for (let i = 0; i < size; i++) sum += await identity(i);
+    return sum;
+  };
+}
+
+/** Runs BATCH callers, each with one call at a time. */
+export function sixtyFourAtOnce(identity: Identity): Program {
+  return async (size) => {
+    const caller = async (first: number) => {
+      let sum = 0;
+      for (let i = first; i < size; i += BATCH) sum += await identity(i);
+      return sum;
+    };
+    return sumOf(await Promise.all(Array.from({ length: BATCH }, (_, first) => caller(first))));
+  };
+}
+
+/** Counts primes with `workers` concurrent calls. */
+export function primesBy(
+  count: (limit: number, part: number) => Promise<number>,
+  workers: number,
+): Program {
+  return async (limit) => {
+    let next = 0;
+    const caller = async () => {
+      let primes = 0;
+      while (next < CPU_PARTS) primes += await count(limit, next++);
+      return primes;
+    };
+    return sumOf(await Promise.all(Array.from({ length: workers }, caller)));
+  };
+}
+
+/** Submits long and short calls at once. A pool that deals them out in turn gives all long ones to one worker. */
+export function unevenBy(count: (limit: number, part: number) => Promise<number>): Program {
+  return async (limit) => {
+    const calls: Promise<number>[] = [];
+    for (let part = 0; part < CPU_PARTS; part++) {
+      calls.push(count(limit, part));
+      for (let i = 0; i < SHORT_CALLS; i++) calls.push(count(limit / 10, part));
+    }
+    return sumOf(await Promise.all(calls));
+  };
+}
+
+export function sumOf(numbers: readonly number[]): number {
+  return numbers.reduce((sum, n) => sum + n, 0);
+}

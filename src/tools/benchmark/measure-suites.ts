@@ -1,0 +1,300 @@
+/**
+ * Runs benchmark suites and collects their results, for `goroutine-kit compare`, `npm start` and `npm run bench`. It
+ * measures one row after another, so that each can be shown as soon as it is done. row.ts defines rows and programs,
+ * and rounds.ts defines rounds.
+ *
+ * Invariants:
+ * - A run always has a result set. Every requested program is in it, with a figure or the reason why it has none.
+ * - A quick run only checks that the programs are correct, and compares none of them.
+ */
+
+import { LANES } from "./processes/cores.ts";
+import { comparedRow } from "./report/comparisons.ts";
+import { withSoundComparisons } from "./report/findings.ts";
+import { machineNotices } from "./report/notices.ts";
+import {
+  type Machine,
+  packageVersion,
+  type ResultSet,
+  type RowResult,
+  type Run,
+  type SuiteResult,
+  sources,
+  machine as thisMachine,
+} from "./results.ts";
+import { MIN_ROUNDS, measureRow, type Outcomes, type Rounds, shareMs } from "./rounds.ts";
+import type { Cost, MeasureRound, Outcome, RowPlan, RunLength } from "./row.ts";
+import { plainName } from "./row.ts";
+import { NOISE } from "./statistics.ts";
+import type { Suite } from "./suite.ts";
+
+/** Explains the comparisons to readers of the results. */
+const RULE =
+  "The ratio of two programs is the geometric mean of their ratios in each round, with its 95 % confidence " +
+  "interval in brackets. One is faster if the whole interval is on its side of 1. There is no difference if the " +
+  "interval contains 1 and lies within 10 % of it. Otherwise the question is undecided. The number of rounds does " +
+  "not depend on their results. Programs that did different work are not compared, unless they are two " +
+  "implementations of one job; then the difference stands beside the ratio.";
+
+const BASELINE_RULE = `Against a baseline, the interval is at 99%, and a winner needs all of it to be beyond a factor of ${NOISE}.`;
+
+export interface SuitesRequest {
+  readonly runLength: RunLength;
+  /** Set to give a brief run the rounds of a full one. */
+  readonly isThorough?: boolean;
+  /** The number of rounds; null for as many as there is time for. */
+  readonly rounds: number | null;
+  readonly signal: AbortSignal;
+  /** The time that a brief run plans for. Without one, every row gets many rounds. */
+  readonly budgetMs?: number;
+  /** The time at which the run is stopped, even within the first rounds of a row. Default: never. */
+  readonly limitMs?: number | undefined;
+  /** The number of rounds that may run at once. Default: one on each core, up to four. */
+  readonly lanes?: number;
+  /** Default: this one. */
+  readonly machine?: Machine;
+  /** The command line, for the results. */
+  readonly command?: string | undefined;
+  /** The commit or file of `--against`. */
+  readonly baseline?: string | undefined;
+  readonly headlinesOf?: (run: Run) => readonly string[];
+}
+
+/** The observer of a run. */
+export interface Listener {
+  /** Called before a suite is built. */
+  suite?(suite: Suite): void;
+  round?(progress: Progress): void;
+  /** Called once a row has all its rounds. */
+  row?(row: RowResult): void;
+  /** Called when the measuring ends, for any reason. */
+  end?(): void;
+}
+
+export interface Progress {
+  readonly title: string;
+  readonly round: number;
+  /** The number of the row, from 1, and of all rows. */
+  readonly row: number;
+  readonly rows: number;
+}
+
+/** The cost of a row that a brief run measures only on request. */
+const UNPLANNED: Cost = { ms: 20_000, rounds: 6 };
+
+/**
+ * Returns the planned cost of a row. It is zero if the processes of an earlier row (`sameAs`) measure this one too. If
+ * that row was not selected, this one needs processes of its own and has its full cost.
+ */
+function costOf({ cost = UNPLANNED, sameAs }: RowPlan, rows: readonly RowPlan[]): Cost {
+  return rows.some(({ name }) => name === sameAs?.name) ? { ms: 0, rounds: 0 } : cost;
+}
+
+/**
+ * Returns the rounds of a row. A large difference shows after a few rounds, so only pairs that are expected to be close
+ * get as many as the row's cost allows.
+ */
+export function roundsFor(
+  { runLength, isThorough, rounds: asked, budgetMs }: SuitesRequest,
+  suite: Suite,
+  { cost = UNPLANNED, rounds = 4 }: RowPlan,
+): Rounds {
+  const fixed = asked ?? (runLength === "quick" ? 1 : suite.rounds);
+  if (fixed !== undefined) return { least: fixed, all: fixed, most: fixed };
+  if (runLength === "full" || isThorough)
+    return { least: 6, all: 6, most: Math.max(6, cost.rounds) };
+  if (budgetMs !== undefined) return { least: MIN_ROUNDS, all: 4, most: cost.rounds };
+  // All programs get every round, so that the quotient of two figures is their ratio.
+  return { least: MIN_ROUNDS, all: rounds, most: rounds };
+}
+
+/** The selected rows of a suite. */
+export interface SuitePlan {
+  readonly suite: Suite;
+  readonly rows: readonly RowPlan[];
+}
+
+/** Builds and measures. `clock` is in milliseconds, and monotonic. */
+export async function measureSuites(
+  request: SuitesRequest,
+  plan: readonly SuitePlan[],
+  listener: Listener = {},
+  clock: () => number = () => performance.now(),
+): Promise<ResultSet> {
+  const startedAt = new Date();
+  const origin = { ...sources(), ...(request.command && { command: request.command }) };
+  const { runLength, rounds, limitMs, baseline, machine = thisMachine() } = request;
+  const limit = limitMs === undefined ? new AbortController().signal : AbortSignal.timeout(limitMs);
+  const signal = AbortSignal.any([request.signal, limit]);
+  const { suites, stopped } = await measureAll(
+    plan,
+    { ...request, signal, machine },
+    listener,
+    clock,
+  ).finally(() => listener.end?.());
+  const notices = [
+    ...(limit.aborted
+      ? ["The machine was too slow to finish in time. With --rounds 3, a run has no time limit."]
+      : []),
+    ...(stopped ? keptRounds(stopped) : []),
+    ...(rounds !== null && rounds < MIN_ROUNDS
+      ? [`The figures have fewer than ${MIN_ROUNDS} rounds. Do not quote them.`]
+      : []),
+    ...machineNotices(
+      machine,
+      suites.flatMap(({ rows }) => rows),
+    ),
+    ...new Set(plan.flatMap(({ suite }) => suite.notices?.() ?? [])),
+  ];
+  const { node, v8 } = process.versions;
+  return {
+    format: 2,
+    effort: runLength,
+    ended: signal.aborted ? "early" : "complete",
+    startedAt: startedAt.toISOString(),
+    lastedMs: Date.now() - startedAt.getTime(),
+    rule: baseline === undefined ? RULE : `${RULE} ${BASELINE_RULE}`,
+    ...(baseline !== undefined && { baseline }),
+    notices: runLength === "quick" ? [] : notices,
+    headlines: request.headlinesOf?.({ suites, machine }) ?? [],
+    machine,
+    ...origin,
+    versions: Object.assign(
+      { Node: node, V8: v8, "goroutine-kit": packageVersion("goroutine-kit") },
+      ...plan.map(({ suite }) => suite.versions?.()),
+    ),
+    suites,
+  };
+}
+
+/** States the rounds of the row during which a run was stopped, unless it has none. */
+function keptRounds({ title, subjects: programs }: RowResult): readonly string[] {
+  const counts = programs.flatMap(({ outcome }) =>
+    outcome.kind === "measured" ? outcome.samples.length : [],
+  );
+  if (counts.length === 0) return [];
+  const count = Math.max(...counts);
+  const warning = count < MIN_ROUNDS ? " That is too few to quote." : "";
+  return [
+    `Kept ${count} finished round${count === 1 ? "" : "s"} of the interrupted row (${title}).${warning}`,
+  ];
+}
+
+async function measureAll(
+  plan: readonly SuitePlan[],
+  request: SuitesRequest & { readonly machine: Machine },
+  listener: Listener,
+  clock: () => number,
+): Promise<{ readonly suites: readonly SuiteResult[]; readonly stopped: RowResult | undefined }> {
+  const { runLength, signal, budgetMs } = request;
+  const startedMs = clock();
+  const allRows = plan.flatMap(({ rows }) => rows);
+  const costs = plan.flatMap(({ rows }) => rows.map((row) => costOf(row, rows)));
+  const outcomesOf = (suite: Suite, row: RowPlan, measure: MeasureRound): Promise<Outcomes> => {
+    const index = allRows.indexOf(row);
+    const rounds = roundsFor(request, suite, row);
+    const timeMs =
+      runLength === "brief" && budgetMs !== undefined
+        ? shareMs(budgetMs, clock() - startedMs, costs, index)
+        : Number.POSITIVE_INFINITY;
+    const onRound = (round: number): void =>
+      listener.round?.({ title: row.title, round, row: index + 1, rows: allRows.length });
+    const lanes = request.lanes ?? LANES;
+    return measureRow(row, { rounds, timeMs, lanes, signal, onRound, clock }, measure);
+  };
+  const suites: SuiteResult[] = [];
+  let stopped: RowResult | undefined;
+  for (const { suite, rows } of plan) {
+    if (!signal.aborted) listener.suite?.(suite);
+    const planned = await prepared(suite, rows, request);
+    // A quick run only checks answers, which one core can do.
+    const measure =
+      request.machine.cores > 1 || runLength === "quick" ? planned : onOneCoreOnly(planned);
+    const found = new Map<string, Outcomes>();
+    const compared: RowResult[] = [];
+    for (const row of rows) {
+      const reused = row.sameAs && found.get(row.sameAs.name);
+      const outcomes = reused ?? (await outcomesOf(suite, row, measure));
+      found.set(row.name, outcomes);
+      const result = await profiled(
+        suite,
+        row,
+        withSoundComparisons(suite, rowWith(row, outcomes, runLength)),
+        signal,
+      );
+      if (signal.aborted) stopped ??= result;
+      compared.push(result);
+      listener.row?.(result);
+    }
+    await suite.close?.();
+    const { name, title, setting, sideBySide } = suite;
+    suites.push({
+      name,
+      title,
+      ...(setting && { setting }),
+      ...(sideBySide && { sideBySide }),
+      rows: compared,
+    });
+  }
+  return { suites, stopped };
+}
+
+async function profiled(
+  { profile }: Suite,
+  plan: RowPlan,
+  row: RowResult,
+  signal: AbortSignal,
+): Promise<RowResult> {
+  if (profile === undefined || signal.aborted) return row;
+  const measured = row.subjects.filter(({ summary }) => summary !== undefined);
+  const profiles = await profile({ ...plan, subjects: measured }, signal);
+  const programs = row.subjects.map((program) => {
+    const own = profiles.get(program.name);
+    return own === undefined ? program : { ...program, profile: own };
+  });
+  return { ...row, subjects: programs };
+}
+
+/**
+ * Builds a suite and returns the function that measures a round. If the build fails, that function rejects with the
+ * build's error, so the error is reported for each program.
+ */
+async function prepared(
+  suite: Suite,
+  rows: readonly RowPlan[],
+  { runLength, signal }: SuitesRequest,
+): Promise<MeasureRound> {
+  try {
+    signal.throwIfAborted();
+    await suite.prepare(rows, signal);
+    return suite.measure(runLength, rows);
+  } catch (error) {
+    return () => Promise.reject(error);
+  }
+}
+
+const NEEDS_CORES: Outcome = { kind: "cannot", reason: "needs two cores, and this run has one" };
+
+/** For a machine with one core: skips the programs that need several, since their figures would mislead. */
+function onOneCoreOnly(measure: MeasureRound): MeasureRound {
+  return async (row, programs, signal, lane) => {
+    const able = programs.filter(({ hasManyCores }) => !hasManyCores);
+    const outcomes = able.length === 0 ? [] : await measure(row, able, signal, lane);
+    return programs.map((program) => outcomes[able.indexOf(program)] ?? NEEDS_CORES);
+  };
+}
+
+function outcomeIn(row: RowPlan, found: Outcome = { kind: "not reached" }): Outcome {
+  if (found.kind !== "measured") return found;
+  const { sharedResults, ...own } = found;
+  return sharedResults?.[row.name] ?? sharedResults?.[plainName(row)] ?? own;
+}
+
+function rowWith(plan: RowPlan, outcomes: Outcomes, runLength: RunLength): RowResult {
+  const { pairs, sameAs: _sameAs, cost: _cost, rounds: _rounds, config: _config, ...row } = plan;
+  const programs = row.subjects.map((program) => ({
+    ...program,
+    outcome: outcomeIn(plan, outcomes.get(program.name)),
+  }));
+  return comparedRow({ ...row, subjects: programs }, runLength === "quick" ? [] : pairs);
+}

@@ -1,0 +1,60 @@
+/** The two Rafts as measured programs, and the conditions under which they are compared. */
+
+import type { RowResult } from "../results.ts";
+import type { Pair, ProgramPlan } from "../row.ts";
+import type { Deployment, Style } from "./cluster.ts";
+import type { ClusterConfig } from "./rows.ts";
+
+const DEPLOYMENTS = {
+  "event-loop": "event loop",
+  "worker-threads": "worker threads",
+  tcp: "processes",
+  processes: "processes",
+} as const satisfies Readonly<Record<Deployment, ProgramPlan["substrate"]>>;
+
+export function fullRaftProgram(style: Style, deployment: Deployment): ProgramPlan {
+  return {
+    name: `${style}-${deployment}`,
+    title: `${style === "csp" ? "goroutines" : "threads"}, ${DEPLOYMENTS[deployment]}`,
+    side: "ours",
+    idiom: style === "csp" ? "go" : "threads",
+    substrate: DEPLOYMENTS[deployment],
+    ...(deployment !== "event-loop" && { hasManyCores: true }),
+  };
+}
+
+/**
+ * On one event loop and in memory, the two Rafts must send the same messages. Elsewhere timing decides the size of a
+ * batch.
+ */
+export const FULL_RAFT_PAIRS: readonly Pair[] = [
+  { one: "csp-event-loop", other: "threads-event-loop", isClose: true },
+  { one: "csp-worker-threads", other: "threads-worker-threads", isSameJob: true, isClose: true },
+  { one: "csp-tcp", other: "threads-tcp", isSameJob: true, isClose: true },
+  { one: "csp-processes", other: "threads-processes", isSameJob: true, isClose: true },
+];
+
+export const FAILOVER_NOTE =
+  "Both Rafts draw the same election timeouts, so a difference between them is noise.";
+
+/**
+ * Returns a line for each answer about the two Rafts: "Goroutines, commits, 256 clients: 0.96x the speed of threads".
+ */
+export function fullRaftsInWords(rows: readonly RowResult[]): readonly string[] {
+  return rows.flatMap(({ title, answers: comparisons }) =>
+    comparisons
+      .filter(({ one }) => FULL_RAFT_PAIRS.some((pair) => pair.one === one))
+      .map(({ words }) => `Goroutines, ${title}: ${words}.`),
+  );
+}
+
+/** Returns the conditions that belong beside any verdict on the two Rafts. */
+export function settingOf({ nodes, storage }: Pick<ClusterConfig, "nodes" | "storage">): string {
+  const cluster = nodes === 1 ? "1 node runs" : `${nodes} nodes run`;
+  const disk = storage === "disk" ? "a log on disk for each and no network" : "no disk or network";
+  return (
+    `Unless a row says otherwise, ${cluster} on one event loop of one process, with ${disk}. ` +
+    "A Thread is cooperative, like a goroutine: it is not an OS thread. " +
+    "The two Rafts share most of their code, and differ only in how they wait."
+  );
+}

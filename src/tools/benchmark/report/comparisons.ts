@@ -1,0 +1,131 @@
+/**
+ * Compares the programs of a measured row. For each pair, it finds whether the first is better than the other. A
+ * comparison is a ratio with a confidence interval and a verdict, or a statement that the two did different work.
+ */
+
+import type { Comparison, ProgramResult, RowResult, SuiteResult } from "../results.ts";
+import type { MeasuredProgram, Pair, Row } from "../row.ts";
+import {
+  median,
+  type Ratio,
+  ratioOf,
+  ratioOfRuns,
+  typical,
+  unpairedRatioOf,
+  verdictOf,
+  verdictOnChange,
+} from "../statistics.ts";
+import { BYTES, differencesInWork } from "../work.ts";
+import { comparisonInWords, differenceInWords, shortTitle } from "./words.ts";
+
+export function comparedRow(row: Row, pairs: readonly Pair[]): RowResult {
+  const comparisons = pairs.flatMap((pair) => comparisonOf(row, pair) ?? []);
+  const rounds = Math.min(
+    ...row.subjects.flatMap(({ outcome }) =>
+      outcome.kind === "measured" ? outcome.samples.length : [],
+    ),
+  );
+  return {
+    ...row,
+    subjects: row.subjects.map((program) => summed(program, rounds)),
+    answers: comparisons,
+  };
+}
+
+/** Returns the row `suite/row` of a run. */
+export function rowIn(suites: readonly SuiteResult[], id: string): RowResult | undefined {
+  // The name of a row may contain slashes itself, as in "micro/async/await-lock-unlock".
+  const [suite, ...rest] = id.split("/");
+  const row = rest.join("/");
+  return suites.find(({ name }) => name === suite)?.rows.find(({ name }) => name === row);
+}
+
+/** Returns the row's comparison of two programs as seen from the first, in whichever order it was asked. */
+export function comparisonBetween(
+  row: RowResult,
+  one: string,
+  other: string,
+): Comparison | undefined {
+  const asked = row.answers.find(
+    (comparison) =>
+      (comparison.one === one && comparison.other === other) ||
+      (comparison.one === other && comparison.other === one),
+  );
+  if (asked === undefined || asked.one === one) return asked;
+  return comparisonOf(row, { ...pairOf(asked), one, other });
+}
+
+export function pairOf({
+  verdict: _verdict,
+  ratio: _ratio,
+  words: _words,
+  isWithinFloor: _floor,
+  ...pair
+}: Comparison): Pair {
+  return pair;
+}
+
+/** Returns the highest floor of these programs, or 0 if none has one. A floor is the result of the harness alone. */
+export function floorOf(programs: readonly (MeasuredProgram | undefined)[]): number {
+  return Math.max(
+    0,
+    ...programs.map((program) =>
+      program?.outcome.kind === "measured" && program.outcome.floor
+        ? typical(program.outcome.floor)
+        : 0,
+    ),
+  );
+}
+
+function summed(program: MeasuredProgram, rounds: number): ProgramResult {
+  if (program.outcome.kind !== "measured") return program;
+  const { samples } = program.outcome;
+  const summary = {
+    mean: typical(samples.slice(0, rounds)),
+    median: median(samples.slice(0, rounds)),
+    rounds,
+    min: Math.min(...samples),
+    max: Math.max(...samples),
+  };
+  return { ...program, summary };
+}
+
+/** Returns the comparison for a pair; undefined if one of the two has no figures, or too few for a ratio. */
+function comparisonOf(row: Row, pair: Pair): Comparison | undefined {
+  const [one, other] = [pair.one, pair.other].map((name) =>
+    row.subjects.find((program) => program.name === name),
+  );
+  if (one?.outcome.kind !== "measured" || other?.outcome.kind !== "measured") return undefined;
+  const differences = differencesInWork(one.outcome, other.outcome).filter(
+    ({ what }) => !(pair.hasOtherEncoding && what === BYTES),
+  );
+  if (differences.length > 0 && !pair.isSameJob) {
+    const words = `not compared with ${shortTitle(other)}: ${differences.map(differenceInWords).join(", ")}`;
+    return { ...pair, verdict: "different work", words };
+  }
+  const ratio = ratioFor(row, pair, one.outcome.samples, other.outcome.samples);
+  if (ratio === undefined) return undefined;
+  // Two implementations differ in their encodings anyway.
+  const beside = differences
+    .filter(({ what, one, other }) => what !== BYTES && one !== undefined && other !== undefined)
+    .map((difference) => `, with ${differenceInWords(difference)}`);
+  const usual = pair.baseline === undefined ? verdictOf(ratio) : verdictOnChange(ratio);
+  const gap = Math.abs(typical(one.outcome.samples) - typical(other.outcome.samples));
+  const isWithinFloor = usual !== "same" && gap < floorOf([one, other]);
+  const verdict = isWithinFloor ? "noisy" : usual;
+  const words = comparisonInWords(row, other, ratio, verdict) + beside.join("");
+  return { ...pair, verdict, ratio, words, ...(isWithinFloor && { isWithinFloor }) };
+}
+
+function ratioFor(
+  { better, roundsOfRuns }: Row,
+  { baseline }: Pair,
+  one: readonly number[],
+  other: readonly number[],
+): Ratio | undefined {
+  if (baseline === "saved") return unpairedRatioOf(one, other, better, 99);
+  if (baseline === "interleaved") return ratioOf(one, other, better, 99);
+  return roundsOfRuns === undefined
+    ? ratioOf(one, other, better)
+    : ratioOfRuns(one, other, better, roundsOfRuns);
+}
