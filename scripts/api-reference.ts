@@ -20,6 +20,6 @@ const page = referenceOf(ROOT);
 
 if (!isCheck) writeFileSync(file, page);
 else if (readText(file) !== page) {
-  console.error("docs/api.md does not match the sources. Run: npm run docs:api");
+  console.error("docs/api.md does not match the sources. Run: npm run generate");
   process.exitCode = 1;
 }

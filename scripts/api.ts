@@ -83,5 +83,7 @@ if (isCheck) isCurrent &&= names === recorded;
 else writeFileSync(file, names);
 
 if (!isCurrent)
-  console.error("test/api does not match the sources. If the change is intended, run: npm run api");
+  console.error(
+    "test/api does not match the sources. If the change is intended, run: npm run generate",
+  );
 process.exitCode = isCurrent ? 0 : 1;

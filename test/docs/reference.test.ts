@@ -10,7 +10,7 @@ const page = readText(join(ROOT, "docs/api.md"));
 
 describe("docs/api.md", () => {
   it("matches the sources", { timeout: 120_000 }, () => {
-    expect(page, "run: npm run docs:api").toBe(referenceOf(ROOT));
+    expect(page, "run: npm run generate").toBe(referenceOf(ROOT));
   });
 
   it("has a heading or a row for every export", () => {

@@ -1,5 +1,4 @@
-// The steps of every example contain its whole programs, and the READMEs are up to date (update them with `npx
-// vitest run test/site/examples.test.ts -u`).
+// The steps of every example contain its whole programs, and the READMEs are up to date.
 
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
@@ -58,11 +57,11 @@ it("reads the same example and steps from a CRLF checkout", () => {
 });
 
 describe("the README of an example", () => {
-  it.each(examples)("shows its current code and output: $folder", async (example) => {
+  it.each(examples)("shows its current code and output: $folder", (example) => {
     const file = join(ROOT, "examples", example.folder, "README.md");
     const steps = stepsOf(ROOT, example);
     const readme = exampleReadme(readText(file), example, steps, citations.get(example.folder));
-    await expect(readme).toMatchFileSnapshot(file);
+    expect(readText(file), "run: npm run generate").toBe(readme);
     const [channels, lock, ts, threads, go, py, ...more] = [
       ...readme.matchAll(/^```(?:ts|go|python)\n(.*?)\n```$/gms),
     ].map(([, code = ""]) => code);
@@ -159,9 +158,9 @@ describe("examples/README.md", () => {
     }
   });
 
-  it("is up to date", async () => {
-    await expect(contentsReadme(examples, citations)).toMatchFileSnapshot(
-      join(ROOT, "examples/README.md"),
+  it("is up to date", () => {
+    expect(readText(join(ROOT, "examples/README.md")), "run: npm run generate").toBe(
+      contentsReadme(examples, citations),
     );
   });
 });

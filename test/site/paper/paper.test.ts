@@ -44,7 +44,7 @@ const FORMER_HEADINGS =
 describe("the published paper", () => {
   const [text, html] = [textOf(published), toHtml(published)];
 
-  it("is what docs/paper.md holds; npm run reference -- --from site/reference-run.json updates it", () => {
+  it("is what docs/paper.md holds; npm run generate updates it", () => {
     expect(real.source("docs/paper.md")).toBe(
       markdownFiles(join(ROOT, "docs"), published).get("paper.md"),
     );
