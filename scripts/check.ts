@@ -1,12 +1,12 @@
-// `npm run check`, to run while editing: format, lint, types, the tests of the sources themselves, and the
-// tests of all folders changed since the last commit, without the long runs over many seeds. After a change
-// in src, it also checks the files that are generated from the API. `npm run check -- src/csp` selects folders.
-// `npm test` and `npm run test:long` run the rest.
+// `npm run check`, to run before a commit: the format and lint of the changed files, types, and the tests of `npm test`.
+// After a change in src, it also checks the files that are generated from the API. `npm run check -- src/csp` treats
+// that folder as the change.
 
 import { execFileSync } from "node:child_process";
 import { existsSync } from "node:fs";
 import { posix } from "node:path";
 import { readArguments, UsageError } from "../src/tools/cli/command-line.ts";
+import { PARTS } from "../test/selection.ts";
 import { type Command, runCommand } from "./command.ts";
 
 /** Returns the changed and new files according to git. */
@@ -16,17 +16,6 @@ function changedFiles(): string[] {
     .split("\n")
     .filter((line) => line !== "")
     .map((line) => line.slice(3).replace(/.* -> /, ""));
-}
-
-/** Returns the test folder for a file or folder, for example test/extras/kv for src/extras/kv/store/store.ts. */
-function testsOf(path: string): string[] {
-  const [top = "", ...rest] = path.split("/");
-  const parts = top === "src" || top === "test" ? rest : [top, ...rest];
-  for (let length = Math.min(parts.length, 2); length > 0; length--) {
-    const folder = ["test", ...parts.slice(0, length)].join("/");
-    if (!folder.endsWith(".ts") && existsSync(folder)) return [folder];
-  }
-  return [];
 }
 
 /** Returns true if a change to the file or folder can make test/api or docs/api.md stale. */
@@ -45,7 +34,6 @@ const asked = await readArguments(
 );
 const changed = asked.length > 0 ? asked : changedFiles();
 const places = changed.filter((path) => existsSync(path));
-const tests = [...new Set(["test/repository", ...places.flatMap(testsOf)])];
 const code = places.filter((path) => !/\.\w+$/.test(path) || /\.[cm]?[jt]s$/.test(path));
 const cache = "node_modules/.cache/check.tsbuildinfo";
 
@@ -77,5 +65,5 @@ await Promise.all([
     // Without a change, the steps above check everything, and so do these.
     ...(changed.length === 0 || changed.some(affectsApi) ? generated : []),
   ),
-  inOrder([tests.join(" "), ["vitest", "run", "--project", "!seeds", ...tests]]),
+  inOrder(["tests", ["vitest", "run", ...PARTS.quick]]),
 ]);

@@ -15,7 +15,7 @@ const help = `usage: npm run test:releases -- [--release COMMIT] [--package FILE
 
   --release COMMIT  one of ${releases.join(", ")}; by default the last
   --package FILE    a tarball to test; by default the work tree is packed
-  --changed         leaves out the library's quick tests that the work tree has unchanged; all are still compiled
+  --changed         leaves out the tests that the work tree has unchanged; all are still compiled
   FILTER            runs only the test files whose path contains it
 `;
 

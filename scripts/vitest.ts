@@ -10,7 +10,7 @@
 
 import { readFile } from "node:fs/promises";
 import { relative, sep } from "node:path";
-import { hasTestsOf, isLongPart, type Part, partOf, TAG_FILTERS } from "../test/selection.ts";
+import { hasTestsOf, isLongPart, PARTS, type Part, partOf } from "../test/selection.ts";
 import { isCi, runCommand } from "./command.ts";
 
 /** The counts of a stage, and its output. */
@@ -42,16 +42,14 @@ interface VitestReport {
 }
 
 /** Enough time for all vitest tests on a slow, busy machine. */
-export const vitestLimitMs: number = 50 * 60_000;
+export const vitestLimitMs: number = 75 * 60_000;
 
 /** A warning of Node, a line of a stack trace, or vitest's heading for what a test has logged as an error. */
 const NOISE = /^(?:\(node:\d+\) | {4}at |stderr \| ).*/m;
 
 /** Runs one part of the tests, and writes vitest's JSON report to the file `report`. */
 export async function runPart(part: Part, report: string): Promise<Outcome> {
-  const filter = TAG_FILTERS[part];
-  const options = ["--mode", part, ...(filter === undefined ? [] : ["--tagsFilter", filter])];
-  return judgePart(part, await runVitest(options, report), isCi);
+  return judgePart(part, await runVitest(PARTS[part], report), isCi);
 }
 
 /** Runs every test in these files and folders. */

@@ -12,16 +12,24 @@ import { fileURLToPath } from "node:url";
 import type { Plugin } from "vitest/config";
 import type { TestProject } from "vitest/node";
 import manifest from "../package.json" with { type: "json" };
-import { sourceExports } from "./source-exports.ts";
 
 const root = fileURLToPath(new URL("..", import.meta.url));
 
 /** The folder of the compiled sources. */
 export const compiledRoot: string = join(root, "node_modules/.cache/goroutine-kit");
 
-/** The library, and the tests whose files run on worker threads or in processes. */
+/** The package's `exports`, for a copy of `src` that is compiled file by file. */
+export const sourceExports: Readonly<Record<string, string>> = Object.fromEntries(
+  Object.entries(manifest.exports).map(([subpath, target]) => [
+    subpath,
+    typeof target === "string" ? target : target.default.replace("./dist/modules/", "./src/"),
+  ]),
+);
+
+/** The folders whose files run on worker threads or in processes. */
 const folders = [
   "src",
+  "examples",
   "test/runtime/platform-internals",
   "test/csp/parallel",
   "test/raft/processes/programs",
@@ -60,7 +68,7 @@ function compileChanged(): void {
   mkdirSync(compiledRoot, { recursive: true });
   writeFileSync(
     join(compiledRoot, "package.json"),
-    JSON.stringify({ name: manifest.name, type: "module", exports: sourceExports(manifest) }),
+    JSON.stringify({ name: manifest.name, type: "module", exports: sourceExports }),
   );
   const config = {
     extends: join(root, "tsconfig.base.json"),
@@ -119,6 +127,8 @@ export const importCompiled: Plugin = {
       path.endsWith(".ts") &&
       !path.endsWith(".test.ts") &&
       !path.startsWith(`${excluded}/`) &&
+      // The tools find the examples and their drivers from their own paths.
+      !path.startsWith("src/tools/") &&
       folders.some((folder) => path.startsWith(`${folder}/`));
     return isCompiled ? { id: compiledFile(join(root, path)), external: true } : found;
   },

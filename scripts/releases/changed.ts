@@ -23,7 +23,11 @@ export function hasChanged(file: string, release: string, current: string): bool
 }
 
 function textOf(path: string): string | undefined {
-  return existsSync(path) ? readFileSync(path, "utf8") : undefined;
+  // Like a tag, the kind in a file's name only decides how it runs.
+  const found = ["", ".isolated", ".mocks", ".long"]
+    .map((kind) => path.replace(/\.test\.ts$/, `${kind}$&`))
+    .find((each) => existsSync(each));
+  return found === undefined ? undefined : readFileSync(found, "utf8");
 }
 
 /** The text without tags, which only decide when a test runs, and without the line breaks that a tag causes. */

@@ -1,33 +1,45 @@
 // A release in a folder of its own, whose tests run and compile against any packed package.
 
-import { mkdir, readdir, readFile, realpath, rename, rm, writeFile } from "node:fs/promises";
+import {
+  copyFile,
+  mkdir,
+  readdir,
+  readFile,
+  realpath,
+  rename,
+  rm,
+  writeFile,
+} from "node:fs/promises";
 import { join, relative, sep } from "node:path";
-import { isLongFile } from "../../test/selection.ts";
 import { type Command, runCommand } from "../command.ts";
 import { hasChanged } from "./changed.ts";
 import { writeFacades } from "./facades.ts";
 
 /** The tests of the library, of which the quick ones run. */
 const libraryTests =
-  /^test\/(conformance|context|csp|interop|observe|parallel|pipeline|raft|runtime|sync|testing|threading|time)\/.*(?<!\.long|\.seeds)\.test\.ts$/;
+  /^test\/(conformance|context|csp|extras\/kv|interop|observe|parallel|pipeline|raft|runtime|sync|testing|threading|time)\/.*(?<!\.long|\.seeds)\.test\.ts$/;
 
 /**
  * The tests of commands, NATS, workers and clusters, which run although they are long. The other tests in those folders
  * use internal names, or take minutes.
  */
 const longTests: readonly RegExp[] = [
-  /^test\/cli\/(command-line|examples\/command|main|metrics|raft-[\w-]+|simulate)\.test\.ts$/,
-  /^test\/nats\/(lease|options|queue|refusals\.long)\.test\.ts$/,
+  /^test\/(tools\/)?cli\/(command-line|examples\/command|main|metrics|raft-[\w-]+|simulate)\.test\.ts$/,
+  /^test\/(extras\/)?nats\/(lease|options|queue|refusals\.long)\.test\.ts$/,
   /^test\/workers\/(hosts|program-worker|values)\/.*\.test\.ts$/,
-  /^test\/(parallel|threading\/os)\/(deadlock|death|process)\.test\.ts$/,
+  /^test\/((csp\/)?parallel|threading\/os)\/(deadlock|death|process)\.test\.ts$/,
   /^test\/raft\/processes\/(exits|faults|open-files)\.test\.ts$/,
-  /^test\/raft\/kv\/(cluster|cut-off|server-stop)\.test\.ts$/,
+  /^test\/(raft|extras)\/kv\/(cluster|cut-off|server-stop)\.test\.ts$/,
 ];
 
 const isLong = (file: string): boolean => longTests.some((pattern) => pattern.test(file));
 
 /** The time limit of a test in each mode of vitest. Shorter than usual, since a test that uses an internal name often hangs. */
 const timeoutsMs = { quick: 20_000, all: 120_000 } as const;
+
+const vitestConfig = `import { mergeConfig } from "vitest/config";
+import own from "./vitest.own.ts";
+export default (env) => mergeConfig(own.test ? own : own(env), { test: { setupFiles: ["./reworded.ts"] } });`;
 
 /** The results by name: null for a pass, otherwise the reason. A name starts with a file and ": ". */
 export type Results = ReadonlyMap<string, string | null>;
@@ -76,6 +88,9 @@ export class Checkout {
     await rename(join(root, "tsconfig.json"), join(root, "tsconfig.own.json"));
     const config = { extends: "./tsconfig.own.json", compilerOptions: { paths: {} } };
     await writeFile(join(root, "tsconfig.json"), JSON.stringify(config));
+    await copyFile(new URL("reworded.ts", import.meta.url), join(root, "reworded.ts"));
+    await rename(join(root, "vitest.config.ts"), join(root, "vitest.own.ts"));
+    await writeFile(join(root, "vitest.config.ts"), vitestConfig);
     return new Checkout(root, tarball);
   }
 
@@ -97,9 +112,9 @@ export class Checkout {
       .filter((file) => libraryTests.test(file) || isLong(file));
   }
 
-  /** Reports whether the work tree has the same tests as `file`, among its quick or slow ones. */
+  /** Reports whether the work tree has the same tests as `file`. */
   isStillTested(file: string): boolean {
-    return !isLong(file) && !isLongFile(file) && !hasChanged(file, this.#root, process.cwd());
+    return !hasChanged(file, this.#root, process.cwd());
   }
 
   /** Runs the tests of `files`, except `skipped`. A file that does not load has one result, with an empty name of a test. */

@@ -11,6 +11,8 @@ export const releases: readonly string[] = [
   "9fcb571a",
   "0e192470",
   "c2d89dd2",
+  "06fec644",
+  "d3181d9b",
 ];
 
 export interface Correction {

@@ -10,8 +10,8 @@ const pass: TestResult = { file: untagged, status: "passed", tags: [] };
 it.each([
   [untagged, ["quick"]],
   [mixed, ["quick", "slow", "slow-platform"]],
-  ["test/api/names.test.ts", ["slow"]],
-  ["test/csp/parallel/scheduling.test.ts", ["slow-platform"]],
+  ["test/api/names.isolated.test.ts", ["slow"]],
+  ["test/csp/parallel/scheduling.isolated.test.ts", ["slow-platform"]],
   ["test/csp/parallel/scheduling.long.test.ts", ["long"]],
   ["test/tools/checker/old-files.exhaustive.test.ts", ["exhaustive"]],
 ])("%s is loaded by the parts %j", (file, expected) => {

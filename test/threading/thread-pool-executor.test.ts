@@ -1,5 +1,5 @@
 // ThreadPoolExecutor: the cases of CPython's test_concurrent_futures for thread pools. Those for both executors are in
-// os/executors.test.ts.
+// os/executors.isolated.test.ts.
 
 import { describe, expect, it } from "vitest";
 import {

@@ -1,4 +1,4 @@
-// The parallel functions of same-on-workers.test.ts.
+// The parallel functions of same-on-workers.isolated.test.ts.
 
 import {
   type Context,

@@ -42,7 +42,7 @@ describe("the programs in the docs", () => {
     expect(ended.status, ended.stdout + ended.stderr).toBe(0);
   });
 
-  // packed.test.ts runs the tutorial, with its own commands.
+  // packed.long.test.ts runs the tutorial, with its own commands.
   it.for(programs.filter(({ title, isVitest }) => !isVitest && !title.includes("tutorial.md")))(
     "$title prints the output shown on the page",
     { timeout: 120_000 },

@@ -1,38 +1,36 @@
 // Each search gets ranges that would take weeks, so it ends only if the find stops the other worker inside its range.
 
 import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { type Example, readExamples } from "../../src/tools/cli/examples/catalogue.ts";
 import { fromBuild, Runner } from "../../src/tools/cli/examples/runner.ts";
 import { ROOT } from "../../src/tools/root.ts";
-import { type BuiltPackage, buildPackage } from "./built-package.ts";
+import { compiledRoot } from "../compiled.ts";
 
 const example = readExamples().find(({ name }) => name === "search-and-cancel") as Example;
 const folder = join("examples", example.folder);
 
 let copy: string;
-let built: BuiltPackage;
 let runner: Runner;
 
 beforeAll(async () => {
-  built = await buildPackage(ROOT);
-  copy = mkdtempSync(join(tmpdir(), "goroutine-kit-search-"));
+  // In this folder, the programs can import the package by its name.
+  copy = mkdtempSync(join(compiledRoot, "search-"));
+  cpSync(join(compiledRoot, folder), join(copy, "dist", folder), { recursive: true });
   for (const path of [folder, "examples/go.mod"])
     cpSync(join(ROOT, path), join(copy, path), { recursive: true });
   for (const { file } of example.programs) {
     const path = file.endsWith(".ts")
-      ? join(built.root, "dist", folder, file.replace(/ts$/, "js"))
+      ? join(copy, "dist", folder, file.replace(/ts$/, "js"))
       : join(copy, folder, file);
     writeFileSync(path, readFileSync(path, "utf8").replace("= 50_000", `= ${1e13}`));
   }
-  runner = await Runner.open(copy, fromBuild(built.root), [example], ["go"]);
+  runner = await Runner.open(copy, fromBuild(copy), [example], ["go"]);
 }, 120_000);
 
 afterAll(async () => {
   await runner.close();
-  built.remove();
   rmSync(copy, { recursive: true, force: true });
 });
 

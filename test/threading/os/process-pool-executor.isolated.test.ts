@@ -1,4 +1,4 @@
-// ProcessPoolExecutor: the cases that need worker threads. The others are in executors.test.ts.
+// ProcessPoolExecutor: the cases that need worker threads. The others are in executors.isolated.test.ts.
 
 import { afterAll, describe, expect, it, onTestFinished, vi } from "vitest";
 import {

@@ -11,7 +11,6 @@ import { ROOT, readText } from "../../src/tools/root.ts";
 import { folderWith } from "../temporary-folder.ts";
 
 const CONFIGURATION = [
-  "test/source-exports.ts",
   "package.json",
   "tsconfig.base.json",
   "vitest.config.ts",
