@@ -7,6 +7,7 @@
 
 import { type Cancel, cancellable } from "../runtime/cancellation/cancel.ts";
 import { type Operation, operation } from "../runtime/operation.ts";
+import { warnOfArgument } from "../runtime/options.ts";
 import { fail, park, ready, withinSlice } from "../runtime/scheduler.ts";
 import { type WaitedOn, type Waiter, WaitQueue } from "../runtime/waiter.ts";
 import { promiseCase } from "./one-shot.ts";
@@ -20,6 +21,11 @@ const unnamed: WaitedOn = { describe: () => "" };
  * @param cancel ends the wait and throws its reason. The promise itself is not cancelled.
  */
 export function awaiting<T>(promise: PromiseLike<T>, cancel?: Cancel): Operation<Awaited<T>> {
+  if (
+    typeof promise?.then !== "function" &&
+    (typeof promise === "function" || "recvOk" in Object(promise))
+  )
+    warnOfArgument("awaiting: the first argument", "a promise", promise, "nothing is awaited");
   if (cancel !== undefined) {
     // Cancelled waits must leave nothing behind on a promise that outlives them.
     const settled = promiseCase(Promise.resolve(promise));

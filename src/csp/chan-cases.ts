@@ -82,17 +82,13 @@ export class Receive<T> extends Case<T | undefined> {
 }
 
 // oxlint-disable-next-line typescript/no-unsafe-declaration-merging -- `inherit` makes it true.
-export interface Send<T> extends Case<void> {
+interface Sending<T> extends Case<void> {
   channel: CaseChannel<T>;
   value: T;
 }
 
 /** A send to a channel, as a select case and as an operation. */
-export class Send<T> {
-  static {
-    operations.inherit(Send, Case);
-  }
-
+class Sending<T> {
   constructor(channel: CaseChannel<T>, value: T) {
     this.channel = channel;
     this.value = value;
@@ -124,3 +120,6 @@ export class Send<T> {
     park(w, this.channel.sendq);
   }
 }
+
+/** The case that sends a value. Unlike a static block, this call lets a bundler drop the class. */
+export const Send: typeof Sending = /* @__PURE__ */ operations.inherit(Sending, Case);

@@ -4,6 +4,7 @@
  * Where Go panics, the operation throws, or rejects if it returns a promise. Nothing has changed by then.
  */
 
+import { mustBe } from "../runtime/arguments.ts";
 import { describe } from "../runtime/describe.ts";
 
 export { CapacityError, CloseOfClosedError, SendOnClosedError } from "../runtime/channel-errors.ts";
@@ -22,8 +23,10 @@ export const MAX_CAPACITY = 0xffff_ffff;
 /** A channel operation was given something other than a channel. */
 export class NotAChannelError extends TypeError {
   override readonly name = "NotAChannelError";
-  constructor(operation: string, value: unknown) {
-    super(`${operation}: ${describe(value)} is not a channel`);
+  constructor(operation: string, value: unknown, expected = "a channel") {
+    const hint =
+      operation === "recv" && describe(value) === "a context" ? "write recv(ctx.done())" : "";
+    super(mustBe(`${operation}: the first argument`, expected, value, hint));
   }
 }
 
@@ -31,12 +34,17 @@ export class NotAChannelError extends TypeError {
 export class CaseError extends TypeError {
   override readonly name = "CaseError";
   constructor(key: string, value: unknown) {
-    const advice =
+    const hint =
       value instanceof Promise || value instanceof AbortSignal
-        ? "; write recv(promise) or recv(signal), and recv(channel) instead of channel.recv()"
+        ? "write recv(promise) or recv(signal), and recv(channel) instead of channel.recv()"
         : "";
     super(
-      `select: case ${JSON.stringify(key)} is ${describe(value)}: a case is recv(channel), send(channel, value), or null${advice}`,
+      mustBe(
+        `select: case ${JSON.stringify(key)}`,
+        "recv(channel), send(channel, value) or null",
+        value,
+        hint,
+      ),
     );
   }
 }
@@ -70,7 +78,8 @@ export class NoCasesError extends Error {
 /** `go` or a similar call was given something other than a function. */
 export class NotAFunctionError extends TypeError {
   override readonly name = "NotAFunctionError";
-  constructor(caller: string, value: unknown) {
-    super(`${caller}: ${describe(value)} is not a function`);
+  constructor(caller: string, value: unknown, argument = "fn") {
+    const hint = value instanceof Promise ? "pass () => work() instead of work()" : "";
+    super(mustBe(`${caller}: ${argument}`, "a function", value, hint));
   }
 }

@@ -6,6 +6,7 @@
  * - An error that escapes a goroutine is an uncaught exception, a PanicError.
  */
 
+import { mustBe } from "../runtime/arguments.ts";
 import { nameForCopies } from "../runtime/copies.ts";
 import { markExitOrderObservable, spawn } from "../runtime/goroutine.ts";
 import { liveCount } from "../runtime/live.ts";
@@ -80,6 +81,8 @@ export function go<A extends unknown[]>(fn: (...args: A) => GoroutineBody, ...ar
  * @typeParam F the type of the function.
  */
 export function named<F extends GoroutineFunction>(name: string, fn: F): F {
+  if (Object(fn) !== fn)
+    throw new TypeError(mustBe("named: fn", "a function", fn, "write named(name, fn)"));
   return Object.defineProperty(fn, "name", { value: name, configurable: true });
 }
 

@@ -52,7 +52,7 @@ const STATUS_FAILED = 1;
  * ```
  */
 export function main(fn: () => GoroutineBody): void {
-  if (arguments.length > 1) warnOfExtra("main", arguments[1]);
+  if (arguments.length === 2) warnOfExtra("main", arguments[1]);
   if (typeof fn !== "function") throw new NotAFunctionError("main", fn);
   if (!isMainThread) return;
   let hasFailed = false;

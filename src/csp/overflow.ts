@@ -1,6 +1,6 @@
 /** The policies for a buffer whose producer does not wait, and their errors. For events and for `broadcast`. */
 
-import { describe } from "../runtime/describe.ts";
+import { mustBe } from "../runtime/arguments.ts";
 
 /**
  * The policy for a value that comes while the buffer is full: drop it (as Go's `signal.Notify` does), drop the
@@ -24,7 +24,13 @@ export class OverflowError extends Error {
 /** The policy `overflow` is none of the three. */
 export class OverflowPolicyError extends TypeError {
   override readonly name = "OverflowPolicyError";
-  constructor(overflow: unknown) {
-    super(`overflow: ${describe(overflow)} is not "dropNewest", "dropOldest" or "fail"`);
+  constructor(overflow: unknown, caller?: string) {
+    super(
+      mustBe(
+        `${caller === undefined ? "" : `${caller}: `}overflow`,
+        '"dropNewest", "dropOldest" or "fail"',
+        overflow,
+      ),
+    );
   }
 }

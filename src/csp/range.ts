@@ -1,5 +1,6 @@
 /** `for await` over a channel, Go's `range`. */
 
+import { describeAs } from "../runtime/describe.ts";
 import type { ChannelIterator } from "../runtime/iterators.ts";
 import * as scheduler from "../runtime/scheduler.ts";
 import type { Waiter, WaitQueue } from "../runtime/waiter.ts";
@@ -21,6 +22,10 @@ interface Receivable<T> {
 }
 
 export class ChanIterator<T> implements ChannelIterator<T> {
+  static {
+    describeAs(this, "an iterator");
+  }
+
   readonly #channel: Receivable<T>;
   #hasReturned = false;
   /** The waiter of the latest `next` that parked. Waits end in order, so if it has ended, so have the earlier ones. */

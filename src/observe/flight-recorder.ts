@@ -7,7 +7,8 @@
  * - An event holds only numbers and strings, copied when it took place. So it keeps no value, channel or goroutine alive.
  */
 
-import { warnOfUnknown } from "../runtime/options.ts";
+import { isInteger, mustBeInteger, refuseNull } from "../runtime/arguments.ts";
+import { warnOfUnknown, warnUnlessType } from "../runtime/options.ts";
 import "../runtime/dispose.ts";
 import { now } from "../runtime/clock.ts";
 import { identityOf } from "../runtime/diagnostics/diagnostics.ts";
@@ -42,13 +43,11 @@ export interface FlightRecorderOptions {
   readonly signal?: string | undefined;
 }
 
-/** The number of events is not a whole number from 1 to 16,777,216. */
+/** The number of events is not an integer from 1 to 16,777,216. */
 export class EventLimitError extends RangeError {
   override readonly name = "EventLimitError";
   constructor(events: unknown) {
-    super(
-      `flightRecorder: events: ${String(events)} is not a whole number from 1 to ${MAX_EVENTS}`,
-    );
+    super(mustBeInteger("flightRecorder: events", events, 1, MAX_EVENTS));
   }
 }
 
@@ -98,11 +97,18 @@ export class FlightRecorder implements Disposable {
   #next = 0;
 
   constructor(options: FlightRecorderOptions) {
+    refuseNull("flightRecorder", options);
     warnOfUnknown("flightRecorder", options, ["events", "file", "signal"]);
     const { events = DEFAULT_EVENTS, file, signal } = options;
-    if (!Number.isInteger(events) || events < 1 || events > MAX_EVENTS) {
+    if (!isInteger(events, 1, MAX_EVENTS)) {
       throw new EventLimitError(events);
     }
+    warnUnlessType(
+      "flightRecorder: signal",
+      "string",
+      signal ?? undefined,
+      'it names a process signal, such as "SIGUSR2"',
+    );
     this.#limit = events;
     const copies = new Copies();
     const observer: Observer = {

@@ -3,6 +3,7 @@
  * goroutine; a profile counts them, so it stays short however many there are.
  */
 
+import { mustBe } from "../runtime/arguments.ts";
 import { coarseSecond } from "../runtime/clock.ts";
 import type { GoroutineLeak } from "../runtime/diagnostics/observer.ts";
 import { secondsWaited } from "../runtime/diagnostics/report.ts";
@@ -127,7 +128,12 @@ class Totals<T extends { readonly count: number; readonly longestSeconds: number
 }
 
 /** Formats a profile: a line for each kind of goroutine, similar to Go's `goroutine?debug=1`. */
-export function profileText({ total, goroutines, waits, leaked }: GoroutineProfile): string {
+export function profileText(profile: GoroutineProfile): string {
+  if (profile?.goroutines === undefined)
+    throw new TypeError(
+      mustBe("profileText: profile", "the result of goroutineProfile()", profile),
+    );
+  const { total, goroutines, waits, leaked } = profile;
   const lines = [`goroutine profile: total ${total}`];
   for (const { count, name, reason, longestSeconds, started } of goroutines) {
     lines.push(`${count} x ${name} [${waitText(reason ?? "awake or awaiting", longestSeconds)}]`);

@@ -51,3 +51,9 @@ export function checkInteger(
 ): asserts value is number {
   if (!isInteger(value, min, max)) throw new Failure(mustBeInteger(subject, value, min, max));
 }
+
+/** Throws a TypeError for null options, which a default parameter does not replace. */
+export function refuseNull(caller: string, options: unknown): void {
+  if (options === null)
+    throw new TypeError(mustBe(`${caller}: options`, "an object or undefined", options));
+}

@@ -3,7 +3,7 @@
  * operation throws (or its promise rejects) before anything has changed.
  */
 
-import { describe } from "./describe.ts";
+import { mustBe } from "./arguments.ts";
 
 /** Send on a closed channel, or on one that was closed while the sender waited. */
 export class SendOnClosedError extends Error {
@@ -26,7 +26,7 @@ export class CapacityError extends RangeError {
   override readonly name = "CapacityError";
   constructor(capacity: unknown, most: number) {
     super(
-      `makechan: size out of range: ${describe(capacity)} is not a whole number from 0 to ${most}`,
+      mustBe("makechan: size out of range: capacity", `an integer from 0 to ${most}`, capacity),
     );
   }
 }

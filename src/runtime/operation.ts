@@ -19,6 +19,7 @@
  */
 
 import { BRAND, type Brand, sharedByCopies, thisCopy } from "./copies.ts";
+import { describeAs } from "./describe.ts";
 import type { Goroutine } from "./goroutine.ts";
 import * as state from "./running.ts";
 import { postpone } from "./scheduler.ts";
@@ -60,6 +61,10 @@ export class AwaitedOperationError extends Error {
 
 /** Something that a generator goroutine can wait for with `yield*`. */
 export abstract class Operation<T> implements Iterable<Parked> {
+  static {
+    describeAs(this, "an operation");
+  }
+
   /**
    * Performs the operation for `g`. Returns true if it has completed, with the result in `g.value`, or false
    * if it has parked `g`. If it throws, nothing has changed.
@@ -89,8 +94,9 @@ export abstract class Operation<T> implements Iterable<Parked> {
  * Makes `kind` a subclass of `base`, which must have no fields. For operations that are created at each wait: unlike
  * `extends`, it needs no call of `super`, which V8 does not inline within `try` or `for...of`.
  */
-export function inherit(kind: { prototype: object }, base: { prototype: object }): void {
+export function inherit<K extends { prototype: object }>(kind: K, base: { prototype: object }): K {
   Object.setPrototypeOf(kind.prototype, base.prototype);
+  return kind;
 }
 
 /**

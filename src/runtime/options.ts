@@ -71,7 +71,7 @@ export function warnOfExtra(caller: string, extra: unknown, hint?: string): void
 
 /** Like `warnOfExtra` for any value but undefined. It suits constructors, which cannot be callbacks. */
 export function warnOfAnyExtra(caller: string, extra: unknown, hint?: string): void {
-  if (extra !== undefined)
+  if (extra !== undefined && !warned?.has(caller))
     warnOfIgnored(
       `${caller}: an extra argument (${describe(extra)}) has no effect${hint ? `; ${hint}` : ""}`,
       caller,
@@ -94,6 +94,17 @@ export function warnOfObjectAsTimeout(timeoutMs: unknown): void {
     warnOfIgnored(
       "threading: a timeout is a number of milliseconds, not a context, a signal or options",
     );
+}
+
+/** Warns of a value that is given, but has another type. */
+export function warnUnlessType(
+  subject: string,
+  type: "number" | "boolean" | "string" | "function",
+  value: unknown,
+  hint?: string,
+): void {
+  if (value !== undefined && typeof value !== type)
+    warnOfArgument(subject, `a ${type}`, value, hint);
 }
 
 /** Warns of an argument in the wrong place. */

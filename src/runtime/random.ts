@@ -61,7 +61,7 @@ export function swapChooser(next: Chooser | null): Chooser | null {
 let highest = 0;
 
 /**
- * Chooses uniformly among candidates that arrive one by one: returns whether the `nth` candidate (from 2 on)
+ * Chooses uniformly among candidates that arrive one by one: returns whether the `nth` candidate (at least 2)
  * replaces the current choice. Each candidate draws a number, and the highest wins.
  */
 export function replacesChoice(nth: number): boolean {

@@ -3,7 +3,7 @@
  * runs the same way.
  */
 
-import { describe } from "../runtime/describe.ts";
+import { mustBe, mustBeInteger } from "../runtime/arguments.ts";
 import {
   asDeadlocked,
   deadlockMessage,
@@ -213,7 +213,11 @@ export class SeedsError extends RangeError {
   override readonly name = "SeedsError";
   constructor(seeds: unknown) {
     super(
-      `explore: ${describe(seeds)} is not a set of seeds: give a whole number from 1, { from, to } or an iterable`,
+      mustBe(
+        "explore: seeds",
+        "a positive integer, or a { from, to } range or an iterable with at least one seed",
+        seeds,
+      ),
     );
   }
 }
@@ -238,11 +242,11 @@ export class LeakCheckInSimulationError extends Error {
   }
 }
 
-/** A seed is not a whole number from 0 to 4,294,967,295, nor one that `explore` has named. */
+/** A seed is not an integer from 0 to 4,294,967,295, nor one that `explore` has named. */
 export class SeedError extends RangeError {
   override readonly name = "SeedError";
   constructor(caller: string, seed: unknown) {
-    super(`${caller}: seed ${describe(seed)} is not a whole number from 0 to 4294967295`);
+    super(mustBeInteger(`${caller}: seed`, seed, 0, 0xffff_ffff));
   }
 }
 
@@ -250,7 +254,7 @@ export class SeedError extends RangeError {
 export class ProgramError extends TypeError {
   override readonly name = "ProgramError";
   constructor(caller: string, program: unknown) {
-    super(`${caller}: ${describe(program)} is not a function`);
+    super(mustBe(`${caller}: fn`, "a function", program));
   }
 }
 
@@ -258,14 +262,14 @@ export class ProgramError extends TypeError {
 export class RandomLimitError extends RangeError {
   override readonly name = "RandomLimitError";
   constructor(limit: unknown) {
-    super(`randomBelow: limit ${describe(limit)} is not a whole number from 1 to 2147483648`);
+    super(mustBeInteger("randomBelow: limit", limit, 1, 0x8000_0000));
   }
 }
 
 /** An option of a simulation is out of range. */
 export class OptionError extends RangeError {
   override readonly name = "OptionError";
-  constructor(option: string, value: unknown, allowed: string) {
-    super(`simulate: ${option} is ${describe(value)}, but must be ${allowed}`);
+  constructor(option: string, value: unknown, allowed: string, caller = "simulate") {
+    super(mustBe(`${caller}: ${option}`, allowed, value));
   }
 }

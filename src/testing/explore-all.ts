@@ -10,7 +10,8 @@
  * - Anything that was left out makes `complete` false.
  */
 
-import { warnOfExtra } from "../runtime/options.ts";
+import { refuseNull } from "../runtime/arguments.ts";
+import { warnUnlessType } from "../runtime/options.ts";
 import { DroppedTimers } from "./dropped-timers.ts";
 import { OptionError, ScheduleError } from "./errors.ts";
 import { explainSchedule } from "./explain.ts";
@@ -24,7 +25,7 @@ import { yieldBetweenRuns } from "./simulation-lock.ts";
 
 /** The options of `exploreAll`. */
 export interface ExploreAllOptions extends SimulateOptions {
-  /** The largest number of schedules to try, a whole number or Infinity; 100,000 by default. */
+  /** The largest number of schedules to try, an integer or Infinity; 100,000 by default. */
   readonly maxSchedules?: number | undefined;
   /** The schedule to begin with, as named by a ScheduleError: it is run again, then those after it. */
   readonly from?: readonly number[] | undefined;
@@ -79,13 +80,15 @@ export async function exploreAll<T>(
   fn: Program<T>,
   options: ExploreAllOptions = {},
 ): Promise<FullExploration> {
-  if (arguments.length > 2) warnOfExtra("exploreAll", arguments[2]);
   checkProgram("exploreAll", fn);
+  refuseNull("exploreAll", options);
   const { maxSchedules = DEFAULT_MAX_SCHEDULES, from = [] } = options;
-  if (!(maxSchedules >= 1)) throw new OptionError("maxSchedules", maxSchedules, "a number from 1");
+  if (!(maxSchedules >= 1))
+    throw new OptionError("maxSchedules", maxSchedules, "at least 1", "exploreAll");
+  warnUnlessType("exploreAll: maxSchedules", "number", maxSchedules);
   const start = Path.from(from);
-  warnOfOthers("exploreAll", options, "maxSchedules", "from");
-  const checked = checkOptions(options, true);
+  warnOfOthers("exploreAll", arguments, 1, "maxSchedules", "from");
+  const checked = checkOptions(options, true, "exploreAll");
   const dropped = new DroppedTimers(checked);
   async function tryAll(path: Path): Promise<Explorer<T>> {
     const explorer = new Explorer(fn, checked, maxSchedules, from, dropped);

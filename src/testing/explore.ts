@@ -7,7 +7,7 @@
  * - The event loop runs between seeds now and then, so a test runner can time out, and other calls can simulate.
  */
 
-import { warnOfExtra } from "../runtime/options.ts";
+import { isInteger } from "../runtime/arguments.ts";
 import { DroppedTimers } from "./dropped-timers.ts";
 import { ExploreError, SeedsError } from "./errors.ts";
 import { explainSeed } from "./explain.ts";
@@ -91,10 +91,9 @@ export async function explore<T>(
   fn: Program<T>,
   options: SimulateOptions = {},
 ): Promise<Exploration> {
-  if (arguments.length > 3) warnOfExtra("explore", arguments[3]);
   checkProgram("explore", fn);
-  warnOfOthers("explore", options);
-  const checked = checkOptions(options, true);
+  warnOfOthers("explore", arguments, 2);
+  const checked = checkOptions(options, true, "explore");
   return await exclusively("explore", 0, checked, () => trySeeds(seeds, fn, checked));
 }
 
@@ -160,7 +159,7 @@ export function furtherSeeds(seed: number, index: number): number[] {
 
 function seedsOf(seeds: Seeds): Iterable<number> {
   if (typeof seeds === "number") {
-    if (!Number.isInteger(seeds) || seeds < 1) throw new SeedsError(seeds);
+    if (!isInteger(seeds, 1, Number.MAX_VALUE)) throw new SeedsError(seeds);
     return range(0, seeds - 1);
   }
   if (typeof seeds !== "object" || seeds === null) throw new SeedsError(seeds);

@@ -8,6 +8,7 @@
  * - The wait of an older goroutine or of a callback never ends the check early.
  */
 
+import { warnOfAnyExtra } from "../runtime/options.ts";
 import "../runtime/dispose.ts";
 import {
   dumpOf,
@@ -123,6 +124,9 @@ export class LeakCheck implements AsyncDisposable {
  * @throws {LeakCheckInSimulationError} in a simulation; use its option `leaks` there.
  */
 export function leakCheck(): LeakCheck {
+  // Another value may be the result of a promise, as in `setUp().then(leakCheck)`.
+  if (arguments.length === 1 && typeof arguments[0] === "function")
+    warnOfAnyExtra("leakCheck", arguments[0], "begin the test with: await using _ = leakCheck()");
   if (current() !== null) throw new LeakCheckInSimulationError();
   return new LeakCheck();
 }

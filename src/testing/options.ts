@@ -1,13 +1,19 @@
 /** The options of simulations, and their checks. */
 
-import { warnOfUnknown } from "../runtime/options.ts";
+import { isInteger, refuseNull } from "../runtime/arguments.ts";
+import {
+  isKeyOfIteration,
+  warnOfExtra,
+  warnOfUnknown,
+  warnUnlessType,
+} from "../runtime/options.ts";
 import { OptionError } from "./errors.ts";
 import type { LineWriter } from "./transcript.ts";
 
 /** The options of `simulate`. */
 export interface SimulateOptions {
   /**
-   * The largest number of steps, a whole number or Infinity; 10 million by default. Without this option and
+   * The largest number of steps, an integer or Infinity; 10 million by default. Without this option and
    * `maxTimeMs`, a run prints a warning once intervals have fired 250,000 times with no other timer to wait for.
    */
   readonly maxSteps?: number | undefined;
@@ -88,31 +94,46 @@ const optionNames = Object.keys({
   signal: true,
 } satisfies Record<keyof SimulateOptions, unknown>);
 
-/** Warns of options that are neither those of all simulations nor among the caller's `own`. */
-export function warnOfOthers(caller: string, options: object, ...own: readonly string[]): void {
-  warnOfUnknown(caller, options, [...optionNames, ...own]);
+/** Warns of options in `args[at]` that are neither common nor the caller's `own`, and of an argument after them. */
+export function warnOfOthers(
+  caller: string,
+  args: ArrayLike<unknown>,
+  at: number,
+  ...own: readonly string[]
+): void {
+  if (isKeyOfIteration(caller, args, at)) return;
+  warnOfUnknown(caller, args[at], [...optionNames, ...own]);
+  warnOfExtra(caller, args[at + 1]);
 }
 
 /** @throws {OptionError} if an option is out of range. */
-export function checkOptions(options: SimulateOptions, comparesResults = false): Options {
+export function checkOptions(
+  options: SimulateOptions,
+  comparesResults = false,
+  caller = "simulate",
+): Options {
+  refuseNull(caller, options);
   const { maxSteps = DEFAULT_MAX_STEPS, maxTimeMs = Number.POSITIVE_INFINITY } = options;
   const { stepMs = 0, leaks = "abandon", transcript = null, signal } = options;
-  if (!(maxSteps >= 1 && (Number.isInteger(maxSteps) || maxSteps === Number.POSITIVE_INFINITY))) {
-    throw new OptionError("maxSteps", maxSteps, "a whole number from 1, or Infinity");
+  if (!isInteger(maxSteps, 1, Number.MAX_VALUE) && maxSteps !== Number.POSITIVE_INFINITY) {
+    throw new OptionError("maxSteps", maxSteps, "a positive integer or Infinity", caller);
   }
-  if (!(maxTimeMs >= 0)) throw new OptionError("maxTimeMs", maxTimeMs, "a number from 0");
+  if (!(maxTimeMs >= 0))
+    throw new OptionError("maxTimeMs", maxTimeMs, "a non-negative number", caller);
   if (!(stepMs >= 0 && stepMs < Number.POSITIVE_INFINITY)) {
-    throw new OptionError("stepMs", stepMs, "a finite number from 0");
+    throw new OptionError("stepMs", stepMs, "a finite non-negative number", caller);
   }
   if (leaks !== "abandon" && leaks !== "fail") {
-    throw new OptionError("leaks", leaks, '"abandon" or "fail"');
+    throw new OptionError("leaks", leaks, '"abandon" or "fail"', caller);
   }
   if (transcript !== null && typeof transcript !== "function") {
-    throw new OptionError("transcript", transcript, "a function that takes a line");
+    throw new OptionError("transcript", transcript, "a function that takes a line", caller);
   }
   if (signal !== undefined && typeof signal?.addEventListener !== "function") {
-    throw new OptionError("signal", signal, "an AbortSignal");
+    throw new OptionError("signal", signal, "an AbortSignal", caller);
   }
+  warnUnlessType(`${caller}: maxTimeMs`, "number", maxTimeMs);
+  warnUnlessType(`${caller}: stepMs`, "number", stepMs);
   const hasLimit = options.maxSteps !== undefined || options.maxTimeMs !== undefined;
   const hangWarning = { isDue: !hasLimit };
   return { maxSteps, maxTimeMs, hangWarning, stepMs, leaks, transcript, signal, comparesResults };

@@ -62,7 +62,12 @@ export class Path {
     const isValid = (n: number, i: number) =>
       Number.isInteger(n) && n >= (i === 0 ? 1 - SEARCHES.length : 0);
     if (!Array.isArray(schedule) || !schedule.every(isValid)) {
-      throw new OptionError("from", schedule, "the schedule of a ScheduleError or of an outcome");
+      throw new OptionError(
+        "from",
+        schedule,
+        "the schedule of a ScheduleError or of an outcome",
+        "exploreAll",
+      );
     }
     const index = Math.max(0, -(schedule[0] ?? 0));
     return new Path(SEARCHES[index] as Search, index === 0 ? schedule : schedule.slice(1));
@@ -91,7 +96,7 @@ export class Path {
     };
   }
 
-  /** Chooses one of `count` alternatives. A single alternative is no choice. */
+  /** Chooses one of `count` alternatives. A single alternative is not a choice. */
   readonly #choose = (count: number): number => {
     if (count === 1) return 0;
     const choice = this.#next();

@@ -3,18 +3,19 @@
  * `exploreAll` tries every result of `randomBelow`.
  */
 
+import { isInteger } from "../runtime/arguments.ts";
 import * as stream from "../runtime/random.ts";
 import { RandomLimitError } from "./errors.ts";
 
 const LARGEST_LIMIT = 0x8000_0000;
 
 /**
- * Returns a random whole number from 0 to `limit - 1`, as Go's `rand.Intn`.
+ * Returns a random integer from 0 to `limit - 1`, as Go's `rand.Intn`.
  *
- * @throws {RandomLimitError} if `limit` is not a whole number from 1 to 2,147,483,648.
+ * @throws {RandomLimitError} if `limit` is not an integer from 1 to 2,147,483,648.
  */
 export function randomBelow(limit: number): number {
-  if (!Number.isInteger(limit) || limit < 1 || limit > LARGEST_LIMIT) {
+  if (!isInteger(limit, 1, LARGEST_LIMIT)) {
     throw new RandomLimitError(limit);
   }
   return stream.randomBelow(limit);

@@ -61,9 +61,9 @@ export function seedIn(order: Order, seed: number, caller: Caller = "goroutine")
 
 /** The offset that lasts until all microtasks are done. */
 export const DRAINED = 0;
-/** The offset of `n` batches of microtasks is `MICROTASKS + n`, for `n` from 0. */
+/** The offset of `n` batches of microtasks is `MICROTASKS + n`, where `n` is at least 0. */
 export const MICROTASKS = 1;
-/** The offset of `n` batches of ticks is `TICKS + n`, for `n` from 1. */
+/** The offset of `n` batches of ticks is `TICKS + n`, where `n` is at least 1. */
 export const TICKS = 1000;
 
 export interface Schedule {

@@ -4,7 +4,8 @@
  * Invariant: the same seed and program give the same run, to the byte.
  */
 
-import { warnOfExtra } from "../runtime/options.ts";
+import { mustBe, refuseNull } from "../runtime/arguments.ts";
+import { warnOfAnyExtra, warnUnlessType } from "../runtime/options.ts";
 import { NoSimulationError } from "./errors.ts";
 import { installWrappers } from "./install.ts";
 import { checkOptions, type ReplayOptions, warnOfOthers } from "./options.ts";
@@ -43,7 +44,7 @@ import { asExternal } from "./wrappers.ts";
  * deep. They cannot fail the run. So a package that batches its work behind an immediate still works afterwards. A run
  * that has nothing to wait for but 10,000 unreferenced timers in a row counts as a deadlock.
  *
- * @param seed a whole number from 0 to 4,294,967,295, or a seed that `explore` has named.
+ * @param seed an integer from 0 to 4,294,967,295, or a seed that `explore` has named.
  * @throws {DeadlockError} (as a rejection) if all goroutines wait and no timer is left; {PanicError} if an
  * error escapes `fn` or another goroutine, with that error as its `cause`; {StepLimitError} or {TimeLimitError} if a
  * limit is exceeded; {LeakError} if goroutines are left and the option `leaks` is `"fail"`;
@@ -56,7 +57,7 @@ export async function simulate<T>(
   fn: Program<T>,
   options: ReplayOptions = {},
 ): Promise<T> {
-  if (arguments.length > 3) warnOfExtra("simulate", arguments[3]);
+  warnOfOthers("simulate", arguments, 2, "switches");
   return (await checkAndRun("simulate", seed, fn, options)).value;
 }
 
@@ -77,7 +78,9 @@ export async function record<T>(
   fn: Program<T>,
   options: ReplayOptions = {},
 ): Promise<Recording<T>> {
-  if (arguments.length > 3) warnOfExtra("record", arguments[3]);
+  warnOfOthers("record", arguments, 2, "switches");
+  refuseNull("record", options);
+  warnUnlessType("record: transcript", "function", options.transcript ?? undefined);
   const lines: string[] = [];
   const transcript = (line: string) => {
     lines.push(line);
@@ -95,8 +98,7 @@ export async function checkAndRun<T>(
   options: ReplayOptions,
 ): Promise<Run<T>> {
   checkProgram(caller, fn);
-  warnOfOthers(caller, options, "switches");
-  const checked = checkOptions(options);
+  const checked = checkOptions(options, false, caller);
   checkSeed(caller, seed);
   const { switches } = options;
   const strategy = switches === undefined ? seeded(seed) : following(seed, parseSwitches(switches));
@@ -116,8 +118,14 @@ export async function checkAndRun<T>(
  * @throws what `what()` throws or rejects with.
  */
 export function external<T>(what: () => PromiseLike<T>): PromiseLike<T> {
+  const call = (): PromiseLike<T> => {
+    if (typeof what === "function") return what();
+    throw new TypeError(
+      mustBe("external: the argument", "a function", what, "write external(() => work())"),
+    );
+  };
   const simulation = current();
-  return simulation === null ? what() : simulation.pauseFor(asExternal(what));
+  return simulation === null ? call() : simulation.pauseFor(asExternal(call));
 }
 
 /**
@@ -148,5 +156,7 @@ export async function preload<T>(load: () => PromiseLike<T> | T): Promise<T> {
  * @throws {NoSimulationError} (as a rejection) outside a simulation.
  */
 export function allBlocked(): Promise<void> {
+  if (arguments.length === 1 && typeof arguments[0] === "function")
+    warnOfAnyExtra("allBlocked", arguments[0], "await the result instead");
   return current()?.allBlocked() ?? Promise.reject(new NoSimulationError());
 }

@@ -199,7 +199,7 @@ export class Simulation<T> {
     if (isActive) this.#requestsOutside = realRequests();
   }
 
-  /** Writes a line of the transcript, or a warning. The writer is no part of the program, and may use real I/O. */
+  /** Writes a line of the transcript, or a warning. The writer is not a part of the program, and may use real I/O. */
   #write(line: string, writer: LineWriter | null): void {
     const ofProgram = realRequests(this.#requestsOutside);
     activate(null);

@@ -71,16 +71,16 @@ describe("chan", () => {
     [Number.NEGATIVE_INFINITY, "-Infinity"],
     [2 ** 32, "4294967296"],
     [Number.MAX_SAFE_INTEGER, "9007199254740991"],
-    ["3", '"3"'],
+    ["3", 'the string "3"'],
     [3n, "3n"],
     [null, "null"],
-    [[], "an object of class Array"],
+    [[], "an array"],
   ])("rejects the capacity %o with Go's message and the permitted range", (capacity, shown) => {
     const make = () => chan(capacity as number);
     expect(make).toThrow(CapacityError);
     expect(make).toThrow(RangeError);
     expect(make).toThrow(
-      `makechan: size out of range: ${shown} is not a whole number from 0 to 4294967295`,
+      `makechan: size out of range: capacity must be an integer from 0 to 4294967295, but got ${shown}`,
     );
   });
 
@@ -149,18 +149,20 @@ describe("close", () => {
 
   it.each([7, "ch", {}, () => {}])("throws for %o, which is not a channel", (value) => {
     expect(() => close(value as never)).toThrow(NotAChannelError);
-    expect(() => close(value as never)).toThrow(/^close: .* is not a channel$/);
+    expect(() => close(value as never)).toThrow(
+      /^close: the first argument must be a channel, but got /,
+    );
   });
 });
 
 describe("recv, recvOk and send", () => {
   const invalid: readonly (readonly [unknown, string])[] = [
     [7, "7"],
-    ["ch", '"ch"'],
-    [{}, "an object of class Object"],
-    [Promise.resolve(1), "an object of class Promise"],
-    [chan, "function chan"],
-    [recv(chan()), "an object of class Receive"],
+    ["ch", 'the string "ch"'],
+    [{}, "an object"],
+    [Promise.resolve(1), "a promise"],
+    [chan, "the function chan"],
+    [recv(chan()), "an operation"],
   ];
 
   it.each(invalid)("throw at once for %o, which is not a channel", (ch, shown) => {
@@ -171,7 +173,7 @@ describe("recv, recvOk and send", () => {
     ] as const) {
       if (word === "recv" && ch instanceof Promise) continue; // a case: see one-shot.test.ts
       expect(operation).toThrow(NotAChannelError);
-      expect(operation).toThrow(`${word}: ${shown} is not a channel`);
+      expect(operation).toThrow(`${word}: the first argument must be a channel, but got ${shown}`);
     }
   });
 });
@@ -185,10 +187,10 @@ describe("select", () => {
 
   const invalid: readonly (readonly [string, unknown, string])[] = [
     ["a number", 7, "7"],
-    ["a channel", chan(), "an object of class Channel"],
-    ["a promise", Promise.resolve(1), "an object of class Promise"],
-    ["another operation", sleep(1), "an object of class FunctionOperation"],
-    ["a function", () => {}, "function anonymous"],
+    ["a channel", chan(), "a channel"],
+    ["a promise", Promise.resolve(1), "a promise"],
+    ["another operation", sleep(1), "an operation"],
+    ["a function", () => {}, "a function"],
   ];
 
   it.each(invalid)(
@@ -202,7 +204,7 @@ describe("select", () => {
         strange: invalidCase,
         last: send(empty, 1),
       };
-      const message = `select: case "strange" is ${shown}: a case is recv(channel), send(channel, value), or null`;
+      const message = `select: case "strange" must be recv(channel), send(channel, value) or null, but got ${shown}`;
       await expect(selectAsync(cases as never)).rejects.toThrow(CaseError);
       await expect(selectAsync(cases as never)).rejects.toThrow(message);
       expect(() => trySelect(cases as never)).toThrow(message);
@@ -217,8 +219,8 @@ describe("a generator goroutine", () => {
   const yields: readonly (readonly [string, () => unknown, string])[] = [
     ["a number", () => 7, "7"],
     ["undefined", () => undefined, "undefined"],
-    ["a promise", () => chan().recv(), "an object of class Promise"],
-    ["an operation", () => recv(chan()), "an object of class Receive"],
+    ["a promise", () => chan().recv(), "a promise"],
+    ["an operation", () => recv(chan()), "an operation"],
   ];
 
   it.each(yields)(
@@ -260,16 +262,18 @@ describe("go and main", () => {
     [undefined, "undefined"],
     [null, "null"],
     [7, "7"],
-    ["fn", '"fn"'],
-    [Promise.resolve(), "an object of class Promise"],
-    [(function* () {})(), "an object of class "],
-    [{}, "an object of class Object"],
+    ["fn", 'the string "fn"'],
+    [Promise.resolve(), "a promise"],
+    [(function* () {})(), "an object of class Generator"],
+    [{}, "an object"],
   ];
 
   it.each(invalid)("reject %o without starting a goroutine", (value, shown) => {
     const before = NumGoroutine();
     expect(() => go(value as never)).toThrow(NotAFunctionError);
-    expect(() => go(value as never)).toThrow(new RegExp(`^go: ${shown}.* is not a function$`));
+    expect(() => go(value as never)).toThrow(
+      new RegExp(`^go: fn must be a function, but got ${shown}($|;)`),
+    );
     expect(() => main(value as never)).toThrow(NotAFunctionError);
     expect(() => main(value as never)).toThrow(/^main: /);
     expect(NumGoroutine()).toBe(before);

@@ -126,6 +126,6 @@ describe("the option isCancellation", () => {
   it("must be a function", () => {
     const make = () => errgroup.withContext(background(), { isCancellation: true as never });
     expect(make).toThrow(NotAFunctionError);
-    expect(make).toThrow("errgroup.withContext: isCancellation: true is not a function");
+    expect(make).toThrow("errgroup.withContext: isCancellation must be a function, but got true");
   });
 });

@@ -311,7 +311,7 @@ it.each<[string, unknown, unknown[]]>([
   ["sharedChan", parallel.sharedChan, [1]],
 ])("%s of another entry point warns of a signal after its arguments", async (name, fn, args) => {
   await (fn as Callable)(...args, ended.signal);
-  expect(warnings).toEqual([expect.stringContaining(`${name}: a context, a signal or options`)]);
+  expect(warnings).toEqual([expect.stringContaining(`${name}: an extra argument`)]);
 });
 
 it("threading warns of a signal as a timeout", async () => {

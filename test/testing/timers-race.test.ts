@@ -197,7 +197,7 @@ describe("with stepMs", () => {
   it("negative and infinite values are rejected", async () => {
     await expect(simulate(1, () => {}, { stepMs: -1 })).rejects.toThrow(OptionError);
     await expect(simulate(1, () => {}, { stepMs: Number.POSITIVE_INFINITY })).rejects.toThrow(
-      "stepMs is Infinity, but must be a finite number from 0",
+      "stepMs must be a finite non-negative number, but got Infinity",
     );
   });
 });

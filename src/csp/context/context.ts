@@ -11,9 +11,11 @@
  *   timers would read a member `ref`, and its streams one named `end`.
  */
 
+import { mustBe } from "../../runtime/arguments.ts";
 import { CancelSignal, ownCancelSignal, signalOf } from "../../runtime/cancellation/cancel.ts";
 import { nameForCopies, sharedByCopies } from "../../runtime/copies.ts";
 import { printAs } from "../../runtime/diagnostics/printing.ts";
+import { warnOfExtra } from "../../runtime/options.ts";
 import { chan } from "../chan.ts";
 import { type RecvChan } from "../chan-types.ts";
 import { contextLine } from "./line.ts";
@@ -289,6 +291,8 @@ export class ContextKey<T> {
 
   /** Returns the value that `ctx` or a context above it has for this key; undefined if there is none. */
   get(ctx: Context): T | undefined {
+    if (typeof ctx?.value !== "function")
+      throw new TypeError(mustBe("ContextKey.get: ctx", "a context", ctx));
     return ctx.value(this) as T | undefined;
   }
 }
@@ -303,5 +307,6 @@ export class ContextKey<T> {
  * ```
  */
 export function contextKey<T>(name: string): ContextKey<T> {
+  if (arguments.length === 2) warnOfExtra("contextKey", arguments[1]);
   return new ContextKey<T>(name);
 }

@@ -14,7 +14,12 @@ import type { Cancel } from "../../runtime/cancellation/cancel.ts";
 import { type ClockTimer, skewMs, startTimer, wallTime } from "../../runtime/clock.ts";
 import { startDateTimer, untilDate } from "../../runtime/date-timer.ts";
 import { noteTaken } from "../../runtime/diagnostics/unreported-errors.ts";
-import { warnOfExtra } from "../../runtime/options.ts";
+import {
+  isKeyOfIteration,
+  warnOfAnyExtra,
+  warnOfArgument,
+  warnOfExtra,
+} from "../../runtime/options.ts";
 import { bindScope } from "../../runtime/platform/async-context.ts";
 import { listenForSignals } from "../../runtime/platform/signals.ts";
 import { isMainThread } from "../../runtime/threads.ts";
@@ -55,7 +60,7 @@ export type CancelCauseFunc = ((cause?: unknown) => void) & Disposable;
  * ```
  */
 export function withCancel(parent: Context | Cancel): [ctx: Context, cancel: CancelFunc] {
-  if (arguments.length > 1) warnOfExtra("withCancel", arguments[1]);
+  if (arguments.length === 2) warnOfExtra("withCancel", arguments[1]);
   const ctx = new CancelContext(asContext("withCancel", parent));
   propagate(ctx);
   return [ctx, cancelFunc(ctx)];
@@ -68,7 +73,7 @@ export function withCancel(parent: Context | Cancel): [ctx: Context, cancel: Can
  * @throws {NilParentError} if `parent` is null or undefined.
  */
 export function withCancelCause(parent: Context | Cancel): [ctx: Context, cancel: CancelCauseFunc] {
-  if (arguments.length > 1) warnOfExtra("withCancelCause", arguments[1]);
+  if (arguments.length === 2) warnOfExtra("withCancelCause", arguments[1]);
   const ctx = new CancelContext(asContext("withCancelCause", parent));
   propagate(ctx);
   const cancel = ((cause?: unknown) => ctx.cancelTree(Canceled, cause)) as CancelCauseFunc;
@@ -112,7 +117,8 @@ export function withDeadline(
   parent: Context | Cancel,
   deadline: number | Date,
 ): [ctx: Context, cancel: CancelFunc] {
-  if (arguments.length > 2) warnOfExtra("withDeadline", arguments[2]);
+  if (arguments.length > 2 && !isKeyOfIteration("withDeadline", arguments, 2))
+    warnOfAnyExtra("withDeadline", arguments[2]);
   return withDeadlineCause(parent, deadline, undefined);
 }
 
@@ -161,7 +167,8 @@ export function withTimeout(
   parent: Context | Cancel,
   timeoutMs: number,
 ): [ctx: Context, cancel: CancelFunc] {
-  if (arguments.length > 2) warnOfExtra("withTimeout", arguments[2]);
+  if (arguments.length > 2 && !isKeyOfIteration("withTimeout", arguments, 2))
+    warnOfAnyExtra("withTimeout", arguments[2]);
   return withTimeoutCause(parent, timeoutMs, undefined);
 }
 
@@ -317,6 +324,15 @@ export function withValue<T, V extends T = T>(
 ): Context {
   const above = asContext("withValue", parent);
   if (key === null || key === undefined) throw new NilKeyError();
+  if (arguments.length > 3 && !isKeyOfIteration("withValue", arguments, 3))
+    warnOfAnyExtra("withValue", arguments[3], "call withValue once for each key");
+  if (arguments.length < 3)
+    warnOfArgument(
+      "withValue: the number of arguments",
+      "3",
+      arguments.length,
+      "write withValue(parent, key, value)",
+    );
   return new ValueContext(above, key, value);
 }
 
@@ -327,7 +343,7 @@ export function withValue<T, V extends T = T>(
  * @throws {NilParentError} if `parent` is null or undefined.
  */
 export function withoutCancel(parent: Context | Cancel): Context {
-  if (arguments.length > 1) warnOfExtra("withoutCancel", arguments[1]);
+  if (arguments.length === 2) warnOfExtra("withoutCancel", arguments[1]);
   return new WithoutCancel(asContext("withoutCancel", parent));
 }
 
@@ -347,7 +363,8 @@ export type StopFunc = (() => boolean) & Disposable;
  * @throws {NilParentError} if `ctx` is null or undefined.
  */
 export function afterFunc(ctx: Context | Cancel, fn: () => GoroutineBody): StopFunc {
-  if (arguments.length > 2) warnOfExtra("contextAfterFunc", arguments[2]);
+  if (arguments.length > 2 && !isKeyOfIteration("contextAfterFunc", arguments, 2))
+    warnOfAnyExtra("contextAfterFunc", arguments[2], "pass () => fn(value)");
   if (typeof fn !== "function") throw new NotAFunctionError("afterFunc", fn);
   // As in Go, the call is a child context: cancelling the child stops it.
   const call = new CancelContext(asContext("afterFunc", ctx));

@@ -9,9 +9,11 @@
  * - Errors for wrong arguments are thrown before anything was created.
  */
 
+import { mustBe } from "../../runtime/arguments.ts";
 import { endingOf, someCause } from "../../runtime/cancellation/cancel-errors.ts";
+import { mustBeCancel, ownCancelSignal } from "../../runtime/cancellation/cancel-signal.ts";
 import { sharedByCopies } from "../../runtime/copies.ts";
-import { describe } from "../../runtime/describe.ts";
+import { warnOfArgument } from "../../runtime/options.ts";
 import { afterMicrotasks } from "../../runtime/platform/tasks.ts";
 import { Canceled, CanceledError } from "./canceled.ts";
 
@@ -111,7 +113,15 @@ export function errorIs(error: unknown, target: unknown): boolean {
   if (target === undefined) return false;
   if (target === Canceled) return someCause(error, (each) => endingOf(each) === "cancel");
   if (target === DeadlineExceeded) return someCause(error, (each) => endingOf(each) === "deadline");
-  return someCause(error, (each) => each === target);
+  if (someCause(error, (each) => each === target)) return true;
+  if (typeof target === "function" || ownCancelSignal in Object(target))
+    warnOfArgument(
+      "errorIs: target",
+      "an error, such as DeadlineExceeded or ctx.err()",
+      target,
+      "to test for a class, use instanceof",
+    );
+  return false;
 }
 
 /** The cause of a context that `notifyContext` has ended because the process received a signal. */
@@ -129,7 +139,8 @@ export class SignalError extends Error {
 export class NotAContextError extends TypeError {
   override readonly name = "NotAContextError";
   constructor(caller: string, value: unknown) {
-    super(`${caller}: ${describe(value)} is neither a context nor an AbortSignal`);
+    const argument = /^(with|notify)/.test(caller) ? "the parent" : "the argument";
+    super(mustBeCancel(`${caller}: ${argument}`, value));
   }
 }
 
@@ -153,9 +164,11 @@ export class NilKeyError extends TypeError {
 export class DeadlineError extends RangeError {
   override readonly name = "DeadlineError";
   constructor(caller: string, deadline: unknown) {
-    const shown = deadline instanceof Date ? "an invalid Date" : describe(deadline);
+    const subject = `${caller}: the deadline`;
     super(
-      `${caller}: ${shown} is neither a number of milliseconds since the Unix epoch nor a Date`,
+      deadline instanceof Date
+        ? `${subject} must be a valid Date, but got an invalid Date`
+        : mustBe(subject, "a Date or a number of milliseconds since the Unix epoch", deadline),
     );
   }
 }

@@ -171,7 +171,7 @@ const joined = new WeakMap<AbortSignal, WeakMap<Context, Context>>();
  * @throws {NotAContextError} if `signal` is not an AbortSignal, or `parent` is not a context.
  */
 export function contextFromSignal(signal: AbortSignal, parent?: Context | Cancel): Context {
-  if (arguments.length > 2) warnOfExtra("contextFromSignal", arguments[2]);
+  if (arguments.length === 3) warnOfExtra("contextFromSignal", arguments[2]);
   const source = abortSignalOf("contextFromSignal", signal);
   if (parent === undefined) return contextOf(source);
   const above = asContext("contextFromSignal", parent);

@@ -10,7 +10,13 @@
  * - A listener never blocks its emitter, and is removed when the source has ended.
  */
 
-import { isKeyOfIteration, warnOfExtra, warnOfUnknown } from "../../runtime/options.ts";
+import { mustBe } from "../../runtime/arguments.ts";
+import {
+  isKeyOfIteration,
+  warnOfArgument,
+  warnOfExtra,
+  warnOfUnknown,
+} from "../../runtime/options.ts";
 import { type Overflow, OverflowError, OverflowPolicyError } from "../overflow.ts";
 import { listenForErrors } from "./error-listeners.ts";
 import { Feed, pump, SOURCE_OPTIONS, type Source, type SourceOptions } from "./source.ts";
@@ -33,7 +39,7 @@ export function fromAsyncIterable<T>(
   iterable: AsyncIterable<T>,
   options: SourceOptions = {},
 ): Source<T> {
-  if (arguments.length > 2) warnOfExtra("fromAsyncIterable", arguments[2]);
+  if (arguments.length === 3) warnOfExtra("fromAsyncIterable", arguments[2]);
   if (!isKeyOfIteration("fromAsyncIterable", arguments, 1))
     warnOfUnknown("fromAsyncIterable", options, SOURCE_OPTIONS);
   return pump<T>("fromAsyncIterable", options, iterable);
@@ -70,8 +76,17 @@ export function fromEmitter<A extends readonly unknown[] = readonly unknown[]>(
   name: string | symbol,
   options: EventOptions,
 ): Source<A> {
-  if (arguments.length > 3) warnOfExtra("fromEmitter", arguments[3]);
+  if (arguments.length === 4) warnOfExtra("fromEmitter", arguments[3]);
   return listen<A>("fromEmitter", name, options, (feed, take) => {
+    if (typeof emitter?.on !== "function")
+      throw new TypeError(
+        mustBe(
+          "fromEmitter: emitter",
+          "an EventEmitter",
+          emitter,
+          "for an EventTarget, use fromEventTarget",
+        ),
+      );
     // An error ends the source anyway, and a second listener for it would pass for the program's own.
     const until = options.until === "error" && name !== "error" ? undefined : options.until;
     const onEvent = (...args: unknown[]) => take(args as unknown as A);
@@ -101,9 +116,18 @@ export function fromEventTarget<E extends Event = Event>(
   type: string,
   options: EventOptions & { readonly until?: string | undefined },
 ): Source<E> {
-  if (arguments.length > 3) warnOfExtra("fromEventTarget", arguments[3]);
-  const { until } = options;
+  if (arguments.length === 4) warnOfExtra("fromEventTarget", arguments[3]);
   return listen<E>("fromEventTarget", type, options, (feed, take) => {
+    if (typeof target?.addEventListener !== "function")
+      throw new TypeError(
+        mustBe(
+          "fromEventTarget: target",
+          "an EventTarget",
+          target,
+          "for an EventEmitter, use fromEmitter",
+        ),
+      );
+    const { until } = options;
     const onEvent = (event: Event) => take(event as E);
     const onEnd = () => feed.end();
     target.addEventListener(type, onEvent);
@@ -124,8 +148,22 @@ function listen<T>(
   options: EventOptions,
   subscribe: Subscribe<T>,
 ): Source<T> {
+  if (options === undefined || options === null)
+    throw new TypeError(
+      mustBe(`${caller}: options`, "an object with a capacity and an overflow policy", options),
+    );
   warnOfUnknown(caller, options, [...SOURCE_OPTIONS, "overflow", "until"]);
-  if (!Object.hasOwn(whenFull, options.overflow)) throw new OverflowPolicyError(options.overflow);
+  if (!Object.hasOwn(whenFull, options.overflow))
+    throw new OverflowPolicyError(options.overflow, caller);
+  if (name === undefined || Object(name) === name)
+    warnOfArgument(`${caller}: the second argument`, "the name of one event", name);
+  if (Object(options.until) === options.until)
+    warnOfArgument(
+      `${caller}: until`,
+      "the name of one event",
+      options.until,
+      "pass a context or a signal as the cancel option",
+    );
   const makeRoom = whenFull[options.overflow];
   return new Feed<T>(options, (feed) => {
     // An emitter also calls listeners that were removed while it was emitting the event.

@@ -16,7 +16,8 @@
  * - A source that has ended has no listeners left.
  */
 
-import { mustBe } from "../../runtime/arguments.ts";
+import { mustBe, refuseNull } from "../../runtime/arguments.ts";
+import { describeAs } from "../../runtime/describe.ts";
 import "../../runtime/dispose.ts";
 import { type Cancel, type CancelSignal, signalOf } from "../../runtime/cancellation/cancel.ts";
 import { judge } from "../../runtime/cancellation/cancel-errors.ts";
@@ -73,6 +74,10 @@ export interface Origin {
  * The implementation of Source. Its origin, which is the stream, iterable or emitter, calls `send`, `end` and `fail`.
  */
 export class Feed<T, O extends Origin = Origin> implements Source<T> {
+  static {
+    describeAs(this, "a source with keys channel, done, stop");
+  }
+
   readonly #channel: Channel<T>;
   readonly #outcome = new Outcome();
   readonly done: Promise<void> = this.#outcome.promise;
@@ -183,6 +188,7 @@ export function pump<T>(
   from: AsyncIterable<T> | ReadableStream<T>,
 ): Source<T> {
   /** The errors that the program's own listener has taken. */
+  refuseNull(caller, options);
   const taken = new Set<unknown>();
   const feed = new Feed<T, Pull<T>>(options, () => {
     const stream = streamOpener<T>(from)?.();

@@ -20,9 +20,15 @@
  * - A value is taken from a channel only when it is read, and written only when the channel takes it.
  */
 
+import { mustBe, refuseNull } from "../../runtime/arguments.ts";
 import { signalOf } from "../../runtime/cancellation/cancel.ts";
 import { suppress } from "../../runtime/diagnostics/unreported-errors.ts";
-import { isKeyOfIteration, warnOfExtra, warnOfUnknown } from "../../runtime/options.ts";
+import {
+  isKeyOfIteration,
+  warnOfExtra,
+  warnOfUnknown,
+  warnUnlessType,
+} from "../../runtime/options.ts";
 import { completed, park } from "../../runtime/scheduler.ts";
 import { CALL, Waiter } from "../../runtime/waiter.ts";
 import { type Channel, isChannel } from "../chan.ts";
@@ -31,6 +37,8 @@ import { NotAChannelError } from "../errors.ts";
 import { pump, SOURCE_OPTIONS, type Source, type SourceOptions } from "./source.ts";
 
 export type { Source, SourceOptions } from "./source.ts";
+
+const SIGNAL_HINT = "to cancel with a context, pass { signal: ctx.signal }";
 
 /**
  * Sends the chunks of a stream to a channel. A goroutine reads one at a time, after the channel has taken the
@@ -45,7 +53,7 @@ export function fromReadableStream<T>(
   stream: ReadableStream<T>,
   options: SourceOptions = {},
 ): Source<T> {
-  if (arguments.length > 2) warnOfExtra("fromReadableStream", arguments[2]);
+  if (arguments.length === 3) warnOfExtra("fromReadableStream", arguments[2]);
   if (!isKeyOfIteration("fromReadableStream", arguments, 1))
     warnOfUnknown("fromReadableStream", options, SOURCE_OPTIONS);
   return pump<T>("fromReadableStream", options, stream);
@@ -81,8 +89,13 @@ export function toReadableStream<T>(
   ch: RecvChan<T>,
   options: ReadableOptions = {},
 ): ReadableStream<T> {
-  if (arguments.length > 2) warnOfExtra("toReadableStream", arguments[2]);
+  if (arguments.length === 3) warnOfExtra("toReadableStream", arguments[2]);
   if (typeof ch?.recvOk !== "function") throw new NotAChannelError("toReadableStream", ch);
+  refuseNull("toReadableStream", options);
+  const done = options.done ?? undefined;
+  if (done !== undefined && typeof done.then !== "function")
+    throw new TypeError(mustBe("toReadableStream: options.done", "a promise", done, SIGNAL_HINT));
+  warnUnlessType("toReadableStream: cancel", "function", options.cancel ?? undefined, SIGNAL_HINT);
   if (!isKeyOfIteration("toReadableStream", arguments, 1))
     warnOfUnknown("toReadableStream", options, ["done", "cancel", "signal"]);
   return new ReadableStream<T>(new Reading<T>(ch, options), { highWaterMark: 0 });
@@ -218,8 +231,10 @@ export function toWritableStream<T>(
   ch: SendChan<T>,
   options: WritableOptions = {},
 ): WritableStream<T> {
-  if (arguments.length > 2) warnOfExtra("toWritableStream", arguments[2]);
+  if (arguments.length === 3) warnOfExtra("toWritableStream", arguments[2]);
   if (typeof ch?.send !== "function") throw new NotAChannelError("toWritableStream", ch);
+  refuseNull("toWritableStream", options);
+  warnUnlessType("toWritableStream: abort", "function", options.abort ?? undefined, SIGNAL_HINT);
   if (!isKeyOfIteration("toWritableStream", arguments, 1))
     warnOfUnknown("toWritableStream", options, ["abort", "signal"]);
   let stopListening: (() => void) | undefined;

@@ -15,6 +15,7 @@
 
 import * as tsChan from "ts-chan";
 import type { Goroutine } from "../../runtime/goroutine.ts";
+import { warnOfExtra } from "../../runtime/options.ts";
 import { throwUncaught } from "../../runtime/platform/exit.ts";
 import { fail, park, ready } from "../../runtime/scheduler.ts";
 import type { CaseWaiter } from "../../runtime/selecting.ts";
@@ -84,7 +85,7 @@ export interface TsChanView {
  * protocol, in which a wait can always be withdrawn.
  */
 export function toTsChan<T>(ch: Chan<T> & { readonly recvSync?: never }): TsChanView {
-  if (!isChannel<T>(ch)) throw new NotAChannelError("toTsChan", ch);
+  if (!isChannel<T>(ch)) throw new NotAChannelError("toTsChan", ch, "a channel made by chan()");
   const channel: Channel<T> = ch;
   const receiver: Receiver<T> = {
     addReceiver: (callback) => addReceiver(channel, callback),
@@ -190,6 +191,7 @@ function removeLast(queue: WaitQueue, callback: unknown): void {
  * @throws {NotAChannelError} if `from` has no receiver.
  */
 export function recvFrom<T>(from: object): RecvCase<T> {
+  if (arguments.length === 2) warnOfExtra("recvFrom", arguments[1]);
   const receiver = member<Receiver<T>>(from, getReceiver, "recvFrom");
   return new ForeignReceive<T>(receiver, queuesOf(from)) as unknown as RecvCase<T>;
 }
@@ -201,13 +203,14 @@ export function recvFrom<T>(from: object): RecvCase<T> {
  * @throws {NotAChannelError} if `to` has no sender.
  */
 export function sendTo<T>(to: object, value: T): SendCase {
+  if (arguments.length === 3) warnOfExtra("sendTo", arguments[2]);
   const sender = member<Sender<T>>(to, getSender, "sendTo");
   return new ForeignSend<T>(sender, value, queuesOf(to)) as unknown as SendCase;
 }
 
 function member<M>(of: object, symbol: symbol, caller: string): M {
   const get = (of as Record<symbol, unknown> | null)?.[symbol];
-  if (typeof get !== "function") throw new NotAChannelError(caller, of);
+  if (typeof get !== "function") throw new NotAChannelError(caller, of, "a channel of ts-chan");
   return get.call(of) as M;
 }
 

@@ -1,5 +1,6 @@
 /** `batch`: collects the values of a source in arrays. */
 
+import { isInteger } from "../../runtime/arguments.ts";
 import type { Cancel } from "../../runtime/cancellation/cancel.ts";
 import type { Parked } from "../../runtime/operation.ts";
 import { recv } from "../operations.ts";
@@ -16,7 +17,7 @@ import { Stream } from "./stream.ts";
  * after its first value came, if that is given, and when the source ends or fails. No batch is empty.
  *
  * @param cancel ends the stream, which fails with the signal's reason. The values of an unfinished batch are lost then.
- * @throws {BatchSizeError} if `size` is not a whole number from 1.
+ * @throws {BatchSizeError} if `size` is not a positive integer.
  * @throws {DurationError} if `maxWaitMs` is not a number.
  * @throws {SourceError} if `source` is neither a channel nor iterable.
  *
@@ -35,7 +36,7 @@ export function batch<T>(
   maxWaitMs: number = Number.POSITIVE_INFINITY,
   cancel?: Cancel,
 ): Stream<T[]> {
-  if (!Number.isSafeInteger(size) || size < 1) throw new BatchSizeError(size);
+  if (!isInteger(size, 1)) throw new BatchSizeError(size);
   checkDuration("batch", maxWaitMs);
   const values = channelOf("batch", source);
   const inputs = [readerOf("batch", values)];

@@ -16,13 +16,14 @@
  *   left. The source is released then, and later readers get only the error, if there was one.
  */
 
+import { isInteger, refuseNull } from "../../runtime/arguments.ts";
 import "../../runtime/dispose.ts";
 import { type Cancel, signalOf } from "../../runtime/cancellation/cancel.ts";
 import { listenerOf } from "../../runtime/cancellation/cancel-signal.ts";
 import { type Failure, suppress } from "../../runtime/diagnostics/unreported-errors.ts";
 import { nextWaitedOnId } from "../../runtime/diagnostics/wait-registry.ts";
 import { operation, type Parked } from "../../runtime/operation.ts";
-import { warnOfUnknown } from "../../runtime/options.ts";
+import { isKeyOfIteration, warnOfUnknown, warnUnlessType } from "../../runtime/options.ts";
 import { GOEXIT } from "../../runtime/panic.ts";
 import { park, ready } from "../../runtime/scheduler.ts";
 import { countCall } from "../../runtime/time-slice.ts";
@@ -106,11 +107,12 @@ export function broadcast<T>(
   options: BroadcastOptions = {},
   cancel?: Cancel,
 ): Broadcast<T> {
+  refuseNull("broadcast", options);
   const { capacity = 0, overflow, keepOpen = false } = options;
-  if (!Number.isInteger(capacity) || capacity < 0 || capacity > MAX_CAPACITY)
-    throw new CapacityError(capacity, MAX_CAPACITY);
-  if (!POLICIES.includes(overflow)) throw new OverflowPolicyError(overflow);
-  warnOfUnknown("broadcast", options, OPTIONS);
+  if (!isInteger(capacity, 0, MAX_CAPACITY)) throw new CapacityError(capacity, MAX_CAPACITY);
+  if (!POLICIES.includes(overflow)) throw new OverflowPolicyError(overflow, "broadcast");
+  if (!isKeyOfIteration("broadcast", [options], 0)) warnOfUnknown("broadcast", options, OPTIONS);
+  if (keepOpen) warnUnlessType("broadcast: keepOpen", "boolean", keepOpen);
   const cancellation = new Cancellation(cancel, options);
   const hub = new Hub(
     readerOf("broadcast", source),

@@ -16,7 +16,7 @@ export class Cancellation {
 
   /**
    * @param options may be a context themselves, whose deadline and values then count too.
-   * @throws {NotACancelError} if one of them is given and is no Cancel.
+   * @throws {NotACancelError} if one of them is given and is not a Cancel.
    */
   constructor(cancel?: Cancel, options?: { readonly signal?: AbortSignal | undefined }) {
     this.#cancel = cancel;

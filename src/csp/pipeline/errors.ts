@@ -1,5 +1,6 @@
 /** The errors of pipelines. All but MapError and IdleTimeoutError are thrown before anything has started. */
 
+import { mustBe, mustBeInteger } from "../../runtime/arguments.ts";
 import { describe } from "../../runtime/describe.ts";
 import { registerErrors } from "../../runtime/error-classes.ts";
 import { textOf } from "../../runtime/panic.ts";
@@ -8,15 +9,32 @@ import { textOf } from "../../runtime/panic.ts";
 export class SourceError extends TypeError {
   override readonly name = "SourceError";
   constructor(caller: string, source: unknown) {
-    super(`${caller}: ${describe(source)} is neither a channel nor iterable`);
+    const hint = source instanceof Promise ? "await it first" : "";
+    super(
+      mustBe(
+        `${caller}: ${caller === "merge" ? "each" : "the"} source`,
+        "a channel or an iterable",
+        source,
+        hint,
+      ),
+    );
   }
 }
 
-/** The limit of calls at a time is neither a whole number from 1 nor Infinity. */
+/** The limit of calls at a time is neither a positive integer nor Infinity. */
 export class ConcurrencyError extends RangeError {
   override readonly name = "ConcurrencyError";
-  constructor(caller: string, limit: unknown) {
-    super(`${caller}: limit ${describe(limit)} is neither a whole number from 1 nor Infinity`);
+  constructor(caller: string, limit: unknown, options?: unknown) {
+    super(
+      limit === undefined
+        ? mustBe(
+            `${caller}: options`,
+            "an object with a limit",
+            options,
+            `write ${caller}(values, fn, { limit: 8 })`,
+          )
+        : mustBe(`${caller}: limit`, "a positive integer or Infinity", limit),
+    );
   }
 }
 
@@ -55,15 +73,24 @@ export class IdleTimeoutError extends Error {
 export class RateError extends RangeError {
   override readonly name = "RateError";
   constructor(what: string, value: unknown, allowed: string) {
-    super(`RateLimiter: ${what} ${describe(value)} is not ${allowed}`);
+    const isMisplaced = value === undefined || typeof value === "object";
+    super(
+      mustBe(
+        `RateLimiter: ${what}`,
+        allowed,
+        value,
+        isMisplaced ? "write new RateLimiter(perSecond, burst)" : "",
+      ),
+    );
   }
 }
 
-/** A number of events is not a whole number from 0. */
+/** A number of events is not a non-negative integer. */
 export class EventsError extends RangeError {
   override readonly name = "EventsError";
   constructor(caller: string, n: unknown) {
-    super(`RateLimiter.${caller}: n is ${describe(n)}, not a whole number from 0`);
+    const hint = caller === "wait" && describe(n) === "a context" ? "write wait(1, ctx)" : "";
+    super(mustBeInteger(`RateLimiter.${caller}: n`, n, 0, undefined, hint));
   }
 }
 
@@ -88,16 +115,16 @@ export class RateDeadlineError extends Error {
 /** An option of `retry` is out of range. */
 export class RetryOptionError extends RangeError {
   override readonly name = "RetryOptionError";
-  constructor(option: string, value: unknown, allowed = "a number of milliseconds from 0") {
-    super(`retry: ${option} is ${describe(value)}, but must be ${allowed}`);
+  constructor(option: string, value: unknown, allowed = "a non-negative number of milliseconds") {
+    super(mustBe(`retry: ${option}`, allowed, value));
   }
 }
 
-/** The size of a batch is not a whole number from 1. */
+/** The size of a batch is not a positive integer. */
 export class BatchSizeError extends RangeError {
   override readonly name = "BatchSizeError";
   constructor(size: unknown) {
-    super(`batch: size ${describe(size)} is not a whole number from 1`);
+    super(mustBeInteger("batch: size", size, 1));
   }
 }
 

@@ -1,9 +1,10 @@
 /** `map`: calls a function for each value of a source, a limited number at a time, and streams the results. */
 
+import { isInteger } from "../../runtime/arguments.ts";
 import type { Cancel } from "../../runtime/cancellation/cancel.ts";
 import { suppress } from "../../runtime/diagnostics/unreported-errors.ts";
 import type { Parked } from "../../runtime/operation.ts";
-import { warnOfUnknown } from "../../runtime/options.ts";
+import { warnOfUnknown, warnUnlessType } from "../../runtime/options.ts";
 import type { Context } from "../context/index.ts";
 import { NotAFunctionError } from "../errors.ts";
 import { Cancellation } from "./cancelling.ts";
@@ -14,7 +15,7 @@ import { type Producer, Stream } from "./stream.ts";
 
 /** The options of `map` and `mapUnordered`. */
 export interface MapOptions {
-  /** The largest number of calls at a time: a whole number from 1, or Infinity. */
+  /** The largest number of calls at a time: a positive integer or Infinity. */
   readonly limit: number;
   /**
    * If false, a call that fails is skipped and cancels nothing. After the last result, the stream throws a MapError with
@@ -71,7 +72,7 @@ export type Mapper<T, R> = (
  * throw go to the diagnostics channel `goroutine-kit:suppressed`.
  *
  * @param cancel ends the stream: the calls are cancelled, and the results fail with the signal's reason.
- * @throws {ConcurrencyError} if `limit` is neither a whole number from 1 nor Infinity.
+ * @throws {ConcurrencyError} if `limit` is neither a positive integer nor Infinity.
  * @throws {SourceError} if `source` is neither a channel nor iterable.
  * @throws {NotAFunctionError} if `fn` is not a function.
  */
@@ -106,10 +107,11 @@ function start<T, R>(
 ): Stream<R> {
   if (typeof fn !== "function") throw new NotAFunctionError(caller, fn);
   const limit = options?.limit;
-  if (!(limit >= 1 && (Number.isSafeInteger(limit) || limit === Number.POSITIVE_INFINITY))) {
-    throw new ConcurrencyError(caller, limit);
+  if (!isInteger(limit, 1) && limit !== Number.POSITIVE_INFINITY) {
+    throw new ConcurrencyError(caller, limit, options);
   }
   warnOfUnknown(caller, options, OPTIONS);
+  if (options.stopOnError) warnUnlessType(`${caller}: stopOnError`, "boolean", options.stopOnError);
   const cancellation = new Cancellation(cancel, options);
   const reader = readerOf(caller, source);
   const plan = {

@@ -1,6 +1,8 @@
 /** `merge`: combines several sources into one stream. */
 
+import { mustBe } from "../../runtime/arguments.ts";
 import type { Cancel } from "../../runtime/cancellation/cancel.ts";
+import { warnOfArgument } from "../../runtime/options.ts";
 import { withContext } from "../sync/errgroup.ts";
 import { wait } from "../sync/operations.ts";
 import { Cancellation } from "./cancelling.ts";
@@ -29,6 +31,7 @@ export function merge<S>(
 /** The first signature again, since `Parameters` and `ReturnType` see only the last. */
 export function merge<T>(sources: Iterable<Source<T>>, cancel?: Cancel): Stream<T>;
 export function merge<T>(sources: Iterable<Source<T>>, cancel?: Cancel): Stream<T> {
+  if (!(Symbol.iterator in Object(sources))) checkArrayLike(sources);
   const readers = Array.from(sources, (source) => readerOf<T>("merge", source));
   return new Stream<T>(readers, new Cancellation(cancel), function* merging(out, parent) {
     const [group, ctx] = withContext(parent);
@@ -44,4 +47,18 @@ export function merge<T>(sources: Iterable<Source<T>>, cancel?: Cancel): Stream<
     }
     yield* wait(group);
   });
+}
+
+/** Reports a value that `Array.from` would refuse, or silently take for an empty list. */
+function checkArrayLike(sources: unknown): void {
+  const [subject, expected] = ["merge: sources", "an array or another synchronous iterable"];
+  if (sources === undefined || sources === null)
+    throw new TypeError(mustBe(subject, expected, sources));
+  if (typeof sources === "object" && "length" in sources) return;
+  warnOfArgument(
+    subject,
+    expected,
+    sources,
+    "nothing is merged, so collect the sources first and write merge([a, b])",
+  );
 }

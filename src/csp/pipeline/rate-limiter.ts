@@ -11,6 +11,7 @@
  * - Times are whole nanoseconds and tokens are computed as in Go, so that `allow` and `reserve` decide alike.
  */
 
+import { isInteger } from "../../runtime/arguments.ts";
 import {
   type Cancel,
   cancelWith,
@@ -20,7 +21,7 @@ import {
 import { afterCancelBatch } from "../../runtime/cancellation/cancel-batch.ts";
 import { type ClockTimer, now, startTimer } from "../../runtime/clock.ts";
 import { type Operation, operation } from "../../runtime/operation.ts";
-import { warnOfExtra } from "../../runtime/options.ts";
+import { warnOfAnyExtra, warnUnlessType } from "../../runtime/options.ts";
 import { asyncWaiter, completed, park, ready } from "../../runtime/scheduler.ts";
 import { VALUE, type Waiter, WaitQueue } from "../../runtime/waiter.ts";
 import { WAITING } from "../sync/operations.ts";
@@ -79,11 +80,11 @@ export class RateLimiter {
    * @param perSecond how many events are allowed a second, on average; Infinity allows all. For one event every
    * `intervalMs` milliseconds: `1000 / intervalMs`.
    * @param burst how many events are allowed at once.
-   * @throws {RateError} if `perSecond` is not a number from 0, or `burst` is not a whole number from 0.
+   * @throws {RateError} if `perSecond` is not a non-negative number, or `burst` is not a non-negative integer.
    */
   constructor(perSecond: number, burst: number) {
     if (arguments.length > 2 && new.target === RateLimiter)
-      warnOfExtra("RateLimiter", arguments[2]);
+      warnOfAnyExtra("RateLimiter", arguments[2]);
     checkRate(perSecond);
     checkBurst(burst);
     this.#perSecond = perSecond;
@@ -128,7 +129,7 @@ export class RateLimiter {
    * Returns whether `n` events, 1 by default, may happen now, and if so counts them. Use it to drop events that come
    * too fast.
    *
-   * @throws {EventsError} if `n` is not a whole number from 0.
+   * @throws {EventsError} if `n` is not a non-negative integer.
    */
   allow(n = 1): boolean {
     return this.#reserve("allow", n, 0) !== null;
@@ -138,7 +139,7 @@ export class RateLimiter {
    * Reserves `n` events, 1 by default, for the earliest time at which they are allowed: in `delayMs` milliseconds.
    * Returns null if `n` is more than `burst`, since they would never be.
    *
-   * @throws {EventsError} if `n` is not a whole number from 0.
+   * @throws {EventsError} if `n` is not a non-negative integer.
    */
   reserve(n = 1): Reservation | null {
     return this.#reserve("reserve", n, Number.POSITIVE_INFINITY);
@@ -153,7 +154,7 @@ export class RateLimiter {
    * @throws {BurstError} (as a rejection) if `n` is more than `burst`.
    * @throws {RateDeadlineError} at once, if `cancel` is a context whose deadline comes before the events are allowed.
    * Not at a rate of 0, since the pause may end in time.
-   * @throws {EventsError} if `n` is not a whole number from 0.
+   * @throws {EventsError} if `n` is not a non-negative integer.
    */
   wait(n = 1, cancel?: Cancel): Promise<void> {
     try {
@@ -345,11 +346,12 @@ function tokensIn(ns: number, perSecond: number): number {
 }
 
 function checkRate(perSecond: number): void {
-  if (!(perSecond >= 0)) throw new RateError("perSecond", perSecond, "a number from 0");
+  if (!(perSecond >= 0)) throw new RateError("perSecond", perSecond, "a non-negative number");
+  warnUnlessType("RateLimiter: perSecond", "number", perSecond);
 }
 
 function checkBurst(burst: number): void {
-  if (!Number.isSafeInteger(burst) || burst < 0) {
-    throw new RateError("burst", burst, "a whole number from 0");
+  if (!isInteger(burst, 0)) {
+    throw new RateError("burst", burst, "a non-negative integer");
   }
 }

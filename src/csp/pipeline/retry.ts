@@ -7,10 +7,11 @@
  * - No call begins after `cancel` has ended, and no delay begins that would outlast its deadline.
  */
 
+import { isInteger, refuseNull } from "../../runtime/arguments.ts";
 import type { Cancel } from "../../runtime/cancellation/cancel.ts";
 import { GIVEN_UP } from "../../runtime/cancellation/cancel-errors.ts";
 import type { Operation, Parked } from "../../runtime/operation.ts";
-import { warnOfUnknown } from "../../runtime/options.ts";
+import { isKeyOfIteration, warnOfArgument, warnOfUnknown } from "../../runtime/options.ts";
 import { GOEXIT } from "../../runtime/panic.ts";
 import { randomUnit } from "../../runtime/random.ts";
 import { WaitQueue } from "../../runtime/waiter.ts";
@@ -24,7 +25,7 @@ import { RetryOptionError } from "./errors.ts";
 
 /** The number of attempts, and the delays between them. */
 export interface RetryOptions {
-  /** The largest number of calls, the first included: a whole number from 1, or Infinity; 5 by default. */
+  /** The largest number of calls, the first included: a positive integer or Infinity; 5 by default. */
   readonly attempts?: number | undefined;
   /** The bound of the first delay, in milliseconds; 100 by default. It doubles each time. */
   readonly firstDelayMs?: number | undefined;
@@ -150,7 +151,7 @@ const called = new WaitQueue("retry", { describe: () => "" });
 
 /** Decides whether there is another attempt, and when. */
 class Backoff {
-  /** The number of the current call, from 1. */
+  /** The number of the current call, starting at 1. */
   attempt = 0;
   readonly #attempts: number;
   readonly #attemptTimeoutMs: number;
@@ -161,20 +162,22 @@ class Backoff {
 
   constructor(fn: unknown, options: RetryOptions, cancel: Cancel | undefined) {
     if (typeof fn !== "function") throw new NotAFunctionError("retry", fn);
-    warnOfUnknown("retry", options, OPTIONS);
+    refuseNull("retry", options);
+    if (typeof options === "object" || !isKeyOfIteration("retry", [options], 0))
+      warnOfUnknown("retry", options, OPTIONS);
     const { attemptTimeoutMs = Number.POSITIVE_INFINITY } = options;
     if (!(typeof attemptTimeoutMs === "number" && attemptTimeoutMs > 0))
       throw new RetryOptionError(
         "attemptTimeoutMs",
         attemptTimeoutMs,
-        "a number of milliseconds above 0",
+        "a positive number of milliseconds",
       );
     const { attempts = 5, firstDelayMs = 100, maxDelayMs = 10_000 } = options;
-    if (!(attempts >= 1 && (Number.isInteger(attempts) || attempts === Number.POSITIVE_INFINITY))) {
-      throw new RetryOptionError("attempts", attempts, "a whole number from 1, or Infinity");
+    if (!isInteger(attempts, 1, Number.MAX_VALUE) && attempts !== Number.POSITIVE_INFINITY) {
+      throw new RetryOptionError("attempts", attempts, "a positive integer or Infinity");
     }
-    if (!(firstDelayMs >= 0)) throw new RetryOptionError("firstDelayMs", firstDelayMs);
-    if (!(maxDelayMs >= 0)) throw new RetryOptionError("maxDelayMs", maxDelayMs);
+    checkDelay("firstDelayMs", firstDelayMs);
+    checkDelay("maxDelayMs", maxDelayMs);
     checkHook("shouldRetry", options.shouldRetry);
     checkHook("delayMs", options.delayMs);
     this.#attempts = attempts;
@@ -225,12 +228,17 @@ class Backoff {
   }
 }
 
+function checkDelay(name: string, delayMs: number): void {
+  if (!(delayMs >= 0)) throw new RetryOptionError(name, delayMs);
+  if (typeof delayMs !== "number") warnOfArgument(`retry: ${name}`, "a number", delayMs);
+}
+
 function checkHook(name: string, hook: unknown): void {
   if (hook !== undefined && typeof hook !== "function")
     throw new RetryOptionError(name, hook, "a function");
 }
 
-// An error from another thread or another copy of the package is no instance of this class.
+// An error from another thread or another copy of the package is not an instance of this class.
 function isAbort(error: unknown): error is AbortError {
   if (error instanceof AbortError) return true;
   return error instanceof Error && error.name === "AbortError" && error.message === GIVEN_UP;

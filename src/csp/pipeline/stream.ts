@@ -11,6 +11,7 @@
  * - Its goroutines run in the async context in which it was made.
  */
 
+import { describeAs } from "../../runtime/describe.ts";
 import "../../runtime/dispose.ts";
 import { type Cancel, cancellable, signalOf } from "../../runtime/cancellation/cancel.ts";
 import type { Failure } from "../../runtime/diagnostics/unreported-errors.ts";
@@ -102,6 +103,10 @@ function endWith(ctx: Context, queue: WaitQueue): void {
 export class Stream<T>
   implements RecvChan<T>, PromiseLike<T[]>, Disposable, AsyncDisposable, ForeignChannel<T>
 {
+  static {
+    describeAs(this, "a pipeline stream");
+  }
+
   readonly #channel = new Channel<T>(0);
   readonly #running = new WaitGroup();
   readonly #cancellation: Cancellation;
@@ -369,7 +374,7 @@ export class Stream<T>
 
   /** @internal */
   sendCase(): never {
-    throw new TypeError("send: a stream is received from, not sent to");
+    throw new TypeError("send: cannot send to a pipeline stream, which is receive-only");
   }
 
   /** The operation of a generator goroutine that receives. @internal */

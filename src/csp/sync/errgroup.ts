@@ -33,7 +33,12 @@ import {
 } from "../../runtime/diagnostics/unreported-errors.ts";
 import { nextWaitedOnId } from "../../runtime/diagnostics/wait-registry.ts";
 import { type Operation, operation, type Parked } from "../../runtime/operation.ts";
-import { warnOfExtra, warnOfUnknown } from "../../runtime/options.ts";
+import {
+  isKeyOfIteration,
+  warnOfAnyExtra,
+  warnOfExtra,
+  warnOfUnknown,
+} from "../../runtime/options.ts";
 import { GOEXIT } from "../../runtime/panic.ts";
 import { bindScope } from "../../runtime/platform/async-context.ts";
 import { completed, fail, park, parkAsync, ready } from "../../runtime/scheduler.ts";
@@ -112,10 +117,16 @@ export class Group<R = void> implements WaitedOn, AsyncDisposable {
     ctx: Context | null = null,
     isCancellation?: GroupOptions["isCancellation"],
   ) {
-    if (new.target === Group) warnOfExtra("errgroup.Group", cancel);
+    const cancels = typeof cancel === "function";
+    if (!cancels && cancel !== null && new.target === Group)
+      warnOfAnyExtra(
+        "errgroup.Group",
+        cancel,
+        "use errgroup.withContext(ctx) for a context, and setLimit(n) for a limit",
+      );
     this.#isCancellation = isCancellation;
     this.#ctx = ctx;
-    this.#cancel = cancel;
+    this.#cancel = cancels ? cancel : null;
     this.#results = results;
   }
 
@@ -146,7 +157,7 @@ export class Group<R = void> implements WaitedOn, AsyncDisposable {
    * @throws {GroupDisposedError} after the block of its `await using`.
    */
   tryGo(fn: MemberFunction<R>): boolean {
-    if (arguments.length > 1) warnOfExtra("errgroup.Group.tryGo", arguments[1]);
+    if (arguments.length === 2) warnOfExtra("errgroup.Group.tryGo", arguments[1]);
     if (typeof fn !== "function") throw notAFunction("tryGo", fn);
     if (this.#isDisposed) throw new GroupDisposedError();
     if (this.#active >= this.#limit) return false;
@@ -379,7 +390,7 @@ export function withContext(
   // `valueOf` admits the index that `parents.map(...)` passes. Overloads would break wrappers typed with `typeof`.
   options?: GroupOptions & { valueOf?: unknown },
 ): [group: Group, ctx: Context] {
-  const isCancellation = testOf("errgroup.withContext", options);
+  const isCancellation = testOf("errgroup.withContext", options, arguments.length);
   const [ctx, cancel] = withCancelCause(parent);
   return [new Group(cancel, null, ctx, isCancellation), ctx];
 }
@@ -401,18 +412,23 @@ export function withResults<T>(
   parent: Context | Cancel,
   options?: GroupOptions & { valueOf?: unknown },
 ): [group: Group<T[]>, ctx: Context] {
-  const isCancellation = testOf("errgroup.withResults", options);
+  const isCancellation = testOf("errgroup.withResults", options, arguments.length);
   const [ctx, cancel] = withCancelCause(parent);
   return [new Group<T[]>(cancel, [], ctx, isCancellation), ctx];
 }
 
-function testOf(caller: string, options: GroupOptions | undefined): GroupOptions["isCancellation"] {
-  // `parents.map(withContext)` passes a number.
-  if (options === undefined || options === null || typeof options === "number") return undefined;
-  warnOfUnknown(caller, options, ["isCancellation"]);
+function testOf(
+  caller: string,
+  options: GroupOptions | undefined,
+  argumentCount: number,
+): GroupOptions["isCancellation"] {
+  if (options === undefined || options === null) return undefined;
+  // `parents.map(withContext)` passes an index and the array.
+  if (argumentCount === 2 && !isKeyOfIteration(caller, [options], 0))
+    warnOfUnknown(caller, options, ["isCancellation"]);
   const { isCancellation } = options;
   if (isCancellation === undefined || typeof isCancellation === "function") return isCancellation;
-  throw new NotAFunctionError(`${caller}: isCancellation`, isCancellation);
+  throw new NotAFunctionError(caller, isCancellation, "isCancellation");
 }
 
 /** Reports whether `failure` takes the place of `previous`, or is the first. */

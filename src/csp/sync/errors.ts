@@ -5,6 +5,7 @@
  * return a promise reject instead.
  */
 
+import { mustBe, mustBeInteger } from "../../runtime/arguments.ts";
 import { describe } from "../../runtime/describe.ts";
 
 /** `done` or `add` would make the counter of a WaitGroup negative. */
@@ -19,7 +20,7 @@ export class NegativeCounterError extends RangeError {
 export class DeltaError extends RangeError {
   override readonly name = "DeltaError";
   constructor(delta: unknown) {
-    super(`sync: WaitGroup.add: ${describe(delta)} is not a whole number`);
+    super(mustBeInteger("sync: WaitGroup.add: delta", delta));
   }
 }
 
@@ -58,8 +59,9 @@ export class RUnlockOfUnlockedRWMutexError extends Error {
 /** A lock was expected, and something else was given. */
 export class NotALockerError extends TypeError {
   override readonly name = "NotALockerError";
-  constructor(caller: string, value: unknown, expected = "a Locker: a Mutex, an RWMutex") {
-    super(`${caller}: ${describe(value)} is not ${expected} or the result of its rLocker()`);
+  constructor(caller: string, value: unknown, expected = "a Mutex, an RWMutex") {
+    const locks = caller === "rLock" ? "an RWMutex" : `${expected} or the result of its rLocker()`;
+    super(mustBe(`${caller}: the lock`, locks, value));
   }
 }
 
@@ -68,7 +70,11 @@ export class NotWaitableError extends TypeError {
   override readonly name = "NotWaitableError";
   constructor(value: unknown) {
     super(
-      `wait: ${describe(value)} is not a WaitGroup, a Cond, an errgroup.Group or a RateLimiter`,
+      mustBe(
+        "wait: the first argument",
+        "a WaitGroup, a Cond, an errgroup.Group or a RateLimiter",
+        value,
+      ),
     );
   }
 }
@@ -77,7 +83,7 @@ export class NotWaitableError extends TypeError {
 export class NotOnceError extends TypeError {
   override readonly name = "NotOnceError";
   constructor(value: unknown) {
-    super(`doOnce: ${describe(value)} is not a Once or a singleflight.Group`);
+    super(mustBe("doOnce: the first argument", "a Once or a singleflight.Group", value));
   }
 }
 
@@ -85,7 +91,7 @@ export class NotOnceError extends TypeError {
 export class NotASemaphoreError extends TypeError {
   override readonly name = "NotASemaphoreError";
   constructor(value: unknown) {
-    super(`acquire: ${describe(value)} is not a Semaphore`);
+    super(mustBe("acquire: the first argument", "a Semaphore", value));
   }
 }
 
@@ -94,7 +100,7 @@ export class NotAGroupError extends TypeError {
   override readonly name = "NotAGroupError";
   constructor(value: unknown, caller: "goInGroup" | "doContext" = "goInGroup") {
     const kind = caller === "goInGroup" ? "an errgroup" : "a singleflight";
-    super(`${caller}: ${describe(value)} is not ${kind}.Group`);
+    super(mustBe(`${caller}: the first argument`, `${kind}.Group`, value));
   }
 }
 
@@ -110,15 +116,11 @@ export class OnceWithinItselfError extends Error {
   }
 }
 
-function rangeUpTo(most: number | undefined): string {
-  return most === undefined ? ">= 0" : `from 0 to ${most}`;
-}
-
 /** The size of a Semaphore is not a non-negative integer. */
 export class SemaphoreSizeError extends RangeError {
   override readonly name = "SemaphoreSizeError";
   constructor(size: unknown, most?: number) {
-    super(`semaphore: size ${describe(size)} is not a whole number ${rangeUpTo(most)}`);
+    super(mustBeInteger("Semaphore: size", size, 0, most));
   }
 }
 
@@ -126,9 +128,9 @@ export class SemaphoreSizeError extends RangeError {
 export class WeightError extends RangeError {
   override readonly name = "WeightError";
   constructor(caller: string, weight: unknown, most?: number) {
-    super(
-      `semaphore: ${caller}: weight ${describe(weight)} is not a whole number ${rangeUpTo(most)}`,
-    );
+    const hint =
+      caller === "acquire" && describe(weight) === "a context" ? "write acquire(1, ctx)" : "";
+    super(mustBeInteger(`Semaphore.${caller}: weight`, weight, 0, most, hint));
   }
 }
 
@@ -144,7 +146,7 @@ export class ReleasedMoreThanHeldError extends Error {
 export class LimitError extends RangeError {
   override readonly name = "LimitError";
   constructor(limit: unknown) {
-    super(`errgroup: limit ${describe(limit)} is not a whole number (negative: no limit)`);
+    super(`${mustBeInteger("errgroup.Group.setLimit: limit", limit)}; for no limit, pass -1`);
   }
 }
 

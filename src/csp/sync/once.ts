@@ -10,6 +10,7 @@
  *   or the same error.
  */
 
+import { mustBe } from "../../runtime/arguments.ts";
 import {
   type Cancel,
   cancellable,
@@ -21,7 +22,7 @@ import { nextWaitedOnId } from "../../runtime/diagnostics/wait-registry.ts";
 import { isGenerator } from "../../runtime/goroutine.ts";
 import { nameOf } from "../../runtime/live.ts";
 import { type Operation, operation, type Parked } from "../../runtime/operation.ts";
-import { warnOfExtra } from "../../runtime/options.ts";
+import { warnOfAnyExtra, warnOfArgument, warnOfExtra } from "../../runtime/options.ts";
 import type { GoroutineFunction } from "../../runtime/runqueue.ts";
 import { completed, park, parkAsync, ready } from "../../runtime/scheduler.ts";
 import { VALUE, type WaitedOn, WaitQueue } from "../../runtime/waiter.ts";
@@ -52,6 +53,12 @@ export class Once implements WaitedOn {
   readonly #id = nextWaitedOnId();
   readonly #waiters: WaitQueue = new WaitQueue("sync.Once.Do", this);
   #stage: Stage = "fresh";
+
+  /** Creates a Once that has not run. */
+  constructor() {
+    if (arguments.length > 0 && new.target === Once)
+      warnOfAnyExtra("Once", arguments[0], "pass the function to do(), or use onceFunc(fn)");
+  }
 
   /**
    * Calls `fn` if this is the first call of `do`; otherwise waits until the first call's function has ended.
@@ -133,8 +140,8 @@ type Steps<T> = Generator<Parked, T, unknown>;
 export function onceValue<T>(fn: () => Steps<T>): () => Operation<T>;
 export function onceValue<T>(fn: () => T): () => T;
 export function onceValue(fn: () => unknown): () => unknown {
-  if (arguments.length > 1) warnOfExtra("onceValue", arguments[1]);
-  return repeat(fn);
+  if (arguments.length === 2) warnOfExtra("onceValue", arguments[1]);
+  return repeat("onceValue", fn);
 }
 
 /** Like `onceValue`, for a function that returns several values, as a tuple. */
@@ -142,8 +149,8 @@ export function onceValues<T extends unknown[]>(fn: () => [...T]): () => [...T];
 export function onceValues<T extends unknown[]>(fn: () => Promise<[...T]>): () => Promise<[...T]>;
 export function onceValues<T extends unknown[]>(fn: () => Steps<[...T]>): () => Operation<[...T]>;
 export function onceValues(fn: () => unknown): () => unknown {
-  if (arguments.length > 1) warnOfExtra("onceValues", arguments[1]);
-  return repeat(fn);
+  if (arguments.length === 2) warnOfExtra("onceValues", arguments[1]);
+  return repeat("onceValues", fn);
 }
 
 /** Like `onceValue`, for a function that returns nothing. */
@@ -151,8 +158,8 @@ export function onceFunc(fn: () => Steps<unknown>): () => Operation<void>;
 export function onceFunc(fn: () => Promise<unknown>): () => Promise<void>;
 export function onceFunc(fn: () => void): () => void;
 export function onceFunc(fn: () => unknown): () => unknown {
-  if (arguments.length > 1) warnOfExtra("onceFunc", arguments[1]);
-  return repeat(fn);
+  if (arguments.length === 2) warnOfExtra("onceFunc", arguments[1]);
+  return repeat("onceFunc", fn);
 }
 
 type Outcome =
@@ -160,9 +167,16 @@ type Outcome =
   | { readonly kind: "value"; readonly value: unknown }
   | { readonly kind: "error"; readonly error: unknown };
 
-function repeat(fn: () => unknown): () => unknown {
+function repeat(caller: string, fn: () => unknown): () => unknown {
   let first: (() => unknown) | null = fn;
   let outcome: Outcome = { kind: "fresh" };
+  if (typeof fn !== "function") {
+    const error = new TypeError(mustBe(`${caller}: fn`, "a function", fn));
+    if (fn === undefined || fn === null) throw error;
+    // The program can run until it calls the result.
+    warnOfArgument(`${caller}: fn`, "a function", fn);
+    outcome = { kind: "error", error };
+  }
   const name = nameOf(fn);
   return () => {
     if (outcome.kind === "fresh") {

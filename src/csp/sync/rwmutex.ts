@@ -12,9 +12,11 @@
 
 import { type Cancel, firstUncancelled } from "../../runtime/cancellation/cancel.ts";
 import { afterCancelBatch } from "../../runtime/cancellation/cancel-batch.ts";
+import { describeAs } from "../../runtime/describe.ts";
 import { printAs } from "../../runtime/diagnostics/printing.ts";
 import { nextWaitedOnId } from "../../runtime/diagnostics/wait-registry.ts";
 import type { Operation } from "../../runtime/operation.ts";
+import { warnOfAnyExtra } from "../../runtime/options.ts";
 import { ready } from "../../runtime/scheduler.ts";
 import { type Waiter } from "../../runtime/waiter.ts";
 import { RUnlockOfUnlockedRWMutexError, UnlockOfUnlockedRWMutexError } from "./errors.ts";
@@ -52,6 +54,7 @@ export class RWMutex extends Locker {
 
   constructor() {
     super("sync.RWMutex.Lock");
+    if (arguments.length > 0 && new.target === RWMutex) warnOfAnyExtra("RWMutex", arguments[0]);
   }
 
   /** Locks for writing if that is possible without waiting. Returns whether it succeeded. */
@@ -150,6 +153,7 @@ class ReadSide extends Locker {
   readonly #rw: RWMutex;
 
   static {
+    describeAs(this, "the result of rLocker()");
     printAs(this, (side) => `RLocker { waiting: ${side.waiting} }`);
   }
 

@@ -21,7 +21,7 @@ import { BRAND, type Brand, thisCopy } from "../../runtime/copies.ts";
 import { printAs } from "../../runtime/diagnostics/printing.ts";
 import { nextWaitedOnId } from "../../runtime/diagnostics/wait-registry.ts";
 import { type Operation, operation } from "../../runtime/operation.ts";
-import { warnOfExtra } from "../../runtime/options.ts";
+import { warnOfAnyExtra } from "../../runtime/options.ts";
 import { completedWith, park, parkAsync, ready } from "../../runtime/scheduler.ts";
 import { VALUE, type WaitedOn, type Waiter, WaitQueue } from "../../runtime/waiter.ts";
 import { ReleasedMoreThanHeldError, SemaphoreSizeError, WeightError } from "./errors.ts";
@@ -70,7 +70,7 @@ export class Semaphore implements WaitedOn {
 
   /** @throws {SemaphoreSizeError} if `size` is not a non-negative integer. */
   constructor(size: number) {
-    if (arguments.length > 1 && new.target === Semaphore) warnOfExtra("Semaphore", arguments[1]);
+    if (arguments.length > 1 && new.target === Semaphore) warnOfAnyExtra("Semaphore", arguments[1]);
     this.size = checkedSize(size);
   }
 

@@ -22,7 +22,7 @@ import { BRAND, type Brand, thisCopy } from "../../runtime/copies.ts";
 import { describe } from "../../runtime/describe.ts";
 import { suppress } from "../../runtime/diagnostics/unreported-errors.ts";
 import { type Operation, operation, type Parked } from "../../runtime/operation.ts";
-import { warnOfExtra } from "../../runtime/options.ts";
+import { warnOfAnyExtra, warnOfExtra } from "../../runtime/options.ts";
 import { GOEXIT } from "../../runtime/panic.ts";
 import { fail, park, parkAsync, ready } from "../../runtime/scheduler.ts";
 import { VALUE, type WaitedOn, WaitQueue } from "../../runtime/waiter.ts";
@@ -71,6 +71,12 @@ export type Result<V> =
  */
 export class Group<K = string, V = unknown> {
   readonly #calls = new Map<K, Call<K, V>>();
+
+  /** Creates a group with no calls in flight. */
+  constructor() {
+    if (arguments.length > 0 && new.target === Group)
+      warnOfAnyExtra("singleflight.Group", arguments[0]);
+  }
 
   /**
    * Calls `fn` in a goroutine of its own and returns its value. If a call with the same key is in flight,
@@ -127,7 +133,7 @@ export class Group<K = string, V = unknown> {
    * @throws {NotAFunctionError} if `fn` is not a function.
    */
   doChan(key: K, fn: Fetch<V>): RecvChan<Result<V>> {
-    if (arguments.length > 2) warnOfExtra("singleflight.Group.doChan", arguments[2]);
+    if (arguments.length === 3) warnOfExtra("singleflight.Group.doChan", arguments[2]);
     if (typeof fn !== "function") throw notAFunction("doChan", fn);
     const results = chan<Result<V>>(1);
     this.#join("doChan", key, fn).channels.push(results);

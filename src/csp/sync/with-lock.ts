@@ -5,8 +5,8 @@
  * is not called.
  */
 
+import { mustBe } from "../../runtime/arguments.ts";
 import type { Cancel } from "../../runtime/cancellation/cancel.ts";
-import { describe } from "../../runtime/describe.ts";
 import type { Operation, Parked } from "../../runtime/operation.ts";
 import { warnOfExtra, warnOfUnknown, warnOnce } from "../../runtime/options.ts";
 import { WaitQueue } from "../../runtime/waiter.ts";
@@ -69,7 +69,7 @@ export async function withLock<T>(
   fn: Locked<T>,
   options?: LockOptions | Cancel,
 ): Promise<T> {
-  if (arguments.length > 3) warnOfExtra("withLock", arguments[3]);
+  if (arguments.length === 4) warnOfExtra("withLock", arguments[3]);
   const { isSemaphore, weight, priority, cancel } = check(locker, fn, options);
   const target = locker as unknown as LockOrSemaphore;
   const held = await (isSemaphore ? target.acquire(weight, cancel, priority) : target.lock(cancel));
@@ -86,7 +86,7 @@ export function withLockOperation<T>(
   fn: Locked<T>,
   options?: LockOptions | Cancel,
 ): Operation<T> {
-  if (arguments.length > 3) warnOfExtra("withLock", arguments[3]);
+  if (arguments.length === 4) warnOfExtra("withLock", arguments[3]);
   const { isSemaphore, weight, priority, cancel } = check(locker, fn, options);
   return steps(function* () {
     const held: Disposable = isSemaphore
@@ -111,7 +111,8 @@ const RANKED_OPTIONS = ["weight", "priority", "signal"];
 
 function check(locker: unknown, fn: unknown, options: LockOptions | Cancel | undefined): Checked {
   const isSemaphore = has(locker, ACQUIRING);
-  if (!isSemaphore && !has(locker, LOCKING)) throw new NotALockerError("withLock", locker);
+  if (!isSemaphore && !has(locker, LOCKING))
+    throw new NotALockerError("withLock", locker, "a Semaphore, a Mutex, an RWMutex");
   if (typeof fn !== "function") throw new NotAFunctionError("withLock", fn);
   if (!areOptions(options)) return { isSemaphore, weight: 1, cancel: options };
   const { weight, priority, signal } = options;
@@ -125,8 +126,9 @@ function check(locker: unknown, fn: unknown, options: LockOptions | Cancel | und
   if (typeof priority !== "number" || Number.isNaN(priority)) {
     // Only a warning, because a caller may reuse the options of a `fetch`, whose `priority` is a string.
     warnOnce(
-      `withLock: the option "priority" has no effect, since ${describe(priority)} is not a number`,
+      mustBe("withLock: priority", "a number", priority, "it has no effect"),
       "GOROUTINE_KIT_UNKNOWN_OPTION",
+      "withLock: priority",
     );
     return { isSemaphore, weight, cancel: signal };
   }

@@ -6,7 +6,7 @@
 
 import "../../runtime/dispose.ts";
 import { type ClockTimer, startTimer } from "../../runtime/clock.ts";
-import { warnOfExtra } from "../../runtime/options.ts";
+import { isKeyOfIteration, warnOfAnyExtra } from "../../runtime/options.ts";
 import { bindScope } from "../../runtime/platform/async-context.ts";
 import { NotAFunctionError } from "../errors.ts";
 import { type GoroutineBody, go } from "../go.ts";
@@ -56,7 +56,8 @@ export class FuncTimer implements Disposable {
  * @throws {NotAFunctionError} if `fn` is not a function.
  */
 export function afterFunc(durationMs: number, fn: () => GoroutineBody): FuncTimer {
-  if (arguments.length > 2) warnOfExtra("afterFunc", arguments[2]);
+  if (arguments.length > 2 && !isKeyOfIteration("afterFunc", arguments, 2))
+    warnOfAnyExtra("afterFunc", arguments[2], "pass () => fn(value)");
   checkDuration("afterFunc", durationMs);
   if (typeof fn !== "function") throw new NotAFunctionError("afterFunc", fn);
   return new FuncTimer(durationMs, fn);

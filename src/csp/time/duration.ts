@@ -4,13 +4,13 @@
  * Invariant: functions check before they start, stop or receive anything, so an error changes nothing.
  */
 
-import { describe } from "../../runtime/describe.ts";
+import { mustBe } from "../../runtime/arguments.ts";
 
 /** A duration is not a number of milliseconds. Zero, negative and infinite durations are valid. */
 export class DurationError extends RangeError {
   override readonly name = "DurationError";
   constructor(caller: string, durationMs: unknown) {
-    super(`${caller}: ${describe(durationMs)} is not a number of milliseconds`);
+    super(mustBe(`${caller}: the duration`, "a number of milliseconds", durationMs));
   }
 }
 
@@ -18,7 +18,15 @@ export class DurationError extends RangeError {
 export class IntervalError extends RangeError {
   override readonly name = "IntervalError";
   constructor(caller: string, intervalMs: unknown) {
-    super(`non-positive interval for ${caller}: ${describe(intervalMs)} is not more than 0 ms`);
+    super(
+      typeof intervalMs === "number" && intervalMs <= 0
+        ? `non-positive interval for ${caller}: ${intervalMs} ms`
+        : mustBe(
+            `${OUR_NAMES[caller] ?? caller}: the interval`,
+            "a number of milliseconds",
+            intervalMs,
+          ),
+    );
   }
 }
 
@@ -28,3 +36,9 @@ export function checkDuration(caller: string, durationMs: number): void {
     throw new DurationError(caller, durationMs);
   }
 }
+
+/** Our names for the functions that Go's message mentions. */
+const OUR_NAMES: Readonly<Record<string, string>> = {
+  NewTicker: "newTicker",
+  "Ticker.Reset": "Ticker.reset",
+};

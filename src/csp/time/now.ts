@@ -12,7 +12,7 @@
  */
 
 import { isTimeReal, skewMs, wallTime } from "../../runtime/clock.ts";
-import { warnOnce } from "../../runtime/options.ts";
+import { warnOfArgument, warnOnce } from "../../runtime/options.ts";
 
 /** A step of `now`, after a sleep of the machine or a correction of its clock. */
 interface Jump {
@@ -64,6 +64,7 @@ export function now(): number {
  * changes of the system clock, and the time that the machine was suspended.
  */
 export function since(timeMs: number): number {
+  if (typeof timeMs !== "number") warnUnlessTime("since", timeMs);
   let elapsedMs = currentTime() - timeMs;
   if (jumpedMs === 0 || !isTimeReal()) return elapsedMs;
   for (let at = jumps.length - 1; at >= 0; at--) {
@@ -76,6 +77,7 @@ export function since(timeMs: number): number {
 
 /** Returns the milliseconds until `timeMs`, a deadline or a time as returned by `now`; negative if it has passed. */
 export function until(timeMs: number): number {
+  if (typeof timeMs !== "number") warnUnlessTime("until", timeMs);
   const leftMs = timeMs - currentTime();
   warnIfAhead();
   return leftMs;
@@ -96,4 +98,10 @@ function warnIfAhead(): void {
       "the system's clock was set back, so now() is ahead of Date.now(), and withDeadline(ctx, now() + ms) and until(ctx.deadline()) are off by as much; use withTimeout(ctx, ms) and ctx.deadline() - Date.now()",
       "GOROUTINE_KIT_CLOCK_SET_BACK",
     );
+}
+
+// A Date converts to its time, and undefined is the deadline of a context that has none.
+function warnUnlessTime(caller: string, time: unknown): void {
+  if (time === null || (time !== undefined && Number.isNaN(Number(time))))
+    warnOfArgument(`${caller}: the time`, "a number of milliseconds since the Unix epoch", time);
 }

@@ -35,7 +35,7 @@ import { checkDuration } from "./duration.ts";
  * ```
  */
 export function sleep(durationMs: number, cancel?: Cancel): Promise<void> {
-  if (arguments.length > 2) warnOfExtra("sleep", arguments[2]);
+  if (arguments.length === 3) warnOfExtra("sleep", arguments[2]);
   try {
     checkDuration("sleep", durationMs);
   } catch (error) {
@@ -56,7 +56,7 @@ export function sleep(durationMs: number, cancel?: Cancel): Promise<void> {
  * @throws {DurationError} if `durationMs` is not a number.
  */
 export function sleepOperation(durationMs: number, cancel?: Cancel): Operation<void> {
-  if (arguments.length > 2) warnOfExtra("sleep", arguments[2]);
+  if (arguments.length === 3) warnOfExtra("sleep", arguments[2]);
   checkDuration("sleep", durationMs);
   return operation<void>((g) => {
     const signal = cancel === undefined ? undefined : signalOf(cancel);

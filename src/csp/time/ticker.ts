@@ -85,7 +85,7 @@ export class Ticker implements Disposable {
  * ```
  */
 export function newTicker(intervalMs: number): Ticker {
-  if (arguments.length > 1) warnOfExtra("newTicker", arguments[1]);
+  if (arguments.length === 2) warnOfExtra("newTicker", arguments[1]);
   return new Ticker(intervalMs);
 }
 
@@ -96,7 +96,7 @@ export function newTicker(intervalMs: number): Ticker {
  * @throws {DurationError} if `intervalMs` is not a number.
  */
 export function tick(intervalMs: number): RecvChan<number> {
-  if (arguments.length > 1) warnOfExtra("tick", arguments[1]);
+  if (arguments.length === 2) warnOfExtra("tick", arguments[1]);
   checkDuration("tick", intervalMs);
   return intervalMs > 0 ? new Ticker(intervalMs).c : chan<number>();
 }

@@ -68,7 +68,7 @@ export class Timer implements Disposable {
  * @throws {DurationError} if `durationMs` is not a number.
  */
 export function newTimer(durationMs: number): Timer {
-  if (arguments.length > 1) warnOfExtra("newTimer", arguments[1]);
+  if (arguments.length === 2) warnOfExtra("newTimer", arguments[1], hintFor(arguments[1]));
   return new Timer(durationMs);
 }
 
@@ -87,7 +87,7 @@ export function newTimer(durationMs: number): Timer {
  * ```
  */
 export function after(durationMs: number): RecvChan<number> {
-  if (arguments.length > 1) warnOfExtra("after", arguments[1]);
+  if (arguments.length === 2) warnOfExtra("after", arguments[1], hintFor(arguments[1]));
   checkDuration("after", durationMs);
   return new DueChannel(monotonicMs() + durationMs);
 }
@@ -145,4 +145,8 @@ class TimedQueue extends WaitQueue {
     this.#timer?.stop();
     this.#timer = null;
   }
+}
+
+function hintFor(extra: unknown): string {
+  return typeof extra === "function" ? "to call it later, write afterFunc(ms, fn)" : "";
 }

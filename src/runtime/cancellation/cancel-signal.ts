@@ -11,7 +11,7 @@
  * - On abort, listeners are called once, in the order in which they were added.
  */
 
-import { describe } from "../describe.ts";
+import { mustBe } from "../arguments.ts";
 import { awaitTimeout, hasTimeout } from "../platform/event-loop.ts";
 import { isolatesRequests } from "../platform/host.ts";
 import { afterMicrotasks } from "../platform/tasks.ts";
@@ -202,7 +202,7 @@ const followers = new WeakMap<object, Follower>();
 export class NotACancelError extends TypeError {
   override readonly name = "NotACancelError";
   constructor(value: unknown) {
-    super(`cancel: ${describe(value)} is neither an AbortSignal nor has one as its signal`);
+    super(mustBeCancel("the cancel argument", value));
   }
 }
 
@@ -231,4 +231,13 @@ function followerOf(cancel: Cancel): Follower {
     followers.set(signal, follower);
   }
   return follower;
+}
+
+/** Builds the message for a value in place of a context, with a hint for a timeout or for the pair of `withCancel`. */
+export function mustBeCancel(subject: string, value: unknown): string {
+  let hint = "";
+  if (typeof value === "number") hint = "for a timeout, pass AbortSignal.timeout(ms)";
+  else if (Array.isArray(value) && typeof value[1] === "function")
+    hint = "write const [ctx, cancel] = ...";
+  return mustBe(subject, "a context or an AbortSignal", value, hint);
 }

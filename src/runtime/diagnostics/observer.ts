@@ -7,6 +7,7 @@
  * - Observers are called synchronously, while the event takes place.
  */
 
+import { warnOfArgument } from "../options.ts";
 import { failLater, throwUncaught } from "../platform/exit.ts";
 import { currentGoroutine } from "../running.ts";
 import type { AnyGoroutine, WaitedOn, Waiter } from "../waiter.ts";
@@ -195,8 +196,30 @@ class Watch {
 /** `watch` forwards events to the observers; null if there are none. A field, for the reason given in running.ts. */
 export const observed: { watch: Watch | null } = { watch: null };
 
+const EVENTS: readonly (keyof Observer)[] = [
+  "started",
+  "ended",
+  "panicked",
+  "leaked",
+  "suppressed",
+  "parked",
+  "woken",
+  "passed",
+  "stepped",
+];
+
 /** Registers an observer of this thread's goroutines. Returns a function that removes it. */
 export function observe(observer: Observer): () => void {
+  // A class with static methods is an observer too, so only a function without any is a mistake.
+  if (
+    Object(observer) !== observer ||
+    (typeof observer === "function" && !EVENTS.some((name) => name in observer))
+  )
+    warnOfArgument(
+      "observe: observer",
+      `an object with any of the methods ${EVENTS.join(", ")}`,
+      observer,
+    );
   const added = { observer };
   observers = [...observers, added];
   observed.watch ??= new Watch();

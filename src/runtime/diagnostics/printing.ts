@@ -6,7 +6,6 @@
  * - Unlike `describe`, printing assigns no number to a channel, so adding a log line does not change a report.
  */
 
-import { describe } from "../describe.ts";
 import { attempt } from "../platform/host.ts";
 
 /** Makes the instances of a class print as `line`. Call it in a static block, which keeps it out of the public types. */
@@ -15,6 +14,6 @@ export function printAs<T>(type: { prototype: T }, line: (object: T) => string):
     this: T,
   ) {
     // `this` may be a proxy, which has no private fields.
-    return attempt(() => line(this)) ?? describe(this);
+    return attempt(() => line(this)) ?? `an object of class ${(this as object).constructor?.name}`;
   };
 }

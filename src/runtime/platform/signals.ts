@@ -10,6 +10,7 @@
  * - A signal that the process sends itself is never taken for such a copy.
  */
 
+import { mustBe } from "../arguments.ts";
 import { onSignal } from "./event-loop.ts";
 import {
   attempt,
@@ -95,7 +96,11 @@ export function listenForSignals(
     const isKnown = known === undefined || Object.hasOwn(known, name);
     if (typeof name === "string" && isKnown && name !== "SIGKILL" && name !== "SIGSTOP") continue;
     throw new RangeError(
-      `notifyContext: ${String(name)} is not the name of a signal that a process can catch, such as "SIGTERM"`,
+      mustBe(
+        "notifyContext: each signal",
+        'the name of a signal that a process can catch, such as "SIGTERM"',
+        name,
+      ),
     );
   }
   const receiverOf = (name: string) =>

@@ -91,7 +91,7 @@ describe("Deadline", () => {
 
   it("appears in the error message if it is invalid", () => {
     expect(() => withDeadline(background(), Number.NaN)).toThrow(
-      "withDeadline: NaN is neither a number of milliseconds since the Unix epoch nor a Date",
+      "withDeadline: the deadline must be a Date or a number of milliseconds since the Unix epoch, but got NaN",
     );
   });
 });

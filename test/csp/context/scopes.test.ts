@@ -127,7 +127,7 @@ it.each<[string, typeof kit.withLock]>([
   expect([await waiting, fn.mock.calls, semaphore.tryAcquire(3)]).toEqual([failure, [], true]);
 });
 
-it("withLock acquires a weight, and refuses what is no lock or function", async () => {
+it("withLock acquires a weight, and refuses what is not a lock or a function", async () => {
   const semaphore = new kit.Semaphore(3);
   expect(await kit.withLock(semaphore, () => semaphore.tryAcquire(2), { weight: 2 })).toBe(false);
   expect(semaphore.tryAcquire(3)).toBe(true);

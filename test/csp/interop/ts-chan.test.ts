@@ -227,7 +227,9 @@ describe("a receiver callback that throws", () => {
 describe("recvFrom, sendTo and toTsChan", () => {
   it("throw for a value that is not a channel", () => {
     expect(() => recvFrom({})).toThrow(NotAChannelError);
-    expect(() => sendTo({}, 1)).toThrow("sendTo: an object of class Object is not a channel");
+    expect(() => sendTo({}, 1)).toThrow(
+      "sendTo: the first argument must be a channel of ts-chan, but got an object",
+    );
     expect(() => toTsChan({} as never)).toThrow(NotAChannelError);
   });
 });

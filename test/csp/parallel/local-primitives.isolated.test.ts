@@ -21,8 +21,8 @@ it.for(counterparts)("the error for a local primitive recommends %s", ([name, lo
 });
 
 it("a condition refuses a lock of the other kind, and names those that it takes", () => {
-  expect(() => new Cond(new parallel.SharedMutex() as never)).toThrow("is not a Locker: a Mutex");
-  expect(() => new parallel.SharedCond(new Mutex() as never)).toThrow("is not a SharedMutex");
+  expect(() => new Cond(new parallel.SharedMutex() as never)).toThrow("must be a Mutex");
+  expect(() => new parallel.SharedCond(new Mutex() as never)).toThrow("must be a SharedMutex");
 });
 
 it("the error for a generator object names its kind, and the way to stream it", () => {

@@ -472,5 +472,5 @@ it("refuses bad arguments", () => {
   for (const capacity of [-1, 1.5, Number.POSITIVE_INFINITY])
     expect(() => broadcast([], { capacity })).toThrow(CapacityError);
   expect(() => broadcast([], { overflow: "latest" as never })).toThrow(OverflowPolicyError);
-  expect(() => broadcast([]).subscribe(5 as never)).toThrow("5 is neither an AbortSignal");
+  expect(() => broadcast([]).subscribe(5 as never)).toThrow("or an AbortSignal, but got 5");
 });

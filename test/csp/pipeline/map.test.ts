@@ -355,9 +355,9 @@ describe("map", () => {
 it("map rejects invalid arguments at once", () => {
   expect(() => map([1], (n) => n, { limit: 0 })).toThrow(ConcurrencyError);
   expect(() => map([1], (n) => n, { limit: 1.5 })).toThrow(
-    "map: limit 1.5 is neither a whole number from 1 nor Infinity",
+    "map: limit must be a positive integer or Infinity, but got 1.5",
   );
   expect(() => mapUnordered(7 as never, (n) => n, { limit: 1 })).toThrow(SourceError);
   expect(() => map([1], 7 as never, { limit: 1 })).toThrow(NotAFunctionError);
-  expect(() => map([1], (n) => n, { limit: 1 }, 7 as never)).toThrow("cancel: 7");
+  expect(() => map([1], (n) => n, { limit: 1 }, 7 as never)).toThrow("an AbortSignal, but got 7");
 });

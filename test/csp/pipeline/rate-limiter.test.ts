@@ -204,14 +204,18 @@ it("a RateLimiter admits everything at an infinite rate, and only the burst at r
 
 it("a RateLimiter rejects invalid rates, bursts and numbers of events", () => {
   expect(() => new RateLimiter(-1, 1)).toThrow(RateError);
-  expect(() => new RateLimiter(Number.NaN, 1)).toThrow("perSecond NaN is not a number from 0");
-  expect(() => new RateLimiter(1, 0.5)).toThrow("burst 0.5 is not a whole number from 0");
+  expect(() => new RateLimiter(Number.NaN, 1)).toThrow(
+    "perSecond must be a non-negative number, but got NaN",
+  );
+  expect(() => new RateLimiter(1, 0.5)).toThrow(
+    "burst must be a non-negative integer, but got 0.5",
+  );
   const limiter = new RateLimiter(1, 1);
   expect(() => {
     limiter.burst = -1;
   }).toThrow(RateError);
   expect(() => limiter.allow(1.5)).toThrow(
-    "RateLimiter.allow: n is 1.5, not a whole number from 0",
+    "RateLimiter.allow: n must be a non-negative integer, but got 1.5",
   );
   expect(limiter.tokens).toBe(1);
 });

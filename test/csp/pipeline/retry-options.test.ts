@@ -44,7 +44,7 @@ describe.each([retry, generatorRetry])("%o", (start) => {
 
   it("refuses options of the wrong type", async () => {
     await expect(start(failing, { delayMs: 5 as never })).rejects.toThrow(
-      "delayMs is 5, but must be a function",
+      "delayMs must be a function, but got 5",
     );
     await expect(start(failing, { delayMs: () => "5" as never })).rejects.toMatchObject({
       name: "RetryOptionError",

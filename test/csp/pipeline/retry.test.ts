@@ -117,9 +117,11 @@ describe.each(Object.entries(kinds))("retry in an %s goroutine", (_kind, retry) 
     };
     await expect(retry(never, { attempts: 0 })).rejects.toThrow(RetryOptionError);
     await expect(retry(never, { firstDelayMs: Number.NaN })).rejects.toThrow(
-      "retry: firstDelayMs is NaN, but must be a number of milliseconds from 0",
+      "retry: firstDelayMs must be a non-negative number of milliseconds, but got NaN",
     );
-    await expect(retry(never, { maxDelayMs: -1 })).rejects.toThrow("maxDelayMs is -1");
+    await expect(retry(never, { maxDelayMs: -1 })).rejects.toThrow(
+      /maxDelayMs must be .*, but got -1/,
+    );
     await expect(retry(7 as never)).rejects.toThrow(NotAFunctionError);
   });
 });

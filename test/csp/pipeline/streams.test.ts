@@ -257,5 +257,7 @@ it("merge, batch, throttle and debounce reject invalid arguments at once", () =>
   expect(() => batch([1], 1, Number.NaN)).toThrow(DurationError);
   expect(() => throttle([1], "1" as never)).toThrow("throttle: ");
   expect(() => debounce([1], Number.NaN)).toThrow("debounce: ");
-  expect(() => merge([7 as never])).toThrow("merge: 7 is neither a channel nor iterable");
+  expect(() => merge([7 as never])).toThrow(
+    "merge: each source must be a channel or an iterable, but got 7",
+  );
 });

@@ -56,9 +56,11 @@ describe.each(operations)("%s", (_word, operation) => {
 describe("the operations of sync", () => {
   it("lock accepts only a Mutex, an RWMutex or its rLocker", () => {
     // @ts-expect-error: not a class of this package.
-    expect(() => new Cond({ lock: async () => {}, unlock() {} })).toThrow("not a Locker");
+    expect(() => new Cond({ lock: async () => {}, unlock() {} })).toThrow(
+      "the lock must be a Mutex",
+    );
     // @ts-expect-error: a Semaphore has no lock.
-    expect(() => gen.lock(new Semaphore(1))).toThrow("not a Locker");
+    expect(() => gen.lock(new Semaphore(1))).toThrow("the lock must be a Mutex");
   });
 
   it("wait and doOnce reject other values", () => {

@@ -175,7 +175,9 @@ describe("the context of the call", () => {
   });
 });
 
-it("doContext of goroutine-kit/gen refuses what is no group", () => {
+it("doContext of goroutine-kit/gen refuses what is not a group", () => {
   expect(() => gen.doContext({} as never)).toThrow(NotAGroupError);
-  expect(() => gen.doContext(5 as never)).toThrow("doContext: 5 is not a singleflight.Group");
+  expect(() => gen.doContext(5 as never)).toThrow(
+    "doContext: the first argument must be a singleflight.Group, but got 5",
+  );
 });

@@ -34,7 +34,7 @@ it("a subclass of Semaphore can have fields and getters of these names", () => {
   expect([slots.waiting, slots.held]).toEqual([5, 10]);
 });
 
-it("a third argument that a subclass passes on to acquire is no priority", async () => {
+it("a third argument that a subclass passes on to acquire is not a priority", async () => {
   class Labelled extends Semaphore {
     override acquire(...args: [weight?: number, cancel?: Cancel, label?: string]): Promise<Permit> {
       return super.acquire(...(args as []));

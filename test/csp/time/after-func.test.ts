@@ -141,7 +141,7 @@ describe("invalid arguments", () => {
   it("throw: a value that is not a function, and a duration that is not a number", () => {
     expect(() => afterFunc(1, null as never)).toThrow(NotAFunctionError);
     expect(() => afterFunc(Number.NaN, () => {})).toThrow(
-      "afterFunc: NaN is not a number of milliseconds",
+      "afterFunc: the duration must be a number of milliseconds, but got NaN",
     );
   });
 });

@@ -165,7 +165,9 @@ describe("an invalid duration", () => {
   });
 
   it("appears in the error message", async () => {
-    await expect(sleep(Number.NaN)).rejects.toThrow("sleep: NaN is not a number of milliseconds");
+    await expect(sleep(Number.NaN)).rejects.toThrow(
+      "sleep: the duration must be a number of milliseconds, but got NaN",
+    );
   });
 });
 

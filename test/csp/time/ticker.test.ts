@@ -176,9 +176,7 @@ describe("NewTickerLtZeroDuration", () => {
   );
 
   it("newTicker throws Go's message, with the interval", () => {
-    expect(() => newTicker(-1)).toThrow(
-      "non-positive interval for NewTicker: -1 is not more than 0 ms",
-    );
+    expect(() => newTicker(-1)).toThrow("non-positive interval for NewTicker: -1 ms");
   });
 
   it("tick rejects an interval that is not a number", () => {

@@ -255,7 +255,7 @@ describe("an invalid duration", () => {
     run(function* (w) {
       const timer = newTimer(10);
       expect(() => timer.reset(Number.NaN)).toThrow(
-        "Timer.reset: NaN is not a number of milliseconds",
+        "Timer.reset: the duration must be a number of milliseconds, but got NaN",
       );
       const start = now();
       yield* w.recv(timer.c);
