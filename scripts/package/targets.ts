@@ -1,8 +1,8 @@
 // The runtimes, browsers and tools in which the package is tested, and how each runs the programs of
 // test/runtimes.
 
-import { chmod, readdir, readFile, rename, symlink } from "node:fs/promises";
-import { join } from "node:path";
+import { chmod, mkdir, readdir, readFile, rename, symlink, writeFile } from "node:fs/promises";
+import { dirname, join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { type Browser, findBrowser, runInBrowser, settingOf } from "../browser.ts";
 import type { Command } from "../command.ts";
@@ -236,9 +236,21 @@ const rspack: Target = {
   },
 };
 
+/** Writes each fragment of the manual's section on Next.js to the file that its first line names. */
+async function writeNextFragments(folder: string): Promise<void> {
+  const page = await readFile("docs/where-it-works.md", "utf8");
+  const section = page.split(/^### /m).find((each) => each.startsWith("Next.js")) ?? "";
+  for (const [, path = "", code = ""] of section.matchAll(
+    /^```ts fragment\s+\/\/ (\S+)(.*?)^```/gms,
+  )) {
+    await mkdir(dirname(join(folder, path)), { recursive: true });
+    await writeFile(join(folder, path), code);
+  }
+}
+
 const next: Target = {
   name: "next",
-  tools: ["next", "react", "react-dom"],
+  tools: ["next", "react", "react-dom", "@types/node", "@types/react"],
   async *run({ folder, bin }) {
     const serverOf = (mode: string) => [
       bin("next"),
@@ -248,6 +260,7 @@ const next: Target = {
       "--port",
       "0",
     ];
+    await writeNextFragments(folder);
     const built = await attempt("build", folder, [bin("next"), "build"]);
     yield built;
     if (built.passed) {

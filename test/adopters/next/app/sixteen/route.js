@@ -1,6 +1,6 @@
 // A route that computes on a worker thread.
 
-import { square } from "../../lib/threads.js";
+import { square } from "../../lib/threads";
 
 export const dynamic = "force-dynamic";
 
