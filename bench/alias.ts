@@ -8,9 +8,9 @@ import { dirname, join } from "node:path";
 import type { Output } from "../src/tools/benchmark/display.ts";
 import type { ResultSet } from "../src/tools/benchmark/results.ts";
 import type { Suite } from "../src/tools/benchmark/suite.ts";
-import { runIfMain, UsageError, type Values } from "../src/tools/cli/command-line.ts";
+import { invalidValue, runIfMain, type Values } from "../src/tools/cli/command-line.ts";
 import { selectRows } from "../src/tools/cli/compare/selection.ts";
-import { runSession, runWithBriefErrors } from "../src/tools/cli/compare/session.ts";
+import { runBenchmarkCommand, runSession } from "../src/tools/cli/compare/session.ts";
 import { npmCommand } from "../src/tools/cli/run-options.ts";
 import { ROOT } from "../src/tools/root.ts";
 import { hashOf, withCommit } from "./cli/baseline.ts";
@@ -47,7 +47,7 @@ ${namesHelp(suite)}
 `;
   // With --brief, these scripts measure the suite's rows of the reference run (REFERENCE in presets.ts).
   const benchmark = { ...(suitesOf(REFERENCE).find((each) => each.name === name) ?? suite), name };
-  return runWithBriefErrors(
+  return runBenchmarkCommand(
     { name: `bench:${name}`, help, options: OPTIONS },
     args,
     output,
@@ -73,8 +73,7 @@ async function run(
     json: file = join(ROOT, "bench", "results", `${name}-${runLength}.json`),
   } = values;
   const commit = ref && hashOf(ref);
-  if (ref !== undefined && !commit)
-    throw new UsageError(`--commit is ${ref}, which git does not know`);
+  if (ref !== undefined && !commit) throw invalidValue("--commit", "a git commit", ref);
   const session = {
     suite: benchmark,
     rows: selectRows(benchmark, { ...values, runLength, variants: "all" }),

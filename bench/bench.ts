@@ -2,10 +2,9 @@
  * The entry point of `npm run bench`. It runs the same comparison as the published command `goroutine-kit compare`,
  * and adds what needs a clone of the repository: all suites, charts, and comparisons with earlier commits.
  *
- * A suite is a group of related benchmarks. Each benchmark is a row, and the programs that a row compares are its
- * programs. A round measures each program of a row once. This file turns the arguments into a session, which is a
- * suite with the rows selected from it (cli/options.ts), and passes that to `runSession`. CONTRIBUTING.md lists the
- * steps that follow.
+ * A suite is a group of related benchmarks. Each benchmark is a row, which compares several programs. A round measures
+ * each program of a row once. This file turns the arguments into a session, which is a suite with the rows selected
+ * from it (cli/options.ts), and passes that to `runSession`. CONTRIBUTING.md lists the steps that follow.
  *
  * Exit status: 0, done; 1, a program failed; 2, invalid arguments; 130, interrupted, with the results so far saved.
  */
@@ -15,8 +14,8 @@ import type { Output } from "../src/tools/benchmark/display.ts";
 import { runIfMain, UsageError } from "../src/tools/cli/command-line.ts";
 import {
   replay,
+  runBenchmarkCommand,
   runSession,
-  runWithBriefErrors,
   type Session,
 } from "../src/tools/cli/compare/session.ts";
 import { optionsOf } from "../src/tools/cli/compare/settings.ts";
@@ -53,7 +52,7 @@ export async function bench(args: readonly string[], output: Output): Promise<nu
   const named = suiteNamed(suiteIn(args));
   const options = { ...ALL_OPTIONS, ...optionsOf(named?.parameters ?? []) };
   const command = { name: "bench", help: named ? helpOf(named) : HELP, options, positionals: true };
-  return runWithBriefErrors(command, args, output, async (values, positionals) => {
+  return runBenchmarkCommand(command, args, output, async (values, positionals) => {
     if (values.list) {
       output.out(await listOfSuites());
       return 0;

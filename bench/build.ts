@@ -148,7 +148,7 @@ export async function findFreePython(file: string): Promise<Toolchain | Unavaila
   if (!asked) return NO_FREE_PYTHON;
   return {
     kind: "failed",
-    reason: `${FREE_THREADED} is ${asked}, which is no Python without the GIL`,
+    reason: `${FREE_THREADED} must be a Python without the GIL, but got ${asked}`,
   };
 }
 

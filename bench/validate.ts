@@ -22,8 +22,9 @@ const DRAWN_RUNS = 10_000;
 
 const HELP = `usage: npm run bench:validate -- [--rounds N] [--smoke]
 
-Measures identical Rafts, and one with ${100 * PLANTED} % more work, by the method of npm start. Prints how often the interval
-of the identical ones contains 1, and what the extra work reads as.
+Measures identical Rafts, and one with ${100 * PLANTED} % more work, by the method of npm
+start. Prints how often the interval of the identical ones contains 1, and what
+the extra work reads as.
 
   --rounds  the number of rounds, 60 by default; ${ROUNDS_A_RUN} make a run
   --smoke   run one short round to check the answers

@@ -20,6 +20,11 @@ const SMALLEST_PX = 9;
 /** The contrast that WCAG requires for text. */
 const MIN_CONTRAST = 4.5;
 
+if (process.argv.includes("--help")) {
+  console.log("usage: npm run comparison");
+  process.exit(0);
+}
+
 const folder = await mkdtemp(join(tmpdir(), "goroutine-kit-comparison-"));
 let failed = 0;
 

@@ -7,8 +7,8 @@ import { existsSync } from "node:fs";
 import { cp, mkdir, mkdtemp, readdir, readFile, rm, symlink, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
-import { parseArgs } from "node:util";
 import { transform } from "esbuild";
+import { readArguments, UnknownNameError } from "../src/tools/cli/command-line.ts";
 import { isCi, runCommand } from "./command.ts";
 import type { Place, Target } from "./package/attempts.ts";
 import { targets } from "./package/targets.ts";
@@ -30,7 +30,21 @@ const install = ["npm", "install", "--no-audit", "--no-fund", "--prefer-offline"
 /** Errors of npm that are not the package's fault. */
 const noRegistry = /ENOTFOUND|EAI_AGAIN|ECONNREFUSED|ECONNRESET|ETIMEDOUT|ERR_SOCKET_TIMEOUT|E50\d/;
 
-const { values, positionals } = readOptions();
+const { values, positionals } = await readArguments(
+  {
+    name: "test:package",
+    help: "usage: npm run test:package -- [--quick] [--package FILE] [TARGET ...]\n",
+    options: { quick: "boolean", package: "string" },
+    positionals: true,
+  },
+  (values, positionals) => {
+    const names = targets.map(({ name }) => name);
+    const unknown = positionals.find((start) => !names.some((name) => name.startsWith(start)));
+    if (unknown !== undefined)
+      throw new UnknownNameError(`unknown target ${unknown}`, unknown, names);
+    return { values, positionals };
+  },
+);
 const wanted = targets.filter(
   ({ name, tools, isSlow }) =>
     (!values.quick || (tools === undefined && !isSlow)) &&
@@ -50,24 +64,6 @@ try {
 const { passed, failed, notRun } = total;
 console.log(`\n${passed} passed, ${failed} failed${notRun > 0 ? `, ${notRun} skipped` : ""}`);
 process.exitCode = failed === 0 && passed > 0 ? 0 : 1;
-
-function readOptions() {
-  try {
-    const options = parseArgs({
-      allowPositionals: true,
-      options: { quick: { type: "boolean", default: false }, package: { type: "string" } },
-    });
-    const names = targets.map(({ name }) => name);
-    for (const start of options.positionals)
-      if (!names.some((name) => name.startsWith(start)))
-        throw new Error(`Unknown target ${start}; choose from ${names.join(", ")}`);
-    return options;
-  } catch (error) {
-    console.error((error as Error).message);
-    console.error("\nusage: npm run test:package -- [--quick] [--package FILE] [TARGET ...]");
-    process.exit(2);
-  }
-}
 
 /** `passed` is null if the attempt could not run here. */
 function report(name: string, passed: boolean | null, output: string): void {

@@ -25,11 +25,12 @@ import { ROOT } from "../src/tools/root.ts";
 
 const HELP = `usage: npm run reference -- [--from FILE,...]
 
-Runs npm start -- --reference ${MIN_RUNS} times and pools the rounds. Then writes ${REFERENCE_RUN}, the paper in
-docs, and the figures in README.md and docs/results.md. It takes over an hour; use an idle machine.
+Runs npm start -- --reference ${MIN_RUNS} times and pools the rounds. Then writes
+${REFERENCE_RUN}, the paper in docs, and the figures in README.md and
+docs/results.md. It takes over an hour; use an idle machine.
 
-  --from  pool the results.json of ${MIN_RUNS} or more such runs instead of measuring, or regenerate the pages
-          from ${REFERENCE_RUN}
+  --from  pool the results.json of ${MIN_RUNS} or more such runs instead of measuring,
+          or regenerate the pages from ${REFERENCE_RUN}
   --help  show this help
 `;
 

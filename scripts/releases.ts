@@ -5,17 +5,20 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
-import { readArguments, UsageError } from "../src/tools/cli/command-line.ts";
+import { readArguments, unknownChoice } from "../src/tools/cli/command-line.ts";
+import { wrapLine } from "../src/tools/wrap.ts";
 import { isCi, runCommand } from "./command.ts";
 import { Checkout, pack } from "./releases/checkout.ts";
 import { brokenTests, fileOf, suspectFiles } from "./releases/compare.ts";
 import { corrections, releases } from "./releases/corrections.ts";
 
-const help = `usage: npm run test:releases -- [--release COMMIT] [--package FILE] [--changed] [FILTER ...]
+const help = `usage: npm run test:releases -- [--release COMMIT] [--package FILE] [--changed]
+                                [FILTER ...]
 
-  --release COMMIT  one of ${releases.join(", ")}; by default the last
+${wrapLine(`  --release COMMIT  one of ${releases.join(", ")}; by default the last`, 80, " ".repeat(20)).join("\n")}
   --package FILE    a tarball to test; by default the work tree is packed
-  --changed         leaves out the tests that the work tree has unchanged; all are still compiled
+  --changed         leaves out the tests that the work tree has unchanged; all
+                    are still compiled
   FILTER            runs only the test files whose path contains it
 `;
 
@@ -28,7 +31,7 @@ const { release, tarball, changed, filters } = await readArguments(
   },
   ({ release: given = releases.at(-1) ?? "", package: file, changed }, positionals) => {
     const found = releases.find((each) => each.slice(0, 7) === given.slice(0, 7));
-    if (found === undefined) throw new UsageError(`${given} is not a release`);
+    if (found === undefined) throw unknownChoice("--release", given, releases);
     return { release: found, tarball: file, changed, filters: positionals };
   },
 );

@@ -2,16 +2,18 @@
 // NATS while its servers and receivers are killed and suspended, for longer than the tests do. Exits with 0
 // if every stored value was handled and none is left.
 
-import { readArguments, UsageError, wholeNumber } from "../src/tools/cli/command-line.ts";
+import { invalidValue, readArguments, wholeNumber } from "../src/tools/cli/command-line.ts";
 import { natsServer } from "../test/extras/nats/server.ts";
 import { soak } from "../test/extras/nats/soak.ts";
 import { seeded } from "../test/workers/soak/soak.ts";
 
-const usage = `usage: npm run soak:nats -- [--values N] [--faults N] [--replicas 1|3] [--seed N]
+const usage = `usage: npm run soak:nats -- [--values N] [--faults N] [--replicas 1|3]
+                            [--seed N]
 
   --values N      the minimum number of values to send (default 100000)
   --faults N      how often to kill or suspend something (default 20)
-  --replicas 1|3  use one server, or a cluster of three that replicate all values (default 1)
+  --replicas 1|3  use one server, or a cluster of three that replicate all
+                  values (default 1)
   --seed N        the seed that selects the faults (default random)
   --help          show this help
 `;
@@ -24,8 +26,7 @@ const options = await readArguments(
   },
   (values) => {
     const { replicas = "1" } = values;
-    if (replicas !== "1" && replicas !== "3")
-      throw new UsageError(`--replicas is ${replicas}; it must be 1 or 3`);
+    if (replicas !== "1" && replicas !== "3") throw invalidValue("--replicas", "1 or 3", replicas);
     return {
       values: wholeNumber("--values", values.values ?? "100000", 0),
       faults: wholeNumber("--faults", values.faults ?? "20", 0),

@@ -9,22 +9,26 @@ import { LinearizabilityError } from "../src/raft/simulation/linearizability.ts"
 import {
   readArguments,
   UsageError,
+  unknownChoice,
   type Values,
   wholeNumber,
 } from "../src/tools/cli/command-line.ts";
 import { readStyle, STYLE_OPTIONS } from "../src/tools/cli/style.ts";
+import { wrapLine } from "../src/tools/wrap.ts";
 import compile from "../test/compiled.ts";
 import { ProcessCluster } from "../test/raft/processes/node-process.ts";
 import { allFaults, type Fault, soak } from "../test/raft/processes/soak.ts";
 
-const usage = `usage: npm run soak:raft -- [--faults N] [--minutes N] [--only FAULT,..] [--clients N] [--style NAME] [--forward]
+const usage = `usage: npm run soak:raft -- [--faults N] [--minutes N] [--only FAULT,..]
+                            [--clients N] [--style NAME] [--forward]
 
   --faults N           the number of faults (default 100)
   --minutes N          inject no new faults after this time (default 60)
-  --only FAULT,..      inject only these kinds of faults: ${allFaults.join(", ")}
+${wrapLine(`  --only FAULT,..      inject only these kinds of faults: ${allFaults.join(", ")}`, 80, " ".repeat(23)).join("\n")}
   --clients N          the number of clients that use the nodes (default 4)
   --style NAME         the Raft of the nodes: channels (default) or locks
-  --forward            instead of the store, run plain nodes with forwardProposals, and clients on all of them
+  --forward            instead of the store, run plain nodes with
+                       forwardProposals, and clients on all of them
   --twin csp|threads   an alias of --style
   --kills N            deprecated: --faults N --only "kill,kill all"
   --help               show this help
@@ -47,8 +51,6 @@ function checked(values: Values<typeof options>) {
     minutes: wholeNumber("--minutes", values.minutes ?? "60"),
     clients: wholeNumber("--clients", values.clients ?? "4"),
   };
-  if (raftName !== "csp" && raftName !== "threads")
-    throw new UsageError(`--twin is ${raftName}; it must be csp or threads`);
   const only = values.only ?? (values.kills === undefined ? allFaults.join() : "kill,kill all");
   const kinds = only
     .split(",")
@@ -56,8 +58,7 @@ function checked(values: Values<typeof options>) {
     .filter(Boolean) as Fault[];
   if (kinds.length === 0) throw new UsageError("--only names no fault");
   const unknown = kinds.find((kind) => !allFaults.includes(kind));
-  if (unknown !== undefined)
-    throw new UsageError(`--only: unknown fault ${unknown}; choose from ${allFaults.join(", ")}`);
+  if (unknown !== undefined) throw unknownChoice("--only", unknown, allFaults);
   return { ...numbers, twin: raftName, kinds, forward: values.forward };
 }
 

@@ -27,27 +27,33 @@ import {
   readRunLength,
 } from "../src/tools/cli/run-options.ts";
 
-const HELP = `usage: npm start -- [--quick | --full | --reference] [--all] [--only NAME,...] [--rounds N]
-                   [--out FOLDER] [--json]
+const HELP = `usage: npm start -- [--quick | --full | --reference] [--all] [--only NAME,...]
+                    [--rounds N] [--out FOLDER] [--json]
 
-Compares Raft with goroutines and Raft with threads, then Go and Python, then goroutine-kit's channels.
-Prints each result when it is measured, and writes a report: JSON, charts and the paper (paper.html, paper.md).
-The paper shows your figures beside the published ones.
-Takes at most four minutes. Ctrl-C keeps the results so far.
-For a quick comparison, a parameter sweep or the effect of an edit, use npm run bench.
+Compares Raft with goroutines and Raft with threads, then Go and Python, then
+goroutine-kit's channels. Prints each result when it is measured, and writes a
+report: JSON, charts and the paper (paper.html, paper.md). The paper shows your
+figures beside the published ones. Takes at most four minutes. Ctrl-C keeps the
+results so far. For a quick comparison, a parameter sweep or the effect of an
+edit, use npm run bench.
 
-  --quick      run every program once on a small input to check its answer; compares nothing
-  --reference  one run of the published figures, with more rows and programs; takes about 25 minutes
+  --quick      run every program once on a small input to check its answer;
+               compares nothing
+  --reference  one run of the published figures, with more rows and programs;
+               takes about 25 minutes
   --full       measure everything at full size; takes hours
   --all        include every program and variant in each row, with no time limit
-  --only       measure only these suites or rows, for example channels,raft/commit-latency
+  --only       measure only these suites or rows, for example
+               channels,raft/commit-latency
   --rounds     measure exactly this many rounds, with no time limit
-  --out        the report folder; "report" by default. Your own files in it are never overwritten,
-               and every run is kept in its "runs" subfolder
-  --json       print the results as JSON to standard output, and everything else to standard error
+  --out        the report folder; "report" by default. Your own files in it are
+               never overwritten, and every run is kept in its "runs" subfolder
+  --json       print the results as JSON to standard output, and everything else
+               to standard error
   --help       show this help
 
-To include free-threaded Python, put a build such as python3.14t on the PATH, or set FREE_THREADED_PYTHON.
+To include free-threaded Python, put a build such as python3.14t on the PATH, or
+set FREE_THREADED_PYTHON.
 `;
 
 const OPTIONS = { ...RUN_OPTIONS, all: "boolean", reference: "boolean" } as const;

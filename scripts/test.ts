@@ -11,7 +11,7 @@ import { join, resolve } from "node:path";
 import { REFERENCE } from "../bench/presets.ts";
 import { suitesOf } from "../bench/suites.ts";
 import { rowNames } from "../src/tools/benchmark/suite.ts";
-import { readArguments, UsageError } from "../src/tools/cli/command-line.ts";
+import { readArguments, UnknownNameError, UsageError } from "../src/tools/cli/command-line.ts";
 import type { Part } from "../test/selection.ts";
 import { type Command, isCi, runCommand } from "./command.ts";
 import { notRun, type Outcome, runFiles, runPart, vitestLimitMs } from "./vitest.ts";
@@ -172,8 +172,8 @@ function pathOf(name: string): string {
     existsSync(each),
   );
   if (path === undefined) {
-    const known = stages.map((stage) => stage.name).join(", ");
-    throw new UsageError(`unknown stage or test file ${name}; the stages are ${known}`);
+    const known = stages.map((stage) => stage.name);
+    throw new UnknownNameError(`unknown stage or test file ${name}`, name, known);
   }
   const isFolder = statSync(path).isDirectory();
   const files = isFolder ? readdirSync(path, { recursive: true, encoding: "utf8" }) : [path];

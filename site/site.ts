@@ -18,11 +18,14 @@ import { serveSite } from "./build/server.ts";
 
 const HELP = `usage: npm run site -- [--out FOLDER] [--no-api] [--serve [--port N]]
 
-Builds the site into one folder, which you can open from disk or host on any static server.
+Builds the site into one folder, which you can open from disk or host on any
+static server.
 
-  --out     the output folder (default site/dist); your own files in it are never overwritten
+  --out     the output folder (default site/dist); your own files in it are
+            never overwritten
   --no-api  skip the API reference, which takes most of the build time
-  --serve   serve the site until Ctrl-C, and rebuild all but the API reference when a source changes
+  --serve   serve the site until Ctrl-C, and rebuild all but the API reference
+            when a source changes
   --port    the port to listen on (default: any free port)
   --help    print this text
 `;

@@ -44,7 +44,7 @@ export function commitOf(against: string): string | undefined {
   const hint =
     git("rev-parse", "HEAD") === undefined ? " (git is not installed, or this is not a clone)" : "";
   throw new UsageError(
-    `--against is ${JSON.stringify(against)}, which is neither a commit nor a saved run${hint}`,
+    `--against must be a commit or a saved run, but got ${JSON.stringify(against)}${hint}`,
   );
 }
 

@@ -6,7 +6,7 @@ import { settingsOf } from "../../src/tools/benchmark/parameters.ts";
 import { raftSweep } from "../../src/tools/benchmark/raft/sweep.ts";
 import { Findings } from "../../src/tools/benchmark/report/findings.ts";
 import { rowNames, type Suite } from "../../src/tools/benchmark/suite.ts";
-import { UsageError, type Values } from "../../src/tools/cli/command-line.ts";
+import { UnknownNameError, UsageError, type Values } from "../../src/tools/cli/command-line.ts";
 import { EXPORT_OPTIONS } from "../../src/tools/cli/compare/export-files.ts";
 import { selectRows, withoutSuite } from "../../src/tools/cli/compare/selection.ts";
 import { SESSION_OPTIONS, type Session } from "../../src/tools/cli/compare/session.ts";
@@ -14,7 +14,6 @@ import { readSettings } from "../../src/tools/cli/compare/settings.ts";
 import { readRunLength } from "../../src/tools/cli/run-options.ts";
 import { readStyle } from "../../src/tools/cli/style.ts";
 import { type OwnFile, ownRafts } from "../suites/small-raft/own-file.ts";
-import type { Style } from "../suites/small-raft/program.ts";
 import { installedLanguages, smallRafts } from "../suites/small-raft/suite.ts";
 import { SUITES, suiteNamed } from "../suites.ts";
 import { commitOf, withCommit } from "./baseline.ts";
@@ -74,7 +73,7 @@ export async function sessionOf(target: Target | undefined, values: Options): Pr
     variants: values.all ? "all" : "usual",
   });
   if (rows.every(({ subjects: programs }) => programs.length === 0))
-    throw new UsageError(`--peers: the selected rows have none of ${values.peers}`);
+    throw new UsageError(`--peers: the selected rows do not measure ${values.peers}`);
   let session: Session = {
     suite,
     rows,
@@ -164,8 +163,12 @@ async function choose(
       "--lang needs the suite small-raft or your own files; elsewhere, --peers selects programs",
     );
   if (suite !== undefined) return { suite };
-  throw new UsageError(
-    `there is no suite ${JSON.stringify(target)}; choose from ${SUITES.map(({ name }) => name).join(", ")}, or name a .ts, .go, .py or .json file`,
+  const known = SUITES.map((each) => each.name);
+  throw new UnknownNameError(
+    `unknown suite ${JSON.stringify(target)}`,
+    name ?? "",
+    known,
+    `choose from ${known.join(", ")}, or name a .ts, .go, .py or .json file`,
   );
 }
 
@@ -180,7 +183,7 @@ async function chooseFiles(
     files.set(path, { path, typed });
   }
   const { languages = [], remarks = [] } = lang === undefined ? {} : await installedLanguages(lang);
-  const chosen = readStyle({ style, twin: undefined }) as Style | undefined;
+  const chosen = readStyle({ style, twin: undefined });
   const hint =
     files.size === 1 && !chosen && !lang
       ? ["To choose the example, add --style channels or --style locks."]

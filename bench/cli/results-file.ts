@@ -16,7 +16,7 @@ function expecting(expected: string, holds: (value: unknown) => boolean): Check 
     if (holds(value)) return;
     if (value === undefined) throw new Error(`parts of the run are missing, such as ${path}`);
     const shown = typeof value === "number" ? `${value}` : JSON.stringify(value).slice(0, 40);
-    throw new Error(`${path} is ${shown}; it must be ${expected}`);
+    throw new Error(`${path} must be ${expected}, but got ${shown}`);
   };
 }
 

@@ -116,7 +116,9 @@ export function programSuite<Name extends string>(spec: ProgramSuite<Name>): Sui
     ...suite,
     parameters,
     refuse: ({ parameters: { size = 0 } = {} }) =>
-      Number(size) % step === 0 ? undefined : `--size is ${size}; it must be a multiple of ${step}`,
+      Number(size) % step === 0
+        ? undefined
+        : `--size must be a multiple of ${step}, but got ${size}`,
     canProfile: () => true,
     async prepare(_rows, signal, tree) {
       languages = await prepareLanguages(suite.name, signal, tree);

@@ -200,7 +200,7 @@ export function judge<Name extends string>(
     work: workOfSize(workload.size, size),
     ...(workload.isDistribution && { distribution }),
   };
-  // A program that waits leaves its core idle, which is no sign of a busy machine.
+  // A program that waits leaves its core idle, which is not a sign of a busy machine.
   if (workload.wallRow !== undefined)
     return {
       ...measured,

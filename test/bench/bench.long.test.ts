@@ -29,7 +29,7 @@ function run(
 }
 
 it.each([
-  ["--against no-such-branch", "neither a commit nor a saved run"],
+  ["--against no-such-branch", "must be a commit or a saved run"],
   ["--against missing.json", "cannot use missing.json"],
   ["--against package.json", "not a saved run"],
   ["--against site/reference-run.json --nodes 4", "measured with other parameters"],
@@ -43,15 +43,15 @@ it.each([
   ["--on loop,workers --loss 1%", "--on workers cannot be combined with --delay or --loss"],
   ["--on workers --nodes 51", "with --on workers the limit is 15"],
   ["--on tcp --only memory", "cannot be combined with --only memory"],
-  ["--on udp", "it must be loop, workers or tcp"],
+  ["--on udp", "choose from loop, workers, tcp"],
   ["--on tcp --profile", "--profile samples one thread"],
   ["weight --profile", "not available for the suite weight"],
-  ["--rate 0", '--rate is "0"'],
+  ["--rate 0", '(commands per second), but got "0"'],
   ["--rate 1000 --only failover", "failover is not measured with these options"],
   ["--election 50ms --delay 20ms", "the minimum is 80ms"],
   ["channels --rate 1000", "--rate is a parameter of raft; channels takes only --size"],
   ["channels threading", "give one suite or file"],
-  ["chanels", 'there is no suite "chanels"'],
+  ["chanels", 'unknown suite "chanels"; did you mean channels?'],
   ["missing.py", 'there is no file "missing.py"'],
   ["site/reference-run.json --nodes 5", "--nodes does not apply to a saved run"],
   ["--nodes 3 --nodes 0", "--nodes is given more than once"],

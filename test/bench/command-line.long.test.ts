@@ -3,6 +3,8 @@
 import { describe, expect, it } from "vitest";
 import { alias } from "../../bench/alias.ts";
 import { bench as run } from "../../bench/bench.ts";
+import { helpOf } from "../../bench/cli/help.ts";
+import { SUITES } from "../../bench/suites.ts";
 import { runCaptured } from "../run-captured.ts";
 
 async function bench(...args: string[]): Promise<{ status: number; text: string }> {
@@ -13,10 +15,9 @@ async function bench(...args: string[]): Promise<{ status: number; text: string 
 }
 
 describe.each(["channels", "micro", "threading", "raft"])("bench:%s", (name) => {
-  it("names an unknown option, prints its usage and exits with status 2", async () => {
+  it("names an unknown option in one line, and exits with status 2", async () => {
     const { status, text } = await bench(name, "--nope");
-    expect(text).toContain(`bench:${name}: Unknown option '--nope'`);
-    expect(text).toContain(`usage: npm run bench:${name}`);
+    expect(text).toBe(`bench:${name}: unknown option --nope; see --help\n`);
     expect(status).toBe(2);
   });
 
@@ -27,18 +28,22 @@ describe.each(["channels", "micro", "threading", "raft"])("bench:%s", (name) => 
   });
 });
 
+it.each(SUITES)("the help of $name and of its alias fits 80 columns", async (suite) => {
+  expect(helpOf(suite) + (await bench(suite.name, "--help")).text).not.toMatch(/.{81}/);
+});
+
 it("bench:against names its own option if the commit is unknown", async () => {
   const { status, text } = await bench("against", "--commit", "no-such-branch");
-  expect(text).toContain("--commit is no-such-branch, which git does not know");
+  expect(text).toContain('--commit must be a git commit, but got "no-such-branch"');
   expect(status).toBe(2);
 });
 
 describe("bench:channels", () => {
   it.each([
-    [["--rounds", "0"], '--rounds is "0"; it must be a whole number of at least 1'],
-    [["--only", "pingpong"], "--only: unknown name pingpong; choose from ping-pong, "],
-    [["--quick", "--only", "seive"], "--only: unknown name seive; choose from ping-pong, "],
-    [["--peers", "rust"], "--peers: unknown name rust; choose from "],
+    [["--rounds", "0"], '--rounds must be a positive integer, but got "0"'],
+    [["--only", "pingpong"], '--only: unknown name "pingpong"; did you mean ping-pong?'],
+    [["--quick", "--only", "seive"], '--only: unknown name "seive"; did you mean sieve?'],
+    [["--peers", "rust"], '--peers: unknown name "rust"; choose from '],
   ])("refuses %j", async (args, message) => {
     const { status, text } = await bench("channels", ...args);
     expect(text.startsWith(`bench:channels: ${message}`), text).toBe(true);

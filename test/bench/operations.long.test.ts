@@ -21,7 +21,7 @@ describe("--only", () => {
   });
 
   it("refuses the start of a name", () => {
-    expect(() => select("await/ping")).toThrow("--only: unknown name await/ping;");
+    expect(() => select("await/ping")).toThrow('--only: unknown name "await/ping";');
   });
 });
 

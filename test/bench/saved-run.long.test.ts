@@ -24,18 +24,18 @@ function edited(path: string, json: string): string {
 }
 
 it.each([
-  [`${PROGRAM}.outcome.samples[1]`, '"12"', '"12"; it must be a number'],
-  [`${PROGRAM}.outcome.samples[1]`, "null", "null; it must be a number"],
-  [`${PROGRAM}.outcome.samples[0]`, "[3]", "[3]; it must be a number"],
-  [`${PROGRAM}.outcome.samples[0]`, "1e999", "Infinity; it must be a number"],
-  [`${PROGRAM}.outcome.samples`, "[]", "[]; it must be a list that is not empty"],
-  [`${PROGRAM}.outcome.beside[0].samples[1]`, "true", "true; it must be a number"],
-  [`${PROGRAM}.outcome.work[0].samples[0]`, '"1,5"', '"1,5"; it must be a number'],
-  [`${PROGRAM}.summary.mean`, '"fast"', '"fast"; it must be a number'],
-  [`${PROGRAM}.title`, "7", "7; it must be a string"],
-  ["suites[0].rows[0].answers[0].ratio.low", "null", "null; it must be a number"],
+  [`${PROGRAM}.outcome.samples[1]`, '"12"', 'a number, but got "12"'],
+  [`${PROGRAM}.outcome.samples[1]`, "null", "a number, but got null"],
+  [`${PROGRAM}.outcome.samples[0]`, "[3]", "a number, but got [3]"],
+  [`${PROGRAM}.outcome.samples[0]`, "1e999", "a number, but got Infinity"],
+  [`${PROGRAM}.outcome.samples`, "[]", "a list that is not empty, but got []"],
+  [`${PROGRAM}.outcome.beside[0].samples[1]`, "true", "a number, but got true"],
+  [`${PROGRAM}.outcome.work[0].samples[0]`, '"1,5"', 'a number, but got "1,5"'],
+  [`${PROGRAM}.summary.mean`, '"fast"', 'a number, but got "fast"'],
+  [`${PROGRAM}.title`, "7", "a string, but got 7"],
+  ["suites[0].rows[0].answers[0].ratio.low", "null", "a number, but got null"],
 ])("refuses %s = %s", (path, json, reason) => {
-  expect(() => readSavedRun(edited(path, json))).toThrow(`${path} is ${reason}`);
+  expect(() => readSavedRun(edited(path, json))).toThrow(`${path} must be ${reason}`);
 });
 
 it("names the row and the program of a bad sample, also for --against", async () => {

@@ -99,7 +99,7 @@ export class RemoteCluster implements Cluster {
   }
 
   #leading(): RemoteNode {
-    if (this.#leader === null) throw new Error("no node leads");
+    if (this.#leader === null) throw new Error("the cluster has no leader");
     return this.#leader;
   }
 }

@@ -32,9 +32,9 @@ const { values } = parseArgs({
 });
 const { idiom: style, measure } = values;
 if (style !== "csp" && style !== "threads")
-  throw new Error(`--idiom is ${style}; it must be csp or threads`);
+  throw new Error(`--idiom must be csp or threads, but got ${style}`);
 if (measure !== "commits" && measure !== "failover") {
-  throw new Error(`no measure ${measure}: commits or failover`);
+  throw new Error(`--measure must be commits or failover, but got ${measure}`);
 }
 
 // The program sees no arguments, as if it ran alone, and its own output must not mix with the results.

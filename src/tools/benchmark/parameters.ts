@@ -21,6 +21,8 @@ export interface Parameter {
   readonly switchesTo?: Value;
   /** The valid values, for error messages. It completes the sentence "it must be ...". */
   readonly expected: string;
+  /** All valid values, if they are names. */
+  readonly choices?: readonly string[];
   /** Parses one item of a list, or returns undefined. `lastUnit` is the unit that ends the list, as in 1,5,10ms. */
   readonly read: (text: string, lastUnit: string) => Value | undefined;
   /** Returns the possible meanings of an item that `read` has refused as ambiguous. */
@@ -44,7 +46,7 @@ export function parameter(own: Declaration & Pick<Parameter, "expected" | "read"
 
 export function count({ least, most, ...own }: Declaration & Range): Parameter {
   return parameter({
-    expected: `a whole number from ${least} to ${most}`,
+    expected: `an integer from ${least} to ${most}`,
     read(text) {
       const value = text === "" ? Number.NaN : Number(text);
       return Number.isInteger(value) && value >= least && value <= most ? value : undefined;
@@ -60,6 +62,7 @@ export function choice({
 }: Declaration & { readonly choices: readonly string[] }): Parameter {
   return parameter({
     expected: new Intl.ListFormat("en-GB", { type: "disjunction" }).format(choices),
+    choices,
     read: (text) => choices.find((each) => each === text.toLowerCase()),
     phrase: (value) => `${own.option} ${value}`,
     ...own,

@@ -13,14 +13,14 @@ class EmptySampleError extends Error {
 /** Returns the quantile of a sample, with linear interpolation between neighbours. */
 export function quantile(sample: readonly number[], share: number): number {
   if (!(share >= 0 && share <= 1)) {
-    throw new RangeError(`quantile: the share is ${share}, but it lies between 0 and 1`);
+    throw new RangeError(`quantile: share must be between 0 and 1, but got ${share}`);
   }
   const sorted = [...sample].sort((a, b) => a - b);
   const position = share * (sorted.length - 1);
   const below = sorted[Math.floor(position)];
   const above = sorted[Math.ceil(position)];
   if (below === undefined || above === undefined) {
-    throw new EmptySampleError("quantile: the sample is empty, and needs 1 value at least");
+    throw new EmptySampleError("quantile: the sample is empty");
   }
   return below + (above - below) * (position - Math.floor(position));
 }

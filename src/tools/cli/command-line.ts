@@ -2,7 +2,8 @@
  * Parses the command line for every command and script, so that all treat options, `--help` and mistakes alike.
  *
  * Invariants:
- * - An invalid command line ends with status 2, the reason and the help, before anything else is done.
+ * - An invalid command line ends with status 2 and the reason, before anything else is done. The whole help would
+ *   scroll the reason away, so only the usage follows it, and an unknown name gets a single line.
  * - A flag overrides the environment, including the variables of options that it excludes. For example, `raft backup
  *   --from URL` ignores RAFT_DATA.
  */
@@ -11,6 +12,7 @@ import { existsSync, realpathSync } from "node:fs";
 import process from "node:process";
 import { pathToFileURL } from "node:url";
 import { type ParseArgsConfig, parseArgs } from "node:util";
+import { nearest } from "./nearest.ts";
 import { quotingHint } from "./quoting-hint.ts";
 import { type Terminal, terminalOf } from "./terminal.ts";
 
@@ -20,6 +22,29 @@ export type Output = Pick<Terminal, "out" | "err">;
 /** The command line is invalid. */
 export class UsageError extends Error {
   override readonly name = "UsageError";
+}
+
+/** A name on the command line is unknown. The message ends with the nearest known name, or else with `advice`. */
+export class UnknownNameError extends UsageError {
+  constructor(
+    problem: string,
+    typed: string,
+    known: readonly string[],
+    advice: string = `choose from ${known.join(", ")}`,
+  ) {
+    const meant = nearest(typed, known);
+    super(`${problem}; ${meant === undefined ? advice : `did you mean ${meant}?`}`);
+  }
+}
+
+/** Returns the error for a value that is not one of an option's choices. */
+export function unknownChoice(option: string, typed: string, known: readonly string[]): UsageError {
+  return new UnknownNameError(`${option}: unknown name ${JSON.stringify(typed)}`, typed, known);
+}
+
+/** Returns the error for a malformed value, or one that is out of range. */
+export function invalidValue(option: string, expected: string, typed: string): UsageError {
+  return new UsageError(`${option} must be ${expected}, but got ${JSON.stringify(typed)}`);
 }
 
 /** The options of a command by name. A "string" takes a value; a "boolean" is a switch. */
@@ -32,6 +57,7 @@ export type Values<K extends Kinds> = {
 export interface Command<K extends Kinds> {
   /** The name that its messages start with. */
   readonly name: string;
+  /** At most 80 columns wide. Its first paragraph is the usage. */
   readonly help: string;
   /** Its options other than --help. */
   readonly options: K;
@@ -79,13 +105,19 @@ export async function runCommand<const K extends Kinds>(
       const hint = command.redact
         ? ""
         : quotingHint(command.options, args, error.message, process.env);
-      err(`${command.name}: ${redact(error.message)}\n${hint}\n${command.help}`);
+      const usage = error instanceof UnknownNameError ? "" : `\n${usageOf(command.help)}`;
+      err(`${command.name}: ${redact(error.message)}\n${hint}${usage}`);
       return 2;
     }
     if (!(error instanceof Error && command.isFailure?.(error))) throw error;
     err(`${command.name}: ${redact(error.message)}\n`);
     return 1;
   }
+}
+
+/** Returns the first paragraph of a help text, and refers to the rest. */
+export function usageOf(help: string): string {
+  return help.replace(/\n\n.*/s, "\nAdd --help to list the options.\n");
 }
 
 type Flags = Readonly<Record<string, unknown>>;
@@ -110,12 +142,19 @@ function parse<K extends Kinds>(
   } catch (error) {
     if (!(error instanceof TypeError)) throw error;
     const code = "code" in error ? error.code : undefined;
-    // Drop the rest of Node's message, which explains how to pass a file whose name starts with a dash.
-    if (code === "ERR_PARSE_ARGS_UNKNOWN_OPTION")
-      throw new UsageError(error.message.replace(/\. To specify a positional .*/s, ""));
+    const { tokens } = parseArgs({ args: [...args], options, strict: false, tokens: true });
+    const unknown = tokens.find(
+      (token) => token.kind === "option" && !Object.hasOwn(options, token.name),
+    );
+    if (code === "ERR_PARSE_ARGS_UNKNOWN_OPTION" && unknown?.kind === "option") {
+      // Node reads -quick as five options of one letter. Only the first is shown if the word may be a secret.
+      const typed = (args[unknown.index] ?? "").replace(/=.*/s, "");
+      const shown = command.redact ? unknown.rawName : typed;
+      const known = Object.keys(options).map((name) => `--${name}`);
+      throw new UnknownNameError(`unknown option ${shown}`, typed, known, "see --help");
+    }
     const isStray = code === "ERR_PARSE_ARGS_UNEXPECTED_POSITIONAL";
     if (!isStray || command.redact === undefined) throw new UsageError(error.message);
-    const { tokens } = parseArgs({ args: [...args], options, strict: false, tokens: true });
     const position = (tokens.find(({ kind }) => kind === "positional")?.index ?? 0) + 1;
     throw new UsageError(
       `Unexpected argument at position ${position} after "${command.name}"; it is not shown in case it is a secret`,
@@ -137,9 +176,7 @@ function valuesOf<K extends Kinds>(command: Command<K>, flags: Flags): Values<K>
 function isYes(name: string, text: string | undefined): boolean {
   if (text === undefined || /^(false|no|off|0)$/i.test(text)) return false;
   if (/^(true|yes|on|1)$/i.test(text)) return true;
-  throw new UsageError(
-    `${name} is ${JSON.stringify(text)} in the environment; it must be true or false`,
-  );
+  throw invalidValue(`${name} in the environment`, "true or false", text);
 }
 
 /**
@@ -177,7 +214,7 @@ export async function runIfMain(
     process.exitCode = await run(args, terminalOf(process));
 }
 
-/** @throws {UsageError} unless `text` is a whole number from `least` to `most`. */
+/** @throws {UsageError} unless `text` is an integer from `least` to `most`. */
 export function wholeNumber(
   what: string,
   text: string,
@@ -187,7 +224,8 @@ export function wholeNumber(
   const value = Number(text);
   if (text.trim() !== "" && Number.isInteger(value) && value >= least && value <= most)
     return value;
-  const range =
-    most === Number.MAX_SAFE_INTEGER ? `of at least ${least}` : `from ${least} to ${most}`;
-  throw new UsageError(`${what} is ${JSON.stringify(text)}; it must be a whole number ${range}`);
+  const isOpenEnded = most === Number.MAX_SAFE_INTEGER && !(value > most);
+  const atLeast =
+    ["a non-negative integer", "a positive integer"][least] ?? `an integer of at least ${least}`;
+  throw invalidValue(what, isOpenEnded ? atLeast : `an integer from ${least} to ${most}`, text);
 }

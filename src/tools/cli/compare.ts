@@ -14,8 +14,8 @@ import { ROOT } from "../root.ts";
 import type { Values } from "./command-line.ts";
 import { selectRows, UnknownRowError } from "./compare/selection.ts";
 import {
+  runBenchmarkCommand,
   runSession,
-  runWithBriefErrors,
   SESSION_HELP,
   SESSION_OPTIONS,
 } from "./compare/session.ts";
@@ -48,7 +48,7 @@ and npm start also measures the channels and writes the paper.
 /** Runs the command and returns its exit status. */
 export function compare(args: readonly string[], output: Output): Promise<number> {
   const command = { name: "compare", help: HELP, options: OPTIONS };
-  return runWithBriefErrors(command, args, output, (values) => run(values, args, output));
+  return runBenchmarkCommand(command, args, output, (values) => run(values, args, output));
 }
 
 async function run(

@@ -5,7 +5,14 @@
  */
 
 import { ROOT } from "../root.ts";
-import { runCommand, runIfMain, UsageError, type Values } from "./command-line.ts";
+import {
+  runCommand,
+  runIfMain,
+  UnknownNameError,
+  UsageError,
+  unknownChoice,
+  type Values,
+} from "./command-line.ts";
 import {
   type Example,
   findExample,
@@ -32,11 +39,13 @@ import { stepsOf } from "./examples/steps.ts";
 import type { Terminal } from "./terminal.ts";
 
 const HELP = `usage: goroutine-kit examples [--json] [WORD]
-       goroutine-kit examples [--source | --output] [--lang LANG,...] [--json] EXAMPLE
+       goroutine-kit examples [--source | --output] [--lang LANG,...]
+                              [--json] EXAMPLE
 
-Lists the paired examples, or those that match a word. Given the number or name of an example, runs it and prints
-the channel style beside the lock style, step by step: first in TypeScript, then Go beside Python. With fewer than
-91 columns, the two versions of each step stand one below the other. In a pipe, COLUMNS sets the width.
+Lists the paired examples, or those that match a word. Given the number or name
+of an example, runs it and prints the channel style beside the lock style, step
+by step: first in TypeScript, then Go beside Python. With fewer than 91 columns,
+it prints one program after another. In a pipe, COLUMNS sets the width.
 
   --lang    show these programs side by side instead:
 ${LANGUAGES.map((each) => `              ${each.name.padEnd(7)} ${titleWithStyle(each)}`).join("\n")}
@@ -102,8 +111,14 @@ function requestOf(
   const example = findExample(all, wanted) ?? (found.length === 1 ? found[0] : undefined);
   if (example === undefined && found.length > 1) return { kind: "list", examples: found, json };
   if (example === undefined) {
-    throw new UsageError(
-      `unknown example "${wanted}"; choose one of ${all.map(({ folder }) => folder).join(", ")}`,
+    // A single word of a name is a valid search.
+    const words = all.flatMap(({ name }) => name.match(/[a-z]{4,}/g) ?? []);
+    const known = [...all.flatMap(({ name, folder }) => [name, folder]), ...words];
+    throw new UnknownNameError(
+      `unknown example "${wanted}"`,
+      wanted,
+      known,
+      "leave it out to list all examples",
     );
   }
   return {
@@ -120,8 +135,7 @@ function languagesOf(list: string): LanguageName[] {
   const known = LANGUAGES.map(({ name }) => name);
   const wanted = list.split(",").map((name) => name.trim());
   const unknown = wanted.find((name) => !known.some((one) => one === name));
-  if (unknown !== undefined)
-    throw new UsageError(`unknown language "${unknown}"; choose from ${known.join(", ")}`);
+  if (unknown !== undefined) throw unknownChoice("--lang", unknown, known);
   return known.filter((name) => wanted.includes(name));
 }
 
@@ -130,8 +144,14 @@ async function show(request: Show, output: Output, warn: Warn): Promise<number> 
   const programs = example.programs.filter(
     ({ language }) => languages?.includes(language.name) ?? true,
   );
+  const onBuild = (): void => {
+    if (!request.json)
+      output.err("examples: building the Go program; the first build can take a minute\n");
+  };
   const runs: readonly ProgramRun[] =
-    part === "source" ? programs.map((program) => ({ program })) : await runAll(example, programs);
+    part === "source"
+      ? programs.map((program) => ({ program }))
+      : await runAll(example, programs, onBuild);
   if (request.json) {
     output.out(json({ ...summary(example), programs: runs.map((run) => detail(run, part)) }));
   } else {
@@ -145,14 +165,20 @@ async function show(request: Show, output: Output, warn: Warn): Promise<number> 
 }
 
 /** A program that does not compile or does not end gets the outcome "failed", and the others still run. */
-async function runAll(example: Example, programs: readonly Program[]): Promise<ProgramRun[]> {
+async function runAll(
+  example: Example,
+  programs: readonly Program[],
+  onBuild: () => void,
+): Promise<ProgramRun[]> {
   const typescript = import.meta.url.endsWith(".ts") ? fromSources(ROOT) : fromBuild(ROOT);
   const languages = programs.map(({ language }) => language.name);
   let goFailure: Outcome | undefined;
-  const runner = await Runner.open(ROOT, typescript, [example], languages).catch((error) => {
-    goFailure = failureOf(error);
-    return Runner.open(ROOT, typescript, [example], []);
-  });
+  const runner = await Runner.open(ROOT, typescript, [example], languages, onBuild).catch(
+    (error) => {
+      goFailure = failureOf(error);
+      return Runner.open(ROOT, typescript, [example], []);
+    },
+  );
   const outcomeOf = async (program: Program): Promise<Outcome> =>
     goFailure !== undefined && program.language.name === "go"
       ? goFailure

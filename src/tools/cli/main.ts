@@ -9,6 +9,7 @@ import { join } from "node:path";
 import process from "node:process";
 import { ROOT } from "../root.ts";
 import { runIfMain } from "./command-line.ts";
+import { nearest } from "./nearest.ts";
 import type { Terminal } from "./terminal.ts";
 
 interface Command {
@@ -26,7 +27,7 @@ const COMMANDS: readonly Command[] = [
   },
   {
     name: "examples",
-    summary: "list the paired examples, or run one and show its four programs side by side",
+    summary: "list the paired examples, or run one and show its four programs",
     run: async (args, terminal) => (await import("./examples.ts")).examples(args, terminal),
   },
   {
@@ -56,7 +57,7 @@ const COMMANDS: readonly Command[] = [
   },
   {
     name: "metrics",
-    summary: "measure the length and complexity of TypeScript, Go and Python sources",
+    summary: "measure the length and complexity of TypeScript, Go and Python",
     run: async (args, terminal) => (await import("./metrics.ts")).metrics(args, terminal),
   },
 ];
@@ -65,25 +66,57 @@ const WIDEST = Math.max(...COMMANDS.map(({ name }) => name.length));
 
 const HELP = `usage: goroutine-kit COMMAND [options]
 
-${COMMANDS.map(({ name, summary }) => `  ${name.padEnd(WIDEST)}  ${summary}`).join("\n")}
+${listOf(COMMANDS)}
 
   --help     print this text, or the help of a command
   --version  print the version
 `;
 
+const RAFT_COMMANDS = COMMANDS.filter(({ name }) => name.startsWith("raft "));
+
+const RAFT_HELP = `usage: goroutine-kit raft COMMAND [options]
+
+${listOf(RAFT_COMMANDS)}
+
+  --help  print this text, or the help of a command
+`;
+
+const HELP_WORDS = ["--help", "-h", "help"];
+
+/** The words that people may try, with the command that each stands for. In a clone, `compare` is `npm run bench`. */
+const MEANINGS = new Map<string, string>([
+  ...["raft", "--help", "--version"].map((word) => [word, word] as const),
+  ...COMMANDS.map(({ name }) => [name, name] as const),
+  ...RAFT_COMMANDS.map(({ name }) => [name.replace("raft ", ""), name] as const),
+  ["bench", "compare"],
+]);
+
+function listOf(commands: readonly Command[]): string {
+  return commands.map(({ name, summary }) => `  ${name.padEnd(WIDEST)}  ${summary}`).join("\n");
+}
+
 /** Runs the subcommand named by the arguments, and returns its exit status. */
 export async function main(args: readonly string[], terminal: Terminal): Promise<number> {
-  const [first] = args;
+  const [first, second = ""] = args;
   if (first === "--version") {
     terminal.out(`${version()}\n`);
     return 0;
   }
-  if (first === undefined || first === "--help" || first === "-h" || first === "help") {
+  if (first === undefined || HELP_WORDS.includes(first)) {
     terminal.out(HELP);
     return first === undefined ? 2 : 0;
   }
+  if (first === "raft" && HELP_WORDS.includes(second)) {
+    terminal.out(RAFT_HELP);
+    return 0;
+  }
   const command = COMMANDS.find(({ name }) => startsWith(args, name.split(" ")));
-  if (command === undefined) return refuse(args, terminal);
+  if (command === undefined) {
+    const problem =
+      first === "raft" ? unknownRaftCommand(second) : unknownCommand(first, args.slice(1));
+    terminal.err(`goroutine-kit: ${problem}\n`);
+    return 2;
+  }
   return command.run(args.slice(command.name.split(" ").length), terminal);
 }
 
@@ -91,23 +124,28 @@ function startsWith(args: readonly string[], words: readonly string[]): boolean 
   return words.every((word, i) => args[i] === word);
 }
 
-function refuse([first = "", ...rest]: readonly string[], { err }: Terminal): number {
-  const longer = COMMANDS.filter(({ name }) => name.startsWith(`${first} `));
-  const problem =
-    longer.length > 0
-      ? `${first} is incomplete; use ${longer.map(({ name }) => name).join(", ")}`
-      : unknownCommand(first, rest);
-  err(`goroutine-kit: ${problem}\n\n${HELP}`);
-  return 2;
+function meaningOf(word: string): string | undefined {
+  return MEANINGS.get(nearest(word, [...MEANINGS.keys()]) ?? "");
+}
+
+/** Never repeats `word`, which may be a secret. */
+function unknownRaftCommand(word: string): string {
+  const meant = meaningOf(word);
+  return meant?.startsWith("raft ")
+    ? `unknown raft command; did you mean ${meant}?`
+    : `raft is incomplete; use ${RAFT_COMMANDS.map(({ name }) => name).join(", ")}`;
 }
 
 /** Repeats `word` only if it looks like a mistyped command. Anything else may be a token or a URL with a password. */
 function unknownCommand(word: string, rest: readonly string[]): string {
   const precedesCommand = COMMANDS.some(({ name }) => rest.includes(name.replace(/ .*/, "")));
   const isWord = /^-{0,2}[a-z]{1,12}$/.test(word) && word !== process.env["RAFT_TOKEN"]?.trim();
-  return isWord && !precedesCommand
-    ? `unknown command ${word}`
-    : "unknown command, which is not shown in case it is a secret; the command must come before its options";
+  const hidden = "unknown command, which is not shown in case it is a secret";
+  const meant = meaningOf(word);
+  if (precedesCommand && meant === undefined)
+    return `${hidden}; the command must come before its options`;
+  const advice = meant === undefined ? "see --help" : `did you mean ${meant}?`;
+  return `${isWord ? `unknown command ${word}` : hidden}; ${advice}`;
 }
 
 function version(): string {

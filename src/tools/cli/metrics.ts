@@ -20,11 +20,14 @@ import { type Output, runCommand, runIfMain, UsageError, type Values } from "./c
 
 const HELP = `usage: goroutine-kit metrics [--json | --functions] [path ...]
 
-Measures the length (lines, tokens) and complexity (cyclomatic, cognitive, nesting) of TypeScript, Go
-and Python sources, and shows corresponding sources side by side. A path is a file or a folder; the
-default is the folder "examples" and, in a clone, the two Raft implementations.
+Measures the length (lines, tokens) and complexity (cyclomatic, cognitive,
+nesting) of TypeScript, Go and Python sources, and shows corresponding sources
+side by side. A path is a file or a folder; the default is the folder "examples"
+and, in a clone, the two Raft implementations.
 
-Needs a parser that the package does not install: npm install --save-dev web-tree-sitter @vscode/tree-sitter-wasm
+Needs a parser that the package does not install:
+
+  npm install --save-dev web-tree-sitter @vscode/tree-sitter-wasm
 
   --functions  print a row for each function instead of each file
   --json       print all metrics as JSON, including those of each function

@@ -14,9 +14,10 @@ export function nearest(typed: string, known: readonly string[]): string | undef
     edits * 2 <= word.length
       ? known.find((name) => leven(word, normalize(name)) <= edits)
       : undefined;
-  const byPrefix = known.find(
-    (name) => normalize(name).startsWith(word) || word.startsWith(normalize(name)),
-  );
+  // A path is not a long form of its first part, as "python" is of "py".
+  const isLongForm = (name: string): boolean =>
+    !word.includes("/") && word.startsWith(normalize(name));
+  const byPrefix = known.find((name) => normalize(name).startsWith(word)) ?? known.find(isLongForm);
   return within(0) ?? within(1) ?? byPrefix ?? within(2);
 }
 

@@ -3,7 +3,7 @@
 import { accessSync, constants, mkdirSync } from "node:fs";
 import { resolve } from "node:path";
 import { type SuitesRequest } from "../benchmark/measure-suites.ts";
-import { UsageError, type Values, wholeNumber } from "./command-line.ts";
+import { UsageError, unknownChoice, type Values, wholeNumber } from "./command-line.ts";
 
 export const RUN_OPTIONS = {
   quick: "boolean",
@@ -50,12 +50,8 @@ export function readChoice<Name extends string>(
 ): readonly Name[] {
   if (list === undefined) return known;
   const asked = list.split(",");
-  const unknown = asked.filter((name) => !(known as readonly string[]).includes(name));
-  if (unknown.length > 0) {
-    throw new UsageError(
-      `${option}: unknown name ${unknown.join(", ")}; choose from ${known.join(", ")}`,
-    );
-  }
+  const unknown = asked.find((name) => !(known as readonly string[]).includes(name));
+  if (unknown !== undefined) throw unknownChoice(option, unknown, known);
   return known.filter((name) => asked.includes(name));
 }
 

@@ -6,43 +6,63 @@
  */
 
 import { STAGES, type Stage } from "../checker/properties/stages.ts";
-import { runCommand, runIfMain, UsageError, type Values, wholeNumber } from "./command-line.ts";
+import {
+  runCommand,
+  runIfMain,
+  UsageError,
+  unknownChoice,
+  type Values,
+  wholeNumber,
+} from "./command-line.ts";
 import { checkFile, DEFAULT_SEEDS, type FileRequest } from "./simulate/file.ts";
-import type { RaftName, Request } from "./simulate/full-raft.ts";
+import type { Request } from "./simulate/full-raft.ts";
 import { initFile } from "./simulate/init.ts";
 import type { Output } from "./simulate/output.ts";
 import { readStyle, STYLE_OPTIONS } from "./style.ts";
 
 const LARGEST_SEED = 0xffff_ffff;
 
-const HELP = `usage: goroutine-kit simulate [--seeds N] [--from SEED] [--style channels|locks] [--json]
-       goroutine-kit simulate --seed SEED [--style channels|locks] [--transcript] [--json]
+const HELP = `usage: goroutine-kit simulate [--seeds N] [--from SEED] [--style channels|locks]
+                              [--json]
+       goroutine-kit simulate --seed SEED [--style channels|locks]
+                              [--transcript] [--json]
        goroutine-kit simulate --bugs [--style channels|locks] [--json]
        goroutine-kit simulate --init FILE [--style channels|locks]
-       goroutine-kit simulate FILE [--stage NAME] [--seeds N] [--from SEED] [--out PATH] [--json]
-       goroutine-kit simulate FILE [--stage NAME] --seed SEED [--transcript] [--out PATH] [--json]
+       goroutine-kit simulate FILE [--stage NAME] [--seeds N] [--from SEED]
+                              [--out PATH] [--json]
+       goroutine-kit simulate FILE [--stage NAME] --seed SEED [--transcript]
+                              [--out PATH] [--json]
 
-With FILE, checks your own small Raft in TypeScript, Go or Python, and explains the shortest failure it finds.
-It runs in virtual time, which needs Go 1.25 or later for Go. A seed replays TypeScript and Python exactly; in Go
-it repeats the faults, but not the order of select. See docs/raft-exercises.md for the course,
+With FILE, checks your own small Raft in TypeScript, Go or Python, and explains
+the shortest failure it finds. It runs in virtual time, which needs Go 1.25 or
+later for Go. A seed replays TypeScript and Python exactly; in Go it repeats the
+faults, but not the order of select. See docs/raft-exercises.md for the course,
 and docs/raft-checker.md for the reference.
 
-Without FILE, tests the library's full Raft in virtual time, with lost, late and duplicated messages, partitions,
-power failures, torn writes, clock drift, and membership and leader changes. Each seed is deterministic.
-Raft's properties are checked at every step; at the end the cluster must recover, and the client history
-must be linearizable. A run of 100 seeds or more also fails if it misses one of the expected rare states.
+Without FILE, tests the library's full Raft in virtual time, with lost, late and
+duplicated messages, partitions, power failures, torn writes, clock drift, and
+membership and leader changes. Each seed is deterministic. Raft's properties are
+checked at every step; at the end the cluster must recover, and the client
+history must be linearizable. A run of 100 seeds or more also fails if it misses
+one of the expected rare states.
 
   --init FILE       write a skeleton to fill in, as a new .ts, .go or .py file
-  --stage NAME      check FILE only up to this stage: ${STAGES.join(", ")} (default)
+  --stage NAME      check FILE only up to this stage:
+                    ${STAGES.join(", ")} (default)
   --seeds N         run N seeds (default 100; with FILE, up to ${DEFAULT_SEEDS})
   --from SEED       start with this seed (default 1)
   --seed SEED       run only this seed
   --transcript      print every event of the run
-  --bugs            plant known bugs, one at a time, and report which seed finds each
-  --forward         test the library's Raft with forwardProposals and clients on every node
-  --style NAME      channels or locks: the style of the skeleton, or the only one of the library's Rafts to test
-  --twin NAME       an alias of --style, in which csp means channels and threads means locks
-  --out PATH        draw the failure of FILE as a timeline, in this .svg file or in a new file in this folder
+  --bugs            plant known bugs, one at a time, and report which seed finds
+                    each
+  --forward         test the library's Raft with forwardProposals and clients on
+                    every node
+  --style NAME      channels or locks: the style of the skeleton, or the only
+                    one of the library's Rafts to test
+  --twin NAME       an alias of --style, in which csp means channels and threads
+                    means locks
+  --out PATH        draw the failure of FILE as a timeline, in this .svg file or
+                    in a new file in this folder
   --json            print the result as JSON
   --help            print this text
 `;
@@ -67,7 +87,7 @@ export function simulate(args: readonly string[], output: Output): Promise<numbe
   return runCommand(command, args, output, async (values, files) => {
     if (values.init !== undefined) {
       refuseBesideInit(values, files);
-      return initFile(values.init, styleOf(values), output);
+      return initFile(values.init, readStyle(values), output);
     }
     if (files.length > 0) return checkFile(fileRequestOf(values, files), output);
     if (values.out !== undefined) throw new UsageError("--out needs a FILE");
@@ -81,7 +101,7 @@ export function simulate(args: readonly string[], output: Output): Promise<numbe
 /** @throws {UsageError} if a value is out of range. */
 function requestOf(values: Values<typeof OPTIONS>): Request {
   const { json, transcript, bugs, forward, seeds, from, seed } = values;
-  const style = styleOf(values);
+  const style = readStyle(values);
   const common = {
     json,
     forward,
@@ -121,7 +141,7 @@ function fileRequestOf(values: Values<typeof OPTIONS>, files: readonly string[])
   });
   if (values.forward)
     throw new UsageError("--forward applies to the library's Raft, not to a FILE");
-  if (request.kind === "bugs" || styleOf(values) !== undefined) {
+  if (request.kind === "bugs" || readStyle(values) !== undefined) {
     const flag = values.bugs ? "--bugs" : values.style === undefined ? "--twin" : "--style";
     throw new UsageError(`${flag} applies to the library's Raft, not to a FILE`);
   }
@@ -151,15 +171,8 @@ function refuseBesideInit(values: Values<typeof OPTIONS>, files: readonly string
 
 function stageNamed(name = "restarts"): Stage {
   const stage = STAGES.find((one) => one === name);
-  if (stage === undefined)
-    throw new UsageError(`unknown stage "${name}"; use one of ${STAGES.join(", ")}`);
+  if (stage === undefined) throw unknownChoice("--stage", name, STAGES);
   return stage;
-}
-
-function styleOf(values: Values<typeof OPTIONS>): RaftName | undefined {
-  const name = readStyle(values);
-  if (name === undefined || name === "csp" || name === "threads") return name;
-  throw new UsageError(`unknown twin "${name}"; use csp or threads, or --style channels or locks`);
 }
 
 await runIfMain(import.meta.url, simulate);

@@ -204,6 +204,6 @@ describe("verdictOf", () => {
 it("a quantile interpolates between the sorted values, and refuses what has none", () => {
   expect([median([9, 100, 20]), median([40, 10, 20, 30])]).toEqual([20, 25]);
   expect(quantile([10, 20, 30, 40, 50], 0.99)).toBeCloseTo(49.6);
-  expect(() => quantile([1], 1.5)).toThrow("the share is 1.5");
+  expect(() => quantile([1], 1.5)).toThrow("between 0 and 1, but got 1.5");
   expect(() => median([])).toThrow("the sample is empty");
 });

@@ -30,7 +30,7 @@ it.each([
   expect(JSON.parse(out)).toEqual(expected);
 });
 
-it("a mistake ends with 2 and the help, a failure with 1, and a bug is thrown", async () => {
+it("a mistake ends with 2 and the usage, a failure with 1, and a bug is thrown", async () => {
   const run = (error: Error, ...args: string[]) =>
     runCaptured((output) => runCommand(command, args, output, () => Promise.reject(error)));
   const bug = new TypeError("bug");
@@ -49,7 +49,7 @@ it("whole numbers are checked against their range", () => {
   expect(wholeNumber("--n", "0", 0, 5)).toBe(0);
   for (const text of ["", " ", "6", "-1", "1.5", "x"])
     expect(() => wholeNumber("--n", text, 0, 5)).toThrow(
-      `--n is "${text}"; it must be a whole number from 0 to 5`,
+      `--n must be an integer from 0 to 5, but got "${text}"`,
     );
 });
 

@@ -38,24 +38,56 @@ describe("goroutine-kit", () => {
     expect(out).toMatch(new RegExp(`^usage: goroutine-kit ${command} `));
   });
 
-  it.each(commands)("%s names an unknown option and prints its usage", async (command) => {
+  it.each(commands)("%s names an unknown option in one line", async (command) => {
     const { status, out, err } = await run(...command.split(" "), "--no-such-thing");
     expect({ status, out }).toEqual({ status: 2, out: "" });
-    expect(err).toMatch(new RegExp(`^${command}: .*--no-such-thing`));
-    expect(err).toContain(`usage: goroutine-kit ${command} `);
+    expect(err).toBe(`${command}: unknown option --no-such-thing; see --help\n`);
   });
 
   it("says no more than that an option is unknown, even if the command takes a file", async () => {
     const { err } = await run("simulate", "my-raft.py", "--stages", "elections");
-    expect(err.split("\n")[0]).toBe("simulate: Unknown option '--stages'");
+    expect(err.split("\n")[0]).toBe("simulate: unknown option --stages; did you mean --stage?");
   });
 
   it("refuses an unknown command", async () => {
     const { status, out, err } = await run("compile", "--fast");
     expect({ status, out }).toEqual({ status: 2, out: "" });
-    expect(err).toContain("unknown command compile");
-    expect(err).toContain("usage: goroutine-kit COMMAND");
+    expect(err).toBe("goroutine-kit: unknown command compile; did you mean compare?\n");
   });
+
+  it.each([
+    ["bench", "compare"],
+    ["serve --id 1", "raft serve"],
+    ["rfat serve", "raft"],
+    ["exmaples raft", "examples"],
+    ["raft bakup", "raft backup"],
+    ["-v", "--version"],
+    ["compare --quik", "--quick"],
+    ["compare -quick", "--quick"],
+    ["compare --node=5", "--nodes"],
+    ["raft serve --peer 1=:1", "--peers"],
+    ["raft serve --quota 5", "--quota-mb"],
+    ["simulate --style lock", "locks"],
+    ["examples workerpol", "worker-pool"],
+    ["examples philosofers", "philosophers"],
+    ["examples 2 --lang python", "py"],
+  ])("answers %j with one line that suggests %s", async (line, meant) => {
+    const err = expect.stringMatching(`^.*; did you mean ${meant}\\?\n$`);
+    expect(await run(...line.split(" "))).toEqual({ status: 2, out: "", err });
+  });
+
+  it("raft --help lists only the commands of the store", async () => {
+    const { status, out } = await run("raft", "--help");
+    expect(status).toBe(0);
+    expect(out.match(/(?<=^ {2})\w+ \w*/gm)).toEqual(["raft serve", "raft backup", "raft restore"]);
+  });
+
+  it.each(["help", "raft", "raft backup", "raft restore", ...commands])(
+    "%s --help fits 80 columns",
+    async (command) => {
+      expect((await run(...command.split(" "), "--help")).out).toMatch(/^(.{0,80}\n)+$/);
+    },
+  );
 
   it.each([
     "--token=hunter2 raft serve",

@@ -246,7 +246,11 @@ describe("raft backup and restore", () => {
 it.each([
   [backup, ["--output", "f"], "either --from or --data is required"],
   [backup, ["--from", "http://127.0.0.1:1"], "--output is missing"],
-  [backup, ["--from", "nowhere", "--output", "f"], "--from is nowhere"],
+  [
+    backup,
+    ["--from", "nowhere", "--output", "f"],
+    '--from must be a URL such as http://127.0.0.1:8001, but got "nowhere"',
+  ],
   [
     restore,
     ["--backup", "f", "--id", "4", "--data", "d", "--peers", "1=:1"],

@@ -186,11 +186,11 @@ it.each([
   ["backup --output f --from http://NODE --token-file /hunter2", {}, "path of a file"],
   ["backup --output f --from http://NODE --token-file hunter2/", {}, "path of a file"],
   ["backup --output f --from http://NODE --token-file x/hunter2", {}, "path of a file"],
-  ["backup --output f --token=hunter2", {}, "Unknown option"],
+  ["backup --output f --token=hunter2", {}, "unknown option"],
   ["backup --output f long-hunter2", { RAFT_TOKEN: "long-hunter2" }, "Unexpected argument"],
   [`${start},2=me:hunter2@NODE`, {}, "only host:port"],
   [`${start} --http hunter2@NODE`, {}, "only host:port"],
-  [`${start} ${key}`, {}, "Unknown option"],
+  [`${start} ${key}`, {}, "unknown option"],
   [start, { RAFT_TLS_CERT: key }, "--tls-cert cannot be read"],
   [
     start,

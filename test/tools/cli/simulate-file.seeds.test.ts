@@ -103,11 +103,14 @@ describe("the command", () => {
     [["--out", "a.svg"], /--out needs a FILE/],
     [
       [EXAMPLE, "--stage", "votes"],
-      /unknown stage "votes"; use one of elections, replication, restarts/,
+      /--stage: unknown name "votes"; choose from elections, replication, restarts/,
     ],
     [["--stage", "elections"], /--stage needs a FILE/],
-    [["--init", "raft.rs"], /"raft.rs"; it must end in/],
-    [["--init", "a.go", "--style", "mutex"], /--style is "mutex"; it must be channels or locks/],
+    [["--init", "raft.rs"], /must be a file that ends in .*, but got "raft.rs"/],
+    [
+      ["--init", "a.go", "--style", "mutex"],
+      /--style: unknown name "mutex"; choose from channels, locks/,
+    ],
     [[EXAMPLE, "--style", "locks"], /--style applies .* not to a FILE/],
     [["--init", "a.ts", "--seed", "1", "b.ts"], /leave out --seed, b.ts/],
   ])("rejects invalid command line %#", async (args, message) => {

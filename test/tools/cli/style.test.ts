@@ -16,7 +16,7 @@ it.each([
 
 it("refuses an unknown style, and flags that disagree", () => {
   expect(() => readStyle({ style: "go", twin: undefined })).toThrow(
-    '--style is "go"; it must be channels or locks',
+    '--style: unknown name "go"; choose from channels, locks',
   );
   expect(() => readStyle({ style: "locks", twin: "csp" })).toThrow(
     "--style is locks, but its alias --twin is csp",

@@ -144,7 +144,7 @@ export async function settled(
   for (const { count, disorder, sum } of found)
     if (count !== expected || disorder > 0 || sum !== first?.sum)
       throw new AppliedCommandsError(
-        `${count} commands, ${disorder} out of order, of sum ${sum}, ` +
-          `where ${expected} and sum ${first?.sum} are right`,
+        `${count} commands, ${disorder} out of order, with the sum ${sum}; ` +
+          `expected ${expected} commands with the sum ${first?.sum}`,
       );
 }

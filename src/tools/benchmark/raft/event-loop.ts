@@ -96,7 +96,7 @@ export class EventLoopCluster implements Cluster {
   }
 
   #leading(): Member {
-    if (this.#leader === null) throw new Error("no node leads");
+    if (this.#leader === null) throw new Error("the cluster has no leader");
     return this.#leader;
   }
 }

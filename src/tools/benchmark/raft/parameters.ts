@@ -16,7 +16,7 @@ export const RATE: Parameter = parameter({
   option: "rate",
   label: "offered rate",
   help: "open-loop load in commands per second, such as 1000,50k",
-  expected: "a whole number of commands per second from 10 to 100000000, such as 1000 or 50k",
+  expected: "an integer from 10 to 100000000 (commands per second), such as 1000 or 50k",
   read: withUnits(
     { "": 1, "/s": 1, k: 1e3, "k/s": 1e3, m: 1e6, "m/s": 1e6 },
     (rate) => Number.isInteger(rate) && rate >= 10 && rate <= 1e8,
@@ -39,7 +39,7 @@ export const RAFT_PARAMETERS: readonly Parameter[] = [
     label: "command size",
     help: "command size, 8 to 64KiB, such as 128,4kB",
     default: USUAL.commandBytes,
-    expected: "a whole number of bytes from 8 to 64KiB, such as 128, 4kB or 4KiB",
+    expected: "a size from 8 bytes to 64KiB, such as 128, 4kB or 4KiB",
     // A command starts with its client and its sequence number.
     read: withUnits(
       { "": 1, b: 1, kb: 1e3, kib: 2 ** 10, mb: 1e6, mib: 2 ** 20 },

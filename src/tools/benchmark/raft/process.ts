@@ -94,7 +94,9 @@ export async function measureAndExit(
   };
   const measure = measures[name];
   if (measure === undefined)
-    throw new RangeError(`no measure ${name}; there are ${Object.keys(measures).join(", ")}`);
+    throw new RangeError(
+      `--measure must be one of ${Object.keys(measures).join(", ")}, but got ${name}`,
+    );
   const lines = await measure(() => newCluster(settings)).catch((error: unknown) => {
     if (leaderLost(error) instanceof LeaderLostError) return { interrupted: String(error) };
     throw error;

@@ -116,7 +116,7 @@ async function expectCommit(trial: Trial, client: Client): Promise<void> {
     SLOW_COMMIT_TIMEOUTS * trial.timeoutMs,
     retryInterval(trial.history, client.command) / 2,
   );
-  // A slow node may commit each attempt only after the client has given up on it. That is no bug if it works off its
+  // A slow node may commit each attempt only after the client has given up on it. That is not a bug if it works off its
   // backlog in the end, so keep waiting while commits are slow.
   for (;;) {
     const latencyMs = commitLatency(trial.history, waitSoFar());

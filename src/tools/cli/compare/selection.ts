@@ -10,9 +10,9 @@ import {
   type VariantSet,
 } from "../../benchmark/row.ts";
 import { rowNames, type Suite } from "../../benchmark/suite.ts";
-import { UsageError } from "../command-line.ts";
+import { UnknownNameError, UsageError, unknownChoice } from "../command-line.ts";
 
-export class UnknownRowError extends UsageError {}
+export class UnknownRowError extends UnknownNameError {}
 
 export interface Selection {
   readonly runLength: RunLength;
@@ -29,8 +29,7 @@ export function selectPlan(suites: readonly Suite[], selection: Selection): read
   const names = selection.only?.split(",") ?? known;
   const suiteOf = (name: string): string => name.replace(/\/.*/, "");
   const unknown = names.find((name) => !known.includes(suiteOf(name)));
-  if (unknown !== undefined)
-    throw new UsageError(`--only: unknown name ${unknown}; choose from ${known.join(", ")}`);
+  if (unknown !== undefined) throw unknownChoice("--only", suiteOf(unknown), known);
   return suites.flatMap((suite) => {
     const only = names.filter((name) => suiteOf(name) === suite.name).join();
     return only === "" ? [] : { suite, rows: selectRows(suite, { ...selection, only }) };
@@ -56,8 +55,7 @@ export function selectRows(
   const programs = peers?.split(",").flatMap((name) => suite.aliases?.[name] ?? name);
   const known = programNames(suite, settings);
   const unknown = programs?.find((name) => !known.includes(name));
-  if (unknown !== undefined)
-    throw new UsageError(`--peers: unknown name ${unknown}; choose from ${known.join(", ")}`);
+  if (unknown !== undefined) throw unknownChoice("--peers", unknown, known);
   const selected = new Set(names.flatMap((name) => rowsNamed(suite, planned, name, runLength)));
   const rows = planned.filter((row) => selected.has(row));
   const reason = rows.map((row) => suite.refuse?.(row)).find(Boolean);
@@ -102,8 +100,16 @@ function rowsNamed(
 }
 
 function missingRowError(suite: Suite, rows: readonly RowPlan[], given: string): UsageError {
-  const choices = `choose from ${[...new Set(rows.map(plainName))].join(", ")}`;
-  return rowNames(suite).includes(withoutSuite(suite, given))
+  const known = [...new Set(rows.map(plainName))];
+  const choices = `choose from ${known.join(", ")}`;
+  const name = withoutSuite(suite, given);
+  const metrics = rows.flatMap(({ metric }) => metric ?? []);
+  return rowNames(suite).includes(name)
     ? new UsageError(`--only: ${given} is not measured with these options; ${choices}`)
-    : new UnknownRowError(`--only: unknown name ${given}; ${choices}`);
+    : new UnknownRowError(
+        `--only: unknown name ${JSON.stringify(given)}`,
+        name,
+        [...known, ...metrics],
+        choices,
+      );
 }

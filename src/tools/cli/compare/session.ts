@@ -18,8 +18,7 @@ import { estimateText, ProgressBar } from "../../benchmark/report/progress.ts";
 import { capitalized } from "../../benchmark/report/words.ts";
 import { needsAllCores } from "../../benchmark/rounds.ts";
 import { sum } from "../../benchmark/statistics.ts";
-import { type Command, type Kinds, runCommand, UsageError, type Values } from "../command-line.ts";
-import { quotingHint } from "../quoting-hint.ts";
+import { type Command, type Kinds, runCommand, usageOf, type Values } from "../command-line.ts";
 import { openHistory, saveRun } from "../run-history.ts";
 import { RUN_OPTIONS, readRunLength } from "../run-options.ts";
 import { EXPORT_OPTIONS } from "./export-files.ts";
@@ -59,18 +58,17 @@ export interface Session
   readonly baseline?: string;
 }
 
-/** Like `runCommand`, but follows a bad value with only the usage line. The whole help would scroll the message away. */
-export async function runWithBriefErrors<const K extends Kinds>(
+/** Like `runCommand`, but also accepts `-h`, and explains the usual mistakes in lists of parameters. */
+export async function runBenchmarkCommand<const K extends Kinds>(
   command: Command<K>,
   args: readonly string[],
   output: Output,
   body: (values: Values<K>, positionals: readonly string[]) => Promise<number>,
 ): Promise<number> {
-  const usage = `${command.help.split("\n")[0]}\nAdd --help to list the options.\n`;
   const parameters = Object.entries(command.options).filter(([name]) => !(name in SESSION_OPTIONS));
   const advice = adviceOnUnits(Object.fromEntries(parameters), args);
   if (advice !== undefined) {
-    output.err(`${command.name}: ${advice}\n\n${usage}`);
+    output.err(`${command.name}: ${advice}\n\n${usageOf(command.help)}`);
     return 2;
   }
   const repeated = (option: string): void =>
@@ -81,14 +79,7 @@ export async function runWithBriefErrors<const K extends Kinds>(
     { ...command, repeated },
     args.map((arg) => (arg === "-h" ? "--help" : arg)),
     output,
-    (values, positionals) =>
-      body(values, positionals).catch((error: unknown) => {
-        if (!(error instanceof UsageError)) throw error;
-        output.err(
-          `${command.name}: ${error.message}\n${quotingHint(command.options, args, error.message, process.env)}\n${usage}`,
-        );
-        return 2;
-      }),
+    body,
   );
 }
 

@@ -5,7 +5,7 @@
 import { type Parameter, productOf, valuesIn } from "../../benchmark/parameters.ts";
 import type { Setting, Value } from "../../benchmark/row.ts";
 import { wrapLine } from "../../wrap.ts";
-import { type Kinds, UsageError } from "../command-line.ts";
+import { invalidValue, type Kinds, UsageError, unknownChoice } from "../command-line.ts";
 
 const MAX_SETTINGS = 100;
 
@@ -80,7 +80,10 @@ export function adviceOnUnits(options: Kinds, args: readonly string[]): string |
   return undefined;
 }
 
-function readList({ option, read, readings, expected }: Parameter, list: string): readonly Value[] {
+function readList(
+  { option, read, readings, expected, choices }: Parameter,
+  list: string,
+): readonly Value[] {
   if (/\d,0\d/.test(list))
     throw new UsageError(
       `--${option} is ${JSON.stringify(list)}, which is ambiguous; commas separate values, so write numbers as 1000 or 0.05`,
@@ -89,9 +92,11 @@ function readList({ option, read, readings, expected }: Parameter, list: string)
   return list.split(",").map((text) => {
     const value = read(text.trim(), lastUnit);
     if (value !== undefined) return value;
+    if (choices !== undefined) throw unknownChoice(`--${option}`, text, choices);
     const meant = lastUnit === "" || !/\d$/.test(text) ? readings?.(text.trim()) : false;
+    if (!meant) throw invalidValue(`--${option}`, expected, text);
     throw new UsageError(
-      `--${option} is ${JSON.stringify(text)}${meant ? `, which is ambiguous (${meant}?)` : ""}; it must be ${expected}`,
+      `--${option} is ${JSON.stringify(text)}, which is ambiguous (${meant}?); it must be ${expected}`,
     );
   });
 }

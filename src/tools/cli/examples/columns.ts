@@ -34,11 +34,16 @@ const SMALLEST_COLUMN = 44;
 const GAP = 3;
 const TAB_STOP = 4;
 
+/** Returns the smallest width that has room for this many columns. */
+export function widthFor(columns: number): number {
+  return columns * (SMALLEST_COLUMN + GAP) - GAP;
+}
+
 /** The number of columns in a row: all, half of them, or one, so that all rows have the same length. */
 export function columnsFor(panels: number, width: number): number {
   for (let rows = 1; rows < panels; rows++) {
     const columns = panels / rows;
-    if (Number.isInteger(columns) && columns * (SMALLEST_COLUMN + GAP) - GAP <= width) {
+    if (Number.isInteger(columns) && widthFor(columns) <= width) {
       return columns;
     }
   }

@@ -2,8 +2,8 @@
 
 import { posix } from "node:path";
 import { wrapLine, wrapText } from "../../wrap.ts";
-import { type Example, mapLinks, type Program, titleWithStyle } from "./catalogue.ts";
-import { columnsFor, type Paint, type Panel, renderPanels, type Section } from "./columns.ts";
+import { type Example, isRecorded, mapLinks, type Program, titleWithStyle } from "./catalogue.ts";
+import { columnsFor, type Paint, type Panel, renderPanels, widthFor } from "./columns.ts";
 import type { Outcome } from "./runner.ts";
 import { openingOf, type Step } from "./steps.ts";
 
@@ -20,7 +20,8 @@ interface Screen {
 }
 
 /**
- * The list: by chapter, a block for each example with its number, name, description and section of the paper.
+ * The list: by chapter, a block for each example with its name, number, description and section of the paper. The
+ * name comes first, because the numbers do not follow the reading order.
  */
 export function renderList(examples: readonly Example[], { width, paint }: Screen): string {
   const blocks = examples.map(({ number, name, chapter, shows, paper }, i) =>
@@ -28,13 +29,15 @@ export function renderList(examples: readonly Example[], { width, paint }: Scree
       ...(chapter === (examples[i - 1]?.chapter ?? "")
         ? []
         : [`${i === 0 ? "" : "\n"}${paint.rule(chapter)}`]),
-      `${number}  ${paint.label(name)}`,
+      `  ${paint.label(name)} ${paint.rule(`(${number})`)}`,
       ...indented(shows, width),
       ...(paper === undefined ? [] : indented(`Paper: ${paper}`, width)),
     ].join("\n"),
   );
-  return `${blocks.join("\n")}\n`;
+  return `${blocks.join("\n")}\n\n${wrapText(LIST_HINT, width)}\n`;
 }
+
+const LIST_HINT = "The list is in reading order. To run an example, add its name or number.";
 
 const MARGIN = "    ";
 
@@ -51,7 +54,7 @@ export interface View {
   readonly isChosen: boolean;
 }
 
-/** One example: how its styles differ, its programs side by side and step by step, and its remaining notes. */
+/** One example: how its styles differ, its programs and their output, and its remaining notes. */
 export function renderExample(example: Example, view: View, screen: Screen): string {
   const { number, title, shows, paper, folder } = example;
   const wrapped = (text: string): string => wrapText(text, screen.width);
@@ -60,7 +63,8 @@ export function renderExample(example: Example, view: View, screen: Screen): str
   const blocks = [
     [screen.paint.label(`${number} ${title}`), ...above.map(wrapped)].join("\n"),
     ...(difference === undefined ? [] : [difference]),
-    ...groupsOf(view, screen.width).flatMap((runs) => renderGroup(runs, view, screen)),
+    ...(view.part === "output" ? [] : renderSources(view, screen)),
+    ...(view.part === "source" ? [] : renderOutputs(view.runs, screen)),
     ...notes,
     ...(view.isChosen ? [] : [wrapped(LANG_HINT)]),
   ];
@@ -78,7 +82,7 @@ function withPaths(note: string, folder: string): string {
   });
 }
 
-/** Returns the programs that stand side by side: the two in TypeScript, then Go and Python, unless the reader chose others. */
+/** Returns the programs to show side by side: the two in TypeScript, then Go and Python, unless the reader chose others. */
 function groupsOf({ runs, isChosen }: View, width: number): (readonly ProgramRun[])[] {
   if (isChosen && (runs.length < 4 || columnsFor(4, width) === 4)) return [runs];
   const isTypeScript = ({ program }: ProgramRun): boolean => program.file.endsWith(".ts");
@@ -86,51 +90,91 @@ function groupsOf({ runs, isChosen }: View, width: number): (readonly ProgramRun
   return groups.filter((group) => group.length > 0);
 }
 
-function renderGroup(runs: readonly ProgramRun[], { steps, part }: View, screen: Screen): string[] {
-  const programs = runs.map(({ program }) => program);
-  const titles = programs.map(({ language }) => titleWithStyle(language));
-  const outputs = runs.map((run): Panel => [outputOf(run)]);
+/** Without room for columns, alternating steps would cut each program into fragments, so each is printed whole. */
+function renderSources(view: View, screen: Screen): string[] {
+  const { width, paint } = screen;
+  const groups = groupsOf(view, width).map((runs) => runs.map(({ program }) => program));
+  const headingOf = (programs: readonly Program[]): string => {
+    const titles = programs.map(({ language }) => titleWithStyle(language));
+    return paint.label(wrapText(`== ${titles.join(" | ")}`, width));
+  };
+  const whole = (program: Program): string[] => [
+    headingOf([program]),
+    renderPanels([[{ label: program.file, text: program.source }]], width, paint),
+  ];
+  const columns = Math.max(1, ...groups.map(({ length }) => length));
+  if (columns === 1) return groups.flat().flatMap(whole);
+  if (width >= widthFor(columns))
+    return groups.flatMap((programs) => [
+      headingOf(programs),
+      ...renderSteps(programs, view.steps, screen),
+    ]);
+  const hint = `To see the programs side by side, widen the terminal to ${widthFor(columns)} columns.`;
   return [
-    screen.paint.label(wrapText(`== ${titles.join(" | ")}`, screen.width)),
-    ...(part === "output" ? [] : renderSources(programs, steps, screen)),
-    ...(part === "source" ? [] : [renderPanels(outputs, screen.width, screen.paint)]),
+    ...renderOutline(view.steps, screen),
+    ...groups.flat().flatMap(whole),
+    wrapText(hint, width),
   ];
 }
 
-/** A single program has nothing to be aligned with, so it is printed in one piece. */
-function renderSources(
+function renderSteps(
   programs: readonly Program[],
   steps: readonly Step[],
   { width, paint }: Screen,
 ): string[] {
-  const [first] = programs;
-  if (first !== undefined && programs.length === 1)
-    return [renderPanels([[{ label: first.file, text: first.source }]], width, paint)];
-  const isStacked = columnsFor(programs.length, width) === 1;
   return steps.flatMap(({ text, title, code }, i) => {
     const sections = programs.map(({ file, source, language }) => ({
       label: file,
       text: (i === 0 ? openingOf(source) : "") + (code[language.name] ?? ""),
     }));
     if (sections.every((section) => section.text === "")) return [];
-    const panels = (isStacked ? distinct(sections) : sections).map((section): Panel => [section]);
+    const panels = sections.map((section): Panel => [section]);
     const note = text === "" ? "" : `${paint.label(wrapText(text, width))}\n`;
     const listing = renderPanels(panels, width, paint);
     return [...(title === undefined ? [] : [paint.label(`-- ${title}`)]), note + listing];
   });
 }
 
-/** For programs that stand one below the other: leaves out those without code, and shows identical code only once. */
-function distinct(sections: readonly Section[]): Section[] {
-  const texts = new Set(sections.map(({ text }) => text).filter((text) => text !== ""));
-  return [...texts].map((text) => {
-    const files = sections.filter((section) => section.text === text).map(({ label }) => label);
-    return { label: files.join(" and "), text };
-  });
+/** Lists the notes of the steps, without their code. */
+function renderOutline(steps: readonly Step[], { width, paint }: Screen): string[] {
+  const lines = steps.flatMap(({ title, text }) => [
+    ...(title === undefined ? [] : [paint.label(title)]),
+    ...(text === "" ? [] : wrapLine(`- ${text}`, width, "  ")),
+  ]);
+  return lines.length === 0 ? [] : [paint.label("== Steps"), lines.join("\n")];
 }
 
-function outputOf({ program: { file, recorded }, outcome }: ProgramRun): Section {
-  if (outcome?.kind === "ended") return { label: `${file} prints`, text: outcome.text };
-  const why = outcome?.kind === "not installed" ? `${outcome.what} is not installed` : "It failed";
-  return { label: file, text: `(${why}, so this is the recorded output.)\n${recorded}` };
+/** Shows each distinct output once. A program that did not run gets its recorded output, unless another printed that. */
+function renderOutputs(runs: readonly ProgramRun[], { width, paint }: Screen): string[] {
+  const printers = new Map<string, Program[]>();
+  for (const { program, outcome } of runs)
+    if (outcome?.kind === "ended")
+      printers.set(outcome.text, [...(printers.get(outcome.text) ?? []), program]);
+  const panels = [...printers].map(
+    ([text, programs]): Panel => [{ label: outputLabel(programs, runs.length), text }],
+  );
+  const notes: string[] = [];
+  for (const { program, outcome } of runs) {
+    if (outcome?.kind === "ended") continue;
+    const { file, recorded } = program;
+    const why =
+      outcome?.kind === "not installed" ? `${outcome.what} is not installed` : `${file} failed`;
+    if (printers.size > 0 && [...printers.keys()].every((text) => isRecorded(program, text)))
+      notes.push(wrapText(`(${why}; its recorded output is the same.)`, width));
+    else
+      panels.push([
+        { label: file, text: `(${why}, so this is the recorded output.)\n${recorded}` },
+      ]);
+  }
+  return [paint.label("== Output"), renderPanels(panels, width, paint), notes.join("\n")].filter(
+    Boolean,
+  );
+}
+
+/** Several file names would not fit a column, so a group of programs goes by the names that `--lang` takes. */
+function outputLabel(programs: readonly Program[], total: number): string {
+  if (programs.length === 1) return `${programs[0]?.file} prints`;
+  if (programs.length === total)
+    return total === 2 ? "both programs print" : `all ${total} programs print`;
+  return `${new Intl.ListFormat("en-GB").format(programs.map(({ language }) => language.name))} print`;
 }

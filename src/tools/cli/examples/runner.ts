@@ -61,6 +61,8 @@ export class ProgramTimeoutError extends Error {
 }
 
 const LIMIT_MS = 60_000;
+/** With an empty cache, Go first compiles its standard library. */
+const BUILD_LIMIT_MS = 300_000;
 
 /** Runs programs of the examples. Call `close` when done, or declare it with `await using`. */
 export class Runner implements AsyncDisposable {
@@ -78,20 +80,22 @@ export class Runner implements AsyncDisposable {
   }
 
   /**
-   * Prepares to run the programs of `examples` in `languages`: builds all Go programs at once.
+   * Prepares to run the programs of `examples` in `languages`: builds all Go programs at once. Calls `onBuild` when
+   * that build starts.
    *
-   * @throws {GoBuildError} if one does not compile.
+   * @throws {GoBuildError} if one does not compile, or the build times out.
    */
   static async open(
     root: string,
     typescript: TypeScriptStart,
     examples: readonly Example[],
     languages: readonly LanguageName[],
+    onBuild?: () => void,
   ): Promise<Runner> {
     const binaries = await mkdtemp(join(tmpdir(), "goroutine-kit-examples-"));
     const wantsGo = languages.includes("go");
     try {
-      const hasGo = wantsGo && (await buildGo(root, examples, binaries));
+      const hasGo = wantsGo && (await buildGo(root, examples, binaries, onBuild));
       return new Runner(root, typescript, binaries, hasGo);
     } catch (error) {
       await rm(binaries, { recursive: true, force: true });
@@ -151,14 +155,24 @@ async function prints(command: readonly string[], start: string): Promise<boolea
 }
 
 /** Builds the Go programs of `examples` into a folder. Returns false if Go is not installed. */
-async function buildGo(root: string, examples: readonly Example[], into: string): Promise<boolean> {
+async function buildGo(
+  root: string,
+  examples: readonly Example[],
+  into: string,
+  onBuild?: () => void,
+): Promise<boolean> {
   if (!(await prints(["go", "version"], "go version"))) return false;
   await mkdir(into, { recursive: true });
   const packages = examples.map(({ folder }) => `./${folder}`);
   // Without -buildvcs=false Go runs git in the folder, which need not be a repository.
   const command = ["go", "build", "-buildvcs=false", "-o", `${into}/`, ...packages];
-  const ending = await execute(command, join(root, "examples"));
+  onBuild?.();
+  const ending = await execute(command, join(root, "examples"), BUILD_LIMIT_MS);
   if (ending === undefined) return false;
+  if (ending.late)
+    throw new GoBuildError(
+      `go build timed out after ${BUILD_LIMIT_MS / 60_000} minutes; try again, since Go keeps what it has compiled`,
+    );
   if (ending.status !== 0) throw new GoBuildError(`${command.join(" ")}:\n${ending.stderr}`);
   return true;
 }
@@ -176,6 +190,7 @@ interface Ending {
 function execute(
   [command = "", ...args]: readonly string[],
   cwd: string,
+  limitMs: number = LIMIT_MS,
 ): Promise<Ending | undefined> {
   return new Promise((resolve, reject) => {
     let [stdout, stderr, late] = ["", "", false];
@@ -194,7 +209,7 @@ function execute(
     const overdue = setTimeout(() => {
       late = true;
       child.kill("SIGKILL");
-    }, LIMIT_MS);
+    }, limitMs);
     child.on("error", (error: NodeJS.ErrnoException) => {
       clearTimeout(overdue);
       if (error.code === "ENOENT") resolve(undefined);

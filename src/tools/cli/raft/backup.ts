@@ -16,23 +16,28 @@ import { DiskStorage } from "../../../raft/storage/disk.ts";
 import { nodeDirectory } from "../../../raft/storage/node-directory.ts";
 import { stateChunks } from "../../../raft/storage/storage.ts";
 import { checkAuthority } from "../../../raft/transport/sockets.ts";
-import { type Output, UsageError } from "../command-line.ts";
+import { invalidValue, type Output, UsageError } from "../command-line.ts";
 import { type Environment, fileOf, required, runRaftCommand, tokenOf } from "./options.ts";
 import { writeAtomically } from "./output-file.ts";
 import { withoutCredentials } from "./secrets.ts";
 
-const HELP = `usage: goroutine-kit raft backup --output FILE --from URL [--tls-ca FILE] [--token-file FILE]
+const HELP = `usage: goroutine-kit raft backup --output FILE --from URL [--tls-ca FILE]
+                                 [--token-file FILE]
        goroutine-kit raft backup --output FILE --data DIR
 
-Saves a cluster's keys, values and sessions to a file. Use \`goroutine-kit raft restore\` to create a new cluster
-from it.
+Saves a cluster's keys, values and sessions to a file. Use \`goroutine-kit raft
+restore\` to create a new cluster from it.
 
-  --output FILE      the file to write; an existing one is replaced only when the backup is complete. A
-                     symbolic link is followed; a pipe, a device or a node's data file is rejected
-  --from URL         the HTTP address of a running node; the backup includes every write acknowledged so far
-  --data DIR         the data directory of a stopped node, for a cluster that has lost its majority. The backup may
-                     miss acknowledged writes and include unacknowledged ones
-  --tls-ca FILE      the certificate authority that signed the node's certificate
+  --output FILE      the file to write; an existing one is replaced only when
+                     the backup is complete. A symbolic link is followed; a
+                     pipe, a device or a node's data file is rejected
+  --from URL         the HTTP address of a running node; the backup includes
+                     every write acknowledged so far
+  --data DIR         the data directory of a stopped node, for a cluster that
+                     has lost its majority. The backup may miss acknowledged
+                     writes and include unacknowledged ones
+  --tls-ca FILE      the certificate authority that signed the node's
+                     certificate
   --token-file FILE  the cluster's token; or set RAFT_TOKEN
   --help             print this text
 `;
@@ -86,9 +91,7 @@ function backupUrlOf(from: string, warn: (text: string) => void): URL {
     !/^https?:$/.test(given.protocol) ||
     (given.pathname + given.search + given.hash).includes("@")
   )
-    throw new UsageError(
-      `--from is ${withoutCredentials(from)}; it must be a URL such as http://127.0.0.1:8001`,
-    );
+    throw invalidValue("--from", "a URL such as http://127.0.0.1:8001", withoutCredentials(from));
   if (!/^\/(backup\/?)?$/.test(given.pathname) || given.search !== "")
     warn(`the path and query of --from are ignored; the backup is from ${given.origin}/backup`);
   return new URL("/backup", given);

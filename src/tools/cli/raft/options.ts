@@ -14,6 +14,7 @@ import { type Address, parseAddress } from "../../../raft/transport/address.ts";
 import { AddressError } from "../../../raft/transport/errors.ts";
 import {
   type Command,
+  invalidValue,
   type Kinds,
   type Output,
   runCommand,
@@ -114,7 +115,7 @@ export function peersOf(text: string): ReadonlyMap<number, Address> {
   const peers = new Map<number, Address>();
   for (const part of listOf(text.replace(/\s*=\s*/g, "="))) {
     const [id = "", ...rest] = part.split("=");
-    const node = wholeNumber("a node in --peers", id);
+    const node = wholeNumber("a node id in --peers", id);
     if (peers.has(node)) throw new UsageError(`--peers names node ${node} twice`);
     peers.set(node, addressOf(rest.join("=")));
   }
@@ -150,9 +151,7 @@ export function sizeOf(what: string, text: string): number {
     /^(\d+(?:\.\d+)?) *(b|[kmgt]i?b?)?$/.exec(text.trim().toLowerCase()) ?? [];
   const bytes = Number(number) * 1_024 ** "bkmgt".indexOf(unit.charAt(0));
   if (bytes >= 1 && Number.isFinite(bytes)) return Math.round(bytes);
-  throw new UsageError(
-    `${what} is ${JSON.stringify(text)}; it must be a whole number of MB from 1, or a size such as 1GB`,
-  );
+  throw invalidValue(what, "a positive number of MB or a size such as 1GB", text);
 }
 
 /** Timers take at most 2^31 milliseconds, and nodes wait for several election timeouts. */
@@ -177,9 +176,7 @@ export function durationOf(what: string, text: string): number {
     /^(\d+(?:\.\d+(?= *[a-z]))?) *([a-z]+)?$/.exec(text.trim().toLowerCase()) ?? [];
   const durationMs = Number(number) * Number(unitMs[unit]);
   if (durationMs >= 1 && durationMs <= MAX_DURATION_MS) return Math.round(durationMs);
-  throw new UsageError(
-    `${what} is ${JSON.stringify(text)}; it must be a whole number of milliseconds or a duration such as 1s, from 1ms to 24h`,
-  );
+  throw invalidValue(what, "a duration from 1ms to 24h, such as 1.5s or 100 (milliseconds)", text);
 }
 
 /**

@@ -15,10 +15,12 @@ import { nodeDirectory } from "../../../raft/storage/node-directory.ts";
 import { type Output, UsageError, wholeNumber } from "../command-line.ts";
 import { type Environment, peersOf, required, runRaftCommand } from "./options.ts";
 
-const HELP = `usage: goroutine-kit raft restore --backup FILE --id N --data DIR --peers N=HOST:PORT,...
+const HELP = `usage: goroutine-kit raft restore --backup FILE --id N --data DIR
+                                  --peers N=HOST:PORT,...
 
-Restores a backup into one node's data directory, to start a new cluster. Run it for each node, with the same file
-and the same --peers, then start all nodes with \`goroutine-kit raft serve\`.
+Restores a backup into one node's data directory, to start a new cluster. Run it
+for each node, with the same file and the same --peers, then start all nodes
+with \`goroutine-kit raft serve\`.
 
   --backup FILE           a file written by \`goroutine-kit raft backup\`
   --id N                  the node's numeric id

@@ -28,33 +28,48 @@ import {
   tokenOf,
 } from "./options.ts";
 
-const HELP = `usage: goroutine-kit raft serve --id N --data DIR --peers N=HOST:PORT,... [options]
+const HELP = `usage: goroutine-kit raft serve --id N --data DIR --peers N=HOST:PORT,...
+                                [options]
 
-Runs one node of a replicated key-value store. A write is acknowledged once a majority of nodes have it on disk.
+Runs one node of a replicated key-value store. A write is acknowledged once a
+majority of nodes have it on disk.
 
   --id N                  this node's numeric id
-  --data DIR              the directory for its log and snapshots; created if it does not exist
-  --peers 1=HOST:PORT,..  the addresses of all nodes, including this one; the default host is 127.0.0.1
-  --listen HOST:PORT      the address to listen on, if it differs from the one in --peers
-  --http HOST:PORT        serve HTTP on this address: /kv/KEY, /watch, /status, /ready, /metrics, and a page at /
-  --join                  wait to be added to an existing cluster with PUT /members/N on one of its nodes
-  --cluster NAME          refuse nodes and clients of any other cluster (default goroutine-kit)
+  --data DIR              the directory for its log and snapshots; created if it
+                          does not exist
+  --peers 1=HOST:PORT,..  the addresses of all nodes, including this one; the
+                          default host is 127.0.0.1
+  --listen HOST:PORT      the address to listen on, if it differs from the one
+                          in --peers
+  --http HOST:PORT        serve HTTP on this address: /kv/KEY, /watch, /status,
+                          /ready, /metrics, and a page at /
+  --join                  wait to be added to an existing cluster with PUT
+                          /members/N on one of its nodes
+  --cluster NAME          refuse nodes and clients of any other cluster (default
+                          goroutine-kit)
 
-A node that listens only on this machine's loopback address needs no credentials. Otherwise all three TLS files and
-a token are required:
+A node that listens only on this machine's loopback address needs no
+credentials. Otherwise all three TLS files and a token are required:
 
   --tls-cert FILE         this node's certificate (PEM)
   --tls-key FILE          its private key
-  --tls-ca FILE           the certificate authority that must have signed every node's certificate
+  --tls-ca FILE           the certificate authority that must have signed every
+                          node's certificate
   --token-file FILE       the token that clients must present; or set RAFT_TOKEN
   --insecure              run without TLS or a token on a trusted network
-  --http-names NAME,..    host names that browsers use for this node, if there is no token
+  --http-names NAME,..    host names that browsers use for this node, if there
+                          is no token
 
-  --quota-mb N            the maximum total size of keys and values, in MB or with a unit, such as 2GB (default 1024)
-  --election-timeout-ms N the election timeout, in milliseconds or with a unit, such as 1.5s (default 1000)
-  --heartbeat-ms N        the interval between a leader's heartbeats, in the same units (default 100)
-  --snapshot-every N      take a snapshot every N log entries (default 100000) or 128 MiB, whichever comes first
-  --style channels|locks  run the Raft with goroutines and channels (default), or with threads and a lock
+  --quota-mb N            the maximum total size of keys and values, in MB or
+                          with a unit, such as 2GB (default 1024)
+  --election-timeout-ms N the election timeout, in milliseconds or with a unit,
+                          such as 1.5s (default 1000)
+  --heartbeat-ms N        the interval between a leader's heartbeats, in the
+                          same units (default 100)
+  --snapshot-every N      take a snapshot every N log entries (default 100000)
+                          or 128 MiB, whichever comes first
+  --style channels|locks  run the Raft with goroutines and channels (default),
+                          or with threads and a lock
   --twin csp|threads      an alias of --style
   --help                  print this text
 
@@ -62,7 +77,7 @@ Each option can also be set in the environment, for example --data as RAFT_DATA.
 `;
 
 /** The two full Rafts, by name. */
-const rafts: Readonly<Record<string, KvServerOptions["makeNode"]>> = {
+const rafts: Readonly<Record<"csp" | "threads", KvServerOptions["makeNode"]>> = {
   csp: newCspNode,
   threads: newThreadsNode,
 };
@@ -155,14 +170,10 @@ async function run(
 function served(values: Values<typeof optionKinds>, environment: Environment) {
   const { http, cluster } = values;
   const raftName = readStyle(values) ?? "csp";
-  const makeNode = Object.hasOwn(rafts, raftName) ? rafts[raftName] : undefined;
+  const makeNode = rafts[raftName];
   const id = wholeNumber("--id", required("id", values.id));
   const data = required("data", values.data);
   const peers = peersOf(required("peers", values.peers));
-  if (makeNode === undefined)
-    throw new UsageError(
-      `--twin is ${raftName}; it must be one of ${Object.keys(rafts).join(", ")}`,
-    );
   const own = peers.get(id);
   if (own === undefined) throw new UsageError(`--peers has no address for node ${id}`);
   const tls = certificatesOf(values);

@@ -8,7 +8,7 @@ import type { Stage } from "../../checker/properties/stages.ts";
 import type { Failure, Verdict } from "../../checker/report/failure.ts";
 import { drawFailure } from "../../checker/report/picture.ts";
 import { renderFailure, renderStages } from "../../checker/report/screen.ts";
-import { UsageError } from "../command-line.ts";
+import { invalidValue, UsageError } from "../command-line.ts";
 import { COMMAND, type Output } from "./output.ts";
 import { fromUserFolder, quoted, REFERENCE } from "./paths.ts";
 import { pictureSaver, type SavePicture } from "./picture-file.ts";
@@ -84,9 +84,7 @@ function findProgram(file: string): string {
     );
   }
   if (statSync(path).isFile() && EXTENSIONS.includes(extensionOf(path))) return path;
-  throw new UsageError(
-    `FILE is "${file}"; it must be a file that ends in one of ${EXTENSIONS.join(", ")}`,
-  );
+  throw invalidValue("FILE", `a file that ends in one of ${EXTENSIONS.join(", ")}`, file);
 }
 
 function runSeeds(path: string, request: FileRequest, output: Output): Promise<Verdict> {

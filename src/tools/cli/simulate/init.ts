@@ -8,7 +8,7 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
 import { extensionOf } from "../../checker/extension.ts";
 import { type Example, skeletonOf } from "../../checker/skeleton/generate.ts";
-import { UsageError } from "../command-line.ts";
+import { invalidValue, UsageError } from "../command-line.ts";
 import type { RaftName } from "./full-raft.ts";
 import { COMMAND, type Output } from "./output.ts";
 import { fromUserFolder, GUIDE, quoted } from "./paths.ts";
@@ -27,8 +27,10 @@ export function initFile(file: string, style: RaftName | undefined, { out }: Out
   const extension = extensionOf(file);
   const examples = EXAMPLES[extension];
   if (examples === undefined)
-    throw new UsageError(
-      `--init is "${file}"; it must end in one of ${Object.keys(EXAMPLES).join(", ")}`,
+    throw invalidValue(
+      "--init",
+      `a file that ends in one of ${Object.keys(EXAMPLES).join(", ")}`,
+      file,
     );
   const example = examples[style ?? (extension === ".py" ? "threads" : "csp")];
   const path = fromUserFolder(file);

@@ -6,7 +6,7 @@
 
 import { existsSync, mkdirSync, statSync, writeFileSync } from "node:fs";
 import { dirname, extname, join } from "node:path";
-import { UsageError } from "../command-line.ts";
+import { invalidValue } from "../command-line.ts";
 
 /** Saves a picture and returns its path. `name` is used if the destination is a folder. */
 export type SavePicture = (name: string, svg: string) => string;
@@ -17,7 +17,7 @@ export function pictureSaver(path: string): SavePicture {
     kindOf(path) === "folder" || (kindOf(path) === "missing" && extname(path) === "");
   if (isFolder) return (name, svg) => saveNew(path, name, svg);
   if (extname(path).toLowerCase() !== ".svg")
-    throw new UsageError(`--out is "${path}"; it must be an .svg file or a folder`);
+    throw invalidValue("--out", "an .svg file or a folder", path);
   return (_name, svg) => {
     mkdirSync(dirname(path), { recursive: true });
     writeFileSync(path, svg);

@@ -43,26 +43,26 @@ describe("examples", () => {
   it("lists all examples with number, name, description and section of the paper", async () => {
     const { status, out, err } = await run();
     expect({ status, err }).toEqual({ status: 0, err: "" });
-    expect(out.split("\n").filter((line) => /^\d\d {2}/.test(line))).toEqual(
-      readExamples().map(({ number, name }) => `${number}  ${name}`),
+    expect(out.split("\n").filter((line) => /^ {2}\w/.test(line))).toEqual(
+      readExamples().map(({ number, name }) => `  ${name} (${number})`),
     );
     expect(out).toContain(
       [
-        "02  operation-done",
+        "  operation-done (02)",
         "    The goroutine signals on a channel that it is done, and main waits for the",
         "    signal: only one outcome is left.",
         "    Paper: Both styles carry over to TypeScript",
-        "03  server-thread",
+        "  server-thread (03)",
       ].join("\n"),
     );
   });
 
   it("lists the examples that match a word, or shows the only one", async () => {
     const several = await run("Philosophers");
-    expect(several.out.match(/^\d\d {2}\S+/gm)).toEqual([
-      "18  dining-philosophers-deadlock",
-      "19  dining-philosophers-ordered",
-      "20  dining-philosophers-waiter",
+    expect(several.out.match(/^ {2}\w.*/gm)).toEqual([
+      "  dining-philosophers-deadlock (18)",
+      "  dining-philosophers-ordered (19)",
+      "  dining-philosophers-waiter (20)",
     ]);
     expect((await run("sieve", "--source")).out).toMatch(/^21 Prime sieve\n/);
     expect((await run("setLimit", "--source")).out).toMatch(/^11 Bounded concurrency\n/);
@@ -80,15 +80,15 @@ describe("examples", () => {
     });
   });
 
-  it("prints the sources of an example, each with its output", async () => {
+  it("prints the sources of an example, and their common output once", async () => {
     const { status, out, err } = await runIn(120, "2", "--lang", "threads,ts");
     expect({ status, err }).toEqual({ status: 0, err: "" });
     expect(out).toMatch(/^02 Operation done\n/);
     expect(labelsIn(out)).toEqual([
       "operation-done.ts|operation-done.threads.ts",
-      "operation-done.ts prints|operation-done.threads.ts prints",
+      "both programs print",
     ]);
-    expect(out).toMatch(/^a = 4, b = 2 +│ a = 4, b = 2$/m);
+    expect(out.match(/^a = 4, b = 2$/gm)).toHaveLength(1);
   });
 
   it.each([
@@ -97,7 +97,7 @@ describe("examples", () => {
     [120, ["--lang=ts,go"], ["ts|go"]],
     [120, ["--lang=py,go,threads,ts"], ["ts|threads.ts", "go|py"]],
     [200, ["--lang=py,go,threads,ts"], ["ts|go|threads.ts|py"]],
-    [80, [], ["ts", "threads.ts", "ts and raft.threads.ts", "go", "py"]],
+    [80, [], ["ts", "threads.ts", "go", "py"]],
   ])("in %i columns with %j, has the rows %j", async (width, args, rows) => {
     const { out } = await runIn(width, "raft", "--source", ...args);
     expect(labelsIn(out).map((row) => row.replace(/(?<=^|\|)raft\./g, ""))).toEqual(rows);
@@ -127,6 +127,35 @@ describe("examples", () => {
   it("prints a single program in one piece", async () => {
     const { out } = await runIn(120, "2", "--source", "--lang", "py");
     expect(out).toContain(readExamples()[1]?.programs[3]?.source);
+  });
+
+  it("prints each program in one piece if there is no room for two columns", async () => {
+    const { out } = await runIn(90, "2", "--source");
+    expect(out.match(/^─ /gm)).toHaveLength(4);
+    expect(out).toContain("widen the terminal to 91 columns");
+  });
+
+  it("keeps different outputs apart", async () => {
+    const spy = vi
+      .spyOn(Runner.prototype, "run")
+      .mockImplementation(async (_, { language }) => ({ kind: "ended", text: language.style }));
+    onTestFinished(() => spy.mockRestore());
+    const { out } = await runIn(120, "2", "--output", "--lang", "ts,threads,py");
+    expect(labelsIn(out)).toEqual(["operation-done.ts prints|threads and py print"]);
+    expect(out).toMatch(/^channel style +│ lock style$/m);
+  });
+
+  it.skipIf(process.platform === "win32")("names the timeout of a Go build", async () => {
+    const path = folderWith({});
+    const go = '#!/bin/sh\n[ "$1" = version ] && echo go version && exit\nexec sleep 100\n';
+    writeFileSync(join(path, "go"), go, { mode: 0o755 });
+    vi.stubEnv("PATH", `${path}:${process.env["PATH"]}`);
+    vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
+    onTestFinished(() => void vi.useRealTimers().unstubAllEnvs());
+    const onBuild = () => setImmediate(() => vi.runOnlyPendingTimers());
+    await expect(Runner.open(ROOT, () => [], [], ["go"], onBuild)).rejects.toThrow(
+      "go build timed out after 5 minutes",
+    );
   });
 
   it("gives the path of each file that a note links to", async () => {
@@ -185,21 +214,21 @@ describe("examples", () => {
   });
 
   it.each([
-    [["nonsense"], 'unknown example "nonsense"; choose one of 01-goroutine, 02-operation-done, '],
-    [["99"], 'unknown example "99"; choose one of 01-goroutine, '],
+    [["nonsense"], 'unknown example "nonsense"; leave it out to list all examples'],
+    [["99"], 'unknown example "99"; leave it out'],
     [["02", "03"], "only one example at a time; also given: 03"],
-    [["02", "--lang", "ts,rust"], 'unknown language "rust"; choose from ts, go, threads, py'],
-    [["02", "--lang", ""], 'unknown language ""; choose from ts, go, threads, py'],
+    [["02", "--lang", "ts,rust"], '--lang: unknown name "rust"; choose from ts, go, threads, py'],
+    [["02", "--lang", ""], '--lang: unknown name ""; choose from ts, go, threads, py'],
     [["02", "--source", "--output"], "--source and --output cannot be combined"],
     [["--source"], "--source needs an example"],
     [["--lang", "ts"], "--lang needs an example"],
     [["--nonsense"], "--nonsense"],
-  ])("refuses the arguments %j and prints its usage", async (args, words) => {
+  ])("refuses the arguments %j briefly", async (args, words) => {
     const { status, out, err } = await run(...args);
     expect({ status, out }).toEqual({ status: 2, out: "" });
     expect(err).toContain(`examples: `);
     expect(err).toContain(words);
-    expect(err).toContain("usage: goroutine-kit examples");
+    expect(err).toMatch(err.includes("unknown") ? /^.*\n$/ : "usage: goroutine-kit examples");
   });
 
   it("prints its usage with --help", async () => {
@@ -213,15 +242,13 @@ describe("examples, in its own process", () => {
   it("shows the recorded output of languages that are not installed", () => {
     const { status, stdout, stderr } = runProgram("", "02", "--output");
     expect({ status, stderr }).toEqual({ status: 0, stderr: "" });
-    expect(stdout.match(/^─ .*?(?= ─)/gm)).toEqual([
-      "─ operation-done.ts prints",
-      "─ operation-done.threads.ts prints",
-      "─ operation-done.go",
-      "─ operation-done.py",
-    ]);
-    expect(stdout).toContain("(Go is not installed, so this is the recorded output.)");
-    expect(stdout).toContain("(Python is not installed, so this is the recorded output.)");
-    expect(stdout.split("\n").filter((line) => line === outputOf02.trim())).toHaveLength(4);
+    expect(stdout.match(/^─ .*?(?= ─)/gm)).toEqual(["─ ts and threads print"]);
+    expect(stdout).toContain("(Go is not installed; its recorded output is the same.)");
+    expect(stdout).toContain("(Python is not installed; its recorded output is the same.)");
+    expect(stdout.split("\n").filter((line) => line === outputOf02.trim())).toHaveLength(1);
+    expect(runProgram("", "02", "--output", "--lang", "go").stdout).toContain(
+      `(Go is not installed, so this is the recorded output.)\n${outputOf02}`,
+    );
   });
 
   it("takes a placeholder that fails for a language that is not installed", () => {
@@ -243,8 +270,8 @@ describe("examples, in its own process", () => {
     const { status, stdout, stderr } = runProgram(path, "02", "--lang", "ts,go", "--output");
     expect(status).toBe(1);
     expect(stdout).toMatch(/operation-done\.ts prints ─+\na = 4, b = 2\n/);
-    expect(stdout).toContain("(It failed, so this is the recorded output.)");
-    expect(stderr).toMatch(/^examples: go build .*:\noops\n$/);
+    expect(stdout).toContain("(operation-done.go failed; its recorded output is the same.)");
+    expect(stderr).toMatch(/^examples: building the Go program.*\nexamples: go build .*:\noops\n$/);
   });
 
   it("prints no colours unless it writes to a terminal", () => {
@@ -256,6 +283,6 @@ describe("examples, in its own process", () => {
   it("exits with status 2 if there is no such example", () => {
     const { status, stdout, stderr } = runProgram(process.env["PATH"] ?? "", "nonsense");
     expect({ status, stdout }).toEqual({ status: 2, stdout: "" });
-    expect(stderr).toMatch(/^examples: unknown example "nonsense"; choose one of /);
+    expect(stderr).toMatch(/^examples: unknown example "nonsense"; leave it out /);
   });
 });
