@@ -17,12 +17,16 @@ export interface Ended {
   readonly stderr: string;
 }
 
-/** Runs Node in the root folder. */
+/** Matches a warning of this package, which no documented program may cause. */
+const OUR_WARNING: RegExp = /\[GOROUTINE_KIT_\w+\] Warning/;
+
+/** Runs Node in the root folder. Rejects if the package warns. */
 export function runNode(args: readonly string[], env: NodeJS.ProcessEnv = {}): Promise<Ended> {
-  return new Promise((resolve) => {
+  return new Promise((resolve, reject) => {
     const options = { cwd: root, env: { ...process.env, ...env } };
     execFile(process.execPath, args, options, (error, stdout, stderr) => {
-      resolve({ status: exitStatusOf(error), stdout, stderr });
+      if (OUR_WARNING.test(stderr)) reject(new Error(stderr));
+      else resolve({ status: exitStatusOf(error), stdout, stderr });
     });
   });
 }

@@ -208,13 +208,16 @@ const EVENTS: readonly (keyof Observer)[] = [
   "stepped",
 ];
 
+/** Returns whether `observer` is a primitive, or has only functions that will never be called. */
+function isMistaken(observer: Observer): boolean {
+  if (Object(observer) !== observer) return true;
+  if (EVENTS.some((name) => name in observer)) return false;
+  return [observer, ...Object.values(observer)].some((each) => typeof each === "function");
+}
+
 /** Registers an observer of this thread's goroutines. Returns a function that removes it. */
 export function observe(observer: Observer): () => void {
-  // A class with static methods is an observer too, so only a function without any is a mistake.
-  if (
-    Object(observer) !== observer ||
-    (typeof observer === "function" && !EVENTS.some((name) => name in observer))
-  )
+  if (isMistaken(observer))
     warnOfArgument(
       "observe: observer",
       `an object with any of the methods ${EVENTS.join(", ")}`,
