@@ -1,7 +1,7 @@
 // A context, a signal or options in the wrong place: every function honours them, throws or warns.
 
 import { EventEmitter } from "node:events";
-import { beforeEach, expect, it, vi } from "vitest";
+import { expect, it, vi } from "vitest";
 import * as events from "../../src/csp/interop/events.ts";
 import * as streams from "../../src/csp/interop/streams.ts";
 import * as parallel from "../../src/csp/parallel/index.ts";
@@ -11,6 +11,8 @@ import * as kit from "../../src/index.ts";
 import * as testing from "../../src/testing/index.ts";
 import * as threading from "../../src/threading/index.ts";
 import { inGenerator } from "../csp/pipeline/consumers.ts";
+import { blockingOperations, Setup } from "./blocking-operations.ts";
+import { captureWarnings } from "./warnings.ts";
 
 // `main` would end the process.
 vi.mock("../../src/runtime/platform/exit.ts", async (original) => ({
@@ -18,14 +20,7 @@ vi.mock("../../src/runtime/platform/exit.ts", async (original) => ({
   exit() {},
 }));
 
-let warnings: string[] = [];
-beforeEach(() => {
-  warnings = [];
-  const spy = vi
-    .spyOn(process, "emitWarning")
-    .mockImplementation((text) => void warnings.push(String(text)));
-  return () => spy.mockRestore();
-});
+const warnings = captureWarnings();
 
 type Callable = (...args: unknown[]) => unknown;
 
@@ -72,58 +67,11 @@ async function call(name: string, args: unknown[]): Promise<unknown> {
   const object = owner === method ? undefined : make(owner);
   const fn = (object === undefined ? exported.get(name) : Reflect.get(object, method)) as Callable;
   const result: unknown = isClass(fn) ? Reflect.construct(fn, args) : fn.apply(object, args);
-  if (!name.startsWith("gen.") && name !== "recv" && name !== "send") return result;
+  if (!name.startsWith("gen.")) return result;
   return inGenerator(function* () {
     return yield* result as kit.Operation<unknown>;
   });
 }
-
-/** The arguments of the functions that take a context or a signal after them. */
-const cancellableCalls: Record<string, unknown[]> = {
-  batch: [[1], 1, 1],
-  debounce: [[1], 1],
-  idleTimeout: [[1], 1],
-  map: [[1], nothing, { limit: 1 }],
-  mapUnordered: [[1], nothing, { limit: 1 }],
-  merge: [[[1]]],
-  recv: [kit.chan()],
-  retry: [nothing, {}],
-  select: [{ never: null }],
-  send: [kit.chan(), 1],
-  sleep: [1],
-  throttle: [[1], 1],
-  withLock: [make("Mutex"), nothing],
-  "gen.acquire": [make("Semaphore"), 1],
-  "gen.awaiting": [Promise.resolve()],
-  "gen.doContext": [make("singleflight.Group"), "key", nothing],
-  "gen.doOnce": [make("Once"), nothing],
-  "gen.goInGroup": [make("errgroup.Group"), nothing],
-  "gen.lock": [make("Mutex")],
-  "gen.recv": [kit.chan()],
-  "gen.recvOk": [kit.chan()],
-  "gen.retry": [nothing, {}],
-  "gen.rLock": [make("RWMutex")],
-  "gen.select": [{ never: null }],
-  "gen.send": [kit.chan(), 1],
-  "gen.sleep": [1],
-  "gen.wait": [make("WaitGroup")],
-  "gen.withLock": [make("Mutex"), nothing],
-  "Chan#recv": [],
-  "Chan#recvOk": [],
-  "Chan#send": [1],
-  "Cond#wait": [],
-  "Mutex#lock": [],
-  "Once#do": [nothing],
-  "RateLimiter#wait": [1],
-  "RWMutex#lock": [],
-  "RWMutex#rLock": [],
-  "Semaphore#acquire": [1],
-  "WaitGroup#wait": [],
-  "errgroup.Group#go": [nothing],
-  "errgroup.Group#wait": [],
-  "singleflight.Group#do": ["key", nothing],
-  "singleflight.Group#doContext": ["key", nothing],
-};
 
 /** The arguments after which a context or a signal is refused. */
 const refusing: [string, unknown[]][] = [
@@ -212,20 +160,18 @@ it("the tables have every function and method", () => {
     return names;
   });
   const listed = new Set(
-    [...Object.entries(cancellableCalls), ...refusing, ...warning, ...takingOptions].map(
-      ([name]) => name,
-    ),
+    [...blockingOperations, ...refusing, ...warning, ...takingOptions].map(([name]) => name),
   );
   const others = new Set(Object.values(exempt).join(" ").split(/\s+/));
   const isMissing = (name: string) => !listed.has(name) && !others.has(name.replace(/.*#/, ""));
   expect([...exported.keys(), ...methods].filter(isMissing)).toEqual([]);
 });
 
-it.each(Object.entries(cancellableCalls))(
+it.each(blockingOperations)(
   "%s honours a context or a signal as its last argument",
-  async (name, args) => {
+  async (_name, wait) => {
     for (const cancel of [ended, ended.signal, { ...ended }])
-      await expect(call(name, [...args, cancel])).rejects.toBe(kit.Canceled);
+      await expect(wait(cancel, new Setup("ready"))).rejects.toBe(kit.Canceled);
     expect(warnings).toEqual([]);
   },
 );
