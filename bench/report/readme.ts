@@ -1,13 +1,27 @@
 /** The tables of the README. */
 
+import { fullRafts } from "../../src/tools/benchmark/raft/full-rafts.ts";
+import { raftSweep } from "../../src/tools/benchmark/raft/sweep.ts";
+import { rowIn } from "../../src/tools/benchmark/report/comparisons.ts";
+import { Findings } from "../../src/tools/benchmark/report/findings.ts";
+import { renderTable } from "../../src/tools/benchmark/report/table.ts";
+import { tablesOf } from "../../src/tools/benchmark/report/tables.ts";
+import type { ResultSet } from "../../src/tools/benchmark/results.ts";
 import { type Line, pairTable, type Sections } from "./tables.ts";
 
-const FULL_RAFTS = ["csp-event-loop", "threads-event-loop"] as const;
+const TERMINAL_COLUMNS = 100;
 
-const RAFTS: readonly Line[] = [
-  ["Commits, 1 client", "raft/throughput-1-clients", ...FULL_RAFTS],
-  ["Commits, 256 clients", "raft/commit-throughput", ...FULL_RAFTS],
-];
+/** Prints the rows of a plain `npm run bench` as that command does. The reference run has them under the same names. */
+function benchOutput(results: ResultSet): string {
+  const suite = raftSweep(fullRafts());
+  const rows = suite.plan("brief", "main").flatMap(({ name, metric = name }) => {
+    const row = rowIn(results.suites, `${suite.name}/${name}`);
+    return row === undefined ? [] : { ...row, metric };
+  });
+  const findings = new Findings(results, { name: suite.name, title: suite.title, rows }, suite);
+  const tables = tablesOf(findings).map((table) => renderTable(table, TERMINAL_COLUMNS));
+  return ["```text", ...tables, "```"].join("\n");
+}
 
 const LIBRARIES: readonly Line[] = [
   ["Round trip, against ts-chan", "channels/ping-pong", "ours-async", "ts-chan-unsafe"],
@@ -29,7 +43,7 @@ const LIBRARIES: readonly Line[] = [
 ];
 
 export const README_SECTIONS: Sections = {
-  rafts: (results) =>
-    pairTable(results, ["Full Raft", "Goroutines", "Threads", "Speed ratio"], RAFTS),
-  figures: (results) => pairTable(results, ["Benchmark", "Ours", "Theirs"], LIBRARIES),
+  rafts: benchOutput,
+  figures: (results) =>
+    pairTable(results, ["Benchmark", "goroutine-kit", "The other library"], LIBRARIES, "library"),
 };

@@ -13,11 +13,12 @@ import {
   shortTitle,
 } from "../../src/tools/benchmark/report/words.ts";
 import type { ResultSet, RowResult } from "../../src/tools/benchmark/results.ts";
-import { barsChart } from "./charts/bars.ts";
+import { rankedBarsChart } from "./charts/bars.ts";
 import type { Chart } from "./charts/draw.ts";
 import { sweepChart } from "./charts/sweep.ts";
 import { electionCharts, medianTables } from "./figures/elections.ts";
 import { scaleTables } from "./figures/scale.ts";
+import { LEADS } from "./leads.ts";
 import { type Line, pairTable, type Sections } from "./tables.ts";
 
 const [GOROUTINES, THREADS] = ["csp-event-loop", "threads-event-loop"];
@@ -28,7 +29,7 @@ const DRAWN = ["channels/ping-pong", "channels/stream-128", "channels/select-2",
 function libraryCharts({ suites }: ResultSet): readonly Chart[] {
   return DRAWN.flatMap((id) => {
     const row = rowIn(suites, id);
-    return (row && barsChart(id.replace("/", "-"), capitalized(row.title), row)) ?? [];
+    return (row && rankedBarsChart(id.replace("/", "-"), capitalized(row.title), row)) ?? [];
   });
 }
 
@@ -76,21 +77,24 @@ function between(suite: string, one: string, other: string, wanted: RegExp = /./
       );
 }
 
-/** A line for each comparison of a suite's first program, which is ours. */
-function againstEach(suite: string): Lines {
-  return (results) =>
-    rowsOf(results, suite).flatMap(({ name, title, subjects: [ours, ...others] }) =>
-      others
-        .filter(({ summary }) => summary)
-        .map(
-          (other): Line => [
-            `${title}, against ${shortTitle(other)}`,
-            `${suite}/${name}`,
-            ours?.name ?? "",
-            other.name,
-          ],
-        ),
-    );
+/** A table for each program with which a suite compares its first one, which is ours. */
+function againstEach(suite: string, heading = "goroutine-kit"): Sections[string] {
+  return (results) => {
+    const byRival = new Map<string, readonly Line[]>();
+    for (const {
+      name,
+      title,
+      subjects: [ours, ...others],
+    } of rowsOf(results, suite)) {
+      for (const other of others.filter(({ summary }) => summary)) {
+        const line: Line = [title, `${suite}/${name}`, ours?.name ?? "", other.name];
+        byRival.set(shortTitle(other), [...(byRival.get(shortTitle(other)) ?? []), line]);
+      }
+    }
+    return [...byRival]
+      .map(([rival, lines]) => libraryTable(heading, rival, () => lines)(results))
+      .join("\n\n");
+  };
 }
 
 /** A line for each of these rows and pairs, by their labels. */
@@ -111,6 +115,11 @@ function table(one: string, other: string, ...parts: readonly Lines[]): Sections
       ["Benchmark", one, other, "Ratio", "Floor"],
       parts.flatMap((lines) => lines(results)),
     );
+}
+
+function libraryTable(ours: string, library: string, lines: Lines): Sections[string] {
+  return (results) =>
+    pairTable(results, ["Benchmark", ours, library, "Ratio"], lines(results), "library");
 }
 
 function titled(tables: readonly Table[]): string {
@@ -176,6 +185,7 @@ const underLoad: Lines = (results) =>
   ]);
 
 export const RESULTS_SECTIONS: Sections = {
+  ...LEADS,
   origin: (results) =>
     [originOf(results), ...results.notices, renderMissing(results)].filter(Boolean).join("\n\n"),
   clients: table("Goroutines", "Threads", between("raft", GOROUTINES, THREADS, BY_CLIENTS)),
@@ -188,8 +198,12 @@ export const RESULTS_SECTIONS: Sections = {
   ),
   deployed: table("Goroutines", "Threads", between("raft", "csp-tcp", "threads-tcp")),
   load: table("Goroutines", "Threads", underLoad),
-  etcd: table("Ours", "etcd", between("raft", GOROUTINES, "etcd-raft", /(?<!nodes|unbatched)$/)),
-  store: table("Ours", "etcd", between("raft", "csp-processes", "etcd-server")),
+  etcd: libraryTable(
+    "Goroutines",
+    "etcd's raft",
+    between("raft", GOROUTINES, "etcd-raft", /(?<!nodes|unbatched)$/),
+  ),
+  store: libraryTable("Our store", "etcd", between("raft", "csp-processes", "etcd-server")),
   elections: (results) => titled(medianTables(rowsOf(results, "elections"))),
   styles: table(
     "Channels",
@@ -215,15 +229,22 @@ export const RESULTS_SECTIONS: Sections = {
       { channels: ["go", "python-queue"], lock: ["go-mutex", "python"] },
     ),
   ),
-  runtimes: table(
-    "First",
-    "Second",
-    grid(SMALL, {
-      "the rules alone, in Go and in Python": ["go-rules", "python-rules"],
-      "Go with a lock, on OS threads and on goroutines": ["go-os-threads", "go-mutex"],
-      "Python with a queue, on asyncio and on OS threads": ["python-asyncio", "python-queue"],
-    }),
-  ),
+  runtimes: (results) =>
+    [
+      table("Go", "Python", grid(SMALL, { "the rules alone": ["go-rules", "python-rules"] })),
+      table(
+        "OS threads",
+        "Goroutines",
+        grid(SMALL, { "Go with a lock": ["go-os-threads", "go-mutex"] }),
+      ),
+      table(
+        "asyncio",
+        "OS threads",
+        grid(SMALL, { "Python with a queue": ["python-asyncio", "python-queue"] }),
+      ),
+    ]
+      .map((write) => write(results))
+      .join("\n\n"),
   cores: table(
     "Two cores",
     "One core",
@@ -238,19 +259,23 @@ export const RESULTS_SECTIONS: Sections = {
     ),
   ),
   scale: (results) => titled(scaleTables(rowsOf(results, "scale")).filter(({ note }) => note)),
-  "async goroutines": table("Async functions", "Go", between("channels", "ours-async", "go-1")),
-  generators: table("Generators", "Go", between("channels", "ours-generator", "go-1")),
+  "async goroutines": libraryTable(
+    "Async functions",
+    "Go",
+    between("channels", "ours-async", "go-1"),
+  ),
+  generators: libraryTable("Generators", "Go", between("channels", "ours-generator", "go-1")),
   "channel libraries": (results) =>
     libraryCharts(results)
       .map((chart) => `**${chart.title}**\n\n${imageOf(chart)}`)
       .join("\n\n"),
   "load chart": (results) => loadChart(results).map(imageOf).join(),
   "downtime chart": (results) => downtimeChart(results).map(imageOf).join(),
-  parallel: table("Ours", "Theirs", againstEach("parallel")),
-  threading: table("Our threads", "The other", againstEach("threading")),
-  everyday: table("Ours", "Theirs", againstEach("everyday")),
+  parallel: againstEach("parallel"),
+  threading: againstEach("threading", "our threads"),
+  everyday: againstEach("everyday"),
   operations: operationsTable,
-  weight: table("Ours", "Theirs", againstEach("weight")),
+  weight: againstEach("weight"),
 };
 
 function originOf({ machine, versions, commit, startedAt, lastedMs, runs = 1 }: ResultSet): string {

@@ -18,7 +18,7 @@ import {
   withClock,
 } from "../../src/tools/benchmark/report/words.ts";
 import type { Comparison, ResultSet, RowResult } from "../../src/tools/benchmark/results.ts";
-import { isTie } from "./figures/tie.ts";
+import { isClose, isTie } from "./figures/tie.ts";
 
 /** The generated parts of a page, by the names in their markers. */
 export type Sections = Readonly<Record<string, (results: ResultSet) => string>>;
@@ -41,6 +41,9 @@ export function withSections(page: string, sections: Sections, results: ResultSe
 /** A line of a table: its label, its `suite/row`, and its two programs. */
 export type Line = readonly [label: string, row: string, one: string, other: string];
 
+/** The second program of a comparison: one that we wrote, or another library, which takes a wider margin to beat. */
+export type Rival = "own" | "library";
+
 function winnerOf(row: RowResult, comparison: Comparison | undefined): string | undefined {
   if (comparison?.ratio === undefined || isTie(shownRatio(row, comparison.ratio).mean))
     return undefined;
@@ -53,23 +56,31 @@ export function pairTable(
   { suites }: ResultSet,
   head: readonly string[],
   lines: readonly Line[],
+  rival: Rival = "own",
 ): string {
   const rows = lines.map(([label, id, one, other]) => {
     const row = rowIn(suites, id);
     if (row === undefined) return [label, "not measured"];
     const comparison = comparisonBetween(row, one, other);
     const programs = programsOf(row, { one, other });
+    const isNarrow =
+      rival === "library" &&
+      comparison?.ratio !== undefined &&
+      comparison.verdict !== "noisy" &&
+      isClose(shownRatio(row, comparison.ratio).mean);
     const figures = programs.map((program) => {
       // A figure stays on one line with its unit.
       const text = figureOf(row, program).replace(" ", "\u00a0") || "not measured";
-      return program && program.name === winnerOf(row, comparison) ? `**${text}**` : text;
+      return !isNarrow && program && program.name === winnerOf(row, comparison)
+        ? `**${text}**`
+        : text;
     });
     const status = programs.map((program) => program && caveatOf(program)?.status).find(Boolean);
     const floor = floorOf(programs);
     return [
       withClock(capitalized(label), row).replace(/^P99/, "p99"),
       ...figures,
-      status ?? ratioCell(row, comparison),
+      status ?? `${isNarrow ? "close, " : ""}${ratioCell(row, comparison)}`,
       floor > 0 ? amount(floor, row.unit) : "",
     ];
   });
@@ -81,6 +92,7 @@ function ratioCell(row: RowResult, comparison: Comparison | undefined): string {
   const shown = shownRatio(row, comparison.ratio);
   if (comparison.verdict === "noisy")
     return `${verdictText(row, comparison)} ${ratioText(shown, true)}`.trimEnd();
+  if (!isSpeed(row.unit) && isTie(shown.mean)) return "about the same size";
   const text = times(shown.low) === times(shown.high) ? times(shown.mean) : ratioText(shown, false);
   // A comparison states any difference in work after its interval.
   const work = /\)(, with [^,]* messages [^,]*)/.exec(comparison.words)?.[1] ?? "";

@@ -4,6 +4,8 @@ import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { REFERENCE } from "../../bench/presets.ts";
+import { rankedBarsChart } from "../../bench/report/charts/bars.ts";
+import { lead } from "../../bench/report/leads.ts";
 import { objectionsTo } from "../../bench/report/pool.ts";
 import { README_SECTIONS } from "../../bench/report/readme.ts";
 import { readReferenceRun } from "../../bench/report/reference-run.ts";
@@ -24,6 +26,16 @@ it.each([
 ])("%s shows the reference run, and lacks no figure", (path, sections) => {
   expect(read(path)).toBe(withSections(read(path), sections, reference));
   expect(read(path)).not.toMatch(/not measured|NaN|undefined|reference -->\s*<!-- end/);
+});
+
+it("the README quotes the two programs of an example", () => {
+  const quoted = [...read("README.md").matchAll(/^```ts fragment\n(.*?)^```/gms)];
+  const compact = (code = "") => code.replace(/\s/g, "");
+  expect(quoted).toHaveLength(2);
+  for (const [i, ending] of ["ts", "threads.ts"].entries())
+    expect(compact(read(`examples/02-operation-done/operation-done.${ending}`))).toContain(
+      compact(quoted[i]?.[1]),
+    );
 });
 
 it("a published ratio can be recomputed from the figures beside it", () => {
@@ -106,6 +118,40 @@ describe("a page of results", () => {
     ]);
   });
 
+  it("calls a margin of under 20% close, but only against another library", async () => {
+    const found = {
+      "a/a": against([100], 119),
+      "a/b": against([100], 81),
+      "a/c": against([100], 120),
+      "a/d": against([300], 100),
+    };
+    const results = await resultsOf(found);
+    const lines = Object.keys(found).map(
+      (id) => [`in ${id.at(-1)}`, id, "ours-generator", "go-1"] as const,
+    );
+    expect(lead("It is", "library", lines)(results)).toBe(
+      "**It is close in a and in b, 20% faster in c, and 3 times as slow in d.**",
+    );
+    expect(lead("It is", "own", lines.slice(0, 2))(results)).toBe(
+      "**It is 19% faster in a, and 19% slower in b.**",
+    );
+    const rows = pairTable(results, ["", "", "", ""], lines, "library").split("\n").slice(2);
+    expect(rows.map((row) => row.match(/close|\*\*\d/g)?.join())).toEqual([
+      "close",
+      "close",
+      "**1",
+      "**1",
+    ]);
+  });
+
+  it("sorts its bars, and breaks off one that would dwarf the others", async () => {
+    const { suites } = await resultsOf({ "a/a": { slow: [900], fast: [1], middle: [2] } });
+    const row = rowIn(suites, "a/a");
+    const chart = row && rankedBarsChart("a", "A", row);
+    expect(chart?.description).toBe("A: fast 1 ns, middle 2 ns, slow 900 ns.");
+    expect(chart?.svg.match(/stroke-dasharray/g)).toHaveLength(1);
+  });
+
   it("keeps its text and replaces its figures", () => {
     const page = (text: string) =>
       `# Text\n<!-- a: written by npm run reference -->\n\n${text}\n\n<!-- end of a -->\nMore\n`;
@@ -145,24 +191,19 @@ const ANY = Number.POSITIVE_INFINITY;
 
 // biome-ignore format: one conclusion on each line
 const CONCLUSIONS: readonly (readonly [quote: string, values: number[], min: number, max: number])[] = [
-  ["On this machine, the threads are faster with few clients", over(CSP, THREADS, "raft/throughput-1-clients", `${FULL}-few`), 0, 0.97],
   ["the gap narrows as more commands share a batch", over(CSP, THREADS, FULL), 0.92, 1.08],
   ["costs both Rafts most of their throughput", [CSP, THREADS].flatMap((name) => [`${FULL}-unbatched`, `${FULL}-disk`, "raft/throughput-256-clients-delayed"].map((id) => value(id, name) / value(FULL, name))), 0, 0.5],
   ["well under a millisecond", [CSP, THREADS].flatMap((name) => [10_000, 50_000, 200_000].map((rate) => value(`load/commit-latency@rate=${rate}`, name))), 0, 0.5],
-  ["etcd's raft is faster at every load, though within the same class", over(CSP, "etcd-raft", FULL, `${FULL}-few`, "raft/throughput-1-clients", "raft/throughput-4096-clients", `${FULL}-tuned-gc`), 0.75, 0.97],
-  ["our threads are ahead of both", over(THREADS, "etcd-raft", "raft/throughput-1-clients"), 1.03, ANY],
+  ["in the same class as etcd's", over(CSP, "etcd-raft", FULL, `${FULL}-few`, "raft/throughput-1-clients", "raft/throughput-4096-clients", `${FULL}-tuned-gc`), 0.75, 0.97],
+  ["within about a tenth of each other", over(CSP, THREADS, ...["7-nodes", "15-nodes", "51-nodes", "256-clients-delayed"].map((name) => `raft/throughput-${name}`), ...["128-bytes", "disk", "tuned-gc"].map((name) => `${FULL}-${name}`)), 0.88, 1.12],
   ["both Rafts slow down", [CSP, THREADS].map((name) => value("raft/throughput-4096-clients", name) / value(FULL, name)), 0, 0.97],
   ["Batching, a disk or a network nearly closes that gap", over(CSP, THREADS, FULL, `${FULL}-disk`, "raft/throughput-1-clients-delayed"), 0.95, 1.05],
   ["Go runs the same Raft several times as fast as Python", [...over("go", "python-queue", SMALL), ...over("go-mutex", "python", SMALL)], 3, 12],
-  ["by a wide margin when each command is allocated", over(CSP, "etcd-raft", `${FULL}-128-bytes-plain`), 0, 0.8],
-  ["etcd is faster with one client", over("csp-processes", "etcd-server", `${FULL}-processes-1`), 0, 0.97],
   ["about ten times as much memory", over(CSP, "etcd-raft", "raft/peak-memory"), 8, 12],
-  ["Ours is faster with many clients", over("csp-processes", "etcd-server", `${FULL}-processes-16`, `${FULL}-processes-256`), 1.03, ANY],
   ["our downtime is close to the published one", [downtime("150-175", 141), downtime("150-200", 147), downtime("150-300", 171)], 0.95, 1.05],
   ["vary by only 5 ms or less", [downtime("150-151", 1_199), downtime("150-155", 287)], 2, ANY],
-  ["faster than channels in every language", [...over("go", "go-mutex", SMALL), ...over("csp", "threads", SMALL), ...over("python-queue", "python", SMALL)], 0, 0.97],
+  ["A lock is faster than channels", [...over("go", "go-mutex", SMALL), ...over("csp", "threads", SMALL), ...over("python-queue", "python", SMALL)], 0, 0.97],
   ["most of that lead disappears", over("go-mutex", "python", `${SMALL}-delay-1ms`, `${SMALL}-delay-5ms`), 0.9, 2],
-  ["pass values about as fast as Go's", over("ours-async", "go-1", "channels/ping-pong", "channels/select-2", "channels/for-select-2", "channels/for-select-15"), 0.75, 1.25],
   ["fall far behind only on a buffered stream", over("ours-async", "go-1", "channels/stream-128"), 2, ANY],
   ["mostly disappears when it can reuse them", over("go-1", "ours-async", "channels/spawn-100"), 0, 1.5],
   ["at low rates the threads answer sooner", over(CSP, THREADS, ...[10_000, 50_000].map((rate) => `load/commit-latency@rate=${rate}`)), 1.03, ANY],
@@ -172,10 +213,8 @@ const CONCLUSIONS: readonly (readonly [quote: string, values: number[], min: num
   ["far more slowly than Go", over("ours-async", "go-free", "parallel/stream-128-object"), 3, ANY],
   ["about as fast as our goroutines", over("ours-thread", "ours-async", "threading/queue"), 0.85, 1.15],
   ["start much faster than Python's", over("ours-thread", "python", "threading/start"), 0, 0.33],
-  ["p-map and p-retry beat us", [...over("ours", "p-map", "everyday/map-small", "everyday/map-source"), ...over("ours", "p-retry", "everyday/retry")], 1.03, ANY],
+  ["Libraries that do one job are usually faster", [...over("ours", "p-map", "everyday/map-small", "everyday/map-source"), ...over("ours", "p-retry", "everyday/retry")], 1.03, ANY],
   ["piscina in most tests", [...over("ours-worker", "piscina-worker", ...Object.keys(ECHOES).map((name) => `everyday/${name}`)), ...over("ours-sparse", "piscina-sparse", "everyday/sparse-calls-warm")], 1.03, ANY],
-  ["somewhat faster than p-limit", over("ours", "p-limit", "everyday/limit"), 0.67, 0.97],
-  ["close to p-queue", over("ours", "p-queue", "everyday/priorities"), 0.75, 1.25],
   ["our generators beat Effection", over("ours", "effection", "everyday/ping-pong"), 0, 0.8],
   ["Our bundles are the largest", [...over("goroutine-kit", "ts-chan", "weight/bundle-select"), ...over("goroutine-kit", "effection", "weight/bundle-generators"), ...over("goroutine-kit", "p-limit", "weight/bundle-limit")], 1, ANY],
 ];

@@ -2,18 +2,33 @@
 
 import * as Plot from "@observablehq/plot";
 import { figureOf, isSpeed, withClock } from "../../../src/tools/benchmark/report/words.ts";
-import type { RowResult } from "../../../src/tools/benchmark/results.ts";
+import type { ProgramResult, RowResult } from "../../../src/tools/benchmark/results.ts";
 import { type Chart, drawTwice } from "./draw.ts";
 import { colour } from "./palette.ts";
 import { colourOf } from "./programs.ts";
 import { rowChart } from "./rows.ts";
 
-/** Undefined if fewer than two programs have a figure. */
+/** In a ranking, a bar is cut off at this multiple of the median, since it would reduce the others to slivers. */
+const MAX_OF_MEDIAN = 6;
+
+/** Draws the programs from the best to the worst. */
+export function rankedBarsChart(name: string, title: string, row: RowResult): Chart | undefined {
+  const meanOf = (program: ProgramResult | undefined): number => program?.summary?.mean ?? 0;
+  const programs = row.subjects
+    .filter(({ summary }) => summary)
+    .sort((a, b) => meanOf(a) - meanOf(b));
+  const longest = MAX_OF_MEDIAN * meanOf(programs[programs.length >> 1]);
+  if (row.better === "higher") programs.reverse();
+  return barsChart(name, title, { ...row, subjects: programs }, colourOf, longest);
+}
+
+/** Undefined if fewer than two programs have a figure. A bar beyond `longest` is cut off, and drawn with a break. */
 export function barsChart(
   name: string,
   title: string,
   row: RowResult,
   colourFor: typeof colourOf = colourOf,
+  longest: number = Number.POSITIVE_INFINITY,
 ): Chart | undefined {
   const { subjects: programs, unit, better } = row;
   const bars = programs.flatMap((program) => {
@@ -21,7 +36,8 @@ export function barsChart(
     if (mean === undefined) return [];
     return {
       label: program.title,
-      mean,
+      mean: Math.min(mean, longest),
+      isCut: mean > longest,
       value: `${figureOf(row, program)}${program.isUneven ? ", uneven" : ""}`,
       colour: colourFor(program),
     };
@@ -32,6 +48,18 @@ export function barsChart(
   const marks = [
     Plot.ruleY(bars, { y: "label", stroke: colour("line") }),
     Plot.ruleY(bars, { y: "label", x1: 0, x2: "mean", stroke: "colour", strokeWidth: 14 }),
+    ...bars
+      .filter(({ isCut }) => isCut)
+      .map((bar) =>
+        Plot.ruleY([bar], {
+          y: "label",
+          x1: 0.85 * longest,
+          x2: longest,
+          stroke: colour("paper"),
+          strokeWidth: 16,
+          strokeDasharray: "3 3",
+        }),
+      ),
     Plot.ruleX([0], { stroke: colour("faint") }),
   ];
   const drawn = drawTwice(description, (width) =>

@@ -5,3 +5,8 @@ export const TIE = 0.03;
 export function isTie(ratio: number): boolean {
   return Math.abs(Math.round(100 * ratio) - 100) <= Math.round(100 * TIE);
 }
+
+/** Against another library, a margin of under 20% is only "close", since another machine or version can reverse it. */
+export function isClose(ratio: number): boolean {
+  return Math.abs(Math.round(100 * ratio) - 100) < 20;
+}

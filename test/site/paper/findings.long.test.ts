@@ -2,6 +2,7 @@
 // If new data fails a line, rewrite the sentence in site/paper/paper.md and its condition together.
 
 import { expect, it } from "vitest";
+import { medianLimit } from "../../../bench/report/figures/scale.ts";
 import { TIE } from "../../../bench/report/figures/tie.ts";
 import { readReferenceRun } from "../../../bench/report/reference-run.ts";
 import { gatherPageData } from "../../../site/page-data.ts";
@@ -26,6 +27,8 @@ const times = (row: string, pair: Pair) => facts.times(row, ...pair);
 const each = (row: string, pairs: readonly Pair[]) => pairs.map((pair) => times(row, pair));
 const extra = (row: string, pair: Pair) => facts.extraNs(row, ...pair);
 const gap = (row: string) => Math.abs(1 - times(row, TS));
+const messages = (program: string) =>
+  medianLimit(facts.program("clusters", program))?.messages ?? Number.NaN;
 const matches = (file: string, pattern: RegExp) =>
   pageData.source(file).match(pattern)?.length ?? 0;
 const largestShare = (side: "go" | "threads", all: string) =>
@@ -41,7 +44,7 @@ const FINDINGS: readonly (readonly [quote: string, values: number | number[], mi
   ["much of Go's lead is gone", times("small", ["go-os-threads", "go-mutex"]), 0, 0.5],
   ["Python recovers only a small part of the gap", (times("small", ["python-asyncio", "python-queue"]) - 1) / (times("small", ["go", "python-queue"]) - 1), -0.1, 0.15],
   ["Within a language, the lock is a little faster", each("small", STYLES), 0.75, LESS],
-  ["Channels add one to three microseconds to each commit", STYLES.map((pair) => extra("small", pair)), 700, 3_300],
+  ["Channels add a few microseconds to each commit", STYLES.map((pair) => extra("small", pair)), 700, 3_300],
   ["the effect was largest in Go", each("small-latency", STYLES.slice(1)).map((other) => times("small-latency", GO) / other), MORE, ANY],
   ["In all three languages it waited longer with channels", each("small-latency", STYLES), MORE, ANY],
   ["only in Go is the difference large", each("small-latency", STYLES.slice(1)), 1, 1.2],
@@ -52,7 +55,7 @@ const FINDINGS: readonly (readonly [quote: string, values: number | number[], mi
   ["look at the runtime and at batching before", TS.map((name) => facts.gain("full-256", "unbatched", name)), 3, ANY],
   ["the two also stay close [under other conditions]", [times("disk", TS), times("full-1ms", TS), times("51-nodes", TS), times("workers", ["csp-worker-threads", "threads-worker-threads"])], 0.85, 1.15],
   ["in the same class as etcd's", [times("full-256", ETCD), times("tuned-gc", ETCD)], 0.6, 1.6],
-  ["etcd's is ahead under load, but not by much", [times("full-16", ETCD), times("full-256", ETCD)], 0.8, LESS],
+  ["the results are close under load", [times("full-16", ETCD), times("full-256", ETCD)], 0.8, LESS],
   ["Its lead grows when clients allocate", times("allocating", ETCD) / times("full-256", ETCD), 0, 0.8],
   ["it needs far less memory", times("memory", ETCD), 3, ANY],
   ["all six programs come close to that limit", STYLES.flat().map((name) => value("small-5ms", name)), 1_200, 1_600],
@@ -64,7 +67,8 @@ const FINDINGS: readonly (readonly [quote: string, values: number | number[], mi
   ["Go holds several times as many small clusters", each("clusters", LANGUAGES), 3, 12],
   ["the languages come out in the same order", each("clusters", [["go", "csp"], ["csp", "python-queue"], ["go-mutex", "threads"], ["threads", "python"]]), MORE, ANY],
   ["with channels it vanishes", times("nodes", ["go", "python-queue"]), 0.84, 1.19],
-  ["our largest effect of style", times("nodes", ["python-queue", "python"]) / Math.max(...each("small-latency", STYLES), ...each("clusters", STYLES), ...each("nodes", [GO, TS])), MORE, ANY],
+  ["the channel versions hold more clusters", each("clusters", [GO, TS]), MORE, ANY],
+  ["they send fewer messages per node", [GO, TS].map(([one, other]) => messages(one) / messages(other)), 0, 0.9],
   ["in Go and Python the lock versions tip first", each("nodes", [GO, ["python-queue", "python"]]), 1.2, ANY],
   ["in TypeScript there is no gap", times("nodes", TS), 0.84, 1.19],
   ["Go's lead shrinks", LANGUAGES.map((pair) => times("nodes", pair) / times("clusters", pair)), 0, 0.75],

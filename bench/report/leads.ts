@@ -1,0 +1,81 @@
+/** The sentences that open the sections of docs/results.md. They are computed from the run, like the tables below them. */
+
+import { comparisonBetween, rowIn } from "../../src/tools/benchmark/report/comparisons.ts";
+import type { Comparison } from "../../src/tools/benchmark/results.ts";
+import { isClose, isTie } from "./figures/tie.ts";
+import type { Line, Rival, Sections } from "./tables.ts";
+
+const LIST = new Intl.ListFormat("en-GB");
+
+function speedInWords(comparison: Comparison | undefined, rival: Rival): string {
+  if (comparison?.ratio === undefined) return "not measured";
+  if (comparison.verdict === "noisy") return "not clearly faster or slower";
+  const { mean } = comparison.ratio;
+  if (rival === "library" && isClose(mean)) return "close";
+  if (comparison.verdict === "same" || isTie(mean)) return "about as fast";
+  const factor = Number(Math.max(mean, 1 / mean).toPrecision(2));
+  if (factor >= 2)
+    return `${factor === 2 ? "twice" : `${factor} times`} as ${mean > 1 ? "fast" : "slow"}`;
+  return `${Math.abs(Math.round(100 * mean) - 100)}% ${mean > 1 ? "faster" : "slower"}`;
+}
+
+/** Continues `opening` with the speed in each line, whose label is a phrase such as "with one client". */
+export function lead(opening: string, rival: Rival, lines: readonly Line[]): Sections[string] {
+  return ({ suites }) => {
+    const phrases = new Map<string, readonly string[]>();
+    for (const [phrase, id, one, other] of lines) {
+      const row = rowIn(suites, id);
+      const speed = speedInWords(row && comparisonBetween(row, one, other), rival);
+      phrases.set(speed, [...(phrases.get(speed) ?? []), phrase]);
+    }
+    const clauses = [...phrases].map(([speed, own]) => `${speed} ${LIST.format(own)}`);
+    const last = clauses.pop();
+    return `**${opening} ${clauses.length > 0 ? `${clauses.join(", ")}, and ` : ""}${last}.**`;
+  };
+}
+
+const FULL = "raft/commit-throughput";
+const SMALL = "small-raft/commit-throughput";
+const RAFTS = ["csp-event-loop", "threads-event-loop"] as const;
+const ETCD = ["csp-event-loop", "etcd-raft"] as const;
+const STORES = ["csp-processes", "etcd-server"] as const;
+const CHANNELS = ["ours-async", "go-1"] as const;
+
+export const LEADS: Sections = {
+  "clients lead": lead("The goroutines are", "own", [
+    ["with one client", "raft/throughput-1-clients", ...RAFTS],
+    ["with 256", FULL, ...RAFTS],
+    ["with 4,096", "raft/throughput-4096-clients", ...RAFTS],
+  ]),
+  "deployed lead": lead("Compared with the threads, the goroutines are", "own", [
+    ["in a real cluster", `${FULL}-deployed`, "csp-tcp", "threads-tcp"],
+  ]),
+  "etcd lead": lead("Compared with etcd's Raft library, our goroutines are", "library", [
+    ["with one client", "raft/throughput-1-clients", ...ETCD],
+    ["with 256", FULL, ...ETCD],
+    ["when each command is allocated separately", `${FULL}-128-bytes-plain`, ...ETCD],
+  ]),
+  "store lead": lead("Compared with etcd's server, our store is", "library", [
+    ["with one client", `${FULL}-processes-1`, ...STORES],
+    ["with 256", `${FULL}-processes-256`, ...STORES],
+  ]),
+  "styles lead": lead("In throughput, channels are", "own", [
+    ["in Go", SMALL, "go", "go-mutex"],
+    ["in TypeScript", SMALL, "csp", "threads"],
+    ["in Python", SMALL, "python-queue", "python"],
+  ]),
+  "languages lead": lead("In the lock style, Go is", "own", [
+    ["when messages arrive at once", SMALL, "go-mutex", "python"],
+    ["when they take 5 ms", `${SMALL}-delay-5ms`, "go-mutex", "python"],
+  ]),
+  "channels lead": lead("Compared with Go on one core, async functions are", "library", [
+    ["in ping-pong", "channels/ping-pong", ...CHANNELS],
+    ["in a for-select loop", "channels/for-select-2", ...CHANNELS],
+    ["in a buffered stream", "channels/stream-128", ...CHANNELS],
+  ]),
+  "everyday lead": lead("Compared with libraries that do one job, ours is", "library", [
+    ["at mapping a stream (p-map)", "everyday/map-source", "ours", "p-map"],
+    ["at limiting concurrency (p-limit)", "everyday/limit", "ours", "p-limit"],
+    ["with priorities (p-queue)", "everyday/priorities", "ours", "p-queue"],
+  ]),
+};
