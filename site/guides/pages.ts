@@ -18,6 +18,7 @@ const GROUPS: Readonly<Record<string, readonly string[]>> = {
     "go-to-typescript",
     "python-to-typescript",
     "common-mistakes",
+    "eslint",
   ],
   "In your programs": [
     "cancellation",
