@@ -5,14 +5,14 @@ import { pathToFileURL } from "node:url";
 import { type Chart, standalone } from "../bench/report/charts/draw.ts";
 import { chartsOf, type Document } from "../bench/report/document/document.ts";
 import { toMarkdown } from "../bench/report/document/markdown.ts";
-import { wholeStyle } from "../bench/report/style.ts";
 import { readExamples } from "../src/tools/cli/examples/catalogue.ts";
 import { stepsOf } from "../src/tools/cli/examples/steps.ts";
 import { ROOT } from "../src/tools/root.ts";
-import { clustersScript, siteSheets } from "./build/assets.ts";
+import { clustersScript } from "./build/assets.ts";
 import type { Files } from "./build/output-folder.ts";
 import { examplePage } from "./examples/page.ts";
 import { layout } from "./layout/layout.ts";
+import { inlinedStyle } from "./layout/sheets.ts";
 import type { PageData } from "./page-data.ts";
 import { standalonePaper } from "./paper/page.ts";
 import { paperWithOwnRun } from "./paper/paper.ts";
@@ -21,12 +21,11 @@ import { paperWithOwnRun } from "./paper/paper.ts";
 export async function reportFiles(folder: string, pageData: PageData): Promise<Files> {
   const paper = paperWithOwnRun(pageData);
   const script = await clustersScript(ROOT, pageData.source);
-  const style = await wholeStyle(siteSheets(ROOT));
-  const html = standalonePaper(paper, style, script);
+  const html = standalonePaper(paper, await inlinedStyle("paper"), script);
   return new Map([
     ...markdownFiles(folder, paper),
     ["paper.html", html],
-    ...linkedExamples(html, style, pageData),
+    ...linkedExamples(html, await inlinedStyle("example"), pageData),
   ]);
 }
 

@@ -44,6 +44,7 @@ export function site(args: readonly string[], output: Output): Promise<number> {
 async function build(request: Values<typeof options>, output: Output): Promise<number> {
   const port = wholeNumber("--port", request.port ?? "0", 0, 65_535);
   const folder = openFolder(request.out ?? "site/dist");
+  if (request.serve) output.out("Building the site before serving it...\n");
   const begun = performance.now();
   const built = await mkdtemp(join(tmpdir(), "goroutine-kit-site-"));
   try {

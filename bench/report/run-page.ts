@@ -43,7 +43,7 @@ import {
 } from "./document/document.ts";
 import { toHtml } from "./document/html.ts";
 import { framed, inlinedAssets } from "./document/page.ts";
-import { wholeStyle } from "./style.ts";
+import { reportSheet, wholeStyle } from "./style.ts";
 
 /** Writes the page and its charts into a new folder named after the run's file, and returns the path of the page. */
 export async function writeRunPage(report: readonly Findings[], runFile: string): Promise<string> {
@@ -54,7 +54,9 @@ export async function writeRunPage(report: readonly Findings[], runFile: string)
   for (const { name, svg, footnote } of chartsOf(document))
     writeFileSync(join(folder, `${name}.svg`), standalone({ svg }, footnote));
   const { title } = document;
-  const assets = inlinedAssets(await wholeStyle());
+  const assets = inlinedAssets(
+    await wholeStyle((["paper", "run", "tables"] as const).map(reportSheet)),
+  );
   const page = join(folder, "index.html");
   const body = toHtml(document);
   writeFileSync(page, framed({ title, description: title, assets, kind: "paper run", body }));

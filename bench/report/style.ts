@@ -1,6 +1,6 @@
 /** The style sheet and the fonts of a report. The site adds sheets of its own. */
 
-import { readdir, readFile } from "node:fs/promises";
+import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { PALETTE_CSS } from "./charts/palette.ts";
@@ -21,23 +21,24 @@ export async function fonts(): Promise<ReadonlyMap<string, Buffer>> {
   return new Map(await Promise.all(read));
 }
 
-/** Joins the report's sheets and those of `folders`, in the order of their names. It loads the fonts from its own folder. */
-export async function styleSheet(...folders: readonly string[]): Promise<string> {
-  const paths = new Map<string, string>();
-  for (const folder of [join(import.meta.dirname, "style"), ...folders]) {
-    for (const name of await readdir(folder)) paths.set(name, join(folder, name));
-  }
-  const names = [...paths.keys()].filter((name) => name.endsWith(".css")).sort();
-  const sheets = await Promise.all(
-    names.map((name) => readFile(paths.get(name) as string, "utf8")),
-  );
-  return [PALETTE_CSS, ...sheets].join("\n");
+/** Returns the path of one of the report's sheets. */
+export function reportSheet(name: "base" | "paper" | "run" | "tables"): string {
+  return join(import.meta.dirname, "style", `${name}.css`);
+}
+
+export async function joinSheets(paths: readonly string[]): Promise<string> {
+  return (await Promise.all(paths.map((path) => readFile(path, "utf8")))).join("\n");
+}
+
+/** Joins the colours, the base sheet and the sheets at `paths`. The result loads the fonts from its own folder. */
+export async function styleSheet(paths: readonly string[]): Promise<string> {
+  return `${PALETTE_CSS}\n${await joinSheets([reportSheet("base"), ...paths])}`;
 }
 
 /** The style sheet with the fonts inlined. They need no download, so the text waits for them. */
-export async function wholeStyle(...folders: readonly string[]): Promise<string> {
+export async function wholeStyle(paths: readonly string[]): Promise<string> {
   const contents = await fonts();
-  const style = (await styleSheet(...folders)).replaceAll(
+  const style = (await styleSheet(paths)).replaceAll(
     "font-display: optional",
     "font-display: block",
   );

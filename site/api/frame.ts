@@ -1,10 +1,10 @@
 /** A typedoc plugin that adds the site's header, footer and style to the API documentation. */
 
 import { type Application, JSX } from "typedoc";
-import { siteFooter, siteHeader, siteStyle } from "../layout/layout.ts";
+import { siteAssets, siteFooter, siteHeader } from "../layout/layout.ts";
 
 export function load({ renderer: { hooks } }: Application): void {
-  hooks.on("head.end", ({ page }) => raw(siteStyle(`api/${page.url}`)));
+  hooks.on("head.end", ({ page }) => raw(siteAssets(`api/${page.url}`, "api")));
   hooks.on("body.begin", ({ page }) => raw(siteHeader(`api/${page.url}`)));
   hooks.on("body.end", ({ page }) => raw(siteFooter(`api/${page.url}`)));
   hooks.on("content.begin", () => raw('<main id="main-content">'));

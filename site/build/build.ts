@@ -8,7 +8,7 @@ import { statSync } from "node:fs";
 import { copyFile, cp, mkdir, writeFile } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
 import { readReferenceRun } from "../../bench/report/reference-run.ts";
-import { fonts, styleSheet } from "../../bench/report/style.ts";
+import { fonts } from "../../bench/report/style.ts";
 import { readExamples } from "../../src/tools/cli/examples/catalogue.ts";
 import { stepsOf } from "../../src/tools/cli/examples/steps.ts";
 import { type Citation, citationsIn } from "../examples/citations.ts";
@@ -19,10 +19,12 @@ import { homePage } from "../front/page.ts";
 import { type Links, siteLinks } from "../guides/links.ts";
 import { guidePages } from "../guides/pages.ts";
 import { layout, type Page } from "../layout/layout.ts";
+import { styleFiles } from "../layout/sheets.ts";
 import { clustersPage } from "../live/page.ts";
 import { gatherPageData } from "../page-data.ts";
 import { paperPage } from "../paper/page.ts";
 import { PAPER_SOURCE, paperOf } from "../paper/paper.ts";
+import { withLessons } from "../playground/lessons.ts";
 import { playgroundPage } from "../playground/page.ts";
 import {
   firstProgram,
@@ -36,7 +38,7 @@ import { raftPages } from "../raft/pages.ts";
 import { INDEX_FILES, indexScript } from "../search/entry.ts";
 import { searchPage } from "../search/page.ts";
 import { entriesOf } from "../search/sections.ts";
-import { clustersScript, siteSheets } from "./assets.ts";
+import { clustersScript } from "./assets.ts";
 import { bundle } from "./bundle.ts";
 import { weightIn } from "./weight.ts";
 
@@ -44,6 +46,7 @@ import { weightIn } from "./weight.ts";
 const SCRIPTS = {
   "examples.js": "site/examples/copying.ts",
   "guides.js": "site/guides/script.ts",
+  "search-box.js": "site/search/box.ts",
   "search.js": "site/search/search.ts",
 };
 
@@ -77,7 +80,7 @@ export async function buildSite(root: string, folder: string): Promise<readonly 
   await mkdir(assets, { recursive: true });
   for (const [name, content] of await fonts()) await writeFile(join(assets, name), content);
   await copyFile(join(root, "site/style/icon.svg"), join(assets, "icon.svg"));
-  await writeFile(join(assets, "style.css"), await styleSheet(siteSheets(root)));
+  for (const [name, content] of await styleFiles()) await writeFile(join(assets, name), content);
   await writeFile(join(assets, "clusters.js"), await clustersScript(root, source));
   for (const [name, entry] of Object.entries(SCRIPTS))
     await writeFile(join(assets, name), await bundle(root, { entry }));
@@ -85,7 +88,7 @@ export async function buildSite(root: string, folder: string): Promise<readonly 
   const playground = await playgroundScript(root, [
     ...programs,
     firstProgram(source),
-    ...tutorialPrograms(source),
+    ...withLessons(tutorialPrograms(source), source, links),
     ...playableExamples(root),
   ]);
   await writeFile(join(assets, "playground.js"), playground);

@@ -21,7 +21,7 @@ export function homePage(source: (path: string) => string, weight: Weight): Page
     kind: "front",
     body: `<div class="hero">
 <h1>Go’s channels and <code>select</code>, in TypeScript.</h1>
-<p class="lead">Coordinate async functions with backpressure, timeouts and cancellation, in Node, Bun, Deno and browsers. Deadlock reports show where each goroutine is stuck, and race conditions replay from a seed.</p>
+<p class="lead">Coordinate async functions with backpressure, timeouts and cancellation, in Node, Bun, Deno and browsers. Deadlock reports show where each goroutine is stuck, and race conditions replay from a seed. <a href="guides/tutorial.html">Start the tutorial</a>.</p>
 </div>
 <section class="first" aria-label="A first program">
 <div class="tabs code">
@@ -51,7 +51,7 @@ ${way("api/index.html", "API", "Every export of the package, by import path.")}
 </nav>
 <h2>The same Raft node, in both styles</h2>
 <p class="remark">With goroutines, a node waits for everything in one <code>select</code>. With threads, each kind of event has a thread of its own, and a lock guards the state. <a href="clusters.html">Watch both run in your browser</a>.</p>
-<a class="picture" href="clusters.html"><img src="guides/clusters.png" width="1462" height="1035" loading="lazy" alt="Two live Raft clusters. One leader waits in a single select, the other in several threads."></a>
+<a class="picture" href="clusters.html"><img src="guides/clusters.png" width="1440" height="822" loading="lazy" alt="Two live Raft clusters. One leader waits in a single select, the other in several threads."></a>
 <div class="facts">
 <section>
 <h2>When not to use it</h2>

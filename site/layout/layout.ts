@@ -7,6 +7,7 @@
 import { framed, inline, inlinedAssets } from "../../bench/report/document/page.ts";
 import manifest from "../../package.json" with { type: "json" };
 import { escapeHtml } from "../../src/tools/benchmark/report/escape.ts";
+import type { PageKind } from "./sheets.ts";
 
 export { escapeHtml, inline };
 
@@ -26,19 +27,21 @@ export interface Page {
   readonly hasOutline?: boolean;
   /** The HTML of a second sidebar, with links to related pages. */
   readonly sidebar?: string;
-  /** Classes of `body`. */
-  readonly kind?: string;
+  readonly kind: PageKind;
 }
 
+export const TUTORIAL_PAGE = "guides/tutorial.html";
+
 const SECTIONS = [
+  { file: TUTORIAL_PAGE, title: "Tutorial" },
+  { file: "guides/index.html", title: "Guides" },
+  { file: "api/index.html", title: "API" },
   { file: "examples/index.html", title: "Examples" },
+  { file: "playground.html", title: "Playground" },
   { file: "paper.html", title: "Paper" },
   { file: "guides/benchmarks.html", title: "Benchmarks" },
   { file: "clusters.html", title: "Live Raft" },
   { file: "raft/index.html", title: "Raft source" },
-  { file: "playground.html", title: "Playground" },
-  { file: "guides/index.html", title: "Guides" },
-  { file: "api/index.html", title: "API" },
 ] as const;
 
 export const SEARCH_PAGE = "search.html";
@@ -52,7 +55,7 @@ const MAX_OUTLINE = 30;
 const FONTS = ["sans", "serif", "code"];
 
 export function layout(page: Page): string {
-  const { file, title, description, body, inlined, kind = "", sidebar = "" } = page;
+  const { file, title, description, body, inlined, kind, sidebar = "" } = page;
   const header = inlined === undefined ? siteHeader(file) : "";
   return framed({
     title,
@@ -84,13 +87,13 @@ function up(file: string): string {
   return "../".repeat(file.split("/").length - 1);
 }
 
-function linkedAssets({ file, scripts = [] }: Page): string {
+function linkedAssets({ file, kind, scripts = [] }: Page): string {
   const own = scripts.map((script) => `<script src="${up(file)}assets/${script}" defer></script>`);
-  return [siteStyle(file), ...own].join("\n");
+  return [siteAssets(file, kind), ...own].join("\n");
 }
 
-/** Links to the icon, the fonts and the style sheet, for the head of the page `file`. */
-export function siteStyle(file: string): string {
+/** Links to the icon, the fonts, the style sheets and the script of the search box, for the head of the page `file`. */
+export function siteAssets(file: string, kind: PageKind): string {
   const assets = `${up(file)}assets/`;
   return [
     `<link rel="icon" href="${assets}icon.svg">`,
@@ -99,6 +102,8 @@ export function siteStyle(file: string): string {
         `<link rel="preload" href="${assets}${font}.woff2" as="font" type="font/woff2" crossorigin>`,
     ),
     `<link rel="stylesheet" href="${assets}style.css">`,
+    `<link rel="stylesheet" href="${assets}${kind}.css">`,
+    `<script src="${assets}search-box.js" defer></script>`,
   ].join("\n");
 }
 
@@ -109,7 +114,7 @@ export function siteHeader(file: string): string {
     return `<a href="${up(file)}${target}"${isHere ? ' aria-current="page"' : ""}>${title}</a>`;
   });
   if (PUBLIC_ADDRESS !== undefined) links.push(`<a href="${PUBLIC_ADDRESS}">Source</a>`);
-  const search = `<form role="search" action="${up(file)}${SEARCH_PAGE}"><input type="search" name="q" aria-label="Search the site" placeholder="Search" autocapitalize="off"></form>`;
+  const search = `<form role="search" action="${up(file)}${SEARCH_PAGE}"><input type="search" name="q" aria-label="Search the site" placeholder="Search" autocomplete="off" autocapitalize="off"></form>`;
   return `<a class="skip" href="#main-content">Skip to content</a>
 <header class="site">
 <a class="home" href="${up(file)}index.html">goroutine-kit</a>
@@ -131,8 +136,9 @@ export function siteFooter(file: string): string {
   return `<footer class="site">${parts.join(" · ")}</footer>`;
 }
 
-/** A section is a page, or a folder with all its pages. The guides about benchmarks form their own. */
+/** A section is a page, or a folder with all its pages. The tutorial and the guides about benchmarks form their own. */
 function sectionOf(file: string): string {
+  if (file === TUTORIAL_PAGE) return file;
   if (/^guides\/(benchmark|results)/.test(file)) return "benchmarks";
   return file.includes("/") ? file.replace(/\/.*/, "") : file;
 }

@@ -62,7 +62,7 @@ type Commands = Readonly<
 class Clusters {
   #seed = 0;
   #actions: readonly Action[] = [];
-  /** The node whose panel is shown; 0 to follow the leader. */
+  /** The node that the buttons act on; 0 to follow the leader. */
   #chosen = 0;
   #followed = 1;
   #events: readonly LoggedEvent[] = [];
@@ -178,7 +178,20 @@ class Clusters {
 
   /** The chosen node, else the leader or the likeliest next one. */
   #focus(): number {
-    if (this.#chosen > 0) return this.#chosen;
+    return this.#chosen > 0 ? this.#chosen : this.#follow();
+  }
+
+  /** The node that the panels show. Nothing runs in a node without power, so they then follow the leader. */
+  #inspected(): number {
+    const node = this.#focus();
+    return this.#isDown(node) ? this.#follow() : node;
+  }
+
+  #isDown(node: number): boolean {
+    return this.#histories[0]?.at(node, this.#playback.ms)?.role === "down";
+  }
+
+  #follow(): number {
     const rank = ({ role, term, node }: Moment) =>
       INTEREST[role] * 1_000 + (role === "leader" ? term : 0) + (node === this.#followed ? 0.5 : 0);
     const [first] = this.#moments().sort((one, other) => rank(other) - rank(one));
@@ -220,26 +233,30 @@ class Clusters {
 
   #draw(): void {
     const { ms, pace, steps } = this.#playback;
-    const node = this.#focus();
+    const [node, inspected] = [this.#focus(), this.#inspected()];
     const [links, members] = [this.#links(), this.#members()];
     for (const [side, ring] of this.#rings.entries()) {
       ring.draw(ms, node, links, members);
       this.#logs[side]?.draw(ms);
       this.#panels[side]?.draw({
         ms,
-        node,
-        seen: this.#playback.seen(side, node),
+        node: inspected,
+        seen: this.#playback.seen(side, inspected),
         glowMs: pace * 0.55,
         stepping: steps !== null,
       });
     }
+    const hint =
+      node === inspected
+        ? "Click a node to look inside it."
+        : `Node ${node} has no power, so this is node ${inspected}.`;
+    set(byId("inspected"), "text", hint);
     this.#timeLine.draw(this.#playback, this.#actions);
     this.#drawControls(node, links, members);
   }
 
   #drawControls(node: number, links: Links, members: readonly number[]): void {
     const { ms, isPlaying } = this.#playback;
-    const isDown = this.#histories[0]?.at(node, ms)?.role === "down";
     const isCutOff = EVERYONE.every(
       (other) => other === node || links.cut.has(linkOf(node, other)),
     );
@@ -252,7 +269,7 @@ class Clusters {
     );
     set(byId("majority"), "text", missingMajority(this.#moments(), members, links));
     set(byId("who"), "text", `Node ${node}`);
-    set(byId("power"), "text", isDown ? "Power on" : "Power off");
+    set(byId("power"), "text", this.#isDown(node) ? "Power on" : "Power off");
     set(byId("net"), "text", isCutOff ? "Reconnect" : "Cut off");
     set(byId("member"), "text", members.includes(node) ? "Remove" : "Add");
     set(byId("same"), "text", this.#sameSoFar());
@@ -316,8 +333,8 @@ class Clusters {
     const playback = this.#playback;
     return {
       toggle: () => (playback.isPlaying ? playback.pause() : playback.play()),
-      step: () => playback.stepOn(this.#focus()),
-      back: () => playback.stepBack(this.#focus()),
+      step: () => playback.stepOn(this.#inspected()),
+      back: () => playback.stepBack(this.#inspected()),
       write: () => this.act("write"),
       power: () =>
         this.act(byId("power").textContent === "Power on" ? "start" : "kill", this.#holdFocus()),
@@ -331,7 +348,7 @@ class Clusters {
   #pressed(event: KeyboardEvent, commands: Commands): void {
     const target = event.target as HTMLElement;
     // In the paper, keys work only while the focus is inside the clusters.
-    const isAlone = document.body.classList.contains("alone");
+    const isAlone = document.body.classList.contains("live");
     if (!isAlone && !byId("clusters").contains(target)) return;
     if (event.metaKey || event.ctrlKey || event.altKey) return;
     if (target.matches("input, select, textarea")) return;

@@ -29,13 +29,14 @@ export const SCENARIOS: readonly Scenario[] = [
     hash: "#41/700w/1000c13/1000c14/1000c15/1000c23/1000c24/1000c25/1080w1/1600w4/2000j1/2000j2",
   },
   { title: "A member leaves", hash: "#7/700w/900x2/1500k3/2300w/2600s3/3000m2" },
+  { title: "A retried write", hash: "#7/700w/730k3" },
 ];
 
 const START = "Five nodes start without a leader. Each waits a random time to hear from one.";
 
 export function eventLogOf(moments: readonly Moment[], actions: readonly Action[]): LoggedEvent[] {
   const events: LoggedEvent[] = [{ t: 0, node: 0, mark: null, text: START }];
-  const eventLog = new EventLog(events);
+  const eventLog = new EventLog(events, actions);
   for (const moment of moments.toSorted((a, b) => a.t - b.t)) eventLog.add(moment);
   for (const [i, action] of actions.entries()) {
     // Cuts at the same instant are one event.
@@ -51,13 +52,15 @@ export function eventLogOf(moments: readonly Moment[], actions: readonly Action[
 /** Follows the cluster and reports what changes. */
 class EventLog {
   readonly #events: LoggedEvent[];
+  readonly #actions: readonly Action[];
   readonly #before: Map<number, Moment> = new Map();
-  /** The committed entries by index, as `term text`. */
+  /** The texts of the committed entries, by index. */
   readonly #committed: string[] = [];
   #leader = 0;
   #members = nodesIn(Array.from({ length: NODES }, (_, i) => i + 1));
 
-  constructor(events: LoggedEvent[]) {
+  constructor(events: LoggedEvent[], actions: readonly Action[]) {
+    this.#actions = actions;
     this.#events = events;
   }
 
@@ -120,7 +123,7 @@ class EventLog {
     for (let i = this.#committed.length; i < moment.commit; i++) {
       const cell = moment.log[i];
       if (cell === undefined) return;
-      this.#committed[i] = `${cell.term} ${cell.text}`;
+      this.#committed[i] = cell.text;
       const members = nodesIn(moment.voters);
       // A new member first catches up without a vote.
       if (cell.text === "" || (cell.text === "±" && members === this.#members)) continue;
@@ -128,9 +131,18 @@ class EventLog {
       const text =
         cell.text === "±"
           ? `A majority agreed: ${members} are the members now.`
-          : `“${cell.text}” is on the disks of a majority: node ${this.#leader} commits it, and it can no longer be lost.`;
+          : this.#commitInWords(cell.text, moment.t);
       this.#say(moment, text, "commit");
     }
+  }
+
+  #commitInWords(value: string, ms: number): string {
+    // The letters repeat after z, so a second commit alone does not prove a retry.
+    const writes = this.#actions.filter(({ text, atMs }) => text === value && atMs <= ms);
+    const commits = this.#committed.filter((text) => text === value);
+    return commits.length > writes.length
+      ? `“${value}” commits again, because its client got no answer and retried. Real services skip duplicates by request id.`
+      : `“${value}” is on the disks of a majority: node ${this.#leader} commits it, and it can no longer be lost.`;
   }
 }
 

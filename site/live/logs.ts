@@ -5,7 +5,7 @@ import { NODES } from "./actions.ts";
 import type { History } from "./history.ts";
 import type { Moment } from "./recording.ts";
 
-const MIN_COLUMNS = 7;
+const MIN_COLUMNS = 6;
 
 export class Logs {
   readonly element: HTMLElement;
@@ -27,7 +27,7 @@ export class Logs {
 
     const columns = Math.max(MIN_COLUMNS, ...moments.map((each) => each?.log.length ?? 0));
     const indexes = Array.from({ length: columns }, (_, i) => i + 1);
-    const heads = ["Log index", ...indexes].map((text) => html("th", { scope: "col" }, `${text}`));
+    const heads = ["Index", ...indexes].map((text) => html("th", { scope: "col" }, `${text}`));
     const rows = moments.map((moment, i) =>
       html(
         "tr",

@@ -9,7 +9,7 @@ export function clustersPage(): Page {
     title: "One Raft, written twice",
     description:
       "Two live Raft clusters side by side, with the same seed and the same clicks: one with goroutines and channels, one with threads and a lock.",
-    kind: "live alone",
+    kind: "live",
     scripts: ["clusters.js"],
     body: `<div class="intro">
 <h1>One Raft, written twice</h1>
@@ -46,16 +46,17 @@ export function clusters(): string {
 </div>
 <p id="story" aria-live="polite">The clusters are starting.</p>
 <p id="majority" role="status"></p>
+<div class="pair logs">
+<div class="go" id="go-logs"></div>
+<div class="threads" id="threads-logs"></div>
+</div>
 ${LEGEND}
+<p id="inspected">Click a node to look inside it.</p>
 <div class="pair panels">
 <div class="go" id="go-panel"></div>
 <div class="threads" id="threads-panel"></div>
 </div>
 <p class="key">Each row is a goroutine, a thread or a case of the <code>select</code>, and shows the code it is blocked on; <code>null</code> disables a case. To the right, a tick marks a recent step and a bar marks a disk write.</p>
-<div class="pair logs">
-<div class="go" id="go-logs"></div>
-<div class="threads" id="threads-logs"></div>
-</div>
 </div>
 <div class="run-links"><button type="button" id="seed">New seed</button><button type="button" id="share">Copy link</button></div>
 <p id="same"></p>
@@ -65,16 +66,17 @@ ${ABOUT}
 
 const LEGEND = `<dl class="legend">
 <div><dt><svg viewBox="-10 -10 20 20" aria-hidden="true"><circle r="8" class="l-disc"/></svg></dt><dd>leader</dd></div>
-<div><dt><svg viewBox="-10 -10 20 20" aria-hidden="true"><circle r="7" class="l-ring"/><path class="l-arc" d="M0-7A7 7 0 1 1-7 0"/></svg></dt><dd>follower and election timer</dd></div>
+<div><dt><svg viewBox="-10 -10 20 20" aria-hidden="true"><circle r="7" class="l-ring"/><path class="l-arc" d="M0-7A7 7 0 1 1-7 0"/></svg></dt><dd>follower and its timer</dd></div>
 <div><dt><svg viewBox="-10 -10 20 20" aria-hidden="true"><circle r="7" class="l-ring" stroke-dasharray="2 3"/></svg></dt><dd>off or removed</dd></div>
 <div><dt><svg viewBox="-10 -10 20 20" aria-hidden="true"><rect x="-9" y="-4.500" width="8" height="9" rx="1.500" class="l-disc"/><rect x="1.500" y="-4.500" width="8" height="9" rx="1.500" class="l-ring"/></svg></dt><dd>committed, uncommitted</dd></div>
 <div><dt><svg viewBox="-10 -10 20 20" aria-hidden="true"><circle r="8" class="l-ring"/><text y="4">?</text></svg></dt><dd>vote request</dd></div>
 <div><dt><svg viewBox="-10 -10 20 20" aria-hidden="true"><circle r="8" class="l-ring"/><text y="4">✓</text></svg></dt><dd>vote granted</dd></div>
 <div><dt><svg viewBox="-10 -10 20 20" aria-hidden="true"><rect x="-5" y="-5" width="10" height="10" class="l-disc"/></svg></dt><dd>log entries</dd></div>
+<div><dt><svg viewBox="-10 -10 20 20" aria-hidden="true"><path d="M0-5 5 0 0 5-5 0z" class="l-disc"/></svg></dt><dd>reply</dd></div>
 <div><dt><svg viewBox="-10 -10 20 20" aria-hidden="true"><circle r="3" class="l-disc"/></svg></dt><dd>heartbeat</dd></div>
 </dl>`;
 
 const ABOUT = `<div class="about">
 <p>In a log, t2 marks an entry of term 2, · is the empty entry with which a leader begins its term, and ± is a membership change. The numbers above the timeline are new leaders; the marks below it are actions and commits.</p>
-<p>Click a node to look inside it, or a link to cut it; shift-click a link to slow it down. Keys: <kbd>space</kbd> plays, <kbd>←</kbd> <kbd>→</kbd> step, <kbd>1</kbd> to <kbd>5</kbd> choose a node, <kbd>w</kbd> writes, <kbd>k</kbd> turns the node off or on, <kbd>c</kbd> cuts it off or reconnects it, <kbd>m</kbd> removes or adds it.</p>
+<p>Click a link to cut it, or shift-click it to slow it down. Keys: <kbd>space</kbd> plays, <kbd>←</kbd> <kbd>→</kbd> step, <kbd>1</kbd> to <kbd>5</kbd> choose a node, <kbd>w</kbd> writes, <kbd>k</kbd> turns the node off or on, <kbd>c</kbd> cuts it off or reconnects it, <kbd>m</kbd> removes or adds it.</p>
 </div>`;

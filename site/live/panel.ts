@@ -79,8 +79,8 @@ export class Panel {
     // names separately.
     const count = NUMBERS[routines.length + (isGo ? 1 : -1)] ?? "many";
     this.#heading = isGo
-      ? `${count} goroutines, and one of them owns the state`
-      : `a main thread and ${count} others share the state behind one lock`;
+      ? `${count} goroutines, and one owns the state`
+      : `a main thread and ${count} others share one lock`;
     this.#strips = new Strips(list.childElementCount);
     const body = html("div", { class: "body" }, list, this.#strips.element);
     const tips = html("details", {}, html("summary", {}, "What each row does"), this.#tips);

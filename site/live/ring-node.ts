@@ -14,10 +14,6 @@ export interface NodeView {
 
 export const DISC = 24;
 
-/** The logs stand outside the ring: beside the upper nodes, below the lower ones. */
-const SIDES = ["right", "right", "below", "below", "left"] as const;
-const NARROW_SIDES = ["right", "below", "below", "below", "below"] as const;
-
 /** The width of a log cell in pixels, and the number of cells shown. */
 const CELL = 16;
 const CELLS = 6;
@@ -81,14 +77,12 @@ export interface NodeLook {
   readonly ms: number;
   readonly chosen: boolean;
   readonly member: boolean;
-  /** True if there is no room beside the ring. */
-  readonly narrow: boolean;
 }
 
 export function drawNode(
   view: NodeView,
   moment: Moment | undefined,
-  { ms, chosen, member, narrow }: NodeLook,
+  { ms, chosen, member }: NodeLook,
 ): void {
   const { group, target, timer } = view;
   const role = moment?.role ?? "follower";
@@ -98,23 +92,24 @@ export function drawNode(
   const restMs = moment === undefined || !member ? 0 : Math.max(0, moment.due - ms);
   const arc = Math.min(restMs / LONGEST_TIMEOUT_MS, 1) * 100;
   set(timer, "stroke-dasharray", `${arc.toFixed(1)} 100`);
-  drawLog(view, moment, member, (narrow ? NARROW_SIDES : SIDES)[view.node - 1] ?? "below");
+  // Below the top node, a log would cover its links.
+  drawLog(view, moment, member, view.node === 1 ? "right" : "below");
 }
 
 function drawLog(
   { term, cells }: NodeView,
   moment: Moment | undefined,
   member: boolean,
-  side: (typeof SIDES)[number],
+  side: "right" | "below",
 ) {
   const log = moment?.log ?? [];
   const hidden = Math.max(0, log.length - CELLS);
   const width = Math.min(log.length, CELLS) * CELL - 2;
-  const left = side === "right" ? 38 : side === "left" ? -38 - width : -width / 2;
+  const left = side === "right" ? 38 : -width / 2;
   const top = side === "below" ? 38 : 0;
   set(term, "text", termOf(moment, member));
   set(term, "class", `term ${side}`);
-  set(term, "x", String(side === "right" ? 38 : side === "left" ? -38 : 0));
+  set(term, "x", String(side === "right" ? 38 : 0));
   const below = log.length === 0 ? 50 : 68;
   set(term, "y", String(side === "below" ? below : log.length === 0 ? 4 : -6));
   for (const [i, { group, text }] of cells.entries()) {

@@ -6,9 +6,7 @@ import type { History } from "./history.ts";
 import type { Flight } from "./recording.ts";
 import { DISC, drawNode, type NodeView, newNodeView } from "./ring-node.ts";
 
-/** On narrow screens, all logs stand below their nodes, and the drawing is narrower. */
-const narrow: MediaQueryList = matchMedia("(max-width: 760px)");
-const viewBox = () => (narrow.matches ? "76 -4 448 322" : "0 0 600 314");
+const VIEW_BOX = "76 -4 448 322";
 const [CENTRE_X, CENTRE_Y] = [300, 152];
 // An ellipse, since most screens are wider than high.
 const [RADIUS_X, RADIUS_Y] = [178, 112];
@@ -42,12 +40,11 @@ export class Ring {
   constructor({ history, name, pick, toggleLink }: RingOptions) {
     this.#history = history;
     this.element = svg("svg", {
-      viewBox: viewBox(),
+      viewBox: VIEW_BOX,
       class: "ring",
       role: "group",
       "aria-label": `Five nodes in ${name}`,
     });
-    narrow.addEventListener("change", () => this.element.setAttribute("viewBox", viewBox()));
     this.#addLinks(toggleLink);
     const air = svg("g", { "aria-hidden": "true" });
     for (let i = 0; i < MAX_FLIGHTS; i++) {
@@ -88,7 +85,6 @@ export class Ring {
         ms,
         chosen: node === chosen,
         member: members.includes(node),
-        narrow: narrow.matches,
       });
     }
     let drawn = 0;
@@ -151,8 +147,7 @@ const LOOKS = {
   yes: { name: "yes", path: dot(8), text: "✓" },
   no: { name: "no", path: dot(8), text: "×" },
   entry: { name: "entry", path: square(5.5), text: "" },
-  empty: { name: "empty", path: square(3.5), text: "" },
-  stored: { name: "stored", path: square(4), text: "" },
+  reply: { name: "echo", path: "M0-4.500 4.500 0 0 4.500-4.500 0z", text: "" },
   beat: { name: "beat", path: dot(2.6), text: "" },
   echo: { name: "echo", path: dot(1.8), text: "" },
 } as const;
@@ -166,12 +161,12 @@ function lookOf({ kind, entries, granted }: Flight): (typeof LOOKS)[keyof typeof
     case "voteReply":
       return granted ? LOOKS.yes : LOOKS.no;
     case "append":
-      return entries > 0 ? LOOKS.entry : LOOKS.empty;
+      return entries > 0 ? LOOKS.entry : LOOKS.beat;
     case "heartbeat":
       return LOOKS.beat;
     case "heartbeatReply":
       return LOOKS.echo;
     default:
-      return LOOKS.stored;
+      return LOOKS.reply;
   }
 }

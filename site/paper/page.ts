@@ -13,7 +13,7 @@ export function paperPage(paper: Document, links: Links): Page {
     title: paper.title,
     description:
       "One Raft cluster in Go, Python and TypeScript, with goroutines and with threads, compared in length, complexity and speed.",
-    kind: "paper live",
+    kind: "paper",
     hasOutline: true,
     scripts: ["clusters.js"],
     body: toHtml(paper).replace(

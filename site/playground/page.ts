@@ -15,7 +15,7 @@ const KINDS = [
 const items = KINDS.map(([kind, text]) => `<li><i class="${kind}"></i>${text}</li>`);
 
 /** The legend of a timeline, as HTML. */
-export const TIMELINE_LEGEND: string = `<ul class="legend timeline-legend">${items.join("")}</ul>`;
+export const TIMELINE_LEGEND: string = `<ul class="timeline-legend">${items.join("")}</ul>`;
 
 export function playgroundPage(programs: readonly ReadyProgram[]): Page {
   const links = programs.map(
@@ -30,7 +30,8 @@ export function playgroundPage(programs: readonly ReadyProgram[]): Page {
       "Edit a concurrent program, run it under many seeds in your browser, and see its possible outcomes.",
     kind: "playground",
     scripts: ["playground.js"],
-    body: `<div class="intro">
+    body: `<div id="lesson"></div>
+<div class="intro">
 <h1>Run a program under many schedules</h1>
 <p>Edit a concurrent program and see the different ways it can end. A <em>seed</em> is a number that fixes the order in which the goroutines run, so the same seed repeats a run, and other seeds reveal outcomes that one run hides. The playground runs TypeScript without checking its types.</p>
 </div>

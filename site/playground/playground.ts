@@ -35,6 +35,8 @@ class Playground {
     run: () => this.#show(this.#seed),
   });
   #seed = 0;
+  /** The id of the program whose lesson is shown; empty if there is none. */
+  #lesson = "";
   #recorded: Recorded | null = null;
   #stopRun = (): void => {};
   #typing = 0;
@@ -69,7 +71,7 @@ class Playground {
   async #readAddress(): Promise<void> {
     const shared = await fromHash(location.hash);
     if (shared?.example === "") {
-      this.#load(shared.code, shared.seed);
+      this.#load(shared.code, shared.seed, shared.lesson);
       byId("shared").hidden = false;
       return;
     }
@@ -77,14 +79,18 @@ class Playground {
     if (known === undefined) {
       throw new Error(`There is no example "${shared?.example}". The link may be truncated.`);
     }
-    this.#load(known.source, shared?.seed ?? known.seed ?? 0);
+    this.#load(known.source, shared?.seed ?? known.seed ?? 0, known.id);
     this.#show(this.#seed);
   }
 
   async #writeAddress(): Promise<void> {
     const code = this.#editor.text;
     const example = PROGRAMS.find(({ source }) => source === code)?.id ?? "";
-    history.replaceState(null, "", await toHash({ example, code, seed: this.#seed }));
+    history.replaceState(
+      null,
+      "",
+      await toHash({ example, code, seed: this.#seed, lesson: this.#lesson }),
+    );
     this.#markCurrent(example);
   }
 
@@ -101,9 +107,12 @@ class Playground {
     await copy(location.href, byId("share"), "Copy it from the address bar");
   }
 
-  /** Shows a program without running it. */
-  #load(code: string, seed: number): void {
+  /** Shows a program without running it, below the lesson of the built-in program `origin` if that has one. */
+  #load(code: string, seed: number, origin = ""): void {
     this.#stop();
+    const lesson = PROGRAMS.find(({ id }) => id === origin)?.lesson;
+    this.#lesson = lesson === undefined ? "" : origin;
+    byId("lesson").innerHTML = lesson ?? "";
     this.#editor.load(code);
     [this.#seed, this.#recorded] = [seed, null];
     this.#markCurrent("");

@@ -9,7 +9,11 @@ export interface ReadyProgram {
   readonly source: string;
   /** The initial seed, chosen to show what the program is about. */
   readonly seed?: number;
+  /** The HTML of its step in the tutorial. */
+  readonly lesson?: string;
 }
+
+export const TUTORIAL_SOURCE = "docs/tutorial.md";
 
 const STARTERS: readonly Omit<ReadyProgram, "source">[] = [
   { id: "two-tellers", title: "Two tellers", seed: 1 },
@@ -35,7 +39,7 @@ export function firstProgram(source: (path: string) => string): ReadyProgram {
 
 /** The programs of the tutorial that can run in the playground. `source` reads a file of the repository. */
 export function tutorialPrograms(source: (path: string) => string): ReadyProgram[] {
-  const blocks = source("docs/tutorial.md").matchAll(/^```ts(?: leaks)?\n(.*?)^```$/gms);
+  const blocks = source(TUTORIAL_SOURCE).matchAll(/^```ts(?: leaks)?\n(.*?)^```$/gms);
   return [...blocks]
     .map(([, code = ""], i) => ({
       id: `tutorial-${i + 1}`,

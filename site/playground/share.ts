@@ -1,6 +1,6 @@
 /**
  * The URL of the playground: `#example=18-philosophers` for a built-in program, `#code=...` for the reader's own in
- * compressed form, both optionally with `&seed=7`.
+ * compressed form, both optionally with `&seed=7`. An edited program of the tutorial keeps its step in `&lesson=tutorial-4`.
  */
 
 import { streamOf } from "../../src/testing/schedule.ts";
@@ -10,11 +10,14 @@ export interface Shared {
   readonly example: string;
   readonly code: string;
   readonly seed: number;
+  /** The id of the tutorial's program from which `code` was edited. */
+  readonly lesson?: string;
 }
 
-export async function toHash({ example, code, seed }: Shared): Promise<string> {
+export async function toHash({ example, code, seed, lesson }: Shared): Promise<string> {
   const what = example === "" ? `code=${await pack(code)}` : `example=${example}`;
-  return `#${what}${seed === 0 ? "" : `&seed=${seed}`}`;
+  const step = example === "" && lesson ? `&lesson=${lesson}` : "";
+  return `#${what}${step}${seed === 0 ? "" : `&seed=${seed}`}`;
 }
 
 const LARGEST_SEED = 0xffff_ffff;
@@ -41,7 +44,8 @@ export async function fromHash(hash: string): Promise<Shared | undefined> {
       { cause },
     );
   });
-  return { example, code, seed };
+  const lesson = fields.get("lesson");
+  return { example, code, seed, ...(lesson && { lesson }) };
 }
 
 async function pack(text: string): Promise<string> {

@@ -14,6 +14,8 @@ export interface Entry {
   readonly parent: string;
   readonly area: Area;
   readonly text: string;
+  /** Other words for its subject, which count like those of the title. */
+  readonly keywords?: string;
 }
 
 export const AREAS = ["Guides", "Examples", "Paper", "API"] as const;

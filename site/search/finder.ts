@@ -1,6 +1,6 @@
 /** Ranks the entries of the index for a query, and picks the passage to show with each. */
 
-import MiniSearch from "minisearch";
+import MiniSearch, { type Query } from "minisearch";
 import type { Entry } from "./entry.ts";
 
 export interface Found {
@@ -21,9 +21,11 @@ function termsOf(word: string): string[] {
   return [...new Set([word, ...parts])].map((term) => term.toLowerCase());
 }
 
-/** A changelog entry or a minor member of a class mentions a word as often as the guide that explains it, but helps less. */
+/** A changelog entry, a benchmark or a minor member of a class mentions a word as often as the guide that explains it, but helps less. */
 function weightOf({ href, area, title }: Entry): number {
   if (href.startsWith("guides/changelog.")) return 0.2;
+  if (href.startsWith("guides/tutorial.")) return 1.5;
+  if (href.startsWith("guides/results.html#")) return 0.6;
   if (area !== "API") return 1;
   return title.includes(".") ? 0.3 : 0.6;
 }
@@ -33,10 +35,35 @@ function keyOf(text: string): string {
   return wordsOf(text).join("").toLowerCase().replace(/s$/, "");
 }
 
+const STOP_WORDS: ReadonlySet<string> = new Set([
+  "a",
+  "an",
+  "how",
+  "i",
+  "is",
+  "the",
+  "to",
+  "what",
+  "which",
+]);
+
+/** Requires each word that carries meaning, or its stem, so that "closing channels" finds "Close the channel". */
+function queryOf(text: string): Query {
+  const words = wordsOf(text.toLowerCase());
+  const meaningful = words.filter((word) => !STOP_WORDS.has(word));
+  const queries = (meaningful.length > 0 ? meaningful : words).map(
+    (word): Query => ({
+      combineWith: "OR",
+      queries: [...new Set([word, word.replace(/(?<=.{4})(?:ing|ed|s)$/, "")])],
+    }),
+  );
+  return { combineWith: "AND", queries };
+}
+
 export class Finder {
   readonly #entries: readonly Entry[];
   readonly #index = new MiniSearch({
-    fields: ["title", "parent", "text"],
+    fields: ["title", "keywords", "parent", "text"],
     tokenize: wordsOf,
     processTerm: termsOf,
   });
@@ -55,12 +82,11 @@ export class Finder {
   #search(query: string, fuzzy: number | false): Found[] {
     const entryOf = (id: number): Entry => this.#entries[id] as Entry;
     const isNamed = ({ title }: Entry): boolean => keyOf(title) === keyOf(query);
-    const results = this.#index.search(query, {
-      processTerm: (word) => word.toLowerCase(),
-      combineWith: "AND",
+    const results = this.#index.search(queryOf(query), {
+      processTerm: (word) => word,
       prefix: (word) => word.length > 2,
       fuzzy,
-      boost: { title: 4, parent: 1.5 },
+      boost: { title: 4, keywords: 4, parent: 1.5 },
       boostDocument: (id: number) => weightOf(entryOf(id)) * (isNamed(entryOf(id)) ? 4 : 1),
     });
     return results.map(({ id, terms }) => ({ entry: entryOf(id as number), terms }));

@@ -21,6 +21,6 @@ export function searchPage(): Page {
 </form>
 <noscript><p class="notice">The search runs in your browser and needs JavaScript.</p></noscript>
 <p id="summary" role="status"></p>
-<ol id="found"></ol>`,
+<ol id="found" class="found"></ol>`,
   };
 }

@@ -8,6 +8,15 @@ import type { Area, Entry } from "./entry.ts";
 const NOT_SEARCHED =
   "nav, svg, noscript, .chapter, .choice, .key, .heads, .intros, .actions, .run, .clusters, .row > pre.go, .row > pre.py";
 
+/** Words that readers search for, by the section that answers them under another name. */
+const KEYWORDS: Readonly<Record<string, string>> = {
+  "guides/tutorial.html#1-start-a-goroutine": "spawn goroutines",
+  "guides/tutorial.html#4-add-a-buffer": "buffered unbuffered channel",
+  "guides/tutorial.html#12-collect-errors-with-an-errgroup": "error exception handling",
+  "guides/raft.html": "start set up cluster",
+  "guides/results.html": "faster slower speed performance",
+};
+
 /** Returns the entries of a page, or none if it only lists other pages, or has no text to find. */
 export function entriesOf(page: Page): Entry[] {
   const area = areaOf(page);
@@ -19,13 +28,16 @@ export function entriesOf(page: Page): Entry[] {
     const [heading = "", id, title = ""] =
       /^<h[23] id="([^"]+)">(.*?)<\/h[23]>/.exec(section) ?? [];
     const text = textOf(section.slice(heading.length).replace(/<h1.*?<\/h1>/, ""));
-    return id === undefined
-      ? { href: page.file, title: page.title, parent: "", area, text }
-      : { href: `${page.file}#${id}`, title: textOf(title), parent: page.title, area, text };
+    const entry =
+      id === undefined
+        ? { href: page.file, title: page.title, parent: "", area, text }
+        : { href: `${page.file}#${id}`, title: textOf(title), parent: page.title, area, text };
+    const keywords = KEYWORDS[entry.href];
+    return keywords === undefined ? entry : { ...entry, keywords };
   });
 }
 
-function areaOf({ file, kind = "" }: Page): Area | undefined {
+function areaOf({ file, kind }: Page): Area | undefined {
   if (file === "paper.html") return "Paper";
   if (file === "guides/api.html") return "API";
   if (kind === "example") return "Examples";

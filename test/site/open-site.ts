@@ -22,6 +22,8 @@ export interface Site {
   readonly pages: readonly string[];
   /** Opens a page; `faults` collects everything it logs or throws. */
   open(file: string, options?: BrowserContextOptions): Promise<{ page: Page; faults: string[] }>;
+  /** For tests of the layout. The fonts are optional, so on a busy machine `open` may keep the wider fallback. */
+  openWithFonts: Site["open"];
   close(): Promise<void>;
 }
 
@@ -45,6 +47,20 @@ export async function openSite(): Promise<Site> {
       page.on("pageerror", (error) => faults.push(`error: ${error.message}`));
       await page.goto(new URL(file, address).href);
       return { page, faults };
+    },
+    async openWithFonts(file, options) {
+      const opened = await this.open("about:blank", options);
+      await opened.page.route("**/style.css", async (route) => {
+        const response = await route.fetch();
+        const body = (await response.text()).replace(
+          /font-display: ?optional/g,
+          "font-display:block",
+        );
+        await route.fulfill({ response, body });
+      });
+      await opened.page.goto(new URL(file, address).href);
+      await opened.page.evaluate("document.fonts.ready.then(() => {})");
+      return opened;
     },
     close: async () => {
       await browser.close();

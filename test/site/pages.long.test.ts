@@ -90,6 +90,45 @@ describe.runIf(hasBrowser)("the site", () => {
     expect(faults).toEqual([]);
   }, 360_000);
 
+  it.each([
+    ["index.html", ".lead, .ways b, .first .run pre"],
+    ["guides/index.html", "main li b, main li span"],
+    ["guides/tutorial.html", "main > p, main h2, main pre"],
+    ["examples/04-lock.html", ".lead, .step > pre.ts:not(.none), .prints .ts, .timeline .name"],
+    ["raft/owner.ts.html", ".columns .go pre, .files a"],
+    ["clusters.html#7/@900", "#go-panel .key, .inside > .key, #go-logs .committed, #story"],
+    ["paper.html#7/@900", "main > p, .listing pre, #go-panel .key, .inside > .key"],
+    ["playground.html", ".intro p, .cm-line, #output, .timeline .name"],
+    ["search.html?q=select", "#found a, #found small"],
+  ])("shows the text that carries %s, on a laptop and a phone", async (file, selectors) => {
+    const { page } = await site.open(file, { reducedMotion: "reduce" });
+    for (const selector of selectors.split(", "))
+      await page.waitForSelector(selector, { state: "attached", timeout: 90_000 });
+    for (const { viewport } of SCREENS.slice(0, 2)) {
+      await page.setViewportSize(viewport);
+      const hidden = await page.evaluate(
+        (all) =>
+          [...document.querySelectorAll(all)]
+            .filter(
+              (each) => !each.checkVisibility({ opacityProperty: true, visibilityProperty: true }),
+            )
+            .map(({ textContent }) => textContent),
+        selectors,
+      );
+      expect(hidden, `${viewport.width} pixels`).toEqual([]);
+    }
+    await page.close();
+  });
+
+  it("shows the charts of the results at their own size", async () => {
+    const { page } = await site.open("guides/results.html", SCREENS[0]);
+    const scales = await page.evaluate(() =>
+      [...document.images].map(({ width, naturalWidth }) => width / naturalWidth),
+    );
+    expect(new Set(scales)).toEqual(new Set([1]));
+    await page.close();
+  });
+
   it("shows the tables of the paper on a phone without scrolling", async () => {
     const { page } = await site.open("paper.html", { viewport: { width: 390, height: 844 } });
     const excess = await page.$$eval(".table", (boxes) =>
@@ -157,11 +196,18 @@ describe.runIf(hasBrowser)("the site", () => {
   });
 
   it("shows the inside of a node on a laptop's first screen, below the controls", async () => {
-    const { page } = await site.open("clusters.html", { viewport: { width: 1280, height: 720 } });
+    const { page } = await site.openWithFonts("clusters.html", {
+      reducedMotion: "reduce",
+      viewport: { width: 1280, height: 720 },
+    });
     const row = await page.locator("#go-panel .case").first().boundingBox();
     const controls = await page.locator("#controls").boundingBox();
     expect(row?.y).toBeLessThan(680);
     expect(row?.y).toBeGreaterThan((controls?.y ?? 720) + (controls?.height ?? 0));
+    const logs = await page.locator("#go-logs").boundingBox();
+    expect((logs?.y ?? 720) + (logs?.height ?? 0), "the logs are beside the ring").toBeLessThan(
+      controls?.y ?? 0,
+    );
     await page.close();
   });
 
@@ -177,27 +223,18 @@ describe.runIf(hasBrowser)("the site", () => {
   });
 
   it("keeps the header in place between sections, and to two rows on a phone", async () => {
-    // The site's fonts are optional, so on a busy machine a page may keep the wider fallback.
-    const openWithFonts: typeof site.open = async (file, screen) => {
-      const opened = await site.open(file, screen);
-      await opened.page.route("**/style.css", async (route) => {
-        const response = await route.fetch();
-        await route.fulfill({
-          response,
-          body: (await response.text()).replace(/font-display: ?optional/g, "font-display:block"),
-        });
-      });
-      await opened.page.reload();
-      await opened.page.evaluate("document.fonts.ready.then(() => {})");
-      return opened;
-    };
     const lefts = new Set<number | undefined>();
-    for (const file of ["index.html", "guides/tutorial.html", "examples/04-lock.html"]) {
-      const { page } = await openWithFonts(file, SCREENS[0]);
+    for (const file of [
+      "index.html",
+      "guides/index.html",
+      "guides/tutorial.html",
+      "examples/04-lock.html",
+    ]) {
+      const { page } = await site.openWithFonts(file, SCREENS[0]);
       lefts.add((await page.locator("header.site nav a").last().boundingBox())?.x);
     }
     expect([...lefts]).toEqual([expect.any(Number)]);
-    const { page } = await openWithFonts("index.html", SCREENS[1]);
+    const { page } = await site.openWithFonts("index.html", SCREENS[1]);
     const tops = await page.$$eval("header.site nav a, header.site .home", (links) =>
       links.map((link) => link.getBoundingClientRect().top),
     );

@@ -50,6 +50,37 @@ describe.runIf(hasBrowser)("the site", { timeout: 120_000 }, () => {
     expect(faults).toEqual([]);
   });
 
+  it("leads a beginner's question to the tutorial or the guide", async () => {
+    const { page } = await site.open("search.html", LAPTOP);
+    for (const [query, address] of [
+      ["buffered channel", "guides/tutorial.html#4-add-a-buffer"],
+      ["closing channels", "guides/tutorial.html#5-close-the-channel"],
+      ["error handling", "guides/tutorial.html#12-collect-errors-with-an-errgroup"],
+      ["start a cluster", "guides/raft.html"],
+      ["which is faster", "guides/results.html"],
+    ] as const)
+      expect.soft((await search(page, query)).slice(0, 2), query).toContain(address);
+    await page.close();
+  });
+
+  it.each(["guides/raft.html", "api/index.html"])(
+    "suggests results in the header of %s",
+    async (file) => {
+      const { page, faults } = await site.open(file, LAPTOP);
+      await page.fill("header.site input", "select");
+      await page.waitForSelector("#suggestions a");
+      await page.keyboard.press("Escape");
+      expect(await page.isVisible("#suggestions")).toBe(false);
+      await page.fill("header.site input", "prime sie");
+      await page.waitForSelector("#suggestions li:first-child a[href*=sieve]");
+      await page.keyboard.press("ArrowDown");
+      await page.keyboard.press("Enter");
+      await page.waitForURL(`${site.address}examples/21-prime-sieve.html`);
+      expect(faults).toEqual([]);
+      await page.close();
+    },
+  );
+
   it("limits the results to one area, and keeps that and the query in the address", async () => {
     const { page } = await site.open("search.html", LAPTOP);
     await page.getByText("Examples", { exact: true }).last().click();

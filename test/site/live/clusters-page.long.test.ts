@@ -116,7 +116,9 @@ describe.runIf(hasBrowser)("the clusters page", () => {
   });
 
   it("has the power button on a phone's first screen, and offers to undo it", async () => {
-    const { page } = await site.open("clusters.html", { viewport: { width: 390, height: 664 } });
+    const { page } = await site.openWithFonts("clusters.html", {
+      viewport: { width: 390, height: 664 },
+    });
     const bottom = await page.$eval("#power", (button) => button.getBoundingClientRect().bottom);
     expect(bottom).toBeLessThanOrEqual(664);
     const first = await leader(page);
@@ -124,6 +126,8 @@ describe.runIf(hasBrowser)("the clusters page", () => {
     await leader(page, first);
     expect(await page.textContent("#who")).toContain(first);
     expect(await page.textContent("#power")).toBe("Power on");
+    expect(await page.textContent("#go-panel h2"), "the panels move on").not.toContain(first);
+    expect(await page.textContent("#go-panel .rows")).toContain("recv(inbox)");
     await page.close();
   });
 

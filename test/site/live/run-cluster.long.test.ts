@@ -72,7 +72,7 @@ describe("the two clusters", () => {
   );
 
   it("produce the events that the stories announce", async () => {
-    const [, dies = "", twoLeaders = "", lost = "", member = ""] = SCENARIOS.map(
+    const [, dies = "", twoLeaders = "", lost = "", member = "", retried = ""] = SCENARIOS.map(
       ({ hash }) => hash,
     );
     expect(await storyText(dies)).toMatch(
@@ -81,6 +81,12 @@ describe("the two clusters", () => {
     expect(await storyText(twoLeaders)).toMatch(/The network splits[^]*still believes it leads/);
     expect(await storyText(lost)).toMatch(/drops “b”/);
     expect(await storyText(member)).toMatch(/nodes 1, 3, 4 and 5 are the members now/);
+    expect(await storyText(retried)).toMatch(/“a” is on the disks[^]*“a” commits again/);
+  });
+
+  it("do not take the 27th write, which is “a” again, for a retry", async () => {
+    const story = await storyText(`#7${"/700w".repeat(26)}/900w`);
+    expect(story.match(/“a” is on the disks/g)).toHaveLength(2);
   });
 });
 

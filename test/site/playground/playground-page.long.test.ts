@@ -86,6 +86,20 @@ describe.runIf(hasBrowser)("the playground", () => {
     expect(faults).toEqual([]);
   });
 
+  it("keeps the text of a step through an edit and a reload, and leads to the next", async () => {
+    const { page } = await site.open("playground.html#example=tutorial-8");
+    await page.click("#lesson a[rel=next]");
+    await page.waitForSelector('#code:has-text("new Mutex")');
+    await type(page, program(""));
+    await page.waitForURL(/#code=/);
+    await page.reload();
+    await page.waitForSelector('#lesson p:has-text("Try it: remove the using line")');
+    // This step needs worker threads.
+    await page.click("#lesson a[rel=next]");
+    await page.waitForURL(/tutorial\.html#10-use-another-core$/);
+    await page.close();
+  });
+
   it("finds a race across a plain await, and replays it from a link", async () => {
     const hash = await toHash({ example: "", code: BANK_RACE, seed: 0 });
     const { page } = await site.open(`playground.html${hash}`);

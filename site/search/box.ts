@@ -1,0 +1,53 @@
+/** The script of the header's search box. It lists the best results while the reader types; Enter opens the search page. */
+
+import { html } from "../browser/dom.ts";
+import { itemOf, openIndex, summaryOf } from "./results.ts";
+
+const MAX_SUGGESTIONS = 5;
+
+function suggestIn(form: HTMLFormElement, input: HTMLInputElement): void {
+  const root = form.getAttribute("action")?.replace(/[^/]*$/, "") ?? "";
+  const summary = html("p", { role: "status" }, "Searching…");
+  const list = html("ol", { class: "found" });
+  // Safari does not focus a clicked link. Without a tabindex, the popup would close before the click.
+  const popup = html("div", { id: "suggestions", hidden: "", tabindex: -1 }, summary, list);
+  form.append(popup);
+
+  async function show(): Promise<void> {
+    popup.hidden = input.value.trim() === "";
+    const finder = await openIndex(root);
+    // Read again, since the reader may have typed on while the index was loading.
+    const query = input.value.trim();
+    const found = finder.find(query);
+    const more = found.length > MAX_SUGGESTIONS ? ". Press Enter for more." : "";
+    summary.textContent = summaryOf(found.length, MAX_SUGGESTIONS, query) + more;
+    list.replaceChildren(...found.slice(0, MAX_SUGGESTIONS).map((each) => itemOf(each, root)));
+  }
+
+  for (const type of ["input", "focus"])
+    input.addEventListener(type, () => {
+      show().catch(reportError);
+    });
+  form.addEventListener("focusout", ({ relatedTarget }) => {
+    if (!form.contains(relatedTarget as Node | null)) popup.hidden = true;
+  });
+  // A result may be a section of this page.
+  list.addEventListener("click", () => {
+    popup.hidden = true;
+  });
+  form.addEventListener("keydown", (event) => {
+    if (event.isComposing) return;
+    if (event.key === "Escape") {
+      input.focus();
+      popup.hidden = true;
+    }
+    if (event.key !== "ArrowDown" && event.key !== "ArrowUp") return;
+    event.preventDefault();
+    const stops: HTMLElement[] = [input, ...list.querySelectorAll("a")];
+    const next = stops.indexOf(event.target as HTMLElement) + (event.key === "ArrowDown" ? 1 : -1);
+    stops.at(next % stops.length)?.focus();
+  });
+}
+
+const box = document.querySelector<HTMLInputElement>("header.site input");
+if (box?.form) suggestIn(box.form, box);
