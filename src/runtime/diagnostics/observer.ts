@@ -223,6 +223,11 @@ export function observe(observer: Observer): () => void {
       `an object with any of the methods ${EVENTS.join(", ")}`,
       observer,
     );
+  return addObserver(observer);
+}
+
+/** Like `observe`, without the check, which would otherwise be in every bundle. */
+export function addObserver(observer: Observer): () => void {
   const added = { observer };
   observers = [...observers, added];
   observed.watch ??= new Watch();

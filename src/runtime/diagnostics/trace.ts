@@ -8,7 +8,7 @@ import { asyncLocal } from "../platform/async-context.ts";
 import { environment } from "../platform/host.ts";
 import { followGoroutines, sched } from "../running.ts";
 import type { AnyGoroutine, Waiter } from "../waiter.ts";
-import { observe, type Wait } from "./observer.ts";
+import { addObserver, type Wait } from "./observer.ts";
 
 let waitStacks: WeakMap<Waiter, string> | null = null;
 
@@ -26,7 +26,7 @@ export function trace(): void {
   waitStacks = stacks;
   recordStarts();
   followGoroutines(sched.ambient ?? asyncLocal<AnyGoroutine>() ?? null);
-  observe({ parked: (wait) => void stacks.set((wait as Wait).waiter, callerStack()) });
+  addObserver({ parked: (wait) => void stacks.set((wait as Wait).waiter, callerStack()) });
 }
 
 /** Reports whether tracing is on. */
