@@ -37,8 +37,8 @@ delete process.env["NODE_EXTRA_CA_CERTS"];
 export default defineConfig(({ mode }) => ({
   resolve: { alias },
   test: {
-    // Some tests wait, for which one more worker than cores is useful. The long ones share the cores with other stages.
-    maxWorkers: availableParallelism() + (isLongPart(mode) ? 0 : 1),
+    // Some tests wait, above all the long ones, so more workers than cores are useful.
+    maxWorkers: availableParallelism() + (isLongPart(mode) ? 2 : 1),
     testTimeout: 60_000,
     // Some suites first build the site or the package, perhaps on a busy machine.
     hookTimeout: 300_000,

@@ -21,6 +21,8 @@ interface Stage {
   readonly run: () => Promise<Outcome>;
   /** The stage whose results this one uses. */
   readonly needs?: string;
+  /** Whether it keeps all cores busy, and so runs alone. The others run two at a time. */
+  readonly isAlone?: boolean;
 }
 
 const scratch = mkdtempSync(join(tmpdir(), "goroutine-kit-test-"));
@@ -45,7 +47,7 @@ const oneRow = new Map(
 ]);
 
 const quickStages: readonly Stage[] = [
-  { name: "tests", run: testsOf("quick") },
+  { name: "tests", isAlone: true, run: testsOf("quick") },
   {
     name: "conformance",
     needs: "tests",
@@ -56,8 +58,18 @@ const quickStages: readonly Stage[] = [
 const longStages: readonly Stage[] = [
   // Does not build if dist is current, as it is after an install. Some long tests copy dist.
   { name: "build", run: each(["npm", "pack", "--pack-destination", scratch]) },
-  // Early, since it takes longest.
-  { name: "long-tests", needs: "build", run: testsOf("long") },
+  // Beside the light stages, since on an overloaded machine a fake clock can overtake the goroutines.
+  {
+    name: "package",
+    needs: "build",
+    run: each(
+      ["publint", "--strict", tarball],
+      ["attw", tarball, "--no-emoji"],
+      ["npm", "run", "test:package", "--", "--quick", "--package", tarball],
+      ["npm", "run", "test:package", "--", "--package", tarball, "clients", "typescript 5.2"],
+      ["npm", "run", "test:package", "--", "--package", tarball, "jest", "sinon"],
+    ),
+  },
   { name: "format", run: each(["biome", "ci", "--colors=off", "."]) },
   { name: "lint", run: each(["oxlint"]) },
   { name: "types", run: each(["tsc"]) },
@@ -82,25 +94,15 @@ const longStages: readonly Stage[] = [
   },
   { name: "unused", run: each(["knip"]) },
   {
-    name: "package",
-    needs: "build",
-    run: each(
-      ["publint", "--strict", tarball],
-      ["attw", tarball, "--no-emoji"],
-      ["npm", "run", "test:package", "--", "--quick", "--package", tarball],
-      ["npm", "run", "test:package", "--", "--package", tarball, "clients", "typescript 5.2"],
-      ["npm", "run", "test:package", "--", "--package", tarball, "jest", "sinon"],
-    ),
-  },
-  {
     name: "releases",
     needs: "build",
     run: eachWithin(vitestLimitMs, [
       ["npm", "run", "test:releases", "--", "--changed", "--package", tarball],
     ]),
   },
-  { name: "slow-platform-tests", run: testsOf("slow-platform") },
-  { name: "slow-tests", run: testsOf("slow") },
+  { name: "slow-platform-tests", isAlone: true, run: testsOf("slow-platform") },
+  { name: "slow-tests", isAlone: true, run: testsOf("slow") },
+  { name: "long-tests", needs: "build", isAlone: true, run: testsOf("long") },
   {
     name: "long-conformance",
     needs: "long-tests",
@@ -221,10 +223,12 @@ async function runStage({ name, run, needs }: Stage): Promise<void> {
 
 const running = new Set<Promise<void>>();
 for (const stage of selected) {
-  while (running.size >= Math.min(availableParallelism(), 2)) await Promise.race(running);
+  const lanes = stage.isAlone ? 1 : Math.min(availableParallelism(), 2);
+  while (running.size >= lanes) await Promise.race(running);
   const run = runStage(stage).finally(() => running.delete(run));
   running.add(run);
   ended.set(stage.name, run);
+  if (stage.isAlone) await run;
 }
 await Promise.all(running);
 
