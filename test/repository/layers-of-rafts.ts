@@ -21,6 +21,8 @@ const allowedIn: Readonly<Record<string, Allowed>> = {
   // The shared code may read the clock, but neither park, nor wake anyone, nor schedule a callback.
   [SHARED]: {
     ...signals,
+    "src/runtime/argument-kinds.ts": "all",
+    "src/runtime/arguments.ts": "all",
     "src/runtime/clock.ts": ["now"],
     "src/runtime/describe.ts": "all",
     "src/runtime/fifo.ts": "all",

@@ -130,7 +130,8 @@ async function startAlone(
   const node = newNode<unknown>({
     id: 1,
     bootstrap: configurationOf([1]),
-    electionTimeoutMs: 10,
+    // A read fails after a few of these, and waits for a real disk.
+    electionTimeoutMs: 150,
     heartbeatMs: 5,
     stateMachine: {
       apply: (command) => applied.push(command),
