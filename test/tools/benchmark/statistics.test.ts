@@ -109,13 +109,13 @@ describe("the comparisons of runs", () => {
     { ratio: 0.2, spread: 0.4, noise: normal },
   ])(
     "contain the true ratio in 95 % of runs: $ratio, spread $spread",
+    { tags: "slow" },
     async (conditions) => {
       const ratios = await ratiosUnder(conditions);
       const { ratio } = conditions;
       const wrong = ratios.filter(({ low, high }) => low > ratio || high < ratio);
       expect(wrong.length).toBeLessThan(MAX_ERRORS);
     },
-    30_000,
   );
 
   it.each([
@@ -124,11 +124,11 @@ describe("the comparisons of runs", () => {
     { ratio: 1, spread: 0.4, noise: disturbed },
   ])(
     "call identical programs different in at most 5 % of runs: spread $spread",
+    { tags: "slow" },
     async (conditions) => {
       const ratios = await ratiosUnder(conditions);
       expect(count(ratios, "better") + count(ratios, "worse")).toBeLessThan(MAX_ERRORS);
     },
-    30_000,
   );
 
   it("are found if there is little noise", async () => {

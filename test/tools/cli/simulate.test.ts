@@ -18,7 +18,7 @@ function run(args: readonly string[], interrupted = new AbortController()) {
 }
 
 describe("simulate", () => {
-  it("runs seeds of both Rafts, and prints a summary of each", async () => {
+  it("runs seeds of both Rafts, and prints a summary of each", { tags: "slow" }, async () => {
     const { status, out, err } = await run(["--seeds", "3"]);
     // Slow runs also print their progress.
     const other = err.replace(/^\w+: \d of 3 seeds \(\d+%\), .* a second\n/gm, "");
@@ -29,7 +29,7 @@ describe("simulate", () => {
     expect(out).toMatch(/virtual seconds and [\d.]+ steps a second/);
   });
 
-  it("runs one Raft from a given seed, and prints JSON", async () => {
+  it("runs one Raft from a given seed, and prints JSON", { tags: "slow" }, async () => {
     const { status, out } = await run(["--seeds", "2", "--from", "7", "--twin", "csp", "--json"]);
     expect(status).toBe(0);
     const [seedRun, ...more] = JSON.parse(out) as [{ total: { answered: number } }];
@@ -43,7 +43,7 @@ describe("simulate", () => {
     expect(JSON.parse(out)).toMatchObject([{ twin: "threads", passed: 1 }]);
   });
 
-  it("prints a readable transcript, the same one for the same seed", async () => {
+  it("prints a readable transcript, the same one for the same seed", { tags: "slow" }, async () => {
     const args = ["--seed", "4", "--twin", "threads", "--transcript"];
     const [one, other] = [await run(args), await run(args)];
     expect(other).toEqual(one);
@@ -54,7 +54,7 @@ describe("simulate", () => {
     expect(one.out).toMatch(/seed 4 kept every property/);
   });
 
-  it("prints partial results when it is interrupted", async () => {
+  it("prints partial results when it is interrupted", { tags: "slow" }, async () => {
     const interruption = new AbortController();
     interruption.abort();
     const none = await run(["--seeds", "1000"], interruption);
