@@ -9,6 +9,8 @@ const pass: TestResult = { file: untagged, status: "passed", tags: [] };
 
 it.each([
   [untagged, ["quick"]],
+  ["test/examples/programs.test.ts", ["quick"]],
+  ["test/seeds/mixture.seeds.test.ts", ["long"]],
   [mixed, ["quick", "slow", "slow-platform"]],
   ["test/api/names.isolated.test.ts", ["slow"]],
   ["test/csp/parallel/scheduling.isolated.test.ts", ["slow-platform"]],
