@@ -10,6 +10,7 @@ import { SPANS_THREADS } from "../runtime/spans-threads.ts";
 import type { WaitedOn } from "../runtime/waiter.ts";
 import type { Agent } from "./agent.ts";
 import { diedError } from "./errors.ts";
+import type { MonitorAddress, Outcome } from "./memory/addresses.ts";
 import type { Kind } from "./memory/object-head.ts";
 import { attempt, type Step, setRequest } from "./sync/monitor.ts";
 import { currentAgent } from "./threads/current-agent.ts";
@@ -106,11 +107,11 @@ export function registerShared(
 
 export class ImmediateOp {
   readonly #agent: Agent;
-  readonly #monitor: number;
+  readonly #monitor: MonitorAddress;
   readonly #step: Step;
 
   /** @param monitor the address of the monitor. */
-  constructor(agent: Agent, monitor: number, step: Step) {
+  constructor(agent: Agent, monitor: MonitorAddress, step: Step) {
     this.#agent = agent;
     this.#monitor = monitor;
     this.#step = step;
@@ -121,7 +122,7 @@ export class ImmediateOp {
    *
    * @throws {WorkerDiedError} if the death of a thread has broken the monitor.
    */
-  take(requester = 0, amount = 0): number {
+  take(requester = 0, amount = 0): Outcome {
     const { thread } = this.#agent;
     const waiter = thread.waiter();
     setRequest(thread.words, entryOf(waiter), requester, amount);

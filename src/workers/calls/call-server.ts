@@ -15,6 +15,7 @@ import { liveCount } from "../../runtime/live.ts";
 import { afterMicrotasks, macrotask } from "../../runtime/platform/tasks.ts";
 import { isIdle, READY as SETTLED } from "../../runtime/scheduler.ts";
 import type { Agent } from "../agent.ts";
+import type { ChannelAddress } from "../memory/addresses.ts";
 import { mayBlock } from "../memory/futex.ts";
 import { type Place, type PortableFunction, placeAt } from "../portable.ts";
 import { type PackedError, packThrown } from "../wire/error-parts.ts";
@@ -41,8 +42,8 @@ import { Tickets } from "./tickets.ts";
 
 /** The addresses of the two channels between a thread and its caller. */
 export interface CallChannels {
-  readonly calls: number;
-  readonly answers: number;
+  readonly calls: ChannelAddress;
+  readonly answers: ChannelAddress;
   /** The memory of the tickets, if the caller can take calls back. */
   readonly tickets: SharedArrayBuffer | undefined;
 }

@@ -13,6 +13,7 @@ import { READY } from "../../runtime/scheduler.ts";
 import type { Agent } from "../agent.ts";
 import { close } from "../channel/channel.ts";
 import { freeBuffer, makeChannel } from "../channel/shared-channel.ts";
+import type { ChannelAddress } from "../memory/addresses.ts";
 import { recordOf } from "../memory/thread-records.ts";
 import type { HostEnd } from "../platform/host.ts";
 import { attempt } from "../sync/monitor.ts";
@@ -100,7 +101,7 @@ export class CallThread {
   }
 
   // Errors are ignored: a channel that is closed already, or broken by a dead thread, needs no closing.
-  #close(channel: number): void {
+  #close(channel: ChannelAddress): void {
     freeBuffer(this.#agent, attempt(this.#agent.thread, channel, close, 0));
   }
 

@@ -17,6 +17,7 @@ import { spend } from "../../runtime/time-slice.ts";
 import type { Agent } from "../agent.ts";
 import { CLOSED, receive, send } from "../channel/channel.ts";
 import { freeBuffer } from "../channel/shared-channel.ts";
+import type { ChannelAddress, Outcome, WaiterAddress } from "../memory/addresses.ts";
 import { GIVE_UP_MS } from "../memory/pacer.ts";
 import { attempt, begin, DONE, outcomeOf, WAITS } from "../sync/monitor.ts";
 import { DIED, entryOf, VALUE, winnerOf } from "../waiting/shared-waiter.ts";
@@ -31,7 +32,7 @@ import type { Tickets } from "./tickets.ts";
  */
 export function listen(
   agent: Agent,
-  channel: number,
+  channel: ChannelAddress,
   onMessage: (message: Message) => void,
   onClosed: () => void,
   later: (next: () => void) => void,
@@ -44,7 +45,7 @@ export function listen(
     if (outcome === WAITS) loop.awaitUnref(waiter, () => take(outcomeOf(words, waiter)));
     else take(outcome);
   };
-  const take = (outcome: number): void => {
+  const take = (outcome: Outcome): void => {
     if (outcome === CLOSED || outcome === DIED) {
       thread.putBack(waiter);
       onClosed();
@@ -59,7 +60,7 @@ export function listen(
 }
 
 /** Removes and returns the messages in `channel`, whose receiver is dead. */
-export function takeUnread(agent: Agent, channel: number): Message[] {
+export function takeUnread(agent: Agent, channel: ChannelAddress): Message[] {
   const { thread } = agent;
   const waiter = thread.waiter();
   const unread: Message[] = [];
@@ -78,7 +79,7 @@ const RETRY_MS = 5;
 
 export class Outbox {
   readonly #agent: Agent;
-  readonly #channel: number;
+  readonly #channel: ChannelAddress;
   readonly #onRoom: () => void;
   readonly #waiting: Fifo<Message> = new Fifo();
   readonly #tickets: Tickets | undefined;
@@ -87,7 +88,12 @@ export class Outbox {
   #waitsForMemorySinceMs = 0;
 
   /** @param onRoom called when all waiting messages have been sent. */
-  constructor(agent: Agent, channel: number, onRoom: () => void = () => {}, tickets?: Tickets) {
+  constructor(
+    agent: Agent,
+    channel: ChannelAddress,
+    onRoom: () => void = () => {},
+    tickets?: Tickets,
+  ) {
     this.#tickets = tickets;
     this.#agent = agent;
     this.#channel = channel;
@@ -130,7 +136,7 @@ export class Outbox {
     });
   }
 
-  #sent(waiter: number, outcome: number, { body, ticket }: Message): void {
+  #sent(waiter: WaiterAddress, outcome: Outcome, { body, ticket }: Message): void {
     const { slots, thread } = this.#agent;
     // If the channel broke during the wait, the thread that died may have received the body.
     const isOurs = outcome !== DONE && !(outcome === DIED && winnerOf(thread.words, waiter) >= 0);

@@ -12,6 +12,7 @@ import { type Cancel, rejectionIfAborted } from "../../runtime/cancellation/canc
 import { SendOnClosedError } from "../../runtime/channel-errors.ts";
 import { postponedPromise, proceed } from "../../runtime/scheduler.ts";
 import { BatchSizeError, diedError, MustNotBlockError } from "../errors.ts";
+import type { WaiterAddress } from "../memory/addresses.ts";
 import { mayBlock } from "../memory/futex.ts";
 import { attempt, DONE, type Step } from "../sync/monitor.ts";
 import { DIED } from "../waiting/shared-waiter.ts";
@@ -75,7 +76,10 @@ function pack(slots: Slots, values: ArrayLike<unknown>, from: number): number {
 }
 
 /** Sends `values`. Yields a waiter for each value that has to wait for room; the caller sends it. */
-function* sendAll<T>(channel: SharedChannel<T>, values: ArrayLike<T>): Generator<number, void> {
+function* sendAll<T>(
+  channel: SharedChannel<T>,
+  values: ArrayLike<T>,
+): Generator<WaiterAddress, void> {
   const { slots } = channel.agent;
   for (let next = 0; next < values.length; next += MAX_BATCH) {
     const total = pack(slots, values, next);

@@ -13,6 +13,7 @@
  * - A closed channel has no waiters. Once it is drained too, it has no buffer.
  */
 
+import type { ChannelAddress, EntryAddress } from "../memory/addresses.ts";
 import { DONE, MONITOR_WORDS, type Step, wake, wakeAll } from "../sync/monitor.ts";
 import { VALUE } from "../waiting/shared-waiter.ts";
 import { dequeue, entriesOf, QUEUE_WORDS } from "../waiting/wait-queue.ts";
@@ -49,7 +50,7 @@ export function bufferWords(capacity: number, slots = 1): number {
 /** Makes a channel in zeroed memory. Its values take one or two slots. */
 export function initChannel(
   words: Int32Array,
-  ch: number,
+  ch: ChannelAddress,
   capacity: number,
   buffer: number,
   slots = 1,
@@ -60,7 +61,7 @@ export function initChannel(
 }
 
 /** Step: sends the value in `entry`. */
-export function send(words: Int32Array, ch: number, entry: number): number {
+export function send(words: Int32Array, ch: ChannelAddress, entry: EntryAddress): number {
   if (words[ch + IS_CLOSED] !== 0) return CLOSED;
   const receiver = dequeue(words, ch + RECEIVERS);
   if (receiver !== 0) {
@@ -74,7 +75,7 @@ export function send(words: Int32Array, ch: number, entry: number): number {
 }
 
 /** Step: receives a value into `entry`. */
-export function receive(words: Int32Array, ch: number, entry: number): number {
+export function receive(words: Int32Array, ch: ChannelAddress, entry: EntryAddress): number {
   if ((words[ch + COUNT] as number) > 0) {
     copyValue(words, ch, takeOldest(words, ch), entry + VALUE);
     const sender = dequeue(words, ch + SENDERS);
@@ -109,7 +110,7 @@ export function receiveIf(accepts: (words: Int32Array, slot: number) => boolean)
 }
 
 /** Step: closes the channel. Returns CLOSED if it is closed already. */
-export function close(words: Int32Array, ch: number): number {
+export function close(words: Int32Array, ch: ChannelAddress): number {
   if (words[ch + IS_CLOSED] !== 0) return CLOSED;
   words[ch + IS_CLOSED] = 1;
   wakeAll(words, ch, ch + RECEIVERS, CLOSED); // first, as in Go's closechan
@@ -118,12 +119,12 @@ export function close(words: Int32Array, ch: number): number {
 }
 
 /** The number of values in the buffer. Read without the lock, so it may be out of date. */
-export function countOf(words: Int32Array, ch: number): number {
+export function countOf(words: Int32Array, ch: ChannelAddress): number {
   return words[ch + COUNT] as number;
 }
 
 /** The maximum number of values in the buffer. It never changes. */
-export function capacityOf(words: Int32Array, ch: number): number {
+export function capacityOf(words: Int32Array, ch: ChannelAddress): number {
   return words[ch + CAPACITY] as number;
 }
 
@@ -131,7 +132,7 @@ export function capacityOf(words: Int32Array, ch: number): number {
  * Takes the buffer from a channel that is closed and drained. Returns its negative address, or DONE if there
  * is none to take.
  */
-export function takeSpareBuffer(words: Int32Array, ch: number): number {
+export function takeSpareBuffer(words: Int32Array, ch: ChannelAddress): number {
   if (words[ch + IS_CLOSED] === 0 || words[ch + COUNT] !== 0) return DONE;
   const buffer = words[ch + BUFFER] as number;
   if (buffer === 0) return DONE;
@@ -140,14 +141,14 @@ export function takeSpareBuffer(words: Int32Array, ch: number): number {
   return -buffer;
 }
 
-function copyValue(words: Int32Array, ch: number, from: number, to: number): void {
+function copyValue(words: Int32Array, ch: ChannelAddress, from: number, to: number): void {
   copySlot(words, from, words, to);
   if ((words[ch + VALUE_WORDS] as number) > SLOT_WORDS) {
     copySlot(words, from + SLOT_WORDS, words, to + SLOT_WORDS);
   }
 }
 
-function nextFree(words: Int32Array, ch: number): number {
+function nextFree(words: Int32Array, ch: ChannelAddress): number {
   const count = words[ch + COUNT] as number;
   const capacity = words[ch + CAPACITY] as number;
   let index = (words[ch + OLDEST] as number) + count;
@@ -156,7 +157,7 @@ function nextFree(words: Int32Array, ch: number): number {
   return (words[ch + BUFFER] as number) + index * (words[ch + VALUE_WORDS] as number);
 }
 
-function takeOldest(words: Int32Array, ch: number): number {
+function takeOldest(words: Int32Array, ch: ChannelAddress): number {
   const index = words[ch + OLDEST] as number;
   words[ch + OLDEST] = index + 1 === words[ch + CAPACITY] ? 0 : index + 1;
   words[ch + COUNT] = (words[ch + COUNT] as number) - 1;
@@ -171,7 +172,7 @@ function takeOldest(words: Int32Array, ch: number): number {
  */
 export function sendMany(
   words: Int32Array,
-  ch: number,
+  ch: ChannelAddress,
   slots: Int32Array,
   from: number,
   to: number,
@@ -203,7 +204,7 @@ export function sendMany(
  */
 export function receiveMany(
   words: Int32Array,
-  ch: number,
+  ch: ChannelAddress,
   slots: Int32Array,
   most: number,
 ): number {
@@ -237,6 +238,6 @@ function part(slots: Int32Array, from: number, to: number): Int32Array {
 }
 
 /** Reports whether the channel is closed, without locking it. */
-export function isClosed(words: Int32Array, ch: number): boolean {
+export function isClosed(words: Int32Array, ch: ChannelAddress): boolean {
   return Atomics.load(words, ch + IS_CLOSED) !== 0;
 }

@@ -8,6 +8,7 @@ import { SendOnClosedError } from "../../runtime/channel-errors.ts";
 import { realTimer } from "../../runtime/platform/host.ts";
 import type { Agent } from "../agent.ts";
 import { isTemporary, type SharedMemoryError } from "../errors.ts";
+import type { WaiterAddress } from "../memory/addresses.ts";
 import { GIVE_UP_MS } from "../memory/pacer.ts";
 import type { BlockingOp } from "../sync/blocking-op.ts";
 import { isClosed } from "./channel.ts";
@@ -23,7 +24,7 @@ interface Sender<T> {
   readonly agent: Agent;
   readonly address: number;
   readonly sending: BlockingOp<void>;
-  bring(value: T): number;
+  bring(value: T): WaiterAddress;
 }
 
 /**

@@ -11,6 +11,7 @@
  *   value.
  */
 
+import type { MonitorAddress, Outcome, QueueAddress, WaiterAddress } from "../memory/addresses.ts";
 import { enter, leave, outcomeOf, type Step, WAITS } from "../sync/monitor.ts";
 import { arm, cancel, DIED, entryOf, markUnused, winnerOf } from "../waiting/shared-waiter.ts";
 import type { Thread } from "../waiting/thread.ts";
@@ -18,7 +19,7 @@ import { enqueue, unlink } from "../waiting/wait-queue.ts";
 
 /** A case: a step at a monitor, which is given by its address. */
 export interface SharedCase {
-  readonly monitor: number;
+  readonly monitor: MonitorAddress;
   readonly step: Step;
 }
 
@@ -26,7 +27,7 @@ export interface SharedCase {
 export interface Selected {
   /** The index of the case; -1 if none has won or if the death of a thread has ended the select. */
   readonly winner: number;
-  readonly outcome: number;
+  readonly outcome: Outcome;
 }
 
 const WAITING: Selected = { winner: -1, outcome: WAITS };
@@ -40,7 +41,7 @@ const BROKEN: Selected = { winner: -1, outcome: DIED };
  */
 export function beginSelect(
   t: Thread,
-  waiter: number,
+  waiter: WaiterAddress,
   cases: readonly SharedCase[],
   order: readonly number[],
   waits: boolean,
@@ -54,7 +55,7 @@ export function beginSelect(
     return BROKEN;
   }
   let selected = WAITING;
-  const queues: number[] = [];
+  const queues: QueueAddress[] = [];
   for (const winner of order) {
     const { monitor, step } = cases[winner] as SharedCase;
     const answer = step(words, monitor, entryOf(waiter, winner));
@@ -75,7 +76,11 @@ export function beginSelect(
  * Ends a select whose waiter was delivered: removes the losers from their queues. The caller must put the
  * waiter back.
  */
-export function endSelect(t: Thread, waiter: number, cases: readonly SharedCase[]): Selected {
+export function endSelect(
+  t: Thread,
+  waiter: WaiterAddress,
+  cases: readonly SharedCase[],
+): Selected {
   const winner = winnerOf(t.words, waiter);
   leaveSelect(t, waiter, cases, winner);
   return { winner, outcome: outcomeOf(t.words, waiter) };
@@ -85,14 +90,14 @@ export function endSelect(t: Thread, waiter: number, cases: readonly SharedCase[
  * Cancels a select, part 1: no case can win from now on. Returns false if one has won already and will be
  * delivered. A select that also has other kinds of cases calls this before it completes one of those.
  */
-export function claimSelect(t: Thread, waiter: number): boolean {
+export function claimSelect(t: Thread, waiter: WaiterAddress): boolean {
   return cancel(t.words, waiter);
 }
 
 /** Cancels a select, part 2: removes the cases from their queues. The caller must put the waiter back. */
 export function leaveSelect(
   t: Thread,
-  waiter: number,
+  waiter: WaiterAddress,
   cases: readonly SharedCase[],
   winner = -1,
 ): void {

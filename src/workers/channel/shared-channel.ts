@@ -23,6 +23,7 @@ import { SPANS_THREADS } from "../../runtime/spans-threads.ts";
 import { type WaitedOn, WaitQueue } from "../../runtime/waiter.ts";
 import type { Agent } from "../agent.ts";
 import { diedError, isTemporary } from "../errors.ts";
+import type { ChannelAddress, Outcome, WaiterAddress } from "../memory/addresses.ts";
 import { mayBlock } from "../memory/futex.ts";
 import { KIND } from "../memory/object-head.ts";
 import { canTakeMessages } from "../platform/node.ts";
@@ -62,7 +63,7 @@ const LARGE_BUFFER = 16;
  * @throws {CapacityError} if `capacity` is not a whole number from 0 to MAX_SHARED_CAPACITY.
  * @throws {SharedMemoryError} if shared memory has no room for the buffer.
  */
-export function makeChannel({ heap, handles }: Agent, capacity: number, slots = 1): number {
+export function makeChannel({ heap, handles }: Agent, capacity: number, slots = 1): ChannelAddress {
   if (!Number.isInteger(capacity) || capacity < 0 || capacity > MAX_SHARED_CAPACITY) {
     throw new CapacityError(capacity, MAX_SHARED_CAPACITY);
   }
@@ -96,7 +97,7 @@ function disposeChannel(agent: Agent, address: number): void {
 }
 
 /** Frees the buffer that a step has passed to its caller, if `outcome` is one; see CLOSED. */
-export function freeBuffer({ heap }: Agent, outcome: number): void {
+export function freeBuffer({ heap }: Agent, outcome: Outcome): void {
   if (outcome < CLOSED && outcome !== DIED) heap.free(-outcome, heap.words[-outcome] as number);
 }
 
@@ -104,7 +105,7 @@ export function freeBuffer({ heap }: Agent, outcome: number): void {
 // pause, the other side can add or take several values. If both sides queued for every single value, they would run
 // at the speed at which a cache line moves between cores. Lingering pays only if recent waits were short, which means
 // that the other side is active.
-const lingers = ({ thread }: Agent, ch: number): boolean =>
+const lingers = ({ thread }: Agent, ch: ChannelAddress): boolean =>
   thread.readySpins > 0 && thread.spin.isDue && capacityOf(thread.words, ch) >= LARGE_BUFFER;
 
 const sending: OpRules<void> = {
@@ -154,7 +155,7 @@ export function immediateReceive({ slots }: Agent): Step {
 // an unbuffered channel every second operation has to wait, so blocking calls skip these paths there, rather than
 // lock the channel twice.
 
-function sendNow(agent: Agent, ch: number, waiter: number): boolean {
+function sendNow(agent: Agent, ch: ChannelAddress, waiter: WaiterAddress): boolean {
   const { thread } = agent;
   const { words } = thread;
   if (!enter(thread, ch)) return false;
@@ -165,13 +166,13 @@ function sendNow(agent: Agent, ch: number, waiter: number): boolean {
   return true;
 }
 
-function hasSent({ slots, thread }: Agent, waiter: number): void {
+function hasSent({ slots, thread }: Agent, waiter: WaiterAddress): void {
   const refusal = slots.sent(thread.words, entryOf(waiter) + VALUE);
   thread.putBack(waiter);
   if (refusal !== null) throw refusal;
 }
 
-function receiveNow(agent: Agent, ch: number, waiter: number): boolean {
+function receiveNow(agent: Agent, ch: ChannelAddress, waiter: WaiterAddress): boolean {
   const { thread } = agent;
   const { words } = thread;
   if (!enter(thread, ch)) return false;
@@ -182,7 +183,7 @@ function receiveNow(agent: Agent, ch: number, waiter: number): boolean {
   return true;
 }
 
-function takeValue({ slots, thread }: Agent, waiter: number): unknown {
+function takeValue({ slots, thread }: Agent, waiter: WaiterAddress): unknown {
   try {
     return slots.take(thread.words, entryOf(waiter) + VALUE);
   } finally {
@@ -246,7 +247,7 @@ export class SharedChannel<T> implements WaitedOn, Handle, AsyncIterable<T> {
   }
 
   /** Packs `value` into a waiter, and returns the waiter for use with `sending`. @internal */
-  bring(value: T): number {
+  bring(value: T): WaiterAddress {
     const { slots, thread } = this.agent;
     const waiter = thread.waiter();
     try {
@@ -259,7 +260,7 @@ export class SharedChannel<T> implements WaitedOn, Handle, AsyncIterable<T> {
   }
 
   /** Like `bring`, for the packed value at `at`, which belongs to the waiter from now on. @internal */
-  bringSlot(values: Int32Array, at: number): number {
+  bringSlot(values: Int32Array, at: number): WaiterAddress {
     const { thread } = this.agent;
     const waiter = thread.waiter();
     copySlot(values, at, thread.words, entryOf(waiter) + VALUE);
@@ -368,7 +369,7 @@ export class SharedChannel<T> implements WaitedOn, Handle, AsyncIterable<T> {
   send(value: T, cancel?: Cancel): Promise<void> {
     const refused = cancel && rejectionIfAborted(cancel);
     if (refused) return refused;
-    let waiter: number;
+    let waiter: WaiterAddress;
     try {
       waiter = this.bring(value);
     } catch (error) {

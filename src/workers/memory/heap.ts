@@ -20,6 +20,7 @@
  */
 
 import { markTemporary, SharedMemoryError, TooManyThreadsError } from "../errors.ts";
+import type { RecordAddress } from "./addresses.ts";
 import { LOCK_SPINS, lockOrTakeOver, unlock } from "./futex.ts";
 import { handledObjects, KIND } from "./object-head.ts";
 import { Pacer } from "./pacer.ts";
@@ -165,7 +166,7 @@ export class SharedHeap {
   }
 
   /** Frees the blocks in the free lists of a dead thread, whose record is at `record`. */
-  reclaim(record: number): void {
+  reclaim(record: RecordAddress): void {
     const { words } = this;
     const freeLists = words[record + FREE_LISTS] as number;
     if (freeLists === 0) return;
@@ -308,7 +309,7 @@ function describeUse(
   return [`blocks in use: ${listed}`, ...threads.slice(0, MAX_LISTED)].join("; ");
 }
 
-function describeHandles(words: Int32Array, record: number): string {
+function describeHandles(words: Int32Array, record: RecordAddress): string {
   const counts = new Map<string, number>();
   for (const { kind } of handledObjects(words, record)) {
     const name = names.get(kind);

@@ -3,6 +3,7 @@
  * thread has handles of. The head is the two words before the object's address.
  */
 
+import type { RecordAddress } from "./addresses.ts";
 import { HANDLES } from "./thread-records.ts";
 
 export const KIND = {
@@ -50,7 +51,7 @@ export interface HandledObject {
  * Returns the objects that a thread has handles of. `record` is the address of its record. The thread should
  * not change its handles meanwhile.
  */
-export function handledObjects(words: Int32Array, record: number): HandledObject[] {
+export function handledObjects(words: Int32Array, record: RecordAddress): HandledObject[] {
   const objects: HandledObject[] = [];
   for (let part = words[record + HANDLES] as number; part !== 0; part = words[part] as number) {
     for (let place = part + 1; place < part + HANDLES_PART_WORDS; place++) {

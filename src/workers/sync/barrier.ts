@@ -7,6 +7,7 @@
  * - A broken barrier has no waiters and stays broken until it is reset.
  */
 
+import type { MonitorAddress } from "../memory/addresses.ts";
 import { dequeue, QUEUE_WORDS } from "../waiting/wait-queue.ts";
 import { DONE, MONITOR_WORDS, wake, wakeAll } from "./monitor.ts";
 
@@ -27,7 +28,7 @@ export const BROKEN = -1;
 export const LAST = -2;
 
 /** Arrives at the barrier and waits for all others. */
-export function arrive(words: Int32Array, barrier: number): number {
+export function arrive(words: Int32Array, barrier: MonitorAddress): number {
   if (words[barrier + IS_BROKEN] !== 0) return BROKEN;
   const count = (words[barrier + COUNT] as number) + 1;
   if (count < (words[barrier + PARTIES] as number)) {
@@ -44,13 +45,13 @@ export function arrive(words: Int32Array, barrier: number): number {
 }
 
 /** Breaks the barrier. Waits end with BROKEN, now and later. */
-export function abort(words: Int32Array, barrier: number): number {
+export function abort(words: Int32Array, barrier: MonitorAddress): number {
   words[barrier + IS_BROKEN] = 1;
   return dismiss(words, barrier);
 }
 
 /** Returns the barrier to its initial state. Current waits end with BROKEN. */
-export function reset(words: Int32Array, barrier: number): number {
+export function reset(words: Int32Array, barrier: MonitorAddress): number {
   words[barrier + IS_BROKEN] = 0;
   return dismiss(words, barrier);
 }
@@ -60,14 +61,14 @@ export function reset(words: Int32Array, barrier: number): number {
  */
 export function recoverBarrier(
   words: Int32Array,
-  barrier: number,
+  barrier: MonitorAddress,
   _dead: number,
   waits: number,
 ): void {
   if (waits > 0) abort(words, barrier);
 }
 
-function dismiss(words: Int32Array, barrier: number): number {
+function dismiss(words: Int32Array, barrier: MonitorAddress): number {
   words[barrier + COUNT] = 0;
   wakeAll(words, barrier, barrier + WAITING, BROKEN);
   return DONE;

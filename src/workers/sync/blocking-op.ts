@@ -34,6 +34,7 @@ import {
 import { VALUE, type Waiter, type WaitQueue } from "../../runtime/waiter.ts";
 import type { Agent } from "../agent.ts";
 import { diedError, MustNotBlockError } from "../errors.ts";
+import type { EntryAddress, MonitorAddress, Outcome, WaiterAddress } from "../memory/addresses.ts";
 import { mayBlock, pause } from "../memory/futex.ts";
 import { DIED, entryOf, markUnused, winnerOf } from "../waiting/shared-waiter.ts";
 import {
@@ -53,18 +54,18 @@ import {
 export interface OpRules<T> {
   readonly step: Step;
   /** Returns the result of an operation that has ended with `outcome`, or throws its error. */
-  readonly conclude: (outcome: number, entry: number, agent: Agent) => T;
+  readonly conclude: (outcome: Outcome, entry: EntryAddress, agent: Agent) => T;
   /** Frees the value in the request if the operation was refused or cancelled. */
-  readonly discard?: (entry: number, agent: Agent) => void;
+  readonly discard?: (entry: EntryAddress, agent: Agent) => void;
   /**
    * Returns null if the result is complete, else a promise that resolves once it is. Until then `conclude`
    * would block.
    */
-  readonly arrival?: (outcome: number, entry: number, agent: Agent) => Promise<void> | null;
+  readonly arrival?: (outcome: Outcome, entry: EntryAddress, agent: Agent) => Promise<void> | null;
   /** The step to take when a wait is cancelled. None by default. */
   readonly withdrawn?: Step;
   /** Reports whether a blocking call should retry a few times, with pauses, before it joins the queue. */
-  readonly lingers?: (agent: Agent, monitor: number) => boolean;
+  readonly lingers?: (agent: Agent, monitor: MonitorAddress) => boolean;
 }
 
 /** Limits of a wait. */
@@ -99,7 +100,7 @@ const LINGER_MS = 0.002;
 
 export class BlockingOp<T> {
   readonly #agent: Agent;
-  readonly #monitor: number;
+  readonly #monitor: MonitorAddress;
   readonly #queue: WaitQueue;
   readonly #rules: OpRules<T>;
   // The last result and its promise, which is reused if the next result is the same, as `undefined` is for every
@@ -111,7 +112,7 @@ export class BlockingOp<T> {
    * @param monitor the address of the monitor.
    * @param queue holds the goroutines of this thread while they wait.
    */
-  constructor(agent: Agent, monitor: number, queue: WaitQueue, rules: OpRules<T>) {
+  constructor(agent: Agent, monitor: MonitorAddress, queue: WaitQueue, rules: OpRules<T>) {
     this.#agent = agent;
     this.#monitor = monitor;
     this.#queue = queue;
@@ -121,7 +122,7 @@ export class BlockingOp<T> {
   /**
    * Returns a waiter that requests `amount` for `requester`. The meaning of both depends on the kind of monitor.
    */
-  request(requester = 0, amount = 0): number {
+  request(requester = 0, amount = 0): WaiterAddress {
     const { thread } = this.#agent;
     const waiter = thread.waiter();
     setRequest(thread.words, entryOf(waiter), requester, amount);
@@ -129,7 +130,7 @@ export class BlockingOp<T> {
   }
 
   /** Performs the operation if that is possible without waiting, else returns the result of `otherwise`. */
-  tryNow<L>(waiter: number, otherwise: () => L, step: Step = this.#rules.step): T | L {
+  tryNow<L>(waiter: WaiterAddress, otherwise: () => L, step: Step = this.#rules.step): T | L {
     const { thread } = this.#agent;
     const outcome = attempt(thread, this.#monitor, step, entryOf(waiter));
     if (outcome === WAITS) {
@@ -144,7 +145,7 @@ export class BlockingOp<T> {
    * Performs the operation for an async function. An error of `queued` is thrown at once; all others reject
    * the promise.
    */
-  enter(waiter: number, limits: Limits<T> = NO_LIMITS): Promise<T> {
+  enter(waiter: WaiterAddress, limits: Limits<T> = NO_LIMITS): Promise<T> {
     const refused = limits.cancel && rejectionIfAborted(limits.cancel);
     if (refused) {
       this.#discard(waiter);
@@ -173,7 +174,7 @@ export class BlockingOp<T> {
   }
 
   /** Returns an operation for generator goroutines. `request` returns its waiter. */
-  operation(request: () => number, limits: Limits<T> = NO_LIMITS): Operation<T> {
+  operation(request: () => WaiterAddress, limits: Limits<T> = NO_LIMITS): Operation<T> {
     return operation((g) => {
       const signal = limits.cancel && signalOf(limits.cancel);
       if (signal?.aborted) throw signal.reason;
@@ -182,7 +183,7 @@ export class BlockingOp<T> {
   }
 
   /** Performs the operation for the generator goroutine `g`; see Operation.perform. */
-  perform(g: Waiter, waiter: number, limits: Limits<T> = NO_LIMITS): boolean {
+  perform(g: Waiter, waiter: WaiterAddress, limits: Limits<T> = NO_LIMITS): boolean {
     const outcome = this.#begin(waiter, limits);
     if (outcome === WAITS) {
       this.#park(g, waiter, limits);
@@ -202,7 +203,7 @@ export class BlockingOp<T> {
    * @param caller the name of the operation, for the error message.
    * @throws {MustNotBlockError} on a thread that must not block, unless `timeoutMs` is 0.
    */
-  block(caller: string, waiter: number, limits: Limits<T> = NO_LIMITS): T {
+  block(caller: string, waiter: WaiterAddress, limits: Limits<T> = NO_LIMITS): T {
     if (!mayBlock && limits.timeoutMs === 0)
       return this.tryNow(waiter, limits.onTimeout as () => T);
     if (!mayBlock) {
@@ -214,14 +215,14 @@ export class BlockingOp<T> {
   }
 
   /** Blocks the thread until the operation that `begin` has begun with `outcome` has ended. */
-  finish(waiter: number, outcome: number, limits: Limits<T> = NO_LIMITS): T {
+  finish(waiter: WaiterAddress, outcome: Outcome, limits: Limits<T> = NO_LIMITS): T {
     const ended = outcome === WAITS ? this.#sleep(waiter, limits) : outcome;
     return ended === TIMED_OUT ? (limits.onTimeout as () => T)() : this.#conclude(waiter, ended);
   }
 
   // ------------------------------------------------------------------------------- beginning and ending
 
-  #begin(waiter: number, { queued, timeoutMs }: Limits<T>): number {
+  #begin(waiter: WaiterAddress, { queued, timeoutMs }: Limits<T>): Outcome {
     const { thread } = this.#agent;
     const outcome = begin(thread, this.#monitor, this.#rules.step, waiter);
     if (outcome !== WAITS) return outcome;
@@ -239,7 +240,7 @@ export class BlockingOp<T> {
       : WAITS;
   }
 
-  #end(waiter: number, outcome: number, { onTimeout }: Limits<T>): T | Promise<T> {
+  #end(waiter: WaiterAddress, outcome: Outcome, { onTimeout }: Limits<T>): T | Promise<T> {
     if (outcome === TIMED_OUT) return (onTimeout as () => T)();
     const { arrival } = this.#rules;
     if (arrival === undefined || outcome === DIED) return this.#conclude(waiter, outcome);
@@ -248,7 +249,7 @@ export class BlockingOp<T> {
     return isHere.then(() => this.#conclude(waiter, outcome));
   }
 
-  #conclude(waiter: number, outcome: number): T {
+  #conclude(waiter: WaiterAddress, outcome: Outcome): T {
     const entry = entryOf(waiter);
     const { thread } = this.#agent;
     try {
@@ -262,13 +263,13 @@ export class BlockingOp<T> {
     }
   }
 
-  #discard(waiter: number): void {
+  #discard(waiter: WaiterAddress): void {
     this.#rules.discard?.(entryOf(waiter), this.#agent);
     this.#agent.thread.putBack(waiter);
   }
 
   // Cancels the wait. Returns false if it has ended already and its outcome is being delivered.
-  #withdraw(waiter: number, withdrawn: Step = this.#rules.withdrawn ?? nobodyElse): boolean {
+  #withdraw(waiter: WaiterAddress, withdrawn: Step = this.#rules.withdrawn ?? nobodyElse): boolean {
     const isWithdrawn = withdraw(this.#agent.thread, this.#monitor, waiter, withdrawn);
     if (isWithdrawn) this.#discard(waiter);
     return isWithdrawn;
@@ -276,7 +277,7 @@ export class BlockingOp<T> {
 
   // ------------------------------------------------------------------------------------------- waiting
 
-  #park(w: Waiter, waiter: number, limits: Limits<T>): void {
+  #park(w: Waiter, waiter: WaiterAddress, limits: Limits<T>): void {
     const { loop, thread } = this.#agent;
     park(w, this.#queue);
     const disarm = limits === NO_LIMITS ? null : this.#arm(w, waiter, limits);
@@ -290,7 +291,7 @@ export class BlockingOp<T> {
   // Applies the limits to a wait. Returns a function that removes them.
   #arm(
     w: Waiter,
-    waiter: number,
+    waiter: WaiterAddress,
     { cancel, timeoutMs, onTimeout, parked }: Limits<T>,
   ): (() => void) | null {
     const leave = (result: () => T, withdrawn?: Step): void => {
@@ -348,7 +349,7 @@ export class BlockingOp<T> {
     w.queue?.remove(w);
   }
 
-  #sleep(waiter: number, { timeoutMs = Number.POSITIVE_INFINITY }: Limits<T>): number {
+  #sleep(waiter: WaiterAddress, { timeoutMs = Number.POSITIVE_INFINITY }: Limits<T>): Outcome {
     const { thread } = this.#agent;
     thread.blockedIn = this.#queue;
     const hasEnded = thread.await(waiter, countdown(timeoutMs));
@@ -358,7 +359,7 @@ export class BlockingOp<T> {
     return isLate ? TIMED_OUT : outcomeOf(thread.words, waiter);
   }
 
-  #linger(waiter: number): number {
+  #linger(waiter: WaiterAddress): Outcome {
     const { thread } = this.#agent;
     for (let left = LINGERS; left > 0; left--) {
       const outcome = attempt(thread, this.#monitor, this.#rules.step, entryOf(waiter));

@@ -8,6 +8,7 @@
  * - The goroutine that has waited longest is woken first.
  */
 
+import type { EntryAddress, MonitorAddress } from "../memory/addresses.ts";
 import { dequeue, QUEUE_WORDS } from "../waiting/wait-queue.ts";
 import { amountOf, DONE, MONITOR_WORDS, wake } from "./monitor.ts";
 
@@ -19,14 +20,14 @@ export const CONDITION_WORDS: number = WAITING + QUEUE_WORDS;
 export const ALL = 0x7fff_ffff;
 
 /** Waits for a notify. */
-export function waitForNotify(_words: Int32Array, condition: number): number {
+export function waitForNotify(_words: Int32Array, condition: MonitorAddress): number {
   return condition + WAITING;
 }
 
 /**
  * Wakes as many waiters as requested, or all if there are fewer. Those that have waited longest come first.
  */
-export function notify(words: Int32Array, condition: number, entry: number): number {
+export function notify(words: Int32Array, condition: MonitorAddress, entry: EntryAddress): number {
   for (let left = amountOf(words, entry); left > 0; left--) {
     const waiter = dequeue(words, condition + WAITING);
     if (waiter === 0) break;

@@ -7,6 +7,7 @@
  * - Nobody waits while it is 0: the step that makes it 0 ends all waits.
  */
 
+import type { EntryAddress, MonitorAddress } from "../memory/addresses.ts";
 import { QUEUE_WORDS } from "../waiting/wait-queue.ts";
 import { amountOf, DONE, MONITOR_WORDS, wakeAll } from "./monitor.ts";
 
@@ -24,7 +25,7 @@ export const WAITED = 1;
 const MOST = 0x7fff_ffff;
 
 /** Waits until the counter is 0. */
-export function waitForZero(words: Int32Array, counter: number): number {
+export function waitForZero(words: Int32Array, counter: MonitorAddress): number {
   return words[counter + COUNT] === 0 ? DONE : counter + WAITING;
 }
 
@@ -32,22 +33,22 @@ export function waitForZero(words: Int32Array, counter: number): number {
  * Adds the requested amount, which may be negative. Returns OUT_OF_RANGE, with nothing changed, if the result
  * is out of range.
  */
-export function add(words: Int32Array, counter: number, entry: number): number {
+export function add(words: Int32Array, counter: MonitorAddress, entry: EntryAddress): number {
   const count = (words[counter + COUNT] as number) + amountOf(words, entry);
   return count < 0 || count > MOST ? OUT_OF_RANGE : change(words, counter, count);
 }
 
 /** Sets the counter to the requested amount. */
-export function setCount(words: Int32Array, counter: number, entry: number): number {
+export function setCount(words: Int32Array, counter: MonitorAddress, entry: EntryAddress): number {
   return change(words, counter, amountOf(words, entry));
 }
 
 /** Sets the counter to 0. */
-export function finish(words: Int32Array, counter: number): number {
+export function finish(words: Int32Array, counter: MonitorAddress): number {
   return change(words, counter, 0);
 }
 
-function change(words: Int32Array, counter: number, count: number): number {
+function change(words: Int32Array, counter: MonitorAddress, count: number): number {
   words[counter + COUNT] = count;
   if (count === 0) wakeAll(words, counter, counter + WAITING, WAITED);
   return DONE;

@@ -10,6 +10,7 @@
  */
 
 import type { Agent } from "../agent.ts";
+import type { HolderAddress, MonitorAddress } from "../memory/addresses.ts";
 import { attempt, DONE } from "./monitor.ts";
 
 const NEXT = 0;
@@ -19,25 +20,35 @@ const AMOUNT = 2;
 export const HOLDER_WORDS = 3;
 
 /** Returns the holder of the thread numbered `thread` in the list at `list`, or 0. */
-export function holderOf(words: Int32Array, list: number, thread: number): number {
+export function holderOf(words: Int32Array, list: number, thread: number): HolderAddress {
   let holder = words[list] as number;
   while (holder !== 0 && words[holder + THREAD] !== thread) holder = words[holder + NEXT] as number;
   return holder;
 }
 
 /** Adds a holder for `thread` to the list. `holder` is the address of zeroed memory for it. */
-export function addHolder(words: Int32Array, list: number, holder: number, thread: number): void {
+export function addHolder(
+  words: Int32Array,
+  list: number,
+  holder: HolderAddress,
+  thread: number,
+): void {
   words[holder + NEXT] = words[list] as number;
   words[holder + THREAD] = thread;
   words[list] = holder;
 }
 
-export function hold(words: Int32Array, holder: number, amount: number): void {
+export function hold(words: Int32Array, holder: HolderAddress, amount: number): void {
   words[holder + AMOUNT] = (words[holder + AMOUNT] as number) + amount;
 }
 
 /** Releases `amount`, first from `holder` and then from the others. */
-export function giveBack(words: Int32Array, list: number, holder: number, amount: number): void {
+export function giveBack(
+  words: Int32Array,
+  list: number,
+  holder: HolderAddress,
+  amount: number,
+): void {
   let left = amount - takeFrom(words, holder, amount);
   let other = words[list] as number;
   while (left > 0 && other !== 0) {
@@ -46,14 +57,14 @@ export function giveBack(words: Int32Array, list: number, holder: number, amount
   }
 }
 
-function takeFrom(words: Int32Array, holder: number, most: number): number {
+function takeFrom(words: Int32Array, holder: HolderAddress, most: number): number {
   const taken = Math.min(words[holder + AMOUNT] as number, most);
   words[holder + AMOUNT] = (words[holder + AMOUNT] as number) - taken;
   return taken;
 }
 
 /** Releases everything that a holder holds. Returns the amount. */
-export function takeAll(words: Int32Array, holder: number): number {
+export function takeAll(words: Int32Array, holder: HolderAddress): number {
   return takeFrom(words, holder, Number.POSITIVE_INFINITY);
 }
 
@@ -62,7 +73,11 @@ export function takeAll(words: Int32Array, holder: number): number {
  *
  * @throws {SharedMemoryError} if shared memory is full.
  */
-export function joinHolders({ heap, thread }: Agent, monitor: number, list: number): number {
+export function joinHolders(
+  { heap, thread }: Agent,
+  monitor: MonitorAddress,
+  list: number,
+): HolderAddress {
   const fresh = heap.allocateZeroed(HOLDER_WORDS);
   let holder = 0;
   attempt(
@@ -80,7 +95,7 @@ export function joinHolders({ heap, thread }: Agent, monitor: number, list: numb
 }
 
 /** Frees all holders of a monitor that has no references left. */
-export function freeHolders({ heap }: Agent, monitor: number, list: number): void {
+export function freeHolders({ heap }: Agent, monitor: MonitorAddress, list: number): void {
   let holder = heap.words[monitor + list] as number;
   while (holder !== 0) {
     const next = heap.words[holder + NEXT] as number;

@@ -22,6 +22,13 @@
  *   DIED.
  */
 
+import type {
+  EntryAddress,
+  MonitorAddress,
+  Outcome,
+  QueueAddress,
+  WaiterAddress,
+} from "../memory/addresses.ts";
 import { lock, unlock } from "../memory/futex.ts";
 import { deliver } from "../waiting/parker.ts";
 import {
@@ -61,10 +68,15 @@ export const DONE = 0;
 export const WAITS = 1;
 
 /** Returns DONE, an outcome below it, or the address of the queue to wait in. */
-export type Step = (words: Int32Array, monitor: number, entry: number) => number;
+export type Step = (words: Int32Array, monitor: MonitorAddress, entry: EntryAddress) => number;
 
 /** For steps: ends the wait of a committed entry with `outcome`. */
-export function wake(words: Int32Array, monitor: number, entry: number, outcome: number): void {
+export function wake(
+  words: Int32Array,
+  monitor: MonitorAddress,
+  entry: EntryAddress,
+  outcome: Outcome,
+): void {
   const waiter = words[entry + WAITER] as number;
   words[waiter + OUTCOME] = outcome;
   words[waiter + NEXT] = 0;
@@ -74,7 +86,12 @@ export function wake(words: Int32Array, monitor: number, entry: number, outcome:
 }
 
 /** For steps: ends all waits in a queue, in order. */
-export function wakeAll(words: Int32Array, monitor: number, queue: number, outcome: number): void {
+export function wakeAll(
+  words: Int32Array,
+  monitor: MonitorAddress,
+  queue: QueueAddress,
+  outcome: Outcome,
+): void {
   for (let entry = dequeue(words, queue); entry !== 0; entry = dequeue(words, queue)) {
     wake(words, monitor, entry, outcome);
   }
@@ -83,7 +100,7 @@ export function wakeAll(words: Int32Array, monitor: number, queue: number, outco
 /** Writes a request to an entry. `requester` is a thread's number or an address. */
 export function setRequest(
   words: Int32Array,
-  entry: number,
+  entry: EntryAddress,
   requester: number,
   amount: number,
 ): void {
@@ -92,22 +109,25 @@ export function setRequest(
 }
 
 /** For steps: returns the requested amount. */
-export function amountOf(words: Int32Array, entry: number): number {
+export function amountOf(words: Int32Array, entry: EntryAddress): number {
   return words[entry + AMOUNT] as number;
 }
 
 /** For steps: returns the requester in the request. */
-export function requesterOf(words: Int32Array, entry: number): number {
+export function requesterOf(words: Int32Array, entry: EntryAddress): number {
   return words[entry + REQUESTER] as number;
 }
 
 /** Locks a monitor. Returns false if it is broken. */
-export function enter({ words, threadNumber, lockSpins }: Thread, monitor: number): boolean {
+export function enter(
+  { words, threadNumber, lockSpins }: Thread,
+  monitor: MonitorAddress,
+): boolean {
   return lock(words, monitor + LOCK, threadNumber, lockSpins);
 }
 
 /** Unlocks a monitor, then delivers the waiters that were woken meanwhile, in order. */
-export function leave(words: Int32Array, monitor: number): void {
+export function leave(words: Int32Array, monitor: MonitorAddress): void {
   let waiter = words[monitor + WOKEN] as number;
   if (waiter !== 0) words[monitor + WOKEN] = 0;
   unlock(words, monitor + LOCK);
@@ -121,7 +141,12 @@ export function leave(words: Int32Array, monitor: number): void {
 /**
  * Runs a step if that is possible without waiting. Returns its outcome, or WAITS if it would have to wait.
  */
-export function attempt(t: Thread, monitor: number, step: Step, entry: number): number {
+export function attempt(
+  t: Thread,
+  monitor: MonitorAddress,
+  step: Step,
+  entry: EntryAddress,
+): Outcome {
   if (!enter(t, monitor)) return DIED;
   const answer = step(t.words, monitor, entry);
   leave(t.words, monitor);
@@ -132,7 +157,12 @@ export function attempt(t: Thread, monitor: number, step: Step, entry: number): 
  * Runs a step for the request in the first entry of `waiter`. Returns its outcome, or WAITS if the waiter is now in a
  * queue. It will be delivered once the wait has ended; `outcomeOf` then returns the outcome.
  */
-export function begin(t: Thread, monitor: number, step: Step, waiter: number): number {
+export function begin(
+  t: Thread,
+  monitor: MonitorAddress,
+  step: Step,
+  waiter: WaiterAddress,
+): Outcome {
   const { words } = t;
   if (!enter(t, monitor)) {
     markUnused(words, waiter);
@@ -148,7 +178,7 @@ export function begin(t: Thread, monitor: number, step: Step, waiter: number): n
 }
 
 /** Returns the outcome of a waiter that was delivered. */
-export function outcomeOf(words: Int32Array, waiter: number): number {
+export function outcomeOf(words: Int32Array, waiter: WaiterAddress): Outcome {
   return words[waiter + OUTCOME] as number;
 }
 
@@ -158,8 +188,8 @@ export function outcomeOf(words: Int32Array, waiter: number): number {
  */
 export function withdraw(
   t: Thread,
-  monitor: number,
-  waiter: number,
+  monitor: MonitorAddress,
+  waiter: WaiterAddress,
   withdrawn: Step = nobodyElse,
 ): boolean {
   const { words } = t;

@@ -8,6 +8,7 @@
  *   runs its own function.
  */
 
+import type { EntryAddress, MonitorAddress } from "../memory/addresses.ts";
 import { dequeue, QUEUE_WORDS } from "../waiting/wait-queue.ts";
 import { DONE, MONITOR_WORDS, requesterOf, wake, wakeAll } from "./monitor.ts";
 
@@ -27,7 +28,7 @@ const FINISHED = 2;
 export const MUST_RUN = -1;
 
 /** Waits until a function has run. Returns MUST_RUN if the caller must run its own. */
-export function enterOnce(words: Int32Array, once: number, entry: number): number {
+export function enterOnce(words: Int32Array, once: MonitorAddress, entry: EntryAddress): number {
   if (words[once + STAGE] === FINISHED) return DONE;
   if (words[once + STAGE] === RUNNING) return once + WAITING;
   words[once + STAGE] = RUNNING;
@@ -36,14 +37,14 @@ export function enterOnce(words: Int32Array, once: number, entry: number): numbe
 }
 
 /** Reports the end of the function and wakes all waiters. */
-export function leaveOnce(words: Int32Array, once: number): number {
+export function leaveOnce(words: Int32Array, once: MonitorAddress): number {
   words[once + STAGE] = FINISHED;
   wakeAll(words, once, once + WAITING, DONE);
   return DONE;
 }
 
 /** If the thread `dead` died while running its function, lets the next waiter run its own. */
-export function recoverOnce(words: Int32Array, once: number, dead: number): void {
+export function recoverOnce(words: Int32Array, once: MonitorAddress, dead: number): void {
   if (words[once + STAGE] !== RUNNING || words[once + RUNNER] !== dead) return;
   const next = dequeue(words, once + WAITING);
   if (next === 0) {

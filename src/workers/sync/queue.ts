@@ -10,6 +10,7 @@
  * - After a shutdown no `put` and no `get` waits.
  */
 
+import type { EntryAddress, MonitorAddress } from "../memory/addresses.ts";
 import { dequeue, QUEUE_WORDS } from "../waiting/wait-queue.ts";
 import { SLOT_WORDS } from "../wire/slot-layout.ts";
 import { amountOf, DONE, MONITOR_WORDS, wake, wakeAll } from "./monitor.ts";
@@ -42,7 +43,7 @@ export const SHUT = -1;
 export const TOO_MANY_DONE = -2;
 
 /** Adds a cell to the queue. The request carries the cell's address in its amount. */
-export function put(words: Int32Array, queue: number, entry: number): number {
+export function put(words: Int32Array, queue: MonitorAddress, entry: EntryAddress): number {
   if (words[queue + IS_SHUT] !== 0) return SHUT;
   const cell = amountOf(words, entry);
   const getter = dequeue(words, queue + GETTERS);
@@ -54,7 +55,7 @@ export function put(words: Int32Array, queue: number, entry: number): number {
 }
 
 /** Gets the next cell and returns its negative address. If a `put` waits, its cell takes the free place. */
-export function get(words: Int32Array, queue: number): number {
+export function get(words: Int32Array, queue: MonitorAddress): number {
   if (words[queue + STORED] === 0) {
     return words[queue + IS_SHUT] === 0 ? queue + GETTERS : SHUT;
   }
@@ -69,7 +70,7 @@ export function get(words: Int32Array, queue: number): number {
 }
 
 /** Marks one `put` as done. Returns TOO_MANY_DONE if none is left. */
-export function taskDone(words: Int32Array, queue: number): number {
+export function taskDone(words: Int32Array, queue: MonitorAddress): number {
   const unfinished = words[queue + UNFINISHED] as number;
   if (unfinished === 0) return TOO_MANY_DONE;
   setUnfinished(words, queue, unfinished - 1);
@@ -77,12 +78,12 @@ export function taskDone(words: Int32Array, queue: number): number {
 }
 
 /** Waits until all puts are done. */
-export function join(words: Int32Array, queue: number): number {
+export function join(words: Int32Array, queue: MonitorAddress): number {
   return words[queue + UNFINISHED] === 0 ? DONE : queue + JOINERS;
 }
 
 /** Shuts the queue down: `put` fails from now on, and `get` once the queue is empty. */
-export function shutDown(words: Int32Array, queue: number): number {
+export function shutDown(words: Int32Array, queue: MonitorAddress): number {
   words[queue + IS_SHUT] = 1;
   wakeAll(words, queue, queue + PUTTERS, SHUT);
   wakeAll(words, queue, queue + GETTERS, SHUT);
@@ -93,7 +94,7 @@ export function shutDown(words: Int32Array, queue: number): number {
  * Removes a cell that nobody will get, and marks it as done. Returns its negative address, or DONE if none is
  * left.
  */
-export function discard(words: Int32Array, queue: number): number {
+export function discard(words: Int32Array, queue: MonitorAddress): number {
   if (words[queue + STORED] === 0) return DONE;
   const cell = takeFirst(words, queue);
   const unfinished = words[queue + UNFINISHED] as number;
@@ -101,17 +102,17 @@ export function discard(words: Int32Array, queue: number): number {
   return -cell;
 }
 
-function setUnfinished(words: Int32Array, queue: number, unfinished: number): void {
+function setUnfinished(words: Int32Array, queue: MonitorAddress, unfinished: number): void {
   words[queue + UNFINISHED] = unfinished;
   if (unfinished === 0) wakeAll(words, queue, queue + JOINERS, DONE);
 }
 
-function isFull(words: Int32Array, queue: number): boolean {
+function isFull(words: Int32Array, queue: MonitorAddress): boolean {
   const maxsize = words[queue + MAXSIZE] as number;
   return maxsize > 0 && (words[queue + STORED] as number) >= maxsize;
 }
 
-function store(words: Int32Array, queue: number, cell: number): void {
+function store(words: Int32Array, queue: MonitorAddress, cell: number): void {
   words[cell + NEXT] = 0;
   if (words[queue + STORED] === 0) words[queue + FIRST] = cell;
   else words[(words[queue + LAST] as number) + NEXT] = cell;
@@ -119,7 +120,7 @@ function store(words: Int32Array, queue: number, cell: number): void {
   words[queue + STORED] = (words[queue + STORED] as number) + 1;
 }
 
-function takeFirst(words: Int32Array, queue: number): number {
+function takeFirst(words: Int32Array, queue: MonitorAddress): number {
   const cell = words[queue + FIRST] as number;
   words[queue + FIRST] = words[cell + NEXT] as number;
   words[queue + STORED] = (words[queue + STORED] as number) - 1;

@@ -7,6 +7,7 @@
  * - OWNER_DIED is 1 from the death of the owner until the next owner has released the lock.
  */
 
+import type { EntryAddress, MonitorAddress } from "../memory/addresses.ts";
 import { dequeue, QUEUE_WORDS } from "../waiting/wait-queue.ts";
 import { amountOf, DONE, MONITOR_WORDS, requesterOf, wake } from "./monitor.ts";
 
@@ -23,7 +24,7 @@ export const R_LOCK_WORDS: number = WAITING + QUEUE_WORDS;
 export const NOT_OWNED = -1;
 
 /** Acquires the lock as many times as requested. */
-export function acquireRLock(words: Int32Array, lock: number, entry: number): number {
+export function acquireRLock(words: Int32Array, lock: MonitorAddress, entry: EntryAddress): number {
   const owner = words[lock + OWNER] as number;
   if (owner !== 0 && owner !== requesterOf(words, entry)) return lock + WAITING;
   words[lock + OWNER] = requesterOf(words, entry);
@@ -32,7 +33,7 @@ export function acquireRLock(words: Int32Array, lock: number, entry: number): nu
 }
 
 /** Releases the lock as many times as requested. The thread must have acquired it at least that often. */
-export function releaseRLock(words: Int32Array, lock: number, entry: number): number {
+export function releaseRLock(words: Int32Array, lock: MonitorAddress, entry: EntryAddress): number {
   if (words[lock + OWNER] !== requesterOf(words, entry)) return NOT_OWNED;
   words[lock + DEPTH] = (words[lock + DEPTH] as number) - amountOf(words, entry);
   if (words[lock + DEPTH] !== 0) return DONE;
@@ -42,13 +43,13 @@ export function releaseRLock(words: Int32Array, lock: number, entry: number): nu
 }
 
 /** Hands the lock to the next waiter if the thread `dead`, which has died, held it. */
-export function recoverRLock(words: Int32Array, lock: number, dead: number): void {
+export function recoverRLock(words: Int32Array, lock: MonitorAddress, dead: number): void {
   if (words[lock + OWNER] !== dead) return;
   words[lock + OWNER_DIED] = 1;
   handOver(words, lock);
 }
 
-function handOver(words: Int32Array, lock: number): void {
+function handOver(words: Int32Array, lock: MonitorAddress): void {
   const next = dequeue(words, lock + WAITING);
   words[lock + OWNER] = next === 0 ? 0 : requesterOf(words, next);
   words[lock + DEPTH] = next === 0 ? 0 : amountOf(words, next);

@@ -13,6 +13,7 @@
  *   nothing.
  */
 
+import type { EntryAddress, HolderAddress, MonitorAddress } from "../memory/addresses.ts";
 import { dequeue, firstOf, QUEUE_WORDS } from "../waiting/wait-queue.ts";
 import { giveBack, hold, holderOf, takeAll } from "./holders.ts";
 import { DONE, MONITOR_WORDS, requesterOf, wake } from "./monitor.ts";
@@ -31,28 +32,28 @@ export const RW_MUTEX_WORDS: number = WAITING_READERS + QUEUE_WORDS;
 /** The outcome of an unlock without the corresponding lock. */
 export const NOT_LOCKED = -1;
 
-export function lockForWriting(words: Int32Array, rw: number, entry: number): number {
+export function lockForWriting(words: Int32Array, rw: MonitorAddress, entry: EntryAddress): number {
   if (words[rw + WRITER] !== 0 || words[rw + READERS] !== 0) return rw + WAITING_WRITERS;
   words[rw + WRITER] = requesterOf(words, entry);
   return DONE;
 }
 
 /** Unlocks after writing. Waiting readers go on or, if there are none, the next writer. */
-export function unlockWriter(words: Int32Array, rw: number): number {
+export function unlockWriter(words: Int32Array, rw: MonitorAddress): number {
   if (words[rw + WRITER] === 0) return NOT_LOCKED;
   words[rw + OWNER_DIED] = 0;
   endWriting(words, rw);
   return DONE;
 }
 
-export function lockForReading(words: Int32Array, rw: number, entry: number): number {
+export function lockForReading(words: Int32Array, rw: MonitorAddress, entry: EntryAddress): number {
   if (holdsBackReaders(words, rw)) return rw + WAITING_READERS;
   admit(words, rw, requesterOf(words, entry));
   return DONE;
 }
 
 /** Undoes one lock for reading. The last reader hands the lock to the writer that has waited longest. */
-export function unlockReader(words: Int32Array, rw: number, entry: number): number {
+export function unlockReader(words: Int32Array, rw: MonitorAddress, entry: EntryAddress): number {
   const readers = words[rw + READERS] as number;
   if (readers === 0) return NOT_LOCKED;
   words[rw + READERS] = readers - 1;
@@ -62,13 +63,13 @@ export function unlockReader(words: Int32Array, rw: number, entry: number): numb
 }
 
 /** After a writer was cancelled: admits the readers that waited only for it. */
-export function writerWithdrawn(words: Int32Array, rw: number): number {
+export function writerWithdrawn(words: Int32Array, rw: MonitorAddress): number {
   if (!holdsBackReaders(words, rw)) admitReaders(words, rw);
   return DONE;
 }
 
 /** Releases all locks of the thread `dead`, which has died and is in no queue any more. */
-export function recoverRWMutex(words: Int32Array, rw: number, dead: number): void {
+export function recoverRWMutex(words: Int32Array, rw: MonitorAddress, dead: number): void {
   const holder = holderOf(words, rw + HOLDERS, dead);
   if (holder !== 0) {
     words[rw + READERS] = (words[rw + READERS] as number) - takeAll(words, holder);
@@ -82,22 +83,22 @@ export function recoverRWMutex(words: Int32Array, rw: number, dead: number): voi
   writerWithdrawn(words, rw);
 }
 
-function holdsBackReaders(words: Int32Array, rw: number): boolean {
+function holdsBackReaders(words: Int32Array, rw: MonitorAddress): boolean {
   return words[rw + WRITER] !== 0 || firstOf(words, rw + WAITING_WRITERS) !== 0;
 }
 
-function endWriting(words: Int32Array, rw: number): void {
+function endWriting(words: Int32Array, rw: MonitorAddress): void {
   words[rw + WRITER] = 0;
   admitReaders(words, rw);
   if (words[rw + READERS] === 0) admitWriter(words, rw);
 }
 
-function admit(words: Int32Array, rw: number, holder: number): void {
+function admit(words: Int32Array, rw: MonitorAddress, holder: HolderAddress): void {
   words[rw + READERS] = (words[rw + READERS] as number) + 1;
   hold(words, holder, 1);
 }
 
-function admitReaders(words: Int32Array, rw: number): void {
+function admitReaders(words: Int32Array, rw: MonitorAddress): void {
   const queue = rw + WAITING_READERS;
   for (let entry = dequeue(words, queue); entry !== 0; entry = dequeue(words, queue)) {
     admit(words, rw, requesterOf(words, entry));
@@ -105,7 +106,7 @@ function admitReaders(words: Int32Array, rw: number): void {
   }
 }
 
-function admitWriter(words: Int32Array, rw: number): void {
+function admitWriter(words: Int32Array, rw: MonitorAddress): void {
   const next = dequeue(words, rw + WAITING_WRITERS);
   if (next === 0) return;
   words[rw + WRITER] = requesterOf(words, next);

@@ -9,6 +9,7 @@
  * - Without a LIMIT there are no holders: an acquired amount is simply gone.
  */
 
+import type { EntryAddress, MonitorAddress } from "../memory/addresses.ts";
 import { commit } from "../waiting/shared-waiter.ts";
 import { firstOf, QUEUE_WORDS, unlink } from "../waiting/wait-queue.ts";
 import { giveBack, hold, holderOf, takeAll } from "./holders.ts";
@@ -33,12 +34,17 @@ export const TOO_MUCH = -1;
 export const MOST = 0x7fff_ffff;
 
 /** Makes a semaphore in zeroed memory. */
-export function initSemaphore(words: Int32Array, sem: number, free: number, limit: number): void {
+export function initSemaphore(
+  words: Int32Array,
+  sem: MonitorAddress,
+  free: number,
+  limit: number,
+): void {
   words[sem + FREE] = free;
   words[sem + LIMIT] = limit;
 }
 
-export function acquire(words: Int32Array, sem: number, entry: number): number {
+export function acquire(words: Int32Array, sem: MonitorAddress, entry: EntryAddress): number {
   const amount = amountOf(words, entry);
   const limit = words[sem + LIMIT] as number;
   if (limit !== NO_LIMIT && amount > limit) return sem + OVERSIZED;
@@ -50,7 +56,7 @@ export function acquire(words: Int32Array, sem: number, entry: number): number {
 }
 
 /** Releases the requested amount. Returns TOO_MUCH, with nothing released, if less is held. */
-export function release(words: Int32Array, sem: number, entry: number): number {
+export function release(words: Int32Array, sem: MonitorAddress, entry: EntryAddress): number {
   const amount = amountOf(words, entry);
   const limit = words[sem + LIMIT] as number;
   const room = (limit === NO_LIMIT ? MOST : limit) - (words[sem + FREE] as number);
@@ -61,7 +67,7 @@ export function release(words: Int32Array, sem: number, entry: number): number {
 }
 
 /** Serves waiters in order until one does not fit. */
-export function serve(words: Int32Array, sem: number): number {
+export function serve(words: Int32Array, sem: MonitorAddress): number {
   for (;;) {
     const entry = firstOf(words, sem + WAITING);
     if (entry === 0 || amountOf(words, entry) > (words[sem + FREE] as number)) return DONE;
@@ -74,13 +80,13 @@ export function serve(words: Int32Array, sem: number): number {
 }
 
 /** Releases what the thread `dead` held, which has died and is in no queue any more. */
-export function recoverSemaphore(words: Int32Array, sem: number, dead: number): void {
+export function recoverSemaphore(words: Int32Array, sem: MonitorAddress, dead: number): void {
   const holder = holderOf(words, sem + HOLDERS, dead);
   if (holder !== 0) words[sem + FREE] = (words[sem + FREE] as number) + takeAll(words, holder);
   serve(words, sem);
 }
 
-function take(words: Int32Array, sem: number, entry: number): void {
+function take(words: Int32Array, sem: MonitorAddress, entry: EntryAddress): void {
   const amount = amountOf(words, entry);
   words[sem + FREE] = (words[sem + FREE] as number) - amount;
   if (words[sem + LIMIT] !== NO_LIMIT) hold(words, requesterOf(words, entry), amount);

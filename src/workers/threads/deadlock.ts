@@ -32,6 +32,7 @@ import { endAsIfLoopEmpty, staysForTimeout } from "../../runtime/platform/event-
 import { setOtherThreads } from "../../runtime/threads.ts";
 import type { Agent } from "../agent.ts";
 import { SharedMemoryError } from "../errors.ts";
+import type { RecordAddress } from "../memory/addresses.ts";
 import { publish, published } from "../memory/heap.ts";
 import { isAnyDying, livingThreads, recordOf } from "../memory/thread-records.ts";
 import { hasEmptyLoopEvent, KeepAlive, laterIfAlive, onLoopEmpty } from "../platform/keep-alive.ts";
@@ -224,7 +225,7 @@ class DeadlockDetector implements Sleeper, LoopSleeper {
   }
 
   /** Returns the records of the other living threads, the main thread's last. */
-  #otherRecords(): number[] {
+  #otherRecords(): RecordAddress[] {
     const records = livingThreads(this.#words).map((number) => recordOf(this.#words, number));
     return records.filter((record) => record !== this.#own).reverse();
   }
@@ -240,7 +241,7 @@ class DeadlockDetector implements Sleeper, LoopSleeper {
     else if (busy.length === 0 && !this.#isMain) this.#ask(first, IDLE_QUERY);
   }
 
-  #ask(record: number, question: Question): void {
+  #ask(record: RecordAddress, question: Question): void {
     if (ask(this.#words, record, question)) notify(this.#agent, record);
   }
 

@@ -12,6 +12,7 @@
 
 import type { Agent } from "../agent.ts";
 import * as channel from "../channel/channel.ts";
+import type { MonitorAddress, RecordAddress } from "../memory/addresses.ts";
 import { handledObjects, KIND } from "../memory/object-head.ts";
 import {
   livingThreads,
@@ -41,7 +42,12 @@ interface Rule {
    * Called under the lock, after the dead thread's waits were removed from `queues`. `waits` is how many
    * there were.
    */
-  readonly recover?: (words: Int32Array, monitor: number, dead: number, waits: number) => void;
+  readonly recover?: (
+    words: Int32Array,
+    monitor: MonitorAddress,
+    dead: number,
+    waits: number,
+  ) => void;
   /** The queue whose entries hold values to send. These values are freed when the dead thread's waits are removed. */
   readonly values?: number;
 }
@@ -95,7 +101,12 @@ export function recoverFromDeath(agent: Agent, dead: number): void {
 }
 
 // Has no effect if the dead thread held the lock: the monitor is broken for good.
-function recoverAt({ slots, thread }: Agent, monitor: number, rule: Rule, dead: number): void {
+function recoverAt(
+  { slots, thread }: Agent,
+  monitor: MonitorAddress,
+  rule: Rule,
+  dead: number,
+): void {
   const unsent: number[] = [];
   const step = (words: Int32Array): number => {
     let waits = 0;
@@ -115,7 +126,7 @@ function recoverAt({ slots, thread }: Agent, monitor: number, rule: Rule, dead: 
  * Delivers a notice to the thread whose record is at `record`, which makes it check for questions and transfers, and
  * for waits that were lost by the death of `dead`. With COLLECT in place of a thread, it starts a garbage collection.
  */
-export function notify({ heap }: Agent, record: number, dead = 0): void {
+export function notify({ heap }: Agent, record: RecordAddress, dead = 0): void {
   const notice = heap.allocateNotice(waiterWords(1));
   makeNotice(heap.words, notice, record, dead);
   deliverNotice(heap.words, notice);

@@ -26,6 +26,7 @@
  * - A lost wait is ended by the same compare-and-swap as any other, so it ends once.
  */
 
+import type { WaiterAddress } from "../memory/addresses.ts";
 import { breakIfDead } from "../memory/futex.ts";
 import {
   ARMED,
@@ -45,7 +46,7 @@ import {
  * Ends the wait of `waiter` if the death of `dead` has lost it. Returns whether it has. Called by the waiter's own
  * thread once it has the notice.
  */
-export function endIfLost(words: Int32Array, waiter: number, dead: number): boolean {
+export function endIfLost(words: Int32Array, waiter: WaiterAddress, dead: number): boolean {
   const state = Atomics.load(words, waiter + STATE);
   const isLost = state === ARMED ? isStranded(words, waiter) : committerOf(state) === dead;
   if (isLost && !hasOutcome(words, waiter, state)) words[waiter + OUTCOME] = DIED;
@@ -54,13 +55,13 @@ export function endIfLost(words: Int32Array, waiter: number, dead: number): bool
 
 // Reports whether the dead thread completed its step. If so, the outcome must be kept: it may have handed the waiter
 // a mutex, which nobody would release if the wait failed with DIED.
-function hasOutcome(words: Int32Array, waiter: number, state: number): boolean {
+function hasOutcome(words: Int32Array, waiter: WaiterAddress, state: number): boolean {
   return state !== ARMED && !breakIfDead(words, lockOf(queueOfWinner(words, waiter, state)));
 }
 
 // Reports whether the waiter is in a queue whose lock is broken; cancels it if so. (If another thread commits the
 // waiter meanwhile, NEXT may no longer be the number of entries, but then `cancel` fails.)
-function isStranded(words: Int32Array, waiter: number): boolean {
+function isStranded(words: Int32Array, waiter: WaiterAddress): boolean {
   const entries = words[waiter + NEXT] as number;
   for (let index = 0; index < entries; index++) {
     if (Atomics.load(words, waiter + STATE) !== ARMED) return false;

@@ -20,6 +20,7 @@
  */
 
 import { afterMicrotasks, macrotask } from "../../runtime/platform/tasks.ts";
+import type { WaiterAddress } from "../memory/addresses.ts";
 import { collectGarbage } from "../platform/collector.ts";
 import { KeepAlive } from "../platform/keep-alive.ts";
 import { waitWhileZero } from "../platform/shared-memory.ts";
@@ -81,18 +82,18 @@ export class EventLoop {
   }
 
   /** Calls `onDelivered` once `waiter` is delivered. It must not run user code. */
-  await(waiter: number, onDelivered: () => void): void {
+  await(waiter: WaiterAddress, onDelivered: () => void): void {
     this.#goroutines++;
     this.#keepAlive.set(true);
     this.#add(waiter, { onDelivered, isUnref: false });
   }
 
   /** Like `await`, but does not keep the process alive. For services of this package. */
-  awaitUnref(waiter: number, onDelivered: () => void): void {
+  awaitUnref(waiter: WaiterAddress, onDelivered: () => void): void {
     this.#add(waiter, { onDelivered, isUnref: true });
   }
 
-  #add(waiter: number, waiting: Waiting): void {
+  #add(waiter: WaiterAddress, waiting: Waiting): void {
     this.#waiting.set(waiter, waiting);
     this.#schedulePoll();
   }
@@ -104,12 +105,12 @@ export class EventLoop {
   }
 
   /** Removes a waiter that was cancelled and will not be delivered. */
-  forget(waiter: number): void {
+  forget(waiter: WaiterAddress): void {
     this.#remove(waiter);
     if (this.#goroutines === 0) this.#schedulePoll(); // lets the process end
   }
 
-  #remove(waiter: number): Waiting | undefined {
+  #remove(waiter: WaiterAddress): Waiting | undefined {
     const waiting = this.#waiting.get(waiter);
     if (waiting === undefined) return undefined;
     this.#waiting.delete(waiter);
@@ -117,7 +118,7 @@ export class EventLoop {
     return waiting;
   }
 
-  #handOn(waiter: number): void {
+  #handOn(waiter: WaiterAddress): void {
     const waiting = this.#remove(waiter);
     if (waiting !== undefined) {
       waiting.onDelivered();

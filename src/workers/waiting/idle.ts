@@ -18,6 +18,7 @@
  * - After asking a thread a question, the asking thread delivers something to it, so it wakes and answers.
  */
 
+import type { RecordAddress } from "../memory/addresses.ts";
 import { ANSWER, BLOCKED, IDLE, QUESTION } from "../memory/thread-records.ts";
 import { hasReady } from "./parker.ts";
 
@@ -35,32 +36,32 @@ export const REPORT_QUERY = 2;
 export const DEADLOCK_QUERY = 3;
 
 /** Marks the calling thread as idle. `sleep` is a number from 1 that it has not used before. */
-export function becomeIdle(words: Int32Array, record: number, sleep: number): void {
+export function becomeIdle(words: Int32Array, record: RecordAddress, sleep: number): void {
   Atomics.store(words, record + IDLE, sleep);
 }
 
 /** Removes the mark. */
-export function becomeBusy(words: Int32Array, record: number): void {
+export function becomeBusy(words: Int32Array, record: RecordAddress): void {
   Atomics.store(words, record + IDLE, 0);
 }
 
 /** Reports whether a thread is marked as idle. */
-export function isIdle(words: Int32Array, record: number): boolean {
+export function isIdle(words: Int32Array, record: RecordAddress): boolean {
   return Atomics.load(words, record + IDLE) !== 0;
 }
 
 /** Marks the calling thread as blocked for long, or removes the mark. */
-export function setBlocked(words: Int32Array, record: number, blocked: 0 | 1): void {
+export function setBlocked(words: Int32Array, record: RecordAddress, blocked: 0 | 1): void {
   Atomics.store(words, record + BLOCKED, blocked);
 }
 
 /** Reports whether a thread is marked as blocked. */
-export function isBlocked(words: Int32Array, record: number): boolean {
+export function isBlocked(words: Int32Array, record: RecordAddress): boolean {
   return Atomics.load(words, record + BLOCKED) === 1;
 }
 
 /** Reports whether threads wait for each other forever. `records` must be those of all living threads. */
-export function areIdleForGood(words: Int32Array, records: readonly number[]): boolean {
+export function areIdleForGood(words: Int32Array, records: readonly RecordAddress[]): boolean {
   const sleeps = records.map((record) => idleSleep(words, record));
   if (sleeps.includes(0)) return false;
   return records.every((record, i) => idleSleep(words, record) === sleeps[i]);
@@ -69,7 +70,7 @@ export function areIdleForGood(words: Int32Array, records: readonly number[]): b
 // Returns the number with which a thread is marked as idle, or 0 if it is not or has deliveries. The order of
 // the two checks matters: a thread that has taken its deliveries has no mark any more, or one with another
 // number.
-function idleSleep(words: Int32Array, record: number): number {
+function idleSleep(words: Int32Array, record: RecordAddress): number {
   return hasReady(words, record) ? 0 : Atomics.load(words, record + IDLE);
 }
 
@@ -77,7 +78,7 @@ function idleSleep(words: Int32Array, record: number): number {
  * Asks a thread a question. Returns false if a question with the same or a higher number is already pending; that one
  * is answered instead. Otherwise the caller must deliver something to the thread.
  */
-export function ask(words: Int32Array, record: number, question: Question): boolean {
+export function ask(words: Int32Array, record: RecordAddress, question: Question): boolean {
   for (;;) {
     const pending = Atomics.load(words, record + QUESTION);
     if (pending >= question) return false;
@@ -88,12 +89,12 @@ export function ask(words: Int32Array, record: number, question: Question): bool
 }
 
 /** Takes the question that the calling thread was asked. */
-export function takeQuestion(words: Int32Array, record: number): Question {
+export function takeQuestion(words: Int32Array, record: RecordAddress): Question {
   return Atomics.exchange(words, record + QUESTION, NONE) as Question;
 }
 
 /** Answers with the text published at `address`. */
-export function answer(words: Int32Array, record: number, address: number): void {
+export function answer(words: Int32Array, record: RecordAddress, address: number): void {
   Atomics.store(words, record + ANSWER, address);
   Atomics.notify(words, record + ANSWER);
 }
@@ -101,7 +102,7 @@ export function answer(words: Int32Array, record: number, address: number): void
 /**
  * Returns the address of a thread's answer. Blocks until there is one; returns 0 after `maxMs` milliseconds.
  */
-export function awaitAnswer(words: Int32Array, record: number, maxMs: number): number {
+export function awaitAnswer(words: Int32Array, record: RecordAddress, maxMs: number): number {
   Atomics.wait(words, record + ANSWER, 0, maxMs);
   return Atomics.load(words, record + ANSWER);
 }

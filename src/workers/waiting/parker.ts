@@ -17,12 +17,13 @@
  * - Waiters are passed on in the order in which they were delivered.
  */
 
+import type { RecordAddress, WaiterAddress } from "../memory/addresses.ts";
 import { childHasEnded, untilCheckMs } from "../memory/children.ts";
 import { ASLEEP, READY } from "../memory/thread-records.ts";
 import { NEXT, THREAD } from "./shared-waiter.ts";
 
 /** Returns a waiter, whose wait the caller has ended, to its thread and wakes that thread. */
-export function deliver(words: Int32Array, waiter: number): void {
+export function deliver(words: Int32Array, waiter: WaiterAddress): void {
   const thread = words[waiter + THREAD] as number;
   for (;;) {
     const head = Atomics.load(words, thread + READY);
@@ -46,17 +47,17 @@ export function deliverNotice(words: Int32Array, notice: number): void {
 }
 
 /** Reports whether anything was delivered to the calling thread. */
-export function hasReady(words: Int32Array, thread: number): boolean {
+export function hasReady(words: Int32Array, thread: RecordAddress): boolean {
   return Atomics.load(words, thread + READY) !== 0;
 }
 
 /** Reports whether a thread sleeps, or is about to, and has no deliveries. */
-export function isAsleep(words: Int32Array, thread: number): boolean {
+export function isAsleep(words: Int32Array, thread: RecordAddress): boolean {
   return Atomics.load(words, thread + ASLEEP) !== 0 && !hasReady(words, thread);
 }
 
 /** Takes all waiters that were delivered, linked by NEXT, oldest first. Returns 0 if there are none. */
-export function takeReady(words: Int32Array, thread: number): number {
+export function takeReady(words: Int32Array, thread: RecordAddress): WaiterAddress {
   let rest = Atomics.exchange(words, thread + READY, 0);
   let oldest = 0;
   while (rest !== 0) {
@@ -75,7 +76,7 @@ export function takeReady(words: Int32Array, thread: number): number {
  */
 export function sleep(
   words: Int32Array,
-  thread: number,
+  thread: RecordAddress,
   timeoutMs: number = Number.POSITIVE_INFINITY,
 ): boolean {
   const endMs = performance.now() + timeoutMs;
@@ -94,7 +95,7 @@ export function sleep(
 }
 
 /** Marks the calling thread as awake: it will check for deliveries itself before it sleeps again. */
-export function stayAwake(words: Int32Array, thread: number): void {
+export function stayAwake(words: Int32Array, thread: RecordAddress): void {
   Atomics.store(words, thread + ASLEEP, 0);
 }
 
@@ -102,12 +103,12 @@ export function stayAwake(words: Int32Array, thread: number): void {
  * Marks the event loop of the calling thread as asleep. Returns false if something has been delivered
  * meanwhile.
  */
-export function fallAsleep(words: Int32Array, thread: number): boolean {
+export function fallAsleep(words: Int32Array, thread: RecordAddress): boolean {
   Atomics.store(words, thread + ASLEEP, 1);
   return Atomics.load(words, thread + READY) === 0;
 }
 
 /** Returns the address of the word on which a sleeping event loop waits while it is 0. */
-export function futexOf(thread: number): number {
+export function futexOf(thread: RecordAddress): number {
   return thread + READY;
 }

@@ -20,6 +20,7 @@
  * - A waiter is reused only after it was delivered or cancelled and all its entries have left their queues.
  */
 
+import type { EntryAddress, QueueAddress, WaiterAddress } from "../memory/addresses.ts";
 import { SLOT_WORDS } from "../wire/slot-layout.ts";
 
 /** ARMED, CANCELLED, NOTICE, or the committed entry and the thread that committed it. Atomic. */
@@ -72,12 +73,17 @@ export function waiterWords(entries: number): number {
 }
 
 /** Returns the address of an entry. */
-export function entryOf(waiter: number, index = 0): number {
+export function entryOf(waiter: WaiterAddress, index = 0): EntryAddress {
   return waiter + HEAD_WORDS + index * ENTRY_WORDS;
 }
 
 /** Prepares a waiter to join queues. */
-export function arm(words: Int32Array, waiter: number, thread: number, entries: number): void {
+export function arm(
+  words: Int32Array,
+  waiter: WaiterAddress,
+  thread: number,
+  entries: number,
+): void {
   words[waiter + THREAD] = thread;
   words[waiter + NEXT] = entries;
   Atomics.store(words, waiter + STATE, ARMED);
@@ -88,12 +94,12 @@ export function arm(words: Int32Array, waiter: number, thread: number, entries: 
  * contains the queue. A shared object begins two words after the start of its block (handles.ts) and has its
  * queues in that first cache line.
  */
-export function lockOf(queue: number): number {
+export function lockOf(queue: QueueAddress): number {
   return (queue & ~15) + 2;
 }
 
 /** Ends the wait of a waiter in favour of `entry`. Returns false if it has ended already. */
-export function commit(words: Int32Array, entry: number): boolean {
+export function commit(words: Int32Array, entry: EntryAddress): boolean {
   const waiter = words[entry + WAITER] as number;
   // The committing thread holds the lock, so the lock word contains its number.
   const lockWord = Atomics.load(words, lockOf(words[entry + QUEUE] as number)); // atomic: waiters set bit 0
@@ -106,12 +112,12 @@ export function commit(words: Int32Array, entry: number): boolean {
  * Ends the wait without committing an entry. Returns false if it has ended already. For the waiter's own
  * thread.
  */
-export function cancel(words: Int32Array, waiter: number): boolean {
+export function cancel(words: Int32Array, waiter: WaiterAddress): boolean {
   return Atomics.compareExchange(words, waiter + STATE, ARMED, CANCELLED) === ARMED;
 }
 
 /** Returns the index of the committed entry, or -1. For the waiter's own thread, after the wait has ended. */
-export function winnerOf(words: Int32Array, waiter: number): number {
+export function winnerOf(words: Int32Array, waiter: WaiterAddress): number {
   const state = Atomics.load(words, waiter + STATE);
   return state > ARMED ? ((state & OFFSETS) - HEAD_WORDS) / ENTRY_WORDS : -1;
 }
@@ -122,12 +128,16 @@ export function committerOf(state: number): number {
 }
 
 /** Returns the queue in which the committed entry of `waiter`, in state `state`, waited. */
-export function queueOfWinner(words: Int32Array, waiter: number, state: number): number {
+export function queueOfWinner(
+  words: Int32Array,
+  waiter: WaiterAddress,
+  state: number,
+): QueueAddress {
   return Math.abs(words[waiter + (state & OFFSETS) + QUEUE] as number);
 }
 
 /** Marks a waiter that has not waited, so that none of its entries counts as committed. */
-export function markUnused(words: Int32Array, waiter: number): void {
+export function markUnused(words: Int32Array, waiter: WaiterAddress): void {
   Atomics.store(words, waiter + STATE, CANCELLED);
 }
 
@@ -135,7 +145,12 @@ export function markUnused(words: Int32Array, waiter: number): void {
 export const COLLECT = -1;
 
 /** Turns a waiter into a notice of the death of `dead` for the thread whose record is at `thread`. */
-export function makeNotice(words: Int32Array, waiter: number, thread: number, dead: number): void {
+export function makeNotice(
+  words: Int32Array,
+  waiter: WaiterAddress,
+  thread: number,
+  dead: number,
+): void {
   words[waiter + THREAD] = thread;
   words[waiter + OUTCOME] = dead;
   Atomics.store(words, waiter + STATE, NOTICE);

@@ -11,6 +11,7 @@
  */
 
 import type { WaitQueue } from "../../runtime/waiter.ts";
+import type { RecordAddress, WaiterAddress } from "../memory/addresses.ts";
 import { recoverChildren } from "../memory/children.ts";
 import { AdaptiveSpin, LONG_SPIN_MS } from "./adaptive-spin.ts";
 import { endIfLost } from "./death.ts";
@@ -32,7 +33,7 @@ const forever = () => Number.POSITIVE_INFINITY;
 export class Thread {
   readonly words: Int32Array;
   /** The address of the thread's record. */
-  readonly record: number;
+  readonly record: RecordAddress;
   /** The thread's number, from 1, by which it owns locks. */
   readonly threadNumber: number;
   /** The number of checks of a lock before it sleeps. */
@@ -41,7 +42,7 @@ export class Thread {
   readonly readySpins: number;
   readonly spin: AdaptiveSpin = new AdaptiveSpin();
   /** Receives the waiters that no goroutine blocks for. Must not run user code. */
-  onReady: (waiter: number) => void = () => {};
+  onReady: (waiter: WaiterAddress) => void = () => {};
   /** The queue in which a goroutine blocks this thread, for reports; null if none does. */
   blockedIn: WaitQueue | null = null;
   /** Set by deadlock.ts. */
@@ -60,7 +61,7 @@ export class Thread {
    */
   constructor(
     words: Int32Array,
-    record: number,
+    record: RecordAddress,
     threadNumber: number,
     allocate: (words: number) => number,
     spins: { readonly lock: number; readonly ready: number },
@@ -74,7 +75,7 @@ export class Thread {
   }
 
   /** Takes a waiter with that many entries from the free list, or makes one. */
-  waiter(entries = 1): number {
+  waiter(entries = 1): WaiterAddress {
     const spare = this.#spare;
     if (entries === 1 && spare !== 0) {
       this.#spare = 0;
@@ -87,7 +88,7 @@ export class Thread {
    * Returns a waiter to the free list. It must not be in any queue, and must have been delivered, cancelled or never
    * armed.
    */
-  putBack(waiter: number, entries = 1): void {
+  putBack(waiter: WaiterAddress, entries = 1): void {
     if (entries === 1 && this.#spare === 0) {
       this.#spare = waiter;
       return;
@@ -102,7 +103,7 @@ export class Thread {
    *
    * @param leftMs returns how many milliseconds are left.
    */
-  await(waiter: number, leftMs: () => number = forever): boolean {
+  await(waiter: WaiterAddress, leftMs: () => number = forever): boolean {
     while (!this.#handOn(waiter)) {
       if (this.#isLost(waiter)) return true;
       const left = leftMs();
@@ -119,7 +120,7 @@ export class Thread {
     return dead;
   }
 
-  #isLost(waiter: number): boolean {
+  #isLost(waiter: WaiterAddress): boolean {
     if (this.#dead.length === 0) return false;
     return this.#dead.splice(0).some((dead) => endIfLost(this.words, waiter, dead));
   }

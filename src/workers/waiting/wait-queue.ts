@@ -9,6 +9,12 @@
  *   such an entry removes it.
  */
 
+import type {
+  EntryAddress,
+  QueueAddress,
+  RecordAddress,
+  WaiterAddress,
+} from "../memory/addresses.ts";
 import {
   ARMED,
   cancel,
@@ -29,7 +35,12 @@ const LAST = 1;
 export const QUEUE_WORDS = 2;
 
 /** Adds an entry of an armed waiter to the end of a queue. */
-export function enqueue(words: Int32Array, queue: number, waiter: number, index: number): void {
+export function enqueue(
+  words: Int32Array,
+  queue: QueueAddress,
+  waiter: WaiterAddress,
+  index: number,
+): void {
   const entry = entryOf(waiter, index);
   const last = words[queue + LAST] as number;
   words[entry + WAITER] = waiter;
@@ -41,7 +52,7 @@ export function enqueue(words: Int32Array, queue: number, waiter: number, index:
 }
 
 /** Removes an entry from its queue, if it is in one. */
-export function unlink(words: Int32Array, entry: number): void {
+export function unlink(words: Int32Array, entry: EntryAddress): void {
   const queue = words[entry + QUEUE] as number;
   if (queue <= 0) return;
   const later = words[entry + LATER] as number;
@@ -55,7 +66,7 @@ export function unlink(words: Int32Array, entry: number): void {
  * Removes and commits the first entry whose wait has not ended, and removes the ended ones before it. Returns
  * 0 if there is none.
  */
-export function dequeue(words: Int32Array, queue: number): number {
+export function dequeue(words: Int32Array, queue: QueueAddress): EntryAddress {
   for (;;) {
     const entry = words[queue + FIRST] as number;
     if (entry === 0) return 0;
@@ -67,7 +78,7 @@ export function dequeue(words: Int32Array, queue: number): number {
 }
 
 /** Returns the first entry whose wait has not ended, without removing it; 0 if there is none. */
-export function firstOf(words: Int32Array, queue: number): number {
+export function firstOf(words: Int32Array, queue: QueueAddress): EntryAddress {
   for (;;) {
     const entry = words[queue + FIRST] as number;
     if (entry === 0) return 0;
@@ -77,7 +88,7 @@ export function firstOf(words: Int32Array, queue: number): number {
 }
 
 /** Returns the entries of a queue, including those whose waits have ended. */
-export function entriesOf(words: Int32Array, queue: number): number[] {
+export function entriesOf(words: Int32Array, queue: QueueAddress): EntryAddress[] {
   const entries: number[] = [];
   for (let at = words[queue + FIRST] as number; at !== 0; at = words[at + LATER] as number)
     entries.push(at);
@@ -85,7 +96,11 @@ export function entriesOf(words: Int32Array, queue: number): number[] {
 }
 
 /** Ends and removes all waits of a dead thread, whose record is at `record`. Returns the removed entries. */
-export function removeAllOf(words: Int32Array, queue: number, record: number): number[] {
+export function removeAllOf(
+  words: Int32Array,
+  queue: QueueAddress,
+  record: RecordAddress,
+): number[] {
   const removed: number[] = [];
   let entry = words[queue + FIRST] as number;
   while (entry !== 0) {

@@ -26,6 +26,7 @@
  */
 
 import { KindError } from "../errors.ts";
+import type { RecordAddress } from "../memory/addresses.ts";
 import type { SharedHeap } from "../memory/heap.ts";
 import {
   HANDLES_PART_WORDS,
@@ -48,7 +49,7 @@ export interface Handle {
 /** The part of an Agent that this file needs. It cannot import the class, because agent.ts imports this file. */
 export interface Joined {
   readonly heap: SharedHeap;
-  readonly thread: { readonly record: number };
+  readonly thread: { readonly record: RecordAddress };
 }
 
 /** The rules for a kind of object. */
@@ -186,7 +187,7 @@ export class Handles implements SharedObjects {
   }
 
   /** Drops the references of a dead thread's handles. `record` is the address of its record. */
-  dropAllOf(record: number): void {
+  dropAllOf(record: RecordAddress): void {
     const { heap } = this.#agent;
     let part = heap.words[record + HANDLES] as number;
     heap.words[record + HANDLES] = 0;

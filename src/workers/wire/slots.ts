@@ -15,6 +15,7 @@
  */
 
 import { NoTransportError } from "../errors.ts";
+import type { BlockAddress } from "../memory/addresses.ts";
 import type { SharedHeap } from "../memory/heap.ts";
 import { asNodeBuffer, copyBytes, copyOf, isNodeBuffer } from "../platform/bytes.ts";
 import { Attachments, type SharedObjects, type Transport } from "./attachments.ts";
@@ -290,7 +291,7 @@ export class Slots {
 
   // Writes packed bytes and their attachments to a block, and the address of the block to the slot.
   #fill(
-    block: number,
+    block: BlockAddress,
     packed: Packed,
     attachments: Attachments,
     slots: Int32Array,
@@ -332,13 +333,13 @@ export class Slots {
 
   // ----------------------------------------------------------------------------------------- unpacking
 
-  #takeBytes(block: number, length: number): Uint8Array<ArrayBuffer> {
+  #takeBytes(block: BlockAddress, length: number): Uint8Array<ArrayBuffer> {
     const value = copyOf(this.#heap.bytes.subarray(block * 4, block * 4 + length));
     this.#heap.free(block, blockWords(length));
     return value;
   }
 
-  #takeWithAttachments(block: number, length: number): unknown {
+  #takeWithAttachments(block: BlockAddress, length: number): unknown {
     const { words } = this.#heap;
     const transfer = words[block + TRANSFER] as number;
     let platform: readonly object[] = [];
@@ -359,7 +360,7 @@ export class Slots {
     return value;
   }
 
-  #discardWithAttachments(block: number, length: number): void {
+  #discardWithAttachments(block: BlockAddress, length: number): void {
     const { words } = this.#heap;
     const transfer = words[block + TRANSFER] as number;
     if (transfer !== 0) this.transport?.discard(words[block + FROM] as number, transfer);
@@ -368,14 +369,14 @@ export class Slots {
     for (const address of addresses) this.#objects.drop(address);
   }
 
-  #addressesIn(block: number): number[] {
+  #addressesIn(block: BlockAddress): number[] {
     const { words } = this.#heap;
     const begin = block + ADDRESSES;
     return [...words.subarray(begin, begin + (words[block + OBJECTS] as number))];
   }
 
   #freeWithAttachments(
-    block: number,
+    block: BlockAddress,
     length: number,
     { length: objects }: readonly number[],
   ): void {
