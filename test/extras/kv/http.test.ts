@@ -4,7 +4,7 @@
 import { once } from "node:events";
 import { request as askRaw } from "node:http";
 import { connect } from "node:net";
-import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
 import type { KvServer } from "../../../src/extras/kv/server/server.ts";
 import { encodeCommand } from "../../../src/extras/kv/store/commands.ts";
 import { decodeBackup } from "../../../src/extras/kv/store/image.ts";
@@ -19,12 +19,29 @@ let cluster: ServerCluster;
 let leader: KvServer;
 let follower: KvServer;
 
-beforeAll(async () => {
-  // Long enough that a busy machine does not change the leader.
-  cluster = await ServerCluster.start(newNode, 3, { electionTimeoutMs: 2_000 });
-  await findLeader();
-});
+// Long enough that a busy machine does not change the leader.
+const STABLE_MS = 2_000;
+
+beforeAll(() => startCluster(STABLE_MS));
 afterAll(() => cluster.stopAll());
+
+async function startCluster(electionTimeoutMs: number): Promise<void> {
+  cluster = await ServerCluster.start(newNode, 3, { electionTimeoutMs });
+  await findLeader();
+  for (const { transport } of cluster.servers.values())
+    while (transport.peers().some(({ connected }) => !connected)) await new Promise(setImmediate);
+}
+
+/** Replaces the shared cluster for the current test, which may then damage it. */
+async function useOwnCluster(electionTimeoutMs = 300): Promise<void> {
+  const shared = { cluster, leader, follower };
+  onTestFinished(async () => {
+    const own = cluster;
+    ({ cluster, leader, follower } = shared);
+    if (own !== cluster) await own.stopAll();
+  });
+  await startCluster(electionTimeoutMs);
+}
 
 async function findLeader(): Promise<void> {
   leader = await cluster.leader();
@@ -206,19 +223,12 @@ describe("invalid requests", () => {
       status: 413,
       json: { error: "tooLarge" },
     });
-    const body = new ReadableStream({
-      pull: (controller) => controller.enqueue(new TextEncoder().encode(large)),
-    });
-    const streamed = fetch(url("/kv/large"), {
-      method: "PUT",
-      body,
-      duplex: "half",
-    } as RequestInit);
-    const status = await streamed.then(
-      (response) => response.status,
-      () => "ended",
-    );
-    expect([413, "ended"]).toContain(status);
+    // The body never ends, so the server has to answer as soon as it exceeds the limit.
+    const chunked = askRaw(url("/kv/large"), { method: "PUT" });
+    chunked.write(large);
+    const [response] = await once(chunked, "response");
+    chunked.destroy();
+    expect(response.statusCode).toBe(413);
   });
 
   it("invalid data on the HTTP port does not affect other requests", async () => {
@@ -337,6 +347,7 @@ describe("a watch", () => {
   });
 
   it("is rejected if it needs changes that were discarded", async () => {
+    await useOwnCluster();
     const [key, value] = ["large", new Uint8Array(480 * 1_024)];
     const operation = { kind: "set", key, value, condition: null } as const;
     const command = encodeCommand({ kind: "change", session: null, operation });
@@ -425,6 +436,7 @@ describe("the cluster", () => {
   });
 
   it("adds nodes, transfers leadership and removes nodes", async () => {
+    await useOwnCluster(STABLE_MS);
     const joiner = await cluster.start(4, { membership: "joiner", peers: new Map() });
     const address = describeAddress(joiner.transport.address);
     const learner = await put("/members/4", JSON.stringify({ address, role: "learner" }));
@@ -436,10 +448,10 @@ describe("the cluster", () => {
     await findLeader();
     const left = await request("/members/4", { method: "DELETE" });
     expect(left.json).toMatchObject({ voters: [1, 2, 3] });
-    await cluster.stop(4);
   });
 
   it("answers with 503 or 504 if there is no leader", async () => {
+    await useOwnCluster();
     const two = [...cluster.servers.values()].filter((server) => server !== leader);
     await Promise.all(two.map(({ node }) => cluster.stop(node.id)));
     const answer = await put("/kv/alone", "1");
