@@ -88,14 +88,6 @@ export function warnOfArgument(
   if (!warned?.has(subject)) warnOfIgnored(mustBe(subject, expected, value, hint), subject);
 }
 
-/** Warns of a context, a signal or options where `goroutine-kit/threading` takes a timeout. */
-export function warnOfObjectAsTimeout(timeoutMs: unknown): void {
-  if (typeof timeoutMs === "object" && timeoutMs !== null)
-    warnOfIgnored(
-      "threading: a timeout is a number of milliseconds, not a context, a signal or options",
-    );
-}
-
 /** Warns of a value that is given, but has another type. */
 export function warnUnlessType(
   subject: string,

@@ -12,8 +12,9 @@
 
 import { fail, parkAsync, ready } from "../runtime/scheduler.ts";
 import { VALUE, type WaitedOn, WaitQueue } from "../runtime/waiter.ts";
-import { BrokenBarrierError, NotCallableError, ValueError } from "./errors.ts";
-import { mayWait, parkFor } from "./timeout.ts";
+import { checkCount } from "./checks.ts";
+import { BrokenBarrierError, NotCallableError } from "./errors.ts";
+import { mayWait, parkFor, warnOfTimeout } from "./timeout.ts";
 
 /** The state of one generation. */
 interface Generation {
@@ -47,9 +48,7 @@ export class Barrier implements WaitedOn {
    * @throws {NotCallableError} if `action` is not a function.
    */
   constructor(parties: number, action?: () => unknown, timeoutMs?: number) {
-    if (!Number.isInteger(parties) || parties < 1) {
-      throw new ValueError(`parties must be >= 1, not ${parties}`);
-    }
+    checkCount("Barrier: parties", parties, 1, "parties must be >= 1");
     if (action !== undefined && typeof action !== "function") {
       throw new NotCallableError("Barrier: action", action);
     }
@@ -68,6 +67,7 @@ export class Barrier implements WaitedOn {
    * @throws (as a rejection of the last thread) the error of the action, which also breaks the barrier.
    */
   async wait(timeoutMs: number | undefined = this.#timeoutMs): Promise<number> {
+    warnOfTimeout("Barrier.wait: timeoutMs", timeoutMs);
     while (this.#generation.full) await parkAsync<void>(this.#entering, VALUE);
     const generation = this.#generation;
     if (generation.broken) throw new BrokenBarrierError();

@@ -8,8 +8,10 @@
  *   wait.
  */
 
+import { expectMethods } from "../runtime/argument-kinds.ts";
 import { timeOutWith } from "../runtime/cancellation/cancel.ts";
 import { describe } from "../runtime/describe.ts";
+import { warnOfArgument } from "../runtime/options.ts";
 import { asyncWaiter, park, ready } from "../runtime/scheduler.ts";
 import {
   INTERCEPTED,
@@ -31,7 +33,7 @@ import {
 } from "./lockable.ts";
 import { waitFor } from "./predicate.ts";
 import { RLock } from "./rlock.ts";
-import { isEndless, mayWait } from "./timeout.ts";
+import { isEndless, mayWait, warnOfTimeout } from "./timeout.ts";
 
 /** A condition variable: threads that hold its lock wait until another thread notifies them. */
 export class Condition implements WaitedOn {
@@ -45,7 +47,13 @@ export class Condition implements WaitedOn {
    *   the lock twice.
    */
   constructor(lock: Lockable = new RLock()) {
-    this.#lock = lock;
+    this.#lock = expectMethods(
+      "Condition: lock",
+      "a Lock or an RLock",
+      lock,
+      ["acquire", "tryAcquire", "release", "locked", IS_OWNED],
+      "omit it to get a new RLock",
+    );
   }
 
   /** Acquires the lock, waiting while another thread holds it: `using _ = await condition.acquire();` */
@@ -88,6 +96,7 @@ export class Condition implements WaitedOn {
    * @throws {TypeError} (as a rejection) if the lock is a shared one, which needs a SharedCondition.
    */
   wait(timeoutMs?: number): Promise<boolean> {
+    warnOfTimeout("Condition.wait: timeoutMs", timeoutMs);
     let owned: boolean;
     try {
       if (ACQUIRE_RESTORE_SYNC in this.#lock) throw sharedLockError(this.#lock);
@@ -139,6 +148,7 @@ export class Condition implements WaitedOn {
    * @throws {RuntimeError} if the lock is not held.
    */
   notify(n = 1): void {
+    if (typeof n !== "number") warnOfArgument("Condition.notify: n", "a number", n);
     if (!this.#lock[IS_OWNED]()) throw new RuntimeError("cannot notify on un-acquired lock");
     for (let left = n; left > 0; left--) {
       const w = this.#queue.shift();

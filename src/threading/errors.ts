@@ -7,6 +7,7 @@
  * - They inherit as in Python: code that catches RuntimeError also catches BrokenBarrierError.
  */
 
+import { mustBe } from "../runtime/arguments.ts";
 import { describe } from "../runtime/describe.ts";
 import { registerErrors } from "../runtime/error-classes.ts";
 
@@ -24,7 +25,14 @@ export class ValueError extends RangeError {
 export class NotCallableError extends TypeError {
   override readonly name = "NotCallableError";
   constructor(caller: string, value: unknown) {
-    super(`${caller} must be callable, not ${describe(value)}`);
+    super(
+      mustBe(
+        caller,
+        "callable",
+        value,
+        value instanceof Promise ? "pass the function without calling it" : undefined,
+      ),
+    );
   }
 }
 

@@ -7,6 +7,7 @@
  *   runs.
  */
 
+import { warnOfAnyExtra } from "../runtime/options.ts";
 import {
   completedWith,
   parkAsync,
@@ -15,7 +16,7 @@ import {
   ready,
 } from "../runtime/scheduler.ts";
 import { VALUE, type WaitedOn, WaitQueue } from "../runtime/waiter.ts";
-import { mayWait, parkFor } from "./timeout.ts";
+import { mayWait, parkFor, warnOfTimeout } from "./timeout.ts";
 
 const SET: Promise<boolean> = Promise.resolve(true);
 
@@ -23,6 +24,11 @@ const SET: Promise<boolean> = Promise.resolve(true);
 export class Event implements WaitedOn {
   readonly #queue: WaitQueue = new WaitQueue("Event.wait", this);
   #set = false;
+
+  constructor() {
+    if (arguments.length > 0 && new.target === Event)
+      warnOfAnyExtra("Event", arguments[0], "a new event is not set");
+  }
 
   /** Reports whether the flag is set. */
   isSet(): boolean {
@@ -45,6 +51,7 @@ export class Event implements WaitedOn {
    * out. With a timeout of 0 or less it does not wait.
    */
   wait(timeoutMs?: number): Promise<boolean> {
+    warnOfTimeout("Event.wait: timeoutMs", timeoutMs);
     if (this.#set) return proceed() ? SET : postponedPromise(true);
     if (timeoutMs === undefined) return parkAsync(this.#queue, VALUE, true);
     if (mayWait(timeoutMs)) return parkFor(this.#queue, true, timeoutMs, false);

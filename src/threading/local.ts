@@ -7,6 +7,7 @@
  * - Making a local starts to track threads, since it needs to know the caller (identity.ts).
  */
 
+import { expectFunction, requireThat } from "../runtime/argument-kinds.ts";
 import type { AnyGoroutine } from "../runtime/waiter.ts";
 import { caller, track } from "./identity.ts";
 
@@ -25,12 +26,14 @@ import { caller, track } from "./identity.ts";
  */
 export function local<T extends object>(init?: () => T): T {
   track();
+  const create = init === undefined ? () => ({}) as T : expectFunction("local: init", init);
   const own = new WeakMap<AnyGoroutine, T>();
   const mine = (): T => {
     const goroutine = caller();
     let object = own.get(goroutine);
     if (object === undefined) {
-      object = init === undefined ? ({} as T) : init();
+      object = create();
+      requireThat(Object(object) === object, "local: the result of init", "an object", object);
       own.set(goroutine, object);
     }
     return object;

@@ -10,6 +10,7 @@
  */
 
 import { printAs } from "../runtime/diagnostics/printing.ts";
+import { warnOfAnyExtra } from "../runtime/options.ts";
 import { park, parkAsync, postponedPromise, proceed, ready } from "../runtime/scheduler.ts";
 import { VALUE, type WaitedOn, type Waiter, WaitQueue } from "../runtime/waiter.ts";
 import { RuntimeError } from "./errors.ts";
@@ -34,6 +35,11 @@ export class Lock extends Lockable implements WaitedOn {
     printAs(this, String);
   }
 
+  constructor() {
+    super();
+    if (arguments.length > 0 && new.target === Lock) warnOfAnyExtra("Lock", arguments[0]);
+  }
+
   /** Acquires the lock, waiting while another thread holds it. */
   override acquire(): Promise<Held>;
   /**
@@ -52,7 +58,7 @@ export class Lock extends Lockable implements WaitedOn {
   }
 
   async #acquireWithin(timeoutMs: number): Promise<Held | false> {
-    checkLockTimeout(timeoutMs);
+    checkLockTimeout("Lock.acquire: timeoutMs", timeoutMs);
     if (!this.#locked) return this.acquire();
     return timeoutMs === 0
       ? false

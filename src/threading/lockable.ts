@@ -4,6 +4,7 @@
  * from users of the lock.
  */
 
+import { mustBe } from "../runtime/arguments.ts";
 import "../runtime/dispose.ts";
 import { nameForCopies } from "../runtime/copies.ts";
 import type { Waiter } from "../runtime/waiter.ts";
@@ -70,6 +71,8 @@ export async function withLock<T>(
   timeoutMs?: number,
 ): Promise<T> {
   if (typeof fn !== "function") throw new NotCallableError("withLock: fn", fn);
+  if (typeof lock?.acquire !== "function")
+    throw new TypeError(mustBe("withLock: lock", "a lock, a condition or a semaphore", lock));
   const held = await lock.acquire(timeoutMs);
   if (held === false) throw new TimeoutError(`withLock: not acquired within ${timeoutMs} ms`);
   try {

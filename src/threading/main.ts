@@ -19,6 +19,7 @@ import {
 } from "../runtime/diagnostics/report.ts";
 import { tracing } from "../runtime/diagnostics/trace.ts";
 import { registerGoroutine } from "../runtime/live.ts";
+import { warnOfExtra } from "../runtime/options.ts";
 import { onEventLoopEmpty } from "../runtime/platform/event-loop.ts";
 import { exit, exitStatus } from "../runtime/platform/exit.ts";
 import { writeReport } from "../runtime/platform/output.ts";
@@ -45,6 +46,7 @@ const STATUS_FAILED = 1;
  */
 export function main(fn: () => unknown): void {
   if (typeof fn !== "function") throw new NotCallableError("main: fn", fn);
+  if (arguments.length === 2) warnOfExtra("main", arguments[1]);
   if (!isMainThread) return;
   const stopWatching = onEventLoopEmpty((isBlocked) => {
     stopWatching();

@@ -1,5 +1,6 @@
 /** The loop of `waitFor`, for Condition and SharedCondition. */
 
+import { requireThat } from "../runtime/argument-kinds.ts";
 import { now } from "../runtime/clock.ts";
 import { isThenable } from "../runtime/goroutine.ts";
 
@@ -9,6 +10,7 @@ export async function waitFor<T>(
   predicate: () => T,
   timeoutMs: number,
 ): Promise<Awaited<T>> {
+  requireThat(typeof predicate === "function", "waitFor: predicate", "a function", predicate);
   const endMs = now() + timeoutMs;
   let leftMs = timeoutMs;
   for (let waited = false; ; waited = true) {

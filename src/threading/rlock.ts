@@ -9,6 +9,7 @@
  */
 
 import { printAs } from "../runtime/diagnostics/printing.ts";
+import { warnOfAnyExtra } from "../runtime/options.ts";
 import { park, parkAsync, postponedPromise, proceed, ready } from "../runtime/scheduler.ts";
 import {
   type AnyGoroutine,
@@ -41,6 +42,7 @@ export class RLock extends Lockable implements WaitedOn {
 
   constructor() {
     super();
+    if (arguments.length > 0 && new.target === RLock) warnOfAnyExtra("RLock", arguments[0]);
     track();
   }
 
@@ -57,7 +59,7 @@ export class RLock extends Lockable implements WaitedOn {
    */
   override acquire(timeoutMs: number | undefined): Promise<Held | false>;
   override async acquire(timeoutMs?: number): Promise<Held | false> {
-    if (timeoutMs !== undefined) checkLockTimeout(timeoutMs);
+    if (timeoutMs !== undefined) checkLockTimeout("RLock.acquire: timeoutMs", timeoutMs);
     if (this.#take()) return proceed() ? new Held(this) : postponedPromise(new Held(this));
     if (timeoutMs === undefined) return parkAsync<Held>(this.#queue, VALUE, new Held(this));
     return timeoutMs === 0

@@ -7,11 +7,13 @@
  */
 
 import { printAs } from "../runtime/diagnostics/printing.ts";
+import { warnOfAnyExtra } from "../runtime/options.ts";
 import { parkAsync, postponedPromise, proceed, ready } from "../runtime/scheduler.ts";
 import { VALUE, type WaitedOn, WaitQueue } from "../runtime/waiter.ts";
+import { checkCount } from "./checks.ts";
 import { ValueError } from "./errors.ts";
 import { Held } from "./lockable.ts";
-import { mayWait, parkFor } from "./timeout.ts";
+import { mayWait, parkFor, warnOfTimeout } from "./timeout.ts";
 
 /** A counter that `acquire` decrements and `release` increments, and that is never negative. */
 export class Semaphore implements WaitedOn {
@@ -24,9 +26,8 @@ export class Semaphore implements WaitedOn {
 
   /** @throws {ValueError} if `value` is not a non-negative integer. */
   constructor(value = 1) {
-    if (!Number.isInteger(value) || value < 0) {
-      throw new ValueError(`semaphore initial value must be >= 0, not ${value}`);
-    }
+    checkCount("semaphore initial value", value, 0, "semaphore initial value must be >= 0");
+    if (arguments.length > 1 && new.target === Semaphore) warnOfAnyExtra("Semaphore", arguments[1]);
     this.#value = value;
   }
 
@@ -43,6 +44,7 @@ export class Semaphore implements WaitedOn {
    */
   acquire(timeoutMs: number | undefined): Promise<Held | false>;
   acquire(timeoutMs?: number): Promise<Held | false> {
+    warnOfTimeout("Semaphore.acquire: timeoutMs", timeoutMs);
     if (this.#value > 0) {
       this.#value--;
       return proceed() ? Promise.resolve(new Held(this)) : postponedPromise(new Held(this));
@@ -66,7 +68,7 @@ export class Semaphore implements WaitedOn {
    * @throws {ValueError} if `n` is not a positive integer.
    */
   release(n = 1): void {
-    if (!Number.isInteger(n) || n < 1) throw new ValueError(`n must be one or more, not ${n}`);
+    if (n !== 1) checkCount("Semaphore.release: n", n, 1, "n must be one or more");
     let left = n;
     while (left > 0) {
       const next = this.#queue.shift();
@@ -102,7 +104,7 @@ export class BoundedSemaphore extends Semaphore {
    * @throws {ValueError} if that would exceed the initial value, or `n` is not a positive integer.
    */
   override release(n = 1): void {
-    if (this.value + n > this.#initial) {
+    if (typeof n === "number" && this.value + n > this.#initial) {
       throw new ValueError(
         `Semaphore released too many times: ${this.value} + ${n} is more than ${this.#initial}`,
       );

@@ -9,18 +9,20 @@
  * - An error that escapes `run` goes to the excepthook, once.
  */
 
+import { requireOptions } from "../runtime/argument-kinds.ts";
 import { nextId, nextNumber, registerGoroutine } from "../runtime/live.ts";
-import { warnOfUnknown } from "../runtime/options.ts";
+import { warnOfAnyExtra, warnOfArgument } from "../runtime/options.ts";
 import { callerStack, recordingStarts, recordStart } from "../runtime/panic.ts";
 import { captureScope } from "../runtime/platform/async-context.ts";
 import { currentGoroutine } from "../runtime/running.ts";
 import { completed, makeRunnable } from "../runtime/scheduler.ts";
 import type { WaitedOn } from "../runtime/waiter.ts";
 import { Activity } from "./activity.ts";
+import { warnOfArgs } from "./checks.ts";
 import { NotCallableError, RuntimeError } from "./errors.ts";
 import { calls, trackIfCheap } from "./identity.ts";
 import { identOf } from "./idents.ts";
-import { mayWait, parkFor } from "./timeout.ts";
+import { mayWait, parkFor, warnOfTimeout } from "./timeout.ts";
 import "../runtime/diagnostics/trace.ts";
 
 const OPTIONS = ["target", "args", "name", "daemon"];
@@ -78,11 +80,15 @@ export class Thread<A extends readonly unknown[] = readonly unknown[]> implement
 
   /** @throws {NotCallableError} if `target` is given and is not a function. */
   constructor(options: ThreadOptions<A> = {}) {
-    warnOfUnknown("Thread", options, OPTIONS);
+    requireOptions("Thread", options, OPTIONS);
     const { target, args, name, daemon } = options;
     if (target !== undefined && typeof target !== "function") {
       throw new NotCallableError("Thread: target", target);
     }
+    warnOfArgs("Thread: args", args);
+    if (daemon && daemon !== true) warnOfArgument("Thread: daemon", "a boolean", daemon);
+    if (arguments.length > 1 && new.target === Thread)
+      warnOfAnyExtra("Thread", arguments[1], "write new Thread({ target, args })");
     this.#target = target;
     this.#args = args;
     this.#name = name ? String(name) : defaultName(target);
@@ -126,6 +132,7 @@ export class Thread<A extends readonly unknown[] = readonly unknown[]> implement
    * @throws {RuntimeError} (as a rejection) if the thread was not started, or is the caller.
    */
   join(timeoutMs?: number): Promise<void> {
+    warnOfTimeout("Thread.join: timeoutMs", timeoutMs);
     const activity = this.#activity;
     if (activity === null) {
       return Promise.reject(new RuntimeError("cannot join thread before it is started"));

@@ -2,14 +2,16 @@
  * Python's `time.sleep` and `time.monotonic`, in milliseconds, and `threading.Timer`.
  */
 
+import { mustBe } from "../runtime/arguments.ts";
 import { now } from "../runtime/clock.ts";
-import { warnOfExtra } from "../runtime/options.ts";
+import { warnOfAnyExtra, warnOfArgument, warnOfExtra } from "../runtime/options.ts";
 import { completed } from "../runtime/scheduler.ts";
 import { WaitQueue } from "../runtime/waiter.ts";
+import { warnOfArgs } from "./checks.ts";
 import { NotCallableError, ValueError } from "./errors.ts";
 import { Event } from "./event.ts";
 import { Thread } from "./thread.ts";
-import { parkFor } from "./timeout.ts";
+import { onBehalfOf, parkFor } from "./timeout.ts";
 
 /**
  * Waits for `durationMs` milliseconds: Python's `time.sleep`. With 0 it only lets other threads run.
@@ -17,12 +19,20 @@ import { parkFor } from "./timeout.ts";
  * @throws {ValueError} (as a rejection) if `durationMs` is negative or NaN.
  */
 export function sleep(durationMs: number): Promise<void> {
-  if (arguments.length > 1) warnOfExtra("sleep", arguments[1]);
+  if (arguments.length === 2) warnOfExtra("sleep", arguments[1]);
   if (!(durationMs >= 0)) {
     return Promise.reject(
-      new ValueError(`sleep length must be non-negative, not ${durationMs} ms`),
+      new ValueError(
+        mustBe(
+          "sleep length",
+          typeof durationMs === "number" ? "non-negative" : "a number of milliseconds",
+          durationMs,
+        ),
+      ),
     );
   }
+  if (typeof durationMs !== "number")
+    warnOfArgument("sleep: durationMs", "a number of milliseconds", durationMs);
   if (durationMs === 0) return completed();
   const sleeper = new WaitQueue("sleep", { describe: () => `${durationMs} ms` });
   return parkFor<void>(sleeper, undefined, durationMs, undefined);
@@ -54,6 +64,10 @@ export class Timer<A extends readonly unknown[] = readonly []> extends Thread {
   constructor(intervalMs: number, fn: (...args: A) => unknown, args: A | readonly [] = []) {
     if (typeof fn !== "function") throw new NotCallableError("Timer: function", fn);
     super();
+    if (typeof intervalMs !== "number")
+      warnOfArgument("Timer: intervalMs", "a number of milliseconds", intervalMs);
+    warnOfArgs("Timer: args", args);
+    if (arguments.length > 3 && new.target === Timer) warnOfAnyExtra("Timer", arguments[3]);
     this.intervalMs = intervalMs;
     this.function = fn;
     this.args = args;
@@ -65,7 +79,7 @@ export class Timer<A extends readonly unknown[] = readonly []> extends Thread {
   }
 
   override async run(): Promise<void> {
-    await this.finished.wait(this.intervalMs);
+    await onBehalfOf("Timer: intervalMs", () => this.finished.wait(this.intervalMs));
     if (!this.finished.isSet()) await this.function(...(this.args as A));
     this.finished.set();
   }

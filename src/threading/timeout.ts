@@ -6,8 +6,9 @@
  * - A wait that has timed out has left its queue, and no lock or value was handed to it.
  */
 
+import { mustBe } from "../runtime/arguments.ts";
 import { timeOutWith } from "../runtime/cancellation/cancel.ts";
-import { warnOfObjectAsTimeout } from "../runtime/options.ts";
+import { warnOfArgument } from "../runtime/options.ts";
 import { asyncWaiter, fail, park } from "../runtime/scheduler.ts";
 import { CALL, VALUE, type Waiter, type WaitQueue } from "../runtime/waiter.ts";
 import { ValueError } from "./errors.ts";
@@ -19,8 +20,32 @@ export function isEndless(timeoutMs: number | undefined): timeoutMs is undefined
 
 /** Reports whether `timeoutMs` leaves any time to wait. */
 export function mayWait(timeoutMs: number): boolean {
-  warnOfObjectAsTimeout(timeoutMs);
   return timeoutMs > 0;
+}
+
+const MILLISECONDS = "a number of milliseconds";
+let outerSubject: string | undefined;
+
+/** Warns of a timeout that is not a number, such as Python's `None` or `blocking`. `subject` is "function: argument". */
+export function warnOfTimeout(subject: string, timeoutMs: unknown): void {
+  if (timeoutMs !== undefined && typeof timeoutMs !== "number")
+    warnOfArgument(outerSubject ?? subject, MILLISECONDS, timeoutMs, hintFor(timeoutMs));
+}
+
+function hintFor(timeoutMs: unknown): string | undefined {
+  if (typeof timeoutMs === "boolean")
+    return "there is no blocking argument, so pass only the timeout";
+  return timeoutMs === null ? "omit it to wait without a limit" : undefined;
+}
+
+/** Calls `wait`, which passes a user's timeout on, so that a warning names the argument that the user wrote. */
+export function onBehalfOf<T>(subject: string, wait: () => T): T {
+  outerSubject = subject;
+  try {
+    return wait();
+  } finally {
+    outerSubject = undefined;
+  }
 }
 
 /**
@@ -28,9 +53,10 @@ export function mayWait(timeoutMs: number): boolean {
  *
  * @throws {ValueError} if `timeoutMs` is negative or NaN.
  */
-export function checkTimeout(timeoutMs: number): void {
-  if (timeoutMs >= 0) return;
-  throw new ValueError(`'timeout' must be a non-negative number, not ${timeoutMs} ms`);
+export function checkTimeout(subject: string, timeoutMs: number): void {
+  if (!(timeoutMs >= 0))
+    throw new ValueError(mustBe("'timeout'", "a non-negative number of milliseconds", timeoutMs));
+  warnOfTimeout(subject, timeoutMs);
 }
 
 /**
@@ -38,9 +64,11 @@ export function checkTimeout(timeoutMs: number): void {
  *
  * @throws {ValueError} if `timeoutMs` is negative or NaN.
  */
-export function checkLockTimeout(timeoutMs: number): void {
-  if (timeoutMs >= 0) return;
-  throw new ValueError(`timeout value must be positive, not ${timeoutMs} ms`);
+export function checkLockTimeout(subject: string, timeoutMs: number): void {
+  if (timeoutMs >= 0) warnOfTimeout(subject, timeoutMs);
+  else if (typeof timeoutMs === "number")
+    throw new ValueError(mustBe("timeout value", "positive", timeoutMs));
+  else throw new ValueError(mustBe(subject, MILLISECONDS, timeoutMs));
 }
 
 /** Parks the caller. Returns `value`, or `timeoutValue` if nothing woke it in time. */

@@ -1,5 +1,6 @@
 /** The errors of shared memory and of sending values through it. */
 
+import { mustBe, mustBeInteger } from "../runtime/arguments.ts";
 import { describe } from "../runtime/describe.ts";
 
 /**
@@ -80,9 +81,11 @@ export class CannotCrossError extends TypeError {
     path: string,
     value: unknown,
     advice = "send only what structured clone can copy",
-    problem = "cannot cross to another thread",
+    problem = "cannot be sent to another thread",
   ) {
-    super(`${path} is ${describe(value)}, which ${problem}: ${advice}`);
+    const subject =
+      path === "transfer" ? `transfer: ${describe(value)}` : `${path} is ${describe(value)}, which`;
+    super(`${subject} ${problem}: ${advice}`);
     this.path = path;
   }
 }
@@ -128,11 +131,15 @@ export class KindError extends Error {
 /** A function was declared with something other than the URL of its module. */
 export class ModuleUrlError extends TypeError {
   override readonly name = "ModuleUrlError";
-  constructor(module: unknown) {
+  constructor(module: unknown, caller = "parallel") {
     super(
       module === undefined
         ? 'import.meta.url is undefined, as in a CommonJS bundle: use __filename if the file is not bundled, otherwise an id, "#name", with serve and workersFrom of goroutine-kit/worker'
-        : `${describe(module)} is not the URL of a module: use import.meta.url, __filename, or an id, "#name"`,
+        : mustBe(
+            `${caller}: the first argument`,
+            'import.meta.url, __filename or an id such as "#resize"',
+            module,
+          ),
     );
   }
 }
@@ -160,7 +167,9 @@ export class NotPortableError extends TypeError {
   override readonly name = "NotPortableError";
   constructor(fn: unknown) {
     super(
-      `${describe(fn)} cannot run on another thread: declare it in its module with parallel or portable`,
+      fn === undefined
+        ? "OsThread: the target option is missing; write new OsThread({ target: fn })"
+        : `${describe(fn)} cannot run on another thread: declare it in its module with parallel or portable`,
     );
   }
 }
@@ -185,11 +194,11 @@ export class NotDeclaredError extends Error {
   }
 }
 
-/** The size of a batch to receive is not a whole number from 1. */
+/** The size of a batch to receive is not a positive integer. */
 export class BatchSizeError extends RangeError {
   override readonly name = "BatchSizeError";
   constructor(operation: string, most: unknown) {
-    super(`${operation}: ${describe(most)} is not a whole number from 1`);
+    super(mustBeInteger(`${operation}: the batch size`, most, 1));
   }
 }
 
@@ -205,3 +214,12 @@ export class TransferLostError extends Error {
 export const ParcelLostError: typeof TransferLostError = TransferLostError;
 /** @deprecated Use {@link TransferLostError}. */
 export type ParcelLostError = TransferLostError;
+
+/** Returns the text that stands for a thrown value on another thread. Programs receive it as data, so its form is fixed. */
+export function standInFor(value: unknown): string {
+  if (typeof value === "string") return JSON.stringify(value);
+  if (typeof value === "function") return `function ${value.name || "anonymous"}`;
+  if (typeof value !== "object" || value === null) return describe(value);
+  const name = (value.constructor?.name ?? "null") || Reflect.get(value, Symbol.toStringTag);
+  return `an object of class ${name ?? "anonymous"}`;
+}

@@ -1,6 +1,7 @@
 /** Exports for the layers above: the parts that shared goroutines, channels and locks are built from. */
 
 export { Agent } from "./agent.ts";
+export { putArguments } from "./calls/arguments.ts";
 export { type CallChannels, CallServer, type Runner } from "./calls/call-server.ts";
 export { CallThread, type CallThreadListener } from "./calls/call-thread.ts";
 export * from "./calls/message.ts";

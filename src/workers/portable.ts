@@ -12,6 +12,7 @@
  * - A thread imports a module once. Others that look for its functions meanwhile wait for that import.
  */
 
+import { requireThat, warnOfTypes } from "../runtime/argument-kinds.ts";
 import {
   DuplicateIdError,
   ModuleUrlError,
@@ -55,10 +56,12 @@ const imports: Map<string, Promise<unknown>> = new Map();
  * @throws {ModuleUrlError} if it is none of these.
  * @throws {DuplicateIdError} on a worker thread if another function has that id.
  */
-export function declare(module: string, fn: PortableFunction): Place {
+export function declare(module: string, fn: PortableFunction, caller = "parallel"): Place {
   const isId = typeof module === "string" && module.startsWith("#");
   const url = isId ? module : module === undefined ? "" : urlOf(module);
-  if (url === undefined) throw new ModuleUrlError(module);
+  if (url === undefined) throw new ModuleUrlError(module, caller);
+  requireThat(Object(fn) === fn, `${caller}: fn`, "a function", fn);
+  warnOfTypes(caller, "function", { fn });
   // A development server evaluates a changed module again, which declares the same ids again. Workers do not.
   if (isId && startData() !== undefined && modules.has(url)) throw new DuplicateIdError(url);
   const declared = isId ? [] : (modules.get(url) ?? []);

@@ -6,6 +6,7 @@
  * that may wait use sync/blocking-op.ts.
  */
 
+import { warnOfAnyExtra } from "../runtime/options.ts";
 import { SPANS_THREADS } from "../runtime/spans-threads.ts";
 import type { WaitedOn } from "../runtime/waiter.ts";
 import type { Agent } from "./agent.ts";
@@ -57,8 +58,13 @@ export abstract class SharedObject implements Handle, WaitedOn {
    * @throws {SharedMemoryError} if the shared memory of the process is full.
    */
   constructor(at: SharedLocation | undefined, plan: Plan) {
-    this.#location = at ?? make(plan);
-    if (at === undefined) this.#location.agent.handles.hold(this, this.#location.address);
+    if (at instanceof SharedLocation) {
+      this.#location = at;
+      return;
+    }
+    if (at !== undefined) warnOfAnyExtra(new.target.name, at);
+    this.#location = make(plan);
+    this.#location.agent.handles.hold(this, this.#location.address);
   }
 
   [ADDRESS](): number {

@@ -265,5 +265,5 @@ it("threading warns of a signal as a timeout", async () => {
   const waited = event.wait(ended.signal as never);
   event.set();
   await waited;
-  expect(warnings).toEqual([expect.stringContaining("a timeout is a number of milliseconds")]);
+  expect(warnings).toEqual([expect.stringContaining("timeoutMs must be a number of milliseconds")]);
 });

@@ -159,7 +159,9 @@ describe.each(variants)("%sBarrier", (prefix, variant) => {
 
   it.each([0, -1, 1.5, Number.NaN])("rejects %d parties", (parties) => {
     expect(() => new variant.Barrier(parties)).toThrow(ValueError);
-    expect(() => new variant.Barrier(parties)).toThrow(`parties must be >= 1, not ${parties}`);
+    expect(() => new variant.Barrier(parties)).toThrow(
+      new RegExp(`parties must be ${parties < 1 ? ">= 1" : ".*integer.*"}, but got ${parties}`),
+    );
   });
 });
 

@@ -15,7 +15,11 @@ describe.each([
     "rejects an initial value of %d",
     (value) => {
       expect(() => new Kind(value)).toThrow(ValueError);
-      expect(() => new Kind(value)).toThrow(`semaphore initial value must be >= 0, not ${value}`);
+      expect(() => new Kind(value)).toThrow(
+        new RegExp(
+          `semaphore initial value must be ${value < 0 ? ">= 0" : ".*integer.*"}, but got ${value}`,
+        ),
+      );
     },
   );
 
@@ -152,7 +156,7 @@ describe.each(variants)("%sSemaphore", (prefix, variant) => {
   );
 
   it("has Python's error message for an invalid release", () => {
-    expect(() => new variant.Semaphore().release(0)).toThrow("n must be one or more, not 0");
+    expect(() => new variant.Semaphore().release(0)).toThrow("n must be one or more, but got 0");
   });
 
   it("shows its value in toString", async () => {

@@ -1,5 +1,6 @@
 /** The functions by which a program sizes, warms up, recycles and ends the pool's workers. */
 
+import { warnOfCancel } from "../../runtime/argument-kinds.ts";
 import { describe } from "../../runtime/describe.ts";
 import { sched } from "../../runtime/running.ts";
 import { isMainThread } from "../../runtime/threads.ts";
@@ -40,6 +41,7 @@ export function NumCPU(): number {
  * @throws {OnMainThreadOnlyError} (as a rejection) on a worker.
  */
 export async function shutdown(): Promise<void> {
+  if (arguments.length === 1) warnOfCancel("shutdown", arguments[0]);
   if (!isMainThread) throw new OnMainThreadOnlyError("shutdown");
   await thePool().shutdown();
 }
@@ -60,6 +62,7 @@ export async function shutdown(): Promise<void> {
  * @throws {OnMainThreadOnlyError} (as a rejection) on a worker.
  */
 export async function recycleWorkers(): Promise<void> {
+  if (arguments.length === 1) warnOfCancel("recycleWorkers", arguments[0]);
   if (!isMainThread) throw new OnMainThreadOnlyError("recycleWorkers");
   await thePool().recycle();
 }

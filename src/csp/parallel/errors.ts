@@ -1,12 +1,12 @@
 /** The errors of parallel goroutines, their pool, and atomic integers. */
 
-import { describe } from "../../runtime/describe.ts";
+import { mustBe } from "../../runtime/arguments.ts";
 
 /** `shutdown` was called before a parallel goroutine had ended. */
 export class ShutdownError extends Error {
   override readonly name = "ShutdownError";
   constructor(goroutine: string) {
-    super(`shutdown: the workers were ended before ${goroutine} had ended`);
+    super(`shutdown: the workers were stopped while ${goroutine} was still running`);
   }
 }
 
@@ -42,7 +42,14 @@ export class TooManyCasesError extends RangeError {
 export class ProcessorsError extends RangeError {
   override readonly name = "ProcessorsError";
   constructor(n: unknown) {
-    super(`GOMAXPROCS: ${describe(n)} is not a whole number`);
+    super(
+      mustBe(
+        "GOMAXPROCS: n",
+        "an integer",
+        n,
+        n === undefined ? "GOMAXPROCS(0) returns the current setting" : undefined,
+      ),
+    );
   }
 }
 
@@ -65,7 +72,13 @@ export class OnMainThreadOnlyError extends Error {
 /** An atomic integer was given something other than an integer. */
 export class NotAnIntegerError extends TypeError {
   override readonly name = "NotAnIntegerError";
-  constructor(caller: string, value: unknown, kind = "whole number") {
-    super(`atomic: ${caller}: ${describe(value)} is not a ${kind}`);
+  constructor(caller: string, value: unknown, kind?: string) {
+    super(
+      mustBe(
+        `atomic: ${caller}: the argument`,
+        kind === undefined ? "an integer" : `a ${kind}`,
+        value,
+      ),
+    );
   }
 }

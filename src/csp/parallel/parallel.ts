@@ -16,9 +16,18 @@
 import { type Cancel, signalOf } from "../../runtime/cancellation/cancel.ts";
 import type { Wrapper } from "../../runtime/live.ts";
 import type { Parked } from "../../runtime/operation.ts";
+import { warnOfExtra } from "../../runtime/options.ts";
 import { sched } from "../../runtime/running.ts";
 import type { GoroutineFunction } from "../../runtime/runqueue.ts";
-import { type Agent, addressOf, bodyOf, declare, newSlot, placeOf } from "../../workers/index.ts";
+import {
+  type Agent,
+  addressOf,
+  bodyOf,
+  declare,
+  newSlot,
+  placeOf,
+  putArguments,
+} from "../../workers/index.ts";
 import { type RemoteFunction, START_REMOTE } from "../go.ts";
 import { type Dispatcher, WaitingCaller } from "./call.ts";
 import { type WarmUpOptions, warmUp } from "./controls.ts";
@@ -143,6 +152,8 @@ export function parallel<A extends unknown[], R, G = unknown>(
     IfGenerator<G, CheckedGenerator<A, G>, Checked<A, ParallelResult<R>>>,
 ): IfGenerator<G, GeneratorFunctionOf<A, G>, ParallelFunction<A, ParallelResult<R>>>;
 export function parallel(module: string, fn: (...args: unknown[]) => unknown): unknown {
+  if (arguments.length === 3)
+    warnOfExtra("parallel", arguments[2], "see GOMAXPROCS and configureWorkers");
   if (!isAsyncGeneratorFunction(fn)) return onWorkers(module, fn);
   return streaming(fn, (serve) => onWorkers(module, serve, true));
 }
@@ -166,7 +177,7 @@ function onWorkers<A extends unknown[], R>(
     const { slots, heap } = agent;
     address ||= addressOf(heap, placeOf(fn));
     const slot = newSlot();
-    slots.putOrKeep(bodyOf(args), slot, 0);
+    putArguments(slots, bodyOf(args), slot);
     const caller = new WaitingCaller<ParallelResult<R>>(agent, name, wantsResult, isBackground);
     try {
       dispatch(address, slot, caller);

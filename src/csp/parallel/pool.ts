@@ -12,8 +12,8 @@
  *   background is in progress.
  */
 
+import { standInFor } from "../../workers/index.ts";
 import "./crossable.ts";
-import { describe } from "../../runtime/describe.ts";
 import { PanicError } from "../../runtime/panic.ts";
 import { throwUncaught } from "../../runtime/platform/exit.ts";
 import { writeReport } from "../../runtime/platform/output.ts";
@@ -377,7 +377,7 @@ function died(worker: PoolWorker, call: Call, end: HostEnd, loading: number): Wo
 
 function reasonOf({ error, status }: HostEnd): string {
   if (error === undefined) return `it ended with status ${status}`;
-  return error instanceof Error ? `${error.name}: ${error.message}` : describe(error);
+  return error instanceof Error ? `${error.name}: ${error.message}` : standInFor(error);
 }
 
 let pool: Pool | undefined;

@@ -9,6 +9,7 @@
  * (Channels that hold each other in a cycle exist until the process ends.)
  */
 
+import { warnOfCancel } from "../../runtime/argument-kinds.ts";
 import type { Cancel } from "../../runtime/cancellation/cancel.ts";
 import { printAs } from "../../runtime/diagnostics/printing.ts";
 import type { Operation } from "../../runtime/operation.ts";
@@ -81,6 +82,7 @@ export class SharedChan<T> extends SharedChannel<T> implements Chan<T>, ForeignC
    * @throws {MustNotBlockError} on a thread that must not block.
    */
   sendBatchSync(values: ArrayLike<T>): void {
+    if (arguments.length === 2) warnOfCancel("sendBatchSync", arguments[1]);
     sendBatchSync(this, values);
   }
 
@@ -90,6 +92,7 @@ export class SharedChan<T> extends SharedChannel<T> implements Chan<T>, ForeignC
    * @throws {MustNotBlockError} on a thread that must not block.
    */
   recvBatchSync(most: number): T[] {
+    if (arguments.length === 2) warnOfCancel("recvBatchSync", arguments[1]);
     return recvBatchSync(this, most);
   }
 
@@ -120,7 +123,7 @@ export class SharedChan<T> extends SharedChannel<T> implements Chan<T>, ForeignC
  *   bytes per value.
  */
 export function sharedChan<T>(capacity = 0): SharedChan<T> {
-  if (arguments.length > 1) warnOfExtra("sharedChan", arguments[1]);
+  if (arguments.length === 2) warnOfExtra("sharedChan", arguments[1]);
   const agent = currentAgent();
   const address = makeChannel(agent, capacity);
   return agent.handles.hold(new SharedChan<T>(agent, address), address);

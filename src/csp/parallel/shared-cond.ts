@@ -9,6 +9,7 @@
  * - A SharedCond holds a reference to its locker, so a thread that receives the SharedCond gets the locker too.
  */
 
+import { warnOfCancel } from "../../runtime/argument-kinds.ts";
 import { type Cancel, rejectionIfAborted } from "../../runtime/cancellation/cancel.ts";
 import type { Operation, Parked } from "../../runtime/operation.ts";
 import { WaitQueue } from "../../runtime/waiter.ts";
@@ -96,6 +97,7 @@ export class SharedCond extends SharedObject implements Waitable {
    * @throws what `L.unlock` throws if `L` is not locked.
    */
   waitSync(): void {
+    if (arguments.length === 1) warnOfCancel("SharedCond.waitSync", arguments[0]);
     const unlock = this.#makeUnlock();
     try {
       this.#waiting.block("waitSync", this.#waiting.request(), { queued: unlock });

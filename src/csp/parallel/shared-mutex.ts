@@ -7,6 +7,7 @@
  *   thread dies does it matter which thread locked it.
  */
 
+import { warnOfCancel } from "../../runtime/argument-kinds.ts";
 import type { Cancel } from "../../runtime/cancellation/cancel.ts";
 import { printAs } from "../../runtime/diagnostics/printing.ts";
 import type { Operation } from "../../runtime/operation.ts";
@@ -99,6 +100,7 @@ export class SharedMutex extends SharedObject implements SharedLocker {
    * @throws {MustNotBlockError} on a thread that must not block.
    */
   lockSync(): Guard {
+    if (arguments.length === 1) warnOfCancel("SharedMutex.lockSync", arguments[0]);
     return this.#locking.block("lockSync", this.#request());
   }
 

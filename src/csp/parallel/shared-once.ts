@@ -8,6 +8,7 @@
  *   has ended: by returning, by an error or by Goexit.
  */
 
+import { warnOfCancel } from "../../runtime/argument-kinds.ts";
 import { type Cancel, rejectionIfAborted } from "../../runtime/cancellation/cancel.ts";
 import type { Operation, Parked } from "../../runtime/operation.ts";
 import { WaitQueue } from "../../runtime/waiter.ts";
@@ -94,6 +95,7 @@ export class SharedOnce
    * @throws {NotAFunctionError} if `fn` is not a function.
    */
   doSync(fn: () => void): void {
+    if (arguments.length === 2) warnOfCancel("SharedOnce.doSync", arguments[1]);
     if (typeof fn !== "function") throw new NotAFunctionError("sync.Once.doSync", fn);
     if (!this.#entering.block("doSync", this.#request())) return;
     try {

@@ -7,6 +7,7 @@
  *   readers.
  */
 
+import { warnOfCancel } from "../../runtime/argument-kinds.ts";
 import type { Cancel } from "../../runtime/cancellation/cancel.ts";
 import { printAs } from "../../runtime/diagnostics/printing.ts";
 import type { Operation } from "../../runtime/operation.ts";
@@ -91,6 +92,7 @@ export class SharedRWMutex extends SharedObject implements SharedLocker, ReadLoc
    * @throws {MustNotBlockError} on a thread that must not block.
    */
   lockSync(): Guard {
+    if (arguments.length === 1) warnOfCancel("SharedRWMutex.lockSync", arguments[0]);
     return this.#writing.block("lockSync", this.#request());
   }
 
@@ -129,6 +131,7 @@ export class SharedRWMutex extends SharedObject implements SharedLocker, ReadLoc
    * @throws {MustNotBlockError} on a thread that must not block.
    */
   rLockSync(): Guard {
+    if (arguments.length === 1) warnOfCancel("SharedRWMutex.rLockSync", arguments[0]);
     return this.#readSide.lockSync();
   }
 

@@ -7,9 +7,12 @@
  * - What a thread holds is released if it dies.
  */
 
+import { warnOfCancel } from "../../runtime/argument-kinds.ts";
+import { isInteger } from "../../runtime/arguments.ts";
 import type { Cancel } from "../../runtime/cancellation/cancel.ts";
 import { printAs } from "../../runtime/diagnostics/printing.ts";
 import type { Operation } from "../../runtime/operation.ts";
+import { warnOfAnyExtra, warnOfExtra } from "../../runtime/options.ts";
 import { WaitQueue } from "../../runtime/waiter.ts";
 import {
   amountOf,
@@ -53,6 +56,8 @@ export class SharedSemaphore extends SharedObject implements Acquirable {
    */
   constructor(size: number | SharedLocation) {
     if (!(size instanceof SharedLocation)) checkSize(size);
+    if (arguments.length > 1 && new.target === SharedSemaphore)
+      warnOfAnyExtra("SharedSemaphore", arguments[1]);
     super(size instanceof SharedLocation ? size : undefined, {
       ...plan,
       init: (words, address) =>
@@ -81,6 +86,7 @@ export class SharedSemaphore extends SharedObject implements Acquirable {
    * @throws {WeightError} (as a rejection) if `weight` is not a whole number from 0 to 2,147,483,647.
    */
   acquire(weight = 1, cancel?: Cancel): Promise<Permit> {
+    if (arguments.length === 3) warnOfExtra("SharedSemaphore.acquire", arguments[2]);
     if (!isWeight(weight))
       return Promise.reject(new WeightError("acquire", weight, semaphore.MOST));
     return this.#acquiring.enter(this.#acquiring.request(this.#holder, weight), { cancel });
@@ -93,6 +99,7 @@ export class SharedSemaphore extends SharedObject implements Acquirable {
    * @throws {WeightError} if `weight` is not a whole number from 0 to 2,147,483,647.
    */
   acquireSync(weight = 1): Permit {
+    if (arguments.length === 2) warnOfCancel("SharedSemaphore.acquireSync", arguments[1]);
     if (!isWeight(weight)) throw new WeightError("acquireSync", weight, semaphore.MOST);
     return this.#acquiring.block("acquireSync", this.#acquiring.request(this.#holder, weight));
   }
@@ -134,7 +141,7 @@ export class SharedSemaphore extends SharedObject implements Acquirable {
 }
 
 function checkSize(size: number): void {
-  if (Number.isInteger(size) && size >= 0 && size <= semaphore.MOST) return;
+  if (isInteger(size, 0, semaphore.MOST)) return;
   throw new SemaphoreSizeError(size, semaphore.MOST);
 }
 

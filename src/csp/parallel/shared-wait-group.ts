@@ -6,6 +6,7 @@
  * - Goroutines wait only while the counter is above zero: all are woken in the step in which it becomes zero.
  */
 
+import { warnOfCancel } from "../../runtime/argument-kinds.ts";
 import type { Cancel } from "../../runtime/cancellation/cancel.ts";
 import { printAs } from "../../runtime/diagnostics/printing.ts";
 import type { Operation } from "../../runtime/operation.ts";
@@ -118,6 +119,7 @@ export class SharedWaitGroup extends SharedObject implements Waitable {
    * @throws {WaitGroupReusedError} as `wait`.
    */
   waitSync(): void {
+    if (arguments.length === 1) warnOfCancel("SharedWaitGroup.waitSync", arguments[0]);
     this.#waiting.block("waitSync", this.#waiting.request());
   }
 

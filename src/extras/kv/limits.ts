@@ -1,6 +1,7 @@
 /** The limits of a node. They are checked before a command is appended to the log. */
 
 import { isBytes } from "../../raft/rules/index.ts";
+import { checkInteger, mustBe } from "../../runtime/arguments.ts";
 import { KvInputError } from "./errors.ts";
 import { consistencies, type KvConsistency } from "./protocol.ts";
 import { byteLength, byteOrderMark, type Condition, type Operation } from "./store/commands.ts";
@@ -49,10 +50,7 @@ export function checkKey(key: string, limits: KvLimits): void {
  * anything.
  */
 export function checkText(what: string, text: string): void {
-  if (typeof text !== "string")
-    throw new KvInputError(
-      `${what} is ${String(text)}, of type ${typeof text}; it must be a string`,
-    );
+  if (typeof text !== "string") throw new KvInputError(mustBe(what, "a string", text));
   const at = text.search(/\p{Surrogate}/u);
   if (at < 0) return;
   const excerpt = JSON.stringify(text.slice(Math.max(0, at - 40), at + 40));
@@ -86,7 +84,7 @@ function checkCondition(condition: Condition, limits: KvLimits): void {
 
 function checkChoice(what: string, choice: unknown, choices: readonly unknown[]): void {
   if (!choices.includes(choice))
-    throw new KvInputError(`${what} is ${String(choice)}; it must be one of ${choices.join(", ")}`);
+    throw new KvInputError(mustBe(what, `one of ${choices.join(", ")}`, choice));
 }
 
 /** Throws KvInputError unless a key could start with this text. */
@@ -97,17 +95,13 @@ export function checkPrefix(what: string, prefix: string, { maxKeyBytes }: KvLim
     throw new KvInputError(`${what} of ${bytes} bytes exceeds the limit of ${maxKeyBytes}`);
 }
 
-/** Throws KvInputError unless it is a whole number from 0. */
+/** Throws KvInputError unless it is a non-negative integer. */
 export function checkVersion(version: number): void {
-  if (!Number.isSafeInteger(version) || version < 0)
-    throw new KvInputError(`version is ${String(version)}, not a whole number from 0`);
+  checkInteger("version", version, 0, undefined, KvInputError);
 }
 
 function checkValue(what: string, value: Uint8Array, { maxValueBytes }: KvLimits): void {
-  if (!isBytes(value))
-    throw new KvInputError(
-      `${what} is ${String(value)}, of type ${typeof value}; it must be a string or a Uint8Array`,
-    );
+  if (!isBytes(value)) throw new KvInputError(mustBe(what, "a string or a Uint8Array", value));
   if (value.length > maxValueBytes)
     throw new KvInputError(
       `${what} of ${value.length} bytes exceeds the limit of ${maxValueBytes}`,

@@ -1,5 +1,7 @@
 /** Codecs, which convert the values of a queue to bytes, and schemas, which validate them. */
 
+import { requireThat } from "../../runtime/argument-kinds.ts";
+import { mustBe } from "../../runtime/arguments.ts";
 import { describe } from "../../runtime/describe.ts";
 import { InvalidValueError } from "./errors.ts";
 
@@ -29,7 +31,8 @@ export const json: Codec = {
 /** Bytes as they are, for queues of `Uint8Array`. */
 export const bytes: Codec = {
   encode(value) {
-    if (!(value instanceof Uint8Array)) throw new TypeError(`${describe(value)} is no Uint8Array`);
+    if (!(value instanceof Uint8Array))
+      throw new TypeError(mustBe("bytes.encode: value", "a Uint8Array", value));
     // The client may keep the payload until it has reconnected, while the caller may reuse its buffer at once.
     // `slice` of a Buffer would not copy.
     return new Uint8Array(value);
@@ -65,6 +68,12 @@ interface Issue {
  * @throws {InvalidValueError} if the schema rejects it.
  */
 export async function validate<In, Out>(schema: Schema<In, Out>, value: unknown): Promise<Out> {
+  requireThat(
+    schema?.["~standard"] !== undefined,
+    "NatsQueue: schema",
+    "a Standard Schema",
+    schema,
+  );
   const checked = await schema["~standard"].validate(value);
   if (checked.issues === undefined) return checked.value;
   throw new InvalidValueError(checked.issues.map(describeIssue));

@@ -9,6 +9,7 @@
  */
 
 import { headers, type Msg, type MsgHdrs } from "@nats-io/transport-node";
+import { warnOfTypes } from "../../runtime/argument-kinds.ts";
 import type { Cancel } from "../../runtime/cancellation/cancel.ts";
 import type { Refunds } from "./refunds.ts";
 import { isFull } from "./refusals.ts";
@@ -97,6 +98,8 @@ export class Delivery<T> implements Disposable {
 
   /** Returns the value to the queue. It is delivered again at once, or after `delayMs` milliseconds. */
   nack(delayMs = 0): void {
+    // As the handler of a rejection, it may get any error.
+    if (Object(delayMs).constructor === Object) warnOfTypes("nack", "number", { delayMs });
     if (!this.#settle()) return;
     const delay = delayMs > 0 ? ` ${JSON.stringify({ delay: Math.round(delayMs * 1e6) })}` : "";
     this.#message.respond(NAK + delay);

@@ -1,14 +1,13 @@
 /** The errors of queues and leases on NATS. */
 
+import { mustBe } from "../../runtime/arguments.ts";
 import { whyUnsafe } from "./versions.ts";
 
 /** The name of a queue, a bucket or a lease is not valid. */
 export class NameError extends RangeError {
   override readonly name = "NameError";
   constructor(what: string, value: unknown) {
-    super(
-      `${what}: ${JSON.stringify(value)} is not a name of 1 to 200 letters, digits, "-" and "_"`,
-    );
+    super(mustBe(`${what}: the name`, '1 to 200 letters, digits, "-" and "_"', value));
   }
 }
 
@@ -16,7 +15,7 @@ export class NameError extends RangeError {
 export class OptionError extends RangeError {
   override readonly name = "OptionError";
   constructor(option: string, value: unknown, limits: string) {
-    super(`${option}: ${String(value)} is not ${limits}`);
+    super(mustBe(option, limits, value));
   }
 }
 

@@ -24,12 +24,13 @@ import { go } from "../../csp/go.ts";
 import { recv } from "../../csp/operations.ts";
 import { select } from "../../csp/select.ts";
 import { afterFunc, newTimer, sleep } from "../../csp/time/index.ts";
+import { requireOptions } from "../../runtime/argument-kinds.ts";
 import type { Cancel } from "../../runtime/cancellation/cancel.ts";
 import { now } from "../../runtime/clock.ts";
-import { warnOfUnknown } from "../../runtime/options.ts";
+import { isKeyOfIteration } from "../../runtime/options.ts";
 import { ConnectionClosedError, LeaseLostError, UnsafeServerError } from "./errors.ts";
 import { Changes } from "./lease-changes.ts";
-import { checkCount, checkName, nanos } from "./options.ts";
+import { checkConnection, checkCount, checkName, nanos } from "./options.ts";
 import { isRace } from "./refusals.ts";
 import { whyUnsafe } from "./versions.ts";
 import { Requests } from "./waiting.ts";
@@ -144,10 +145,11 @@ export class NatsLeases {
     name = "leases",
     options: LeaseBucketOptions = {},
   ): Promise<NatsLeases> {
-    warnOfUnknown("NatsLeases.open", options, ["replicas"]);
+    requireOptions("NatsLeases.open", options, ["replicas"]);
     const { replicas = 1 } = options;
     checkName("bucket", name);
     checkCount("replicas", replicas, 1, 5);
+    checkConnection("NatsLeases.open", connection);
     requireSafe({ connection, name, replicas });
     const requests = new Requests(connection, `bucket ${name}`);
     const bucket = {
@@ -175,6 +177,7 @@ export class NatsLeases {
    * @throws {ConnectionClosedError} if the connection is closed, before or during the wait.
    */
   async acquire(name: string, cancel?: Cancel, options: LeaseOptions = {}): Promise<Lease> {
+    requireOptions("NatsLeases.acquire", options, ["ttlMs"]);
     const key = new LeaseKey(this.#bucket, name, options);
     using changes = new Changes(this.#bucket, name);
     let seen = nobody;
@@ -202,6 +205,8 @@ export class NatsLeases {
    * that tries only once can get the lease too.
    */
   async tryAcquire(name: string, options: LeaseOptions = {}): Promise<Lease | undefined> {
+    if (!isKeyOfIteration("tryAcquire", arguments, 1))
+      requireOptions("NatsLeases.tryAcquire", options, ["ttlMs"]);
     const key = new LeaseKey(this.#bucket, name, options);
     const entry = await key.read();
     const former = this.#sightings.get(name);
@@ -304,7 +309,6 @@ class LeaseKey {
   readonly #id = crypto.randomUUID();
 
   constructor(bucket: Bucket, name: string, options: LeaseOptions) {
-    warnOfUnknown("a lease", options, ["ttlMs"]);
     const { ttlMs = 10_000 } = options;
     checkName("lease", name);
     checkCount("ttlMs", ttlMs, 1000, 3_600_000);

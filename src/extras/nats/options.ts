@@ -1,5 +1,8 @@
 /** Checks names and options before anything is sent to a server. */
 
+import { hasMethod } from "../../runtime/argument-kinds.ts";
+import { isInteger } from "../../runtime/arguments.ts";
+import { describe } from "../../runtime/describe.ts";
 import { NameError, OptionError } from "./errors.ts";
 
 /** A stream is also a folder on the server, so its name must not be longer than a file name. */
@@ -9,10 +12,19 @@ export function checkName(what: string, name: unknown): void {
   if (typeof name !== "string" || !validName.test(name)) throw new NameError(what, name);
 }
 
-/** @throws {OptionError} if `value` is not a whole number from `least` to `most`. */
+/** @throws {TypeError} if `connection` is not a connection. A URL is not shown, since it may contain a password. */
+export function checkConnection(caller: string, connection: unknown): void {
+  if (hasMethod(connection, "request")) return;
+  const found = typeof connection === "string" ? "a string" : describe(connection);
+  throw new TypeError(
+    `${caller}: connection must be a NATS connection, but got ${found}; pass await connect(...)`,
+  );
+}
+
+/** @throws {OptionError} if `value` is not an integer from `least` to `most`. */
 export function checkCount(option: string, value: unknown, least: number, most: number): void {
-  if (Number.isInteger(value) && (value as number) >= least && (value as number) <= most) return;
-  throw new OptionError(option, value, `a whole number from ${least} to ${most}`);
+  if (isInteger(value, least, most)) return;
+  throw new OptionError(option, value, `an integer from ${least} to ${most}`);
 }
 
 /**

@@ -13,8 +13,8 @@
 
 import { type JetStreamClient, type JetStreamManager, jetstream } from "@nats-io/jetstream";
 import type { NatsConnection } from "@nats-io/transport-node";
+import { expectMethods, requireOptions } from "../../runtime/argument-kinds.ts";
 import { type Cancel, signalOf } from "../../runtime/cancellation/cancel.ts";
-import { warnOfUnknown } from "../../runtime/options.ts";
 import { textOf } from "../../runtime/panic.ts";
 import { Backlog } from "./backlog.ts";
 import {
@@ -33,7 +33,7 @@ import {
   SendOutcomeUnknownError,
   ValueTooLargeError,
 } from "./errors.ts";
-import { checkCount, checkName, headerOfId } from "./options.ts";
+import { checkConnection, checkCount, checkName, headerOfId } from "./options.ts";
 import { Receiver, type ReceiverOptions } from "./receiver.ts";
 import { Refunds } from "./refunds.ts";
 import { isClosed, isNoResponders, isNotFound } from "./refusals.ts";
@@ -138,7 +138,10 @@ export class NatsQueue<In, Out = In> {
     this.#client = client;
     this.#manager = manager;
     this.#options = options;
-    this.#codec = options.codec ?? json;
+    this.#codec = expectMethods("NatsQueue.open: codec", "a Codec", options.codec ?? json, [
+      "encode",
+      "decode",
+    ]);
     this.#fixed = fixed;
     this.#requests = new Requests(connection, `queue ${name}`);
     this.#refunds = new Refunds(connection, name, fixed.replicas);
@@ -166,13 +169,14 @@ export class NatsQueue<In, Out = In> {
     options: QueueOptions<In, Out> = {},
   ): Promise<NatsQueue<In, Out>> {
     checkName("queue", name);
-    warnOfUnknown("NatsQueue.open", options, queueOptions);
+    requireOptions("NatsQueue.open", options, queueOptions);
     const { capacity, maxAttempts, ackWaitMs, replicas } = options;
     if (capacity !== undefined) checkCount("capacity", capacity, 1, 1e12);
     if (maxAttempts !== undefined) checkCount("maxAttempts", maxAttempts, 1, 1e9);
     if (ackWaitMs !== undefined) checkCount("ackWaitMs", ackWaitMs, 1000, 3_600_000);
     if (replicas !== undefined) checkCount("replicas", replicas, 1, 5);
 
+    checkConnection("NatsQueue.open", connection);
     const client = jetstream(connection);
     const manager = await client.jetstreamManager(false);
     // A server without JetStream is reported at once. That usually means a wrong setup, not a server that is shutting
@@ -207,7 +211,7 @@ export class NatsQueue<In, Out = In> {
    * @throws {QueueDeletedError} if the queue was deleted.
    */
   async send(value: In, cancel?: Cancel, options: SendOptions = {}): Promise<void> {
-    warnOfUnknown("send", options, ["id"]);
+    requireOptions("send", options, ["id"]);
     const signal = cancel === undefined ? undefined : signalOf(cancel);
     if (signal?.aborted) throw signal.reason;
     const { schema } = this.#options;
@@ -283,7 +287,7 @@ export class NatsQueue<In, Out = In> {
    * @throws {ConnectionClosedError} if the connection is closed.
    */
   async receiver(options: ReceiverOptions = {}): Promise<Receiver<Out>> {
-    warnOfUnknown("receiver", options, ["window"]);
+    requireOptions("receiver", options, ["window"]);
     this.#requireOpen();
     const { schema, maxAttempts } = this.#options;
     return new Receiver<Out>(

@@ -28,7 +28,7 @@ export interface Fixed {
 /** Throws QueueMismatchError unless the stream is a queue. */
 export function checkStream({ name, retention, subjects }: StreamConfig): void {
   if (retention !== RetentionPolicy.Workqueue || !subjects?.includes(subjectOf(name)))
-    throw new QueueMismatchError(name, "the server has a stream of this name that is no queue");
+    throw new QueueMismatchError(name, "the server has a stream of this name that is not a queue");
 }
 
 /**

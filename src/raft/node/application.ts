@@ -10,6 +10,7 @@
  * - At most one captured state is waiting to be saved as a snapshot.
  */
 
+import { requireThat } from "../../runtime/argument-kinds.ts";
 import type { Entry } from "../rules/index.ts";
 import { noEntries } from "../rules/replication/log.ts";
 import {
@@ -203,6 +204,7 @@ function isOverAfter(step: number, slice: WorkSlice | null): boolean {
 // The query belongs to the caller, so an error it throws goes to the caller.
 function answerRead({ query, reply }: Read): void {
   try {
+    requireThat(typeof query === "function", "read: query", "a function", query);
     reply.resolve(query());
   } catch (error) {
     reply.reject(error);

@@ -14,6 +14,7 @@
  * With `sharesCommands`, which the key-value store sets, only the first holds.
  */
 
+import { isMissing } from "../../runtime/argument-kinds.ts";
 import { describe } from "../../runtime/describe.ts";
 import { checkOptions, isBytes, type RaftOptions } from "../rules/index.ts";
 import { type ViewCheck, viewCheckOf } from "../rules/views.ts";
@@ -127,7 +128,7 @@ export class Intake {
 
   #protect<Answer>(command: Uint8Array, reply: Reply<Answer>): Proposal<Answer> {
     const route = this.#route;
-    if (!serializes(route)) return { command, reply, isInSlab: false };
+    if (!serializes(route) && !isMissing(command)) return { command, reply, isInSlab: false };
     requireBytes(command);
     if (route.sharesCommands) return { command, reply, isInSlab: false };
     // Buffer's own `slice` does not copy.
@@ -144,6 +145,6 @@ function requireBytes(command: unknown): void {
   // The text of a command may be long or confidential.
   const found = typeof command === "string" ? "a string" : describe(command);
   throw new TypeError(
-    `propose: the command is ${found}, not a Uint8Array; encode it first, for example with TextEncoder`,
+    `propose: the command must be a Uint8Array, but got ${found}; encode it first, for example with TextEncoder`,
   );
 }

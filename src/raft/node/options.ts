@@ -1,5 +1,12 @@
 /** The options of a node, for both implementations. */
 
+import {
+  expectFunction,
+  expectMethods,
+  requireOptions,
+  warnOfTypes,
+} from "../../runtime/argument-kinds.ts";
+import { checkInteger, mustBe } from "../../runtime/arguments.ts";
 import { now } from "../../runtime/clock.ts";
 import { describe } from "../../runtime/describe.ts";
 import { warnOfUnknown } from "../../runtime/options.ts";
@@ -22,7 +29,7 @@ import type { StateMachine } from "./node.ts";
 
 /** The parts and limits of a node. */
 export interface NodeOptions<Answer> {
-  /** The id of the node: an integer from 1. */
+  /** The id of the node: a positive integer. */
   readonly id: NodeId;
   /** The initial configuration of a new cluster; see RaftOptions. */
   readonly bootstrap: Configuration;
@@ -150,22 +157,59 @@ const optionNames = Object.keys({
  * @throws {OptionError} if an option is out of range.
  */
 export function checkNodeOptions<Answer>(options: NodeOptions<Answer>): CheckedNodeOptions<Answer> {
-  warnOfUnknown("newNode", options, optionNames);
+  requireOptions("newNode", options, optionNames);
   warnOfUnknown("the limits of newNode", options.limits ?? {}, limitNames);
   const checked = withDefaults(defaults, options);
   for (const name of Object.keys(wholeNumbers) as (keyof typeof wholeNumbers)[])
-    if (!Number.isSafeInteger(checked[name]) || checked[name] < 1)
-      throw new OptionError(`${name} is ${checked[name]}, not a whole number from 1`);
-  const { heartbeatMs, electionTimeoutMs, sharesCommands = false } = checked;
-  if (typeof sharesCommands !== "boolean")
-    throw new OptionError(`sharesCommands is ${describe(sharesCommands)}, not a boolean`);
+    checkInteger(`newNode: ${name}`, checked[name], 1, undefined, OptionError);
+  requireType("sharesCommands", checked.sharesCommands, "boolean");
   requireType("forwardProposals", checked.forwardProposals, "boolean");
   requireType("onLeaderChange", checked.onLeaderChange, "function");
-  if (!(heartbeatMs > 0) || !(heartbeatMs < electionTimeoutMs))
-    throw new OptionError(
-      `heartbeatMs is ${heartbeatMs}; it must be above 0 and below electionTimeoutMs, ${electionTimeoutMs}`,
-    );
-  return checked;
+  checkTiming(checked);
+  const { storage, transport, stateMachine, clock, random, observer } = checked;
+  return {
+    ...checked,
+    storage: expectMethods("newNode: storage", "a Storage", storage, [
+      "load",
+      "write",
+      "saveSnapshot",
+      "readSnapshot",
+      "readChunk",
+      "purge",
+      "close",
+    ]),
+    transport: expectMethods("newNode: transport", "a Transport", transport, [
+      "open",
+      "send",
+      "close",
+    ]),
+    stateMachine: expectMethods("newNode: stateMachine", "a StateMachine", stateMachine, [
+      "apply",
+      "capture",
+      "restoreFrom" in Object(stateMachine) && stateMachine.restoreFrom ? "restoreFrom" : "restore",
+    ]),
+    clock: expectMethods("newNode: clock", "a NodeClock", clock, ["now", "lastsMs"]),
+    random: expectFunction("newNode: random", random),
+    observer:
+      observer && expectMethods("newNode: observer", "a NodeObserver", observer, ["turned"]),
+  };
+}
+
+function checkTiming({ heartbeatMs, electionTimeoutMs }: NodeOptions<unknown>): void {
+  if (heartbeatMs > 0 && heartbeatMs < electionTimeoutMs) {
+    warnOfTypes("newNode", "number", { heartbeatMs });
+    return;
+  }
+  for (const [name, value] of Object.entries({ heartbeatMs, electionTimeoutMs }))
+    if (typeof value !== "number")
+      throw new OptionError(mustBe(`newNode: ${name}`, "a number", value));
+  throw new OptionError(
+    mustBe(
+      "newNode: heartbeatMs",
+      `positive and less than electionTimeoutMs (${electionTimeoutMs})`,
+      heartbeatMs,
+    ),
+  );
 }
 
 function requireType(name: string, value: unknown, type: "boolean" | "function"): void {

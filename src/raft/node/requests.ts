@@ -1,5 +1,7 @@
 /** The requests in progress other than proposals, each kind with the callers that wait for it. */
 
+import { hasMethod, requireThat } from "../../runtime/argument-kinds.ts";
+import { warnOfArgument } from "../../runtime/options.ts";
 import {
   advanceCatchUp,
   beginCatchUp,
@@ -52,6 +54,19 @@ export interface Read {
   readonly reply: Reply<unknown>;
 }
 
+/** Returns the rule that requests a read of this consistency. An unknown one counts as "quorum". */
+export function readRuleFor({ consistency }: Read): typeof requestRead {
+  if (consistency === "lease") return requestLeaseRead;
+  if (consistency !== "quorum" && consistency !== null)
+    warnOfArgument(
+      "read: consistency",
+      '"quorum" or "lease"',
+      consistency,
+      'to cancel, write read(query, "quorum", ctx)',
+    );
+  return requestRead;
+}
+
 /** A read to be served once all entries up to `readIndex` have been applied. */
 export interface ConfirmedRead {
   readonly readIndex: number;
@@ -71,7 +86,7 @@ export class Reads {
   request(raft: Raft, read: Read, nowMs: number): void {
     if (read.reply.settled) return;
     const id = ++this.#lastId;
-    const ask = read.consistency === "lease" ? requestLeaseRead : requestRead;
+    const ask = readRuleFor(read);
     try {
       ask(raft, id, nowMs);
     } catch (error) {
@@ -173,10 +188,18 @@ class Change {
     nowMs: number,
   ) {
     requireReady(raft);
+    requireThat(
+      hasMethod(changes, Symbol.iterator),
+      "changeMembership: changes",
+      "an array of { kind, node }",
+      changes,
+    );
     const { voters, learners } = currentConfiguration(raft);
     const newVoters = votersAfter(currentConfiguration(raft), changes).filter(
       (node) => !voters.includes(node),
     );
+    for (const { node } of changes)
+      if (typeof node !== "number") warnOfArgument("changeMembership: node", "a number", node);
     const joining = newVoters.filter((node) => !learners.includes(node));
     if (joining.length > 0)
       changeSimply(
@@ -321,6 +344,7 @@ export class AppliedWaits {
   #waiting: AppliedWait[] = [];
 
   request(wait: AppliedWait): void {
+    if (typeof wait.index !== "number") warnOfArgument("applied: index", "a number", wait.index);
     this.#waiting.push(wait);
   }
 

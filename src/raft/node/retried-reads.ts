@@ -7,20 +7,13 @@
  * - Every read ends within the time limit, even a confirmed one whose entries never arrive.
  */
 
-import {
-  type Effects,
-  forgetRead,
-  LimitError,
-  NotLeaderError,
-  type Raft,
-  requestLeaseRead,
-  requestRead,
-} from "../rules/index.ts";
+import { type Effects, forgetRead, LimitError, NotLeaderError, type Raft } from "../rules/index.ts";
 import { ReadAbandonedError } from "./errors.ts";
 import { whyOverdue } from "./forwarding.ts";
 import { liveLeader } from "./leader-watch.ts";
 import { type CheckedNodeOptions, maxLeaderWaitMs } from "./options.ts";
 import type { ConfirmedRead, Read } from "./requests.ts";
+import { readRuleFor } from "./requests.ts";
 
 interface OpenRead {
   readonly read: Read;
@@ -114,7 +107,7 @@ function isDue({ leader, role, options }: Raft, { askedMs }: OpenRead, nowMs: nu
 }
 
 function ask(raft: Raft, id: number, open: OpenRead, nowMs: number): void {
-  const request = open.read.consistency === "lease" ? requestLeaseRead : requestRead;
+  const request = readRuleFor(open.read);
   open.askedMs = nowMs;
   try {
     request(raft, id, nowMs);

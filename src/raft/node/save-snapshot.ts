@@ -8,15 +8,15 @@ import type { SnapshotToSave } from "./pending-work.ts";
 /** Returns false, after a warning, if the storage has refused the state. The caller must then keep the log. */
 export async function saveSnapshot(
   storage: Storage,
-  { description, capture }: SnapshotToSave,
+  { description, capture: { encode } }: SnapshotToSave,
 ): Promise<boolean> {
-  if (typeof capture.encode !== "function")
+  if (typeof encode !== "function")
     throw new TypeError(
-      `the state machine's capture returned ${typeOf(capture.encode)}; ` +
+      `the state machine's capture returned ${typeOf(encode)}; ` +
         "it must be synchronous, and return a function that produces the snapshot's bytes",
     );
   try {
-    await storage.saveSnapshot(description, await capture.encode());
+    await storage.saveSnapshot(description, await encode());
     return true;
   } catch (error) {
     if (!(error instanceof StateNotBytesError)) throw error;

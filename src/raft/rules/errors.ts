@@ -108,9 +108,3 @@ export class MessageError extends BadInputError {
 export class RangeOfStateError extends BadInputError {
   override name = "RangeOfStateError";
 }
-
-/** Formats an invalid value for a message. Quotes tell a string from a number. */
-export function show(value: unknown): string {
-  if (typeof value === "string") return JSON.stringify(value.slice(0, 40));
-  return typeof value === "object" && value !== null ? "an object" : String(value);
-}

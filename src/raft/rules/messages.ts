@@ -14,8 +14,10 @@
  * the term in which the candidate would run.
  */
 
+import { mustBe } from "../../runtime/arguments.ts";
+import { describe } from "../../runtime/describe.ts";
 import { isBytes } from "./bytes.ts";
-import { LimitError, MessageError, show } from "./errors.ts";
+import { LimitError, MessageError } from "./errors.ts";
 import { type Configuration, checkConfiguration, type NodeId } from "./membership/configuration.ts";
 import { type Entry, newEntry } from "./replication/log.ts";
 
@@ -261,39 +263,39 @@ export function checkMessage(value: unknown, from: NodeId, limits: MessageLimits
   const message = record(value, "message");
   const kind = message["kind"];
   const shape = Object.hasOwn(shapes, String(kind)) ? shapes[kind as Message["kind"]] : undefined;
-  if (shape === undefined) throw new MessageError(`${show(kind)} is not a kind of message`);
+  if (shape === undefined) throw new MessageError(`${describe(kind)} is not a kind of message`);
   for (const field of ["from", "to", "term"]) {
     whole(message[field], field);
     if (message[field] === 0) throw new MessageError(`${field} of a message is 0`);
   }
   if (message["from"] !== from)
-    throw new MessageError(`node ${from} sent a message in the name of ${show(message["from"])}`);
+    throw new MessageError(
+      `node ${from} sent a message in the name of ${describe(message["from"])}`,
+    );
   for (const [field, check] of Object.entries(shape)) check(message[field], field, limits);
   return value as Message;
 }
 
 function whole(value: unknown, field: string): void {
   if (!Number.isSafeInteger(value) || (value as number) < 0)
-    throw new MessageError(`${field} is ${show(value)}, not a whole number from 0`);
+    throw new MessageError(mustBe(field, "a non-negative integer", value));
 }
 
 function integer(value: unknown, field: string): void {
-  if (!Number.isSafeInteger(value))
-    throw new MessageError(`${field} is ${show(value)}, not a whole number`);
+  if (!Number.isSafeInteger(value)) throw new MessageError(mustBe(field, "an integer", value));
 }
 
 function time(value: unknown, field: string): void {
-  if (!Number.isFinite(value)) throw new MessageError(`${field} is ${show(value)}, not a time`);
+  if (!Number.isFinite(value)) throw new MessageError(mustBe(field, "a time", value));
 }
 
 function yesOrNo(value: unknown, field: string): void {
-  if (typeof value !== "boolean")
-    throw new MessageError(`${field} is ${show(value)}, not true or false`);
+  if (typeof value !== "boolean") throw new MessageError(mustBe(field, "true or false", value));
 }
 
 function cause(value: unknown, field: string): void {
   if (value !== "timeout" && value !== "transfer")
-    throw new MessageError(`${field} is ${show(value)}, not "timeout" or "transfer"`);
+    throw new MessageError(mustBe(field, '"timeout" or "transfer"', value));
 }
 
 function offer(value: unknown, field: string): void {
@@ -302,13 +304,13 @@ function offer(value: unknown, field: string): void {
 }
 
 function bytes(value: unknown, field: string, limits: MessageLimits): void {
-  if (!isBytes(value)) throw new MessageError(`${field} is ${show(value)}, not a Uint8Array`);
+  if (!isBytes(value)) throw new MessageError(mustBe(field, "a Uint8Array", value));
   if (value.length > limits.maxBytes)
     throw new LimitError(`bytes of ${field}`, value.length, limits.maxBytes);
 }
 
 function entries(value: unknown, field: string, limits: MessageLimits): void {
-  if (!Array.isArray(value)) throw new MessageError(`${field} is ${show(value)}, not a list`);
+  if (!Array.isArray(value)) throw new MessageError(mustBe(field, "a list", value));
   if (value.length > limits.maxEntries)
     throw new LimitError(field, value.length, limits.maxEntries);
   let total = 0;
@@ -317,7 +319,7 @@ function entries(value: unknown, field: string, limits: MessageLimits): void {
     whole(entry["index"], "index of an entry");
     whole(entry["term"], "term of an entry");
     if (!entryKinds.has(entry["kind"]))
-      throw new MessageError(`${show(entry["kind"])} is not a kind of entry`);
+      throw new MessageError(`${describe(entry["kind"])} is not a kind of entry`);
     bytes(entry["data"], "data of an entry", limits);
     total += (entry["data"] as Uint8Array).length;
   }
@@ -340,7 +342,7 @@ function snapshot(value: unknown, field: string): void {
 
 function record(value: unknown, field: string): Record<string, unknown> {
   if (typeof value !== "object" || value === null)
-    throw new MessageError(`${field} is ${show(value)}, not an object`);
+    throw new MessageError(mustBe(field, "an object", value));
   return value as Record<string, unknown>;
 }
 

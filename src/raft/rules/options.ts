@@ -3,7 +3,8 @@
  * cluster.
  */
 
-import { OptionError, show } from "./errors.ts";
+import { checkInteger, mustBe } from "../../runtime/arguments.ts";
+import { ConfigurationError, OptionError } from "./errors.ts";
 import { type Configuration, checkConfiguration, type NodeId } from "./membership/configuration.ts";
 
 export interface RaftOptions {
@@ -127,23 +128,34 @@ export function checkOptions(options: RaftOptions): CheckedOptions {
   const checked: CheckedOptions = withDefaults(defaults, options);
   for (const [name, least] of Object.entries(wholeNumbers)) {
     const value = checked[name as keyof typeof wholeNumbers];
-    if (!Number.isSafeInteger(value) || value < least)
-      throw new OptionError(`${name} is ${show(value)}, not a whole number from ${least}`);
+    checkInteger(`newNode: ${name}`, value, least, undefined, OptionError);
   }
+  const wrong = (name: keyof RaftOptions, expected: string): OptionError =>
+    new OptionError(mustBe(`newNode: ${name}`, expected, checked[name]));
   if (!Number.isFinite(checked.electionTimeoutMs) || checked.electionTimeoutMs <= 0)
-    throw new OptionError(
-      `electionTimeoutMs is ${checked.electionTimeoutMs}, not a number above 0`,
-    );
+    throw wrong("electionTimeoutMs", "a positive finite number");
   if (!Number.isFinite(checked.clockDriftBound) || checked.clockDriftBound < 1)
-    throw new OptionError(`clockDriftBound is ${checked.clockDriftBound}, not a number from 1`);
+    throw wrong("clockDriftBound", "a finite number of at least 1");
   if (!["prompt", "withNext"].includes(checked.commitNotice))
-    throw new OptionError(`commitNotice is ${checked.commitNotice}, not "prompt" or "withNext"`);
-  if (typeof checked.preVote !== "boolean")
-    throw new OptionError(
-      `preVote is the ${typeof checked.preVote} ${String(checked.preVote)}, not a boolean`,
-    );
-  checkConfiguration(checked.bootstrap);
+    throw wrong("commitNotice", '"prompt" or "withNext"');
+  if (typeof checked.preVote !== "boolean") throw wrong("preVote", "a boolean");
+  checkBootstrap(checked.bootstrap);
   return checked;
+}
+
+function checkBootstrap(bootstrap: Configuration): void {
+  if (bootstrap?.outgoing === undefined) {
+    const Failure = bootstrap === undefined || bootstrap === null ? TypeError : ConfigurationError;
+    throw new Failure(
+      mustBe(
+        "newNode: bootstrap",
+        "a configuration",
+        bootstrap,
+        "write configurationOf([1, 2, 3])",
+      ),
+    );
+  }
+  checkConfiguration(bootstrap);
 }
 
 /** Returns `options`, with those of `defaults` that are missing or undefined. */

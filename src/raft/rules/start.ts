@@ -4,6 +4,7 @@
  * snapshot and advance as the leader reports what is committed.
  */
 
+import { mustBeInteger } from "../../runtime/arguments.ts";
 import { type Decisions, decisions as soundDecisions } from "./decisions.ts";
 import { type HardState, newDurability } from "./durability.ts";
 import { RangeOfStateError } from "./errors.ts";
@@ -59,9 +60,7 @@ export function startRaft(
   if (!Number.isFinite(nowMs))
     throw new RangeOfStateError(`nowMs is ${nowMs}, not a finite number`);
   if (!Number.isSafeInteger(hardState.term) || hardState.term < 0)
-    throw new RangeOfStateError(
-      `the recovered term is ${hardState.term}, not a whole number from 0`,
-    );
+    throw new RangeOfStateError(mustBeInteger("the recovered term", hardState.term, 0));
   const log = recoverLog(recovered);
   const history = recoverHistory(checked, recovered, log);
   const snapshotIndex = snapshot?.index ?? 0;

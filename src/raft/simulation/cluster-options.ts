@@ -1,5 +1,7 @@
 /** Options of a simulated cluster, including the faults of its network, disks and clocks. */
 
+import { requireOptions, warnOfChoice, warnOfTypes } from "../../runtime/argument-kinds.ts";
+import { warnOfArgument } from "../../runtime/options.ts";
 import type { RaftNode } from "../node/node.ts";
 import type { NodeOptions } from "../node/options.ts";
 import type { Decisions } from "../rules/index.ts";
@@ -52,7 +54,7 @@ export interface ClusterOptions {
   readonly transcript?: ((line: string) => void) | undefined;
 }
 
-export const optionNames: readonly string[] = Object.keys({
+const optionNames: readonly string[] = Object.keys({
   makeNode: true,
   voters: true,
   spares: true,
@@ -73,3 +75,19 @@ export const optionNames: readonly string[] = Object.keys({
   decisions: true,
   transcript: true,
 } satisfies Record<keyof ClusterOptions, unknown>);
+
+/** Warns of the options that the nodes and the network do not check. */
+export function checkClusterOptions(options: ClusterOptions): void {
+  requireOptions("Cluster", options, optionNames);
+  const { makeNode, voters, spares, clockDrift, corruptDisk, transcript, disk, syncMs, readMs } =
+    options;
+  if (typeof makeNode !== "function")
+    warnOfArgument("Cluster: makeNode", "a function such as newNode", makeNode);
+  if (typeof voters !== "number") warnOfArgument("Cluster: voters", "a number", voters);
+  warnOfTypes("Cluster", "number", { spares, clockDrift });
+  warnOfTypes("Cluster", "function", { corruptDisk, transcript });
+  warnOfChoice("Cluster: disk", disk ?? "wholeWrites", ["wholeWrites", "tornWrites"]);
+  for (const [name, range] of Object.entries({ syncMs, readMs }))
+    if (range !== undefined && range?.length !== 2)
+      warnOfArgument(`Cluster: ${name}`, "[minMs, maxMs]", range);
+}

@@ -7,9 +7,11 @@
  * - A node that is down keeps its disk and nothing else.
  */
 
+import { hasMethod, requireThat } from "../../runtime/argument-kinds.ts";
+import { mustBeInteger } from "../../runtime/arguments.ts";
 import { now } from "../../runtime/clock.ts";
 import { spawn } from "../../runtime/goroutine.ts";
-import { warnOfUnknown } from "../../runtime/options.ts";
+import { warnOfArgument } from "../../runtime/options.ts";
 import type { NodeStatus, RaftNode } from "../node/node.ts";
 import { type NodeClock, runtimeClock } from "../node/options.ts";
 import {
@@ -26,7 +28,7 @@ import {
 import { StorageGoneError } from "../storage/errors.ts";
 import { MemoryNetwork, reliableNetwork } from "../transport/memory.ts";
 import type { Transport } from "../transport/transport.ts";
-import { type ClusterOptions, optionNames } from "./cluster-options.ts";
+import { type ClusterOptions, checkClusterOptions } from "./cluster-options.ts";
 import { type SimulatedDisk, TornWriteDisk, WholeWriteDisk } from "./disks.ts";
 import { History } from "./history.ts";
 import { Safety } from "./invariants.ts";
@@ -111,7 +113,7 @@ export class Cluster {
   readonly #applied: Map<number, Uint8Array> = new Map();
 
   constructor(options: ClusterOptions) {
-    warnOfUnknown("Cluster", options, optionNames);
+    checkClusterOptions(options);
     this.#options = options;
     const { network = reliableNetwork, networkObserver = null, disk } = options;
     const corruptDisk = options.corruptDisk ?? options.spoilDisk ?? null;
@@ -135,7 +137,7 @@ export class Cluster {
   member(id: NodeId): Member {
     const found = this.members[id - 1];
     if (found === undefined)
-      throw new RangeError(`no node ${id}: the ids are 1 to ${this.members.length}`);
+      throw new RangeError(mustBeInteger("Cluster: the node id", id, 1, this.members.length));
     return found;
   }
 
@@ -248,6 +250,12 @@ export class Cluster {
     changes: readonly MembershipChange[],
     signal?: AbortSignal,
   ): Promise<void> {
+    requireThat(
+      hasMethod(node, "changeMembership"),
+      "Cluster.changeMembership: node",
+      "a node",
+      node,
+    );
     const configuration = await node.changeMembership(changes, signal);
     this.#watch(() => this.safety.checkChanged(node.id, changes, configuration));
   }
@@ -261,6 +269,8 @@ export class Cluster {
    * @throws {WaitTimeoutError} if there is none within `timeoutMs`.
    */
   async leader(timeoutMs: number = WAIT_TIMEOUT_MS): Promise<NodeStatus> {
+    if (typeof timeoutMs !== "number")
+      warnOfArgument("Cluster.leader: timeoutMs", "a number", timeoutMs);
     const endMs = now() + timeoutMs;
     for (;;) {
       const raft = this.#leading();
@@ -286,6 +296,9 @@ export class Cluster {
    * @throws {WaitTimeoutError} if they have not within `timeoutMs`.
    */
   async settle(ids: readonly NodeId[], timeoutMs: number = WAIT_TIMEOUT_MS): Promise<void> {
+    requireThat(hasMethod(ids, "some"), "Cluster.settle: ids", "an array of node ids", ids);
+    if (typeof timeoutMs !== "number")
+      warnOfArgument("Cluster.settle: timeoutMs", "a number", timeoutMs);
     const index = this.safety.committedIndex;
     const endMs = now() + timeoutMs;
     const lags = () => ids.some((id) => (this.member(id).life?.raft?.appliedIndex ?? 0) < index);

@@ -46,7 +46,8 @@ export class WholeWriteDisk implements SimulatedDisk {
   }
 
   open(delays: DiskDelays): Storage {
-    if (this.#storage !== null) this.#corrupt?.(this.watched);
+    const corrupt = this.#corrupt;
+    if (this.#storage !== null) corrupt?.(this.watched);
     this.#storage = new SlowMemoryStorage(this.watched, delays);
     return this.#storage;
   }

@@ -18,6 +18,7 @@
  *   advantage.
  */
 
+import { hasMethod, requireThat } from "../../runtime/argument-kinds.ts";
 import { type Call, describeOperation, type Operation } from "./history.ts";
 import { checkByValues } from "./write-order.ts";
 
@@ -40,6 +41,13 @@ export class LinearizabilityError extends Error {
  * @throws {LinearizabilityError} for the first register whose history is not linearizable.
  */
 export function checkLinearizability(operations: readonly Operation[]): void {
+  requireThat(
+    hasMethod(operations, Symbol.iterator),
+    "checkLinearizability: operations",
+    "an array",
+    operations,
+    "pass history.operations()",
+  );
   const byKey = new Map<string, Operation[]>();
   for (const operation of operations) {
     const { key } = operation.call;

@@ -1,6 +1,8 @@
 /** The options of the log on disk. */
 
-import { warnOfUnknown } from "../../runtime/options.ts";
+import { hasMethod, requireOptions, warnOfTypes } from "../../runtime/argument-kinds.ts";
+import { checkInteger } from "../../runtime/arguments.ts";
+import { warnOfArgument } from "../../runtime/options.ts";
 import { type NodeId, OptionError, withDefaults } from "../rules/index.ts";
 import type { TornTail } from "./recovery.ts";
 
@@ -52,12 +54,14 @@ export type CheckedDiskOptions = DiskOptions & typeof defaults;
  * @throws {OptionError} if an option is out of range.
  */
 export function checkDiskOptions(options: DiskOptions): CheckedDiskOptions {
-  warnOfUnknown("DiskStorage", options, optionNames);
+  requireOptions("DiskStorage", options, optionNames);
   const checked: CheckedDiskOptions = withDefaults(defaults, options);
   for (const name of Object.keys(defaults) as (keyof typeof defaults)[])
-    if (!Number.isSafeInteger(checked[name]) || checked[name] < 1 || checked[name] > MOST_BYTES)
-      throw new OptionError(
-        `${name} is ${checked[name]}, not a whole number from 1 to ${MOST_BYTES}`,
-      );
+    checkInteger(`DiskStorage: ${name}`, checked[name], 1, MOST_BYTES, OptionError);
+  const { node, founders, onSync, onTornTail } = checked;
+  warnOfTypes("DiskStorage", "number", { node });
+  warnOfTypes("DiskStorage", "function", { onSync, onTornTail });
+  if (!hasMethod(founders ?? [], Symbol.iterator))
+    warnOfArgument("DiskStorage: founders", "an array of node ids", founders);
   return checked;
 }

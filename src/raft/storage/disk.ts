@@ -13,6 +13,7 @@
  *   that never reached the disk, so a retry proves nothing (PostgreSQL's lesson of 2018).
  */
 
+import { expectMethods } from "../../runtime/argument-kinds.ts";
 import { type ClockTimer, now, startTimer } from "../../runtime/clock.ts";
 import {
   type Chunk,
@@ -74,7 +75,13 @@ export class DiskStorage implements Storage, ClusterMemory {
 
   /** @throws {OptionError} if an option is out of range. */
   constructor(directory: Directory, options: DiskOptions = {}) {
-    this.#directory = directory;
+    this.#directory = expectMethods(
+      "DiskStorage: directory",
+      "a Directory",
+      directory,
+      ["lock"],
+      "write new DiskStorage(nodeDirectory(path))",
+    );
     this.#options = checkDiskOptions(options);
     this.maxCommandBytes = largestCommand(this.#options.maxWriteBytes);
     const commit = (steps: readonly Step[]) => this.#orFail(() => this.#commit(steps));

@@ -49,7 +49,7 @@ export class DirectoryLockedError extends Error {
   override readonly name = "DirectoryLockedError";
 
   constructor(path: string, holder = "another node") {
-    super(`${path} is in use by ${holder}; stop that one first, or give this one its own`);
+    super(`the directory ${path} is in use by ${holder}; stop it or choose a different directory`);
   }
 }
 
@@ -71,8 +71,8 @@ export class FoundersError extends Error {
   constructor(path: string, founders: readonly number[], named: readonly number[]) {
     const of = (nodes: readonly number[]) => (nodes.length > 0 ? nodes.join(", ") : "none");
     super(
-      `the founders of the cluster in ${path} are ${of(founders)}, but this start names ${of(named)}; ` +
-        "start the node as before, and change members in the running cluster",
+      `the founders of the cluster in ${path} are ${of(founders)}, but this node was started with ${of(named)}; ` +
+        "restart it with the original list, then change the membership while the cluster is running",
     );
   }
 }

@@ -42,6 +42,8 @@ import { tmpdir } from "node:os";
 import { dirname, join, resolve } from "node:path";
 import process from "node:process";
 import { setTimeout as pause } from "node:timers/promises";
+import { mustBe } from "../../runtime/arguments.ts";
+import { warnOfExtra } from "../../runtime/options.ts";
 import type { Directory, DiskFile } from "./directory.ts";
 import { DirectoryLockedError } from "./errors.ts";
 
@@ -128,6 +130,12 @@ class NodeFile implements DiskFile {
 
 /** Returns the directory at `path`. `lock` creates it if it does not exist. */
 export function nodeDirectory(path: string): Directory {
+  if (arguments.length === 2)
+    warnOfExtra("nodeDirectory", arguments[1], "pass options to DiskStorage");
+  if (typeof path !== "string")
+    throw Object.assign(new TypeError(mustBe("nodeDirectory: path", "a string", path)), {
+      code: "ERR_INVALID_ARG_TYPE",
+    });
   const base = resolve(path);
   const at = (name: string) => join(base, name);
   const files = new Set<NodeFile>();

@@ -1,5 +1,7 @@
 /** Network addresses in text form: `host:port`, `[::1]:port`, or `:port` for the local machine. */
 
+import { hasMethod, requireThat } from "../../runtime/argument-kinds.ts";
+import { warnOfArgument } from "../../runtime/options.ts";
 import { AddressError } from "./errors.ts";
 
 /** A host and a port. */
@@ -16,6 +18,12 @@ export interface Address {
  * @throws {AddressError} if `text` is not an address.
  */
 export function parseAddress(text: string): Address {
+  requireThat(
+    hasMethod(text, "trim"),
+    "parseAddress: the address",
+    'a string such as "host:7000"',
+    text,
+  );
   const [, bracketed, plain, digits] =
     /^(?:\[([^\]]+)\]|([^:[\]\s]*)):(\d{1,5})$/.exec(text.trim()) ?? [];
   const port = Number(digits);
@@ -23,6 +31,17 @@ export function parseAddress(text: string): Address {
   return { host: bracketed ?? (plain || "127.0.0.1"), port };
 }
 
-export function describeAddress({ host, port }: Address): string {
+export function describeAddress(address: Address): string {
+  requireThat(typeof address?.host === "string", "an address", EXPECTED, address, HINT);
+  const { host, port } = address;
   return host.includes(":") ? `[${host}]:${port}` : `${host}:${port}`;
+}
+
+const EXPECTED = "{ host, port }";
+const HINT = 'write parseAddress("host:port")';
+
+/** Warns of a string or a port in place of an address. */
+export function warnIfNotAnAddress(subject: string, address: unknown): void {
+  if (typeof address !== "object" || address === null)
+    warnOfArgument(subject, EXPECTED, address, HINT);
 }

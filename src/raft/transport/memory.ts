@@ -10,7 +10,9 @@
  *   when it arrives. A cut that is healed while the message is in transit does not affect it.
  */
 
+import { expectMethods, hasMethod } from "../../runtime/argument-kinds.ts";
 import { now, startTimer } from "../../runtime/clock.ts";
+import { warnOfArgument, warnOfUnknown } from "../../runtime/options.ts";
 import { randomUnit } from "../../runtime/random.ts";
 import type { Message, NodeId } from "../rules/index.ts";
 import { EndpointInUseError } from "./errors.ts";
@@ -63,8 +65,20 @@ export class MemoryNetwork {
   readonly #links: Map<NodeId, Map<NodeId, Link>> = new Map();
 
   constructor(faults: NetworkFaults = reliableNetwork, observer: NetworkObserver | null = null) {
+    warnOfUnknown("MemoryNetwork", faults, Object.keys(reliableNetwork));
+    if (
+      typeof faults === "object" &&
+      (typeof faults?.minDelayMs !== "number" || typeof faults.maxDelayMs !== "number")
+    )
+      warnOfArgument(
+        "MemoryNetwork: faults",
+        "an object with the numbers minDelayMs and maxDelayMs",
+        faults,
+        "write { ...reliableNetwork, dropRate: 0.1 }",
+      );
     this.faults = faults;
-    this.#observer = observer;
+    this.#observer =
+      observer && expectMethods("MemoryNetwork: observer", "a NetworkObserver", observer, ["sent"]);
   }
 
   /** Returns a transport for the node. Only one per node can be open at a time. */
@@ -74,6 +88,14 @@ export class MemoryNetwork {
 
   /** Partitions the network: nodes can reach only the nodes in their own group. */
   partition(...groups: readonly (readonly NodeId[])[]): void {
+    for (const group of groups)
+      if (!hasMethod(group, Symbol.iterator) || Array.isArray(group[0]))
+        warnOfArgument(
+          "MemoryNetwork.partition: each group",
+          "a flat array of node ids",
+          group,
+          "write partition([1], [2, 3])",
+        );
     for (const group of groups)
       for (const other of groups)
         if (other !== group) for (const one of group) for (const two of other) this.cut(one, two);
@@ -87,11 +109,13 @@ export class MemoryNetwork {
 
   /** Cuts the link in one direction only. */
   cutOneWay(from: NodeId, to: NodeId): void {
+    warnUnlessNumbers("cut", from, to);
     this.#linkOf(from, to).cut = true;
   }
 
   /** Delays all messages between two nodes by `byMs` more. */
   slow(one: NodeId, other: NodeId, byMs: number): void {
+    warnUnlessNumbers("slow", one, other, byMs);
     this.#linkOf(one, other).slowMs = byMs;
     this.#linkOf(other, one).slowMs = byMs;
   }
@@ -169,6 +193,12 @@ export class MemoryNetwork {
     }
     return link;
   }
+}
+
+function warnUnlessNumbers(method: string, ...values: unknown[]): void {
+  for (const value of values)
+    if (typeof value !== "number")
+      warnOfArgument(`MemoryNetwork.${method}: each argument`, "a number", value);
 }
 
 /** The link from one node to another. */

@@ -1,8 +1,11 @@
 /** The options of the TCP transport. */
 
-import { warnOfUnknown } from "../../runtime/options.ts";
-import { type NodeId, OptionError, show, withDefaults } from "../rules/index.ts";
+import { expectMethods, requireOptions, warnOfTypes } from "../../runtime/argument-kinds.ts";
+import { checkInteger, mustBe } from "../../runtime/arguments.ts";
+import { warnOfArgument } from "../../runtime/options.ts";
+import { type NodeId, OptionError, withDefaults } from "../rules/index.ts";
 import type { Address } from "./address.ts";
+import { warnIfNotAnAddress } from "./address.ts";
 import type { FramedStream, ValueHandler } from "./framed-stream.ts";
 import { checkCertificates } from "./sockets.ts";
 
@@ -122,20 +125,41 @@ const optionNames = Object.keys({
  * @throws {OptionError} if an option is out of range.
  */
 export function checkTcpOptions(options: TcpOptions): CheckedTcpOptions {
-  warnOfUnknown("TcpTransport", options, optionNames);
+  requireOptions("TcpTransport", options, optionNames);
   const checked: CheckedTcpOptions = withDefaults(defaults, options);
   for (const name of ["id", ...(Object.keys(defaults) as (keyof typeof defaults)[])] as const)
-    if (!Number.isSafeInteger(checked[name]) || checked[name] < 1)
-      throw new OptionError(`${name} is ${show(checked[name])}, not a whole number from 1`);
+    checkInteger(`TcpTransport: ${name}`, checked[name], 1, undefined, OptionError);
   if (checked.maxBackoffMs < checked.minBackoffMs)
     throw new OptionError(
-      `maxBackoffMs is ${checked.maxBackoffMs}, below minBackoffMs, ${checked.minBackoffMs}`,
+      mustBe(
+        "TcpTransport: maxBackoffMs",
+        `at least minBackoffMs (${checked.minBackoffMs})`,
+        checked.maxBackoffMs,
+      ),
     );
   if (checked.silenceMs <= checked.pingMs)
     throw new OptionError(
-      `silenceMs is ${checked.silenceMs}; it must be above pingMs, ${checked.pingMs}`,
+      mustBe(
+        "TcpTransport: silenceMs",
+        `greater than pingMs (${checked.pingMs})`,
+        checked.silenceMs,
+      ),
     );
   if (checked.token?.trim() === "") throw new OptionError("the token is empty");
   if (checked.tls !== undefined) checkCertificates(checked.tls);
-  return checked;
+  const { cluster, listen, peers, clusterId, service, report, acceptClient } = checked;
+  if (typeof cluster !== "string") warnOfArgument("TcpTransport: cluster", "a string", cluster);
+  warnOfTypes("TcpTransport", "function", { clusterId, service, report, acceptClient });
+  warnIfNotAnAddress("TcpTransport: listen", listen);
+  if (peers instanceof Map)
+    for (const address of peers.values()) warnIfNotAnAddress("TcpTransport: each peer", address);
+  return {
+    ...checked,
+    peers:
+      peers &&
+      expectMethods("TcpTransport: peers", "a Map from node ids to addresses", peers, [
+        "keys",
+        "get",
+      ]),
+  };
 }

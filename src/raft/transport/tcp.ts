@@ -17,9 +17,10 @@
  *   the id of theirs yet, see foreign-nodes.ts.
  */
 
+import { expectMethods, warnOfTypes } from "../../runtime/argument-kinds.ts";
 import { type Message, MessageError, type NodeId } from "../rules/index.ts";
 import { registerBuiltIn } from "../rules/views.ts";
-import { type Address, describeAddress, parseAddress } from "./address.ts";
+import { type Address, describeAddress, parseAddress, warnIfNotAnAddress } from "./address.ts";
 import { isBidToLead, refusalOfUnproven } from "./foreign-nodes.ts";
 import { areDifferentClusters, type NodeHello } from "./handshake.ts";
 import { Incoming } from "./incoming.ts";
@@ -140,6 +141,7 @@ export class TcpTransport implements Transport {
   /** Sets the address of a node. An address in the options is tried as well. */
   setPeer(node: NodeId, address: Address): void {
     if (node === this.#options.id) return;
+    warnIfNotAnAddress("TcpTransport.setPeer: address", address);
     this.#advertised.set(node, address);
     if (this.#receiver === null) return;
     const link = this.#links.get(node);
@@ -149,6 +151,7 @@ export class TcpTransport implements Transport {
 
   /** Disconnects from a node. If it connects again, it is answered, so it can be told that it was removed. */
   removePeer(node: NodeId): void {
+    warnOfTypes("TcpTransport.removePeer", "number", { node });
     this.#advertised.delete(node);
     this.#links.get(node)?.close();
     this.#links.delete(node);
@@ -162,7 +165,10 @@ export class TcpTransport implements Transport {
    */
   setMembers(members: ReadonlySet<NodeId> | null): void {
     const former = this.#members;
-    this.#members = members;
+    this.#members =
+      members === null
+        ? null
+        : expectMethods("TcpTransport.setMembers: members", "a Set or null", members, ["has"]);
     for (const node of this.#links.keys()) this.#unlinkUnlessWanted(node);
     if (this.#receiver === null || former === null) return;
     for (const node of members ?? this.#options.peers?.keys() ?? []) {

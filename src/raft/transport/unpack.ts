@@ -8,6 +8,7 @@
  * - Decoding takes time and memory in proportion to the size of the input, whatever lengths that claims.
  */
 
+import { mustBeInteger } from "../../runtime/arguments.ts";
 import { isBytes } from "../rules/index.ts";
 import { FrameError } from "./errors.ts";
 
@@ -121,7 +122,7 @@ export function listOf(value: unknown, what: string): readonly unknown[] {
 
 export function wholeOf(value: unknown, what: string): number {
   if (!Number.isSafeInteger(value) || (value as number) < 0)
-    throw new FrameError(`${what} is ${String(value)}, not a whole number from 0`);
+    throw new FrameError(mustBeInteger(what, value, 0));
   return value as number;
 }
 

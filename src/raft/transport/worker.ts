@@ -8,7 +8,11 @@
  * - Inboxes outlive the nodes that use them. A transport receives from its own until the transport is closed.
  */
 
+import { hasMethod, requireOptions, requireThat } from "../../runtime/argument-kinds.ts";
+import { mustBe } from "../../runtime/arguments.ts";
 import { SendOnClosedError } from "../../runtime/channel-errors.ts";
+import { describe } from "../../runtime/describe.ts";
+import { warnOfArgument } from "../../runtime/options.ts";
 import {
   recvBatch,
   type SharedChannel,
@@ -56,11 +60,27 @@ export class WorkerTransport implements Transport {
     inboxes: ReadonlyMap<NodeId, Inbox>,
     limits: MessageLimits = defaultLimits,
   ) {
+    requireThat(
+      hasMethod(inboxes, "has"),
+      "WorkerTransport: inboxes",
+      "a Map from node ids to shared channels",
+      inboxes,
+    );
+    requireOptions("WorkerTransport", limits, Object.keys(defaultLimits));
     if (!inboxes.has(id))
-      throw new RangeError(`none of the ${inboxes.size} inboxes belongs to node ${id}`);
+      throw new RangeError(
+        mustBe(
+          "WorkerTransport: id",
+          `a key of inboxes (${[...inboxes.keys()].map((key) => describe(key)).join(", ")})`,
+          id,
+        ),
+      );
     for (const [node, { cap }] of inboxes)
       if (cap === 0) throw new RangeError(`the inbox of node ${node} has a capacity of 0`);
     for (const [node] of inboxes) warnIfNotAnId("WorkerTransport", node);
+    const own = inboxes.get(id);
+    if (!hasMethod(own, "recvSync"))
+      warnOfArgument("WorkerTransport: each inbox", "a sharedChan", own);
     this.#id = id;
     this.#inboxes = inboxes;
     this.#limits = limits;

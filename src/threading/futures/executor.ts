@@ -5,10 +5,13 @@
  * cancels those that have not begun.
  */
 
-import { warnOfUnknown } from "../../runtime/options.ts";
+import { hasMethod } from "../../runtime/argument-kinds.ts";
+import { checkInteger } from "../../runtime/arguments.ts";
+import { isKeyOfIteration, warnOfArgument, warnOfUnknown } from "../../runtime/options.ts";
+import { warnOfTimeout } from "../timeout.ts";
 import "../../runtime/dispose.ts";
 import { now } from "../../runtime/clock.ts";
-import { describe } from "../../runtime/describe.ts";
+import { describeAs } from "../../runtime/describe.ts";
 import type { Failure } from "../../runtime/diagnostics/unreported-errors.ts";
 import { Fifo } from "../../runtime/fifo.ts";
 import { bindScope } from "../../runtime/platform/async-context.ts";
@@ -80,11 +83,11 @@ export abstract class Executor implements AsyncDisposable {
   ): AsyncIterableIterator<Awaited<R>> {
     const iterables = rest.filter(isIterable);
     const options: MapOptions = rest.find(isOptions) ?? {};
-    warnOfUnknown("Executor.map", options, ["timeoutMs", "buffersize"]);
+    warnOfIgnored(rest);
     const { timeoutMs, buffersize } = options;
-    if (buffersize !== undefined && !(Number.isInteger(buffersize) && buffersize > 0)) {
-      throw new ValueError(`buffersize must be a whole number from 1, not ${describe(buffersize)}`);
-    }
+    if (buffersize !== undefined)
+      checkInteger("Executor.map: buffersize", buffersize, 1, Number.POSITIVE_INFINITY, ValueError);
+    warnOfTimeout("Executor.map: timeoutMs", timeoutMs);
     const endMs = isEndless(timeoutMs) ? undefined : now() + timeoutMs;
     const submit = (args: unknown[]) => this.submit(fn, ...(args as unknown as A));
     const rows = buffersize === undefined ? [...zip(iterables)] : zip(iterables);
@@ -102,6 +105,26 @@ function isIterable(value: Iterable<unknown> | MapOptions): value is Iterable<un
 
 function isOptions(value: Iterable<unknown> | MapOptions): value is MapOptions {
   return !isIterable(value);
+}
+
+/** Warns of the arguments of `map` that are neither iterables nor known options. */
+function warnOfIgnored(rest: readonly (Iterable<unknown> | MapOptions)[]): void {
+  const subject = "Executor.map: each input";
+  for (const [at, value] of rest.entries()) {
+    if (isIterable(value)) continue;
+    if (hasMethod(value, "then")) warnOfArgument(subject, "an iterable", value, "await it first");
+    else if (hasMethod(value, Symbol.asyncIterator))
+      warnOfArgument(
+        subject,
+        "a synchronous iterable",
+        value,
+        "collect its values in an array first",
+      );
+    else if (at === 0 && (typeof value !== "object" || value === null))
+      warnOfArgument(subject, "an iterable", value, "write map(fn, values)");
+    else if (!isKeyOfIteration("Executor.map", rest, at))
+      warnOfUnknown("Executor.map", value, ["timeoutMs", "buffersize"]);
+  }
 }
 
 /** Python's zip: yields the first value of each, then the second of each, until one of them ends. */
@@ -148,6 +171,10 @@ class Results<R> implements AsyncIterableIterator<R> {
     if (step.done !== true) this.#futures.push(step.value);
     return step.done !== true;
   });
+
+  static {
+    describeAs(this, "the async iterator of another map");
+  }
 
   constructor(futures: Generator<Future<R>, void>, ahead: number, endMs: number | undefined) {
     this.#rest = futures;

@@ -11,6 +11,7 @@
  *   cancelled the future.
  */
 
+import { warnOfAnyExtra } from "../../runtime/options.ts";
 import { writeReport } from "../../runtime/platform/output.ts";
 import { completed, fail, parkAsync, READY, ready } from "../../runtime/scheduler.ts";
 import { VALUE, type WaitedOn, type Waiter, WaitQueue } from "../../runtime/waiter.ts";
@@ -21,7 +22,7 @@ import {
   RuntimeError,
   TimeoutError,
 } from "../errors.ts";
-import { mayWait, parkFor } from "../timeout.ts";
+import { mayWait, parkFor, warnOfTimeout } from "../timeout.ts";
 import { traceback } from "../traceback.ts";
 
 /** The state of a Future; `cancelled and notified` if its executor has noticed the cancellation. */
@@ -43,6 +44,8 @@ export let unobserve: (future: Future<unknown>, observer: Observer) => void;
 export let isCompleted: (future: Future<unknown>) => boolean;
 /** Reports whether the call has thrown an error. */
 export let hasFailed: (future: Future<unknown>) => boolean;
+/** Reports whether `value` is a future of this copy of the package. */
+export let isFuture: (value: unknown) => boolean;
 
 /**
  * The name of a future in reports of waits. The runtime lists a wait queue for a while after its last use, and would
@@ -68,6 +71,11 @@ export class Future<T> implements WaitedOn {
   #callbacks: (() => void)[] | null = null;
   #observers: Set<Observer> | null = null;
 
+  constructor() {
+    if (arguments.length > 0 && new.target === Future)
+      warnOfAnyExtra("Future", arguments[0], "call setResult, or submit a function to an executor");
+  }
+
   // ----------------------------------------------------------------------------------- for callers
 
   /**
@@ -78,6 +86,7 @@ export class Future<T> implements WaitedOn {
    *   {TimeoutError} if it is not done in time.
    */
   result(timeoutMs?: number): Promise<T> {
+    warnOfTimeout("Future.result: timeoutMs", timeoutMs);
     if (timeoutMs === undefined && !this.done())
       return parkAsync(this.#waiting, VALUE, WANTS_OUTCOME);
     return this.#resultWithin(timeoutMs);
@@ -97,6 +106,7 @@ export class Future<T> implements WaitedOn {
    *   in time.
    */
   async exception(timeoutMs?: number): Promise<unknown> {
+    warnOfTimeout("Future.exception: timeoutMs", timeoutMs);
     await this.#waitWithin(timeoutMs);
     this.#requireDone(timeoutMs);
     return this.#failure?.error;
@@ -244,6 +254,7 @@ export class Future<T> implements WaitedOn {
     isCompleted = (future) =>
       future.#state === "finished" || future.#state === "cancelled and notified";
     hasFailed = (future) => future.#failure !== undefined;
+    isFuture = (value) => #state in Object(value);
   }
 
   toString(): string {

@@ -7,16 +7,19 @@
  * - The loop returns each future once: completed ones first, then the others as they complete.
  */
 
+import { hasMethod, isMissing, requireOptions, requireThat } from "../../runtime/argument-kinds.ts";
+import { mustBe } from "../../runtime/arguments.ts";
 import { now } from "../../runtime/clock.ts";
-import { warnOfUnknown } from "../../runtime/options.ts";
+import { isKeyOfIteration, warnOfAnyExtra, warnOfArgument } from "../../runtime/options.ts";
 import { Empty, TimeoutError, ValueError } from "../errors.ts";
 import { Event } from "../event.ts";
 import { SimpleQueue } from "../queue/simple-queue.ts";
-import { isEndless } from "../timeout.ts";
+import { isEndless, onBehalfOf, warnOfTimeout } from "../timeout.ts";
 import {
   type Future,
   hasFailed,
   isCompleted,
+  isFuture,
   type Observer,
   observe,
   unobserve,
@@ -58,13 +61,17 @@ export async function wait<F extends Future<unknown>>(
   futures: Iterable<F>,
   options: WaitOptions = {},
 ): Promise<DoneAndNotDone<F>> {
-  warnOfUnknown("wait", options, ["timeoutMs", "returnWhen"]);
+  if (!isKeyOfIteration("wait", arguments, 1))
+    requireOptions("wait", options, ["timeoutMs", "returnWhen"]);
   const { timeoutMs, returnWhen = ALL_COMPLETED } = options;
   if (!Object.hasOwn(ENOUGH, returnWhen)) {
     throw new ValueError(`Invalid return condition: ${returnWhen}`);
   }
   const enough = ENOUGH[returnWhen];
-  const all = new Set(futures);
+  if (typeof arguments[2] === "string")
+    warnOfAnyExtra("wait", arguments[2], "write wait(futures, { returnWhen })");
+  const all = setOf("wait", futures);
+  requireFutures("wait", all);
   const pending = [...all].filter((future) => !isCompleted(future));
   const failed = [...all].some((future) => isCompleted(future) && hasFailed(future));
   const progress = { total: all.size, pending: pending.length, failed };
@@ -103,7 +110,7 @@ async function untilEnough(
     },
   };
   for (const future of pending) observe(future, observer);
-  await event.wait(timeoutMs);
+  await onBehalfOf("wait: timeoutMs", () => event.wait(timeoutMs));
   for (const future of pending) unobserve(future, observer);
 }
 
@@ -116,15 +123,37 @@ async function untilEnough(
  */
 export function asCompleted<F extends Future<unknown>>(
   futures: Iterable<F>,
-  { timeoutMs }: { readonly timeoutMs?: number | undefined } = {},
+  options: { readonly timeoutMs?: number | undefined } = {},
 ): AsyncIterableIterator<F> {
-  return take(new Set(futures), isEndless(timeoutMs) ? undefined : now() + timeoutMs);
+  if (!isKeyOfIteration("asCompleted", arguments, 1))
+    requireOptions("asCompleted", options, ["timeoutMs"]);
+  const { timeoutMs } = options;
+  warnOfTimeout("asCompleted: timeoutMs", timeoutMs);
+  return take(setOf("asCompleted", futures), isEndless(timeoutMs) ? undefined : now() + timeoutMs);
+}
+
+function setOf<F>(caller: string, futures: Iterable<F>): Set<F> {
+  const [subject, expected] = [`${caller}: futures`, "an iterable of futures"];
+  if (isMissing(futures)) warnOfArgument(subject, expected, futures);
+  else requireThat(hasMethod(futures, Symbol.iterator), subject, expected, futures);
+  return new Set(futures);
+}
+
+function requireFutures(caller: string, values: Iterable<unknown>): void {
+  for (const value of values) {
+    if (isFuture(value)) continue;
+    const hint = Array.isArray(value)
+      ? "for a Map, pass its keys()"
+      : "an executor's submit returns one";
+    throw new TypeError(mustBe(`${caller}: each element`, "a Future", value, hint));
+  }
 }
 
 async function* take<F extends Future<unknown>>(
   left: Set<F>,
   endMs: number | undefined,
 ): AsyncGenerator<F, undefined> {
+  requireFutures("asCompleted", left);
   const total = left.size;
   const completed = new SimpleQueue<F>();
   const observer: Observer = { completed: (future) => completed.put(future as F) };

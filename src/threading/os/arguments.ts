@@ -5,7 +5,7 @@
 
 import { describe } from "../../runtime/describe.ts";
 import { warnOnce } from "../../runtime/options.ts";
-import { currentAgent, newSlot } from "../../workers/index.ts";
+import { currentAgent, newSlot, putArguments } from "../../workers/index.ts";
 import { wasCopiedAsData } from "../../workers/wire/refusal.ts";
 import { Barrier } from "../barrier.ts";
 import { Condition } from "../condition.ts";
@@ -37,7 +37,7 @@ const ADVICE = [
 /** Returns a slot that holds the array of the arguments. */
 export function packArguments(args: readonly unknown[]): Int32Array {
   const [slot, values] = [newSlot(), [...args]];
-  currentAgent().slots.putOrKeep(values, slot, 0);
+  putArguments(currentAgent().slots, values, slot);
   for (const value of values) warnIfLocal(value);
   return slot;
 }

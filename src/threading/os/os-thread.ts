@@ -11,7 +11,8 @@
  * - `start` rejects arguments that cannot be sent to another thread, before it starts anything.
  */
 
-import { describe } from "../../runtime/describe.ts";
+import { isMissing, requireThat } from "../../runtime/argument-kinds.ts";
+import { warnOfAnyExtra } from "../../runtime/options.ts";
 import { asyncWaiter, park, ready } from "../../runtime/scheduler.ts";
 import { VALUE, type Waiter, WaitQueue } from "../../runtime/waiter.ts";
 import {
@@ -29,12 +30,15 @@ import {
   placeOf,
   READY,
   RUN_NO_RESULT,
+  standInFor,
   takeAnswer,
   WorkerDiedError,
 } from "../../workers/index.ts";
+import { warnOfArgs } from "../checks.ts";
 import { RuntimeError, SystemExit } from "../errors.ts";
 import { callExcepthook } from "../excepthook.ts";
 import { reserveIdent, Thread, type ThreadOptions } from "../thread.ts";
+import { onBehalfOf } from "../timeout.ts";
 import { packArguments } from "./arguments.ts";
 import { startOsThread } from "./os-thread-role.ts";
 import { checkBootstrapped } from "./portable.ts";
@@ -66,8 +70,12 @@ export class OsThread<A extends readonly unknown[] = readonly unknown[]> extends
    * @throws {NotCallableError} if the target is not a function; {NotPortableError} if it was not marked by
    *   `portable`; {SharedMemoryError} if the process has no shared memory left for the thread.
    */
-  constructor({ target, args, ...options }: OsThreadOptions<A>) {
-    super({ ...options, target });
+  constructor(options: OsThreadOptions<A>) {
+    requireThat(!isMissing(options), "OsThread: options", "an object", options);
+    const { target, args, ...others } = options;
+    super({ ...others, target });
+    warnOfArgs("OsThread: args", args);
+    if (arguments.length > 1 && new.target === OsThread) warnOfAnyExtra("OsThread", arguments[1]);
     this.#target = placeOf(target);
     this.#args = args;
   }
@@ -116,7 +124,7 @@ export class OsThread<A extends readonly unknown[] = readonly unknown[]> extends
    */
   joinSync(timeoutMs?: number): void {
     if (this.ident === undefined) throw new RuntimeError("cannot join thread before it is started");
-    this.#ended.waitSync(timeoutMs);
+    onBehalfOf("OsThread.joinSync: timeoutMs", () => this.#ended.waitSync(timeoutMs));
   }
 
   override isAlive(): boolean {
@@ -205,6 +213,6 @@ function rethrow(error: unknown): never {
 }
 
 function died({ name }: Started, { error, status }: HostEnd): WorkerDiedError {
-  const reason = error === undefined ? `it ended with status ${status}` : describe(error);
+  const reason = error === undefined ? `it ended with status ${status}` : standInFor(error);
   return new WorkerDiedError(`${name} died before its target ended`, reason, error);
 }

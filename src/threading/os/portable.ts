@@ -9,6 +9,7 @@
  *   start more, without end. Python refuses this too when it spawns processes.
  */
 
+import { warnOfExtra } from "../../runtime/options.ts";
 import type { CheckedWith } from "../../workers/crossable.ts";
 import { declare, find, type Place, type PortableFunction } from "../../workers/index.ts";
 import { RuntimeError } from "../errors.ts";
@@ -36,7 +37,8 @@ export function portable<A extends unknown[], R>(
   module: string,
   fn: ((...args: A) => R) & CheckedWith<never, A, undefined>,
 ): (...args: A) => R {
-  declare(module, fn);
+  if (arguments.length === 3) warnOfExtra("portable", arguments[2]);
+  declare(module, fn, "portable");
   return fn;
 }
 

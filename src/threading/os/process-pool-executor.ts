@@ -10,11 +10,12 @@
  *   that through the manager, which is a Thread, as in Python.
  */
 
+import { requireOptions } from "../../runtime/argument-kinds.ts";
 import { Fifo } from "../../runtime/fifo.ts";
 import { nextNumber } from "../../runtime/live.ts";
-import { warnOfUnknown } from "../../runtime/options.ts";
 import { cores, currentAgent, type HostEnd, KeepAlive, placeOf } from "../../workers/index.ts";
-import { BrokenProcessPool, NotCallableError, RuntimeError, ValueError } from "../errors.ts";
+import { checkCount, checkShutdown, warnOfArgs } from "../checks.ts";
+import { BrokenProcessPool, NotCallableError, RuntimeError } from "../errors.ts";
 import { Event } from "../event.ts";
 import { atExit, notAtExit } from "../exit.ts";
 import { Executor, type ShutdownOptions } from "../futures/executor.ts";
@@ -75,11 +76,15 @@ export class ProcessPoolExecutor<I extends readonly unknown[] = readonly []>
    */
   constructor(options: ProcessPoolOptions<I> = {}) {
     super();
-    warnOfUnknown("ProcessPoolExecutor", options, ["maxWorkers", "initializer", "initargs"]);
+    requireOptions("ProcessPoolExecutor", options, ["maxWorkers", "initializer", "initargs"]);
     const { maxWorkers = cores(), initializer, initargs } = options;
-    if (!Number.isInteger(maxWorkers) || maxWorkers < 1) {
-      throw new ValueError(`max_workers must be greater than 0, not ${maxWorkers}`);
-    }
+    checkCount(
+      "ProcessPoolExecutor: maxWorkers",
+      maxWorkers,
+      1,
+      "max_workers must be greater than 0",
+    );
+    warnOfArgs("ProcessPoolExecutor: initargs", initargs);
     if (initializer !== undefined && typeof initializer !== "function") {
       throw new NotCallableError("initializer", initializer);
     }
@@ -218,7 +223,7 @@ export class ProcessPoolExecutor<I extends readonly unknown[] = readonly []>
    * have not begun are cancelled.
    */
   async shutdown(options: ShutdownOptions = {}): Promise<void> {
-    warnOfUnknown("shutdown", options, ["wait", "cancelFutures"]);
+    checkShutdown("ProcessPoolExecutor.shutdown", options, ["wait", "cancelFutures"]);
     const { wait = true, cancelFutures = false } = options;
     if (this.#state === "open") this.#state = "shut down"; // before `cancel`, which runs callbacks
     if (cancelFutures) for (const call of this.#waiting.values()) call.future.cancel();

@@ -7,6 +7,7 @@
  * - A broken barrier stays broken until it is reset. If a thread dies while it waits, the barrier breaks.
  */
 
+import { checkInteger } from "../../runtime/arguments.ts";
 import { describe } from "../../runtime/describe.ts";
 import { WaitQueue } from "../../runtime/waiter.ts";
 import {
@@ -19,8 +20,9 @@ import {
   SharedLocation,
   SharedObject,
 } from "../../workers/index.ts";
+import { checkCount } from "../checks.ts";
 import { BrokenBarrierError, ValueError } from "../errors.ts";
-import { isEndless } from "../timeout.ts";
+import { isEndless, warnOfTimeout } from "../timeout.ts";
 
 /** The default timeout of `wait` in milliseconds, or NO_TIMEOUT. */
 const TIMEOUT_MS = barrier.BARRIER_WORDS;
@@ -49,7 +51,7 @@ export class SharedBarrier extends SharedObject {
    * @param parties the number of threads that wait for each other.
    * @param timeoutMs the default timeout of `wait`, in whole milliseconds; none if omitted.
    * @throws {ValueError} if `parties` is not an integer from 1 to 2,147,483,647, or `timeoutMs` is not one
-   *   from 0.
+   *   of at least 0.
    * @throws {SharedMemoryError} if the process has no shared memory left for it.
    */
   constructor(parties: number | SharedLocation, timeoutMs?: number);
@@ -97,6 +99,7 @@ export class SharedBarrier extends SharedObject {
    *   wait.
    */
   wait(timeoutMs: number | undefined = this.#timeoutMs): Promise<number> {
+    warnOfTimeout("SharedBarrier.wait: timeoutMs", timeoutMs);
     return this.#waiting.enter(this.#waiting.request(), { timeoutMs, onTimeout });
   }
 
@@ -106,6 +109,7 @@ export class SharedBarrier extends SharedObject {
    * @throws {MustNotBlockError} if the calling thread must not block; {BrokenBarrierError} like `wait`.
    */
   waitSync(timeoutMs: number | undefined = this.#timeoutMs): number {
+    warnOfTimeout("SharedBarrier.waitSync: timeoutMs", timeoutMs);
     return this.#waiting.block("waitSync", this.#waiting.request(), { timeoutMs, onTimeout });
   }
 
@@ -143,18 +147,14 @@ export class SharedBarrier extends SharedObject {
 }
 
 function check(parties: number, timeoutMs: number | undefined): void {
-  if (!Number.isInteger(parties) || parties < 1 || parties > MOST) {
-    throw new ValueError(`parties must be >= 1, not ${parties}`);
-  }
+  checkCount("SharedBarrier: parties", parties, 1, "parties must be >= 1", MOST);
   if (isEndless(timeoutMs)) return;
   if (typeof timeoutMs === "function") {
     throw new ValueError(
       `SharedBarrier: action must be undefined, but got ${describe(timeoutMs)}; let the thread for which wait returns 0 do the work`,
     );
   }
-  if (!Number.isInteger(timeoutMs) || timeoutMs < 0 || timeoutMs > MOST) {
-    throw new ValueError(`'timeout' must be a whole number from 0 to ${MOST} ms, not ${timeoutMs}`);
-  }
+  checkInteger("SharedBarrier: timeoutMs", timeoutMs, 0, MOST, ValueError);
 }
 
 registerShared(plan, (at) => new SharedBarrier(at));

@@ -7,8 +7,10 @@
  * - The condition refers to its lock, and the two are sent to other threads together.
  */
 
+import { requireThat } from "../../runtime/argument-kinds.ts";
 import { now } from "../../runtime/clock.ts";
 import { describe } from "../../runtime/describe.ts";
+import { warnOfArgument } from "../../runtime/options.ts";
 import { WaitQueue } from "../../runtime/waiter.ts";
 import {
   BlockingOp,
@@ -29,6 +31,7 @@ import {
   RELEASE_SAVE,
 } from "../lockable.ts";
 import { isPromiseLike, waitFor } from "../predicate.ts";
+import { warnOfTimeout } from "../timeout.ts";
 import { SharedLock } from "./shared-lock.ts";
 import { SharedLockable } from "./shared-lockable.ts";
 
@@ -121,6 +124,7 @@ export class SharedCondition extends SharedObject {
    * @throws {RuntimeError} (as a rejection) if the lock is not held.
    */
   async wait(timeoutMs?: number): Promise<boolean> {
+    warnOfTimeout("SharedCondition.wait: timeoutMs", timeoutMs);
     const release = this.#makeRelease();
     const limits = { timeoutMs, onTimeout, queued: release };
     try {
@@ -136,6 +140,7 @@ export class SharedCondition extends SharedObject {
    * @throws {MustNotBlockError} if the calling thread must not block; {RuntimeError} if the lock is not held.
    */
   waitSync(timeoutMs?: number): boolean {
+    warnOfTimeout("SharedCondition.waitSync: timeoutMs", timeoutMs);
     const release = this.#makeRelease();
     const limits = { timeoutMs, onTimeout, queued: release };
     try {
@@ -174,6 +179,7 @@ export class SharedCondition extends SharedObject {
    * @throws {TypeError} if the predicate returns a promise, which a blocked thread cannot await.
    */
   waitForSync<T>(predicate: () => T, timeoutMs: number = Number.POSITIVE_INFINITY): T {
+    requireThat(typeof predicate === "function", "waitForSync: predicate", "a function", predicate);
     const endMs = now() + timeoutMs;
     let result = predicate();
     for (let leftMs = timeoutMs; !result; leftMs = endMs - now()) {
@@ -194,6 +200,7 @@ export class SharedCondition extends SharedObject {
    * @throws {RuntimeError} if the lock is not held.
    */
   notify(n = 1): void {
+    if (typeof n !== "number") warnOfArgument("SharedCondition.notify: n", "a number", n);
     if (!this.#lock[IS_OWNED]()) throw new RuntimeError("cannot notify on un-acquired lock");
     if (n > 0) this.#notifying.take(0, Math.min(Math.ceil(n), condition.ALL));
   }

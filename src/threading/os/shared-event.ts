@@ -19,6 +19,7 @@ import {
   type SharedLocation,
   SharedObject,
 } from "../../workers/index.ts";
+import { warnOfTimeout } from "../timeout.ts";
 
 const plan = {
   kind: KIND.event,
@@ -69,6 +70,7 @@ export class SharedEvent extends SharedObject {
    * out. With a timeout of 0 or less it does not wait.
    */
   wait(timeoutMs?: number): Promise<boolean> {
+    warnOfTimeout("SharedEvent.wait: timeoutMs", timeoutMs);
     return this.#waiting.enter(this.#waiting.request(), { timeoutMs, onTimeout });
   }
 
@@ -78,6 +80,7 @@ export class SharedEvent extends SharedObject {
    * @throws {MustNotBlockError} if the calling thread must not block.
    */
   waitSync(timeoutMs?: number): boolean {
+    warnOfTimeout("SharedEvent.waitSync: timeoutMs", timeoutMs);
     return this.#waiting.block("waitSync", this.#waiting.request(), { timeoutMs, onTimeout });
   }
 

@@ -68,7 +68,7 @@ export abstract class SharedLockable extends SharedObject {
    */
   acquire(timeoutMs: number | undefined): Promise<Held | false>;
   async acquire(timeoutMs?: number): Promise<Held | false> {
-    if (timeoutMs !== undefined) checkLockTimeout(timeoutMs);
+    if (timeoutMs !== undefined) checkLockTimeout("acquire: timeoutMs", timeoutMs);
     return this.acquiring.enter(this.#request(), { timeoutMs, onTimeout });
   }
 
@@ -81,7 +81,7 @@ export abstract class SharedLockable extends SharedObject {
   acquireSync(): Held;
   acquireSync(timeoutMs: number | undefined): Held | false;
   acquireSync(timeoutMs?: number): Held | false {
-    if (timeoutMs !== undefined) checkLockTimeout(timeoutMs);
+    if (timeoutMs !== undefined) checkLockTimeout("acquireSync: timeoutMs", timeoutMs);
     return this.acquiring.block("acquireSync", this.#request(), { timeoutMs, onTimeout });
   }
 

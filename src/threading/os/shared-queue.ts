@@ -6,6 +6,8 @@
  * - The thread that gets a cell takes out the value and frees the cell.
  */
 
+import { warnOfCancel } from "../../runtime/argument-kinds.ts";
+import { mustBe } from "../../runtime/arguments.ts";
 import { WaitQueue } from "../../runtime/waiter.ts";
 import {
   type Agent,
@@ -25,6 +27,7 @@ import {
   SharedLocation,
   SharedObject,
 } from "../../workers/index.ts";
+import { checkShutdown } from "../checks.ts";
 import { Empty, Full, ShutDown, ValueError } from "../errors.ts";
 import { checkTimeout } from "../timeout.ts";
 
@@ -50,7 +53,9 @@ export class SharedQueue<T> extends SharedObject {
    */
   constructor(maxsize: number | SharedLocation = 0) {
     if (!(maxsize instanceof SharedLocation) && !(Number.isInteger(maxsize) && maxsize <= MOST)) {
-      throw new ValueError(`maxsize must be a whole number up to ${MOST}, not ${maxsize}`);
+      throw new ValueError(
+        mustBe("SharedQueue: maxsize", `an integer of at most ${MOST}`, maxsize),
+      );
     }
     super(maxsize instanceof SharedLocation ? maxsize : undefined, {
       ...plan,
@@ -96,7 +101,7 @@ export class SharedQueue<T> extends SharedObject {
    *   value cannot be sent to another thread; {SharedMemoryError} if there is no shared memory left for it.
    */
   async put(value: T, timeoutMs?: number): Promise<void> {
-    if (timeoutMs !== undefined) checkTimeout(timeoutMs);
+    if (timeoutMs !== undefined) checkTimeout("SharedQueue.put: timeoutMs", timeoutMs);
     return this.#putting.enter(this.#preparePut(value), { timeoutMs, onTimeout: this.#isFull });
   }
 
@@ -106,7 +111,7 @@ export class SharedQueue<T> extends SharedObject {
    * @throws {MustNotBlockError} if the calling thread must not block; otherwise the same errors as `put`.
    */
   putSync(value: T, timeoutMs?: number): void {
-    if (timeoutMs !== undefined) checkTimeout(timeoutMs);
+    if (timeoutMs !== undefined) checkTimeout("SharedQueue.putSync: timeoutMs", timeoutMs);
     this.#putting.block("putSync", this.#preparePut(value), { timeoutMs, onTimeout: this.#isFull });
   }
 
@@ -149,7 +154,7 @@ export class SharedQueue<T> extends SharedObject {
    *   down, before or during the wait; {ValueError} if `timeoutMs` is negative or NaN.
    */
   async get(timeoutMs?: number): Promise<T> {
-    if (timeoutMs !== undefined) checkTimeout(timeoutMs);
+    if (timeoutMs !== undefined) checkTimeout("SharedQueue.get: timeoutMs", timeoutMs);
     return this.#getting.enter(this.#getting.request(), { timeoutMs, onTimeout: isEmpty });
   }
 
@@ -159,7 +164,7 @@ export class SharedQueue<T> extends SharedObject {
    * @throws {MustNotBlockError} if the calling thread must not block; otherwise the same errors as `get`.
    */
   getSync(timeoutMs?: number): T {
-    if (timeoutMs !== undefined) checkTimeout(timeoutMs);
+    if (timeoutMs !== undefined) checkTimeout("SharedQueue.getSync: timeoutMs", timeoutMs);
     return this.#getting.block("getSync", this.#getting.request(), {
       timeoutMs,
       onTimeout: isEmpty,
@@ -189,6 +194,7 @@ export class SharedQueue<T> extends SharedObject {
 
   /** Waits until all values that were put have been processed (see `taskDone`). */
   join(): Promise<void> {
+    if (arguments.length === 1) warnOfCancel("SharedQueue.join", arguments[0]);
     return this.#joining.enter(this.#joining.request());
   }
 
@@ -198,6 +204,7 @@ export class SharedQueue<T> extends SharedObject {
    * @throws {MustNotBlockError} if the calling thread must not block.
    */
   joinSync(): void {
+    if (arguments.length === 1) warnOfCancel("SharedQueue.joinSync", arguments[0]);
     this.#joining.block("joinSync", this.#joining.request());
   }
 
@@ -209,7 +216,9 @@ export class SharedQueue<T> extends SharedObject {
    *
    * @param immediate whether to drop the values in the queue, which then count as processed.
    */
-  shutdown({ immediate = false }: { readonly immediate?: boolean | undefined } = {}): void {
+  shutdown(options: { readonly immediate?: boolean | undefined } = {}): void {
+    checkShutdown("SharedQueue.shutdown", options, ["immediate"]);
+    const { immediate = false } = options;
     this.#shutting.take();
     if (!immediate) return;
     const { agent } = locationOf(this);

@@ -25,8 +25,10 @@ import {
   SharedObject,
   semaphore,
 } from "../../workers/index.ts";
+import { checkCount } from "../checks.ts";
 import { ValueError } from "../errors.ts";
 import { Held } from "../lockable.ts";
+import { warnOfTimeout } from "../timeout.ts";
 
 const onTimeout = () => false as const;
 
@@ -41,7 +43,14 @@ abstract class AnySemaphore extends SharedObject {
   }
 
   constructor(value: number | SharedLocation, kind: Kind, limit: (value: number) => number) {
-    if (!(value instanceof SharedLocation)) checkValue(value);
+    if (!(value instanceof SharedLocation))
+      checkCount(
+        "semaphore initial value",
+        value,
+        0,
+        "semaphore initial value must be >= 0",
+        semaphore.MOST,
+      );
     super(value instanceof SharedLocation ? value : undefined, {
       kind,
       words: semaphore.SEMAPHORE_WORDS,
@@ -89,6 +98,7 @@ abstract class AnySemaphore extends SharedObject {
    */
   acquire(timeoutMs: number | undefined): Promise<Held | false>;
   acquire(timeoutMs?: number): Promise<Held | false> {
+    warnOfTimeout("SharedSemaphore.acquire: timeoutMs", timeoutMs);
     return this.#acquiring.enter(this.#request(), { timeoutMs, onTimeout });
   }
 
@@ -100,6 +110,7 @@ abstract class AnySemaphore extends SharedObject {
   acquireSync(): Held;
   acquireSync(timeoutMs: number | undefined): Held | false;
   acquireSync(timeoutMs?: number): Held | false {
+    warnOfTimeout("SharedSemaphore.acquireSync: timeoutMs", timeoutMs);
     return this.#acquiring.block("acquireSync", this.#request(), { timeoutMs, onTimeout });
   }
 
@@ -114,7 +125,7 @@ abstract class AnySemaphore extends SharedObject {
    * @throws {ValueError} if `n` is not a positive integer, or the value would become too large.
    */
   release(n = 1): void {
-    if (!Number.isInteger(n) || n < 1) throw new ValueError(`n must be one or more, not ${n}`);
+    if (n !== 1) checkCount("SharedSemaphore.release: n", n, 1, "n must be one or more");
     if (n <= semaphore.MOST && this.#releasing.take(this.#holder, n) === DONE) return;
     const most = this.limit === semaphore.NO_LIMIT ? semaphore.MOST : this.limit;
     throw new ValueError(
@@ -161,12 +172,6 @@ export class SharedBoundedSemaphore extends AnySemaphore {
   override describe(): string {
     return `shared bounded semaphore ${locationOf(this).address}`;
   }
-}
-
-function checkValue(value: number): void {
-  if (Number.isInteger(value) && value >= 0 && value <= semaphore.MOST) return;
-  const limit = value > semaphore.MOST ? ` and <= ${semaphore.MOST}` : "";
-  throw new ValueError(`semaphore initial value must be >= 0${limit}, not ${value}`);
 }
 
 const words = semaphore.SEMAPHORE_WORDS;

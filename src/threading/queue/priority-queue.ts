@@ -6,6 +6,8 @@
  * - All comparisons are made before anything is moved, so a comparison that throws changes nothing.
  */
 
+import { expectFunction } from "../../runtime/argument-kinds.ts";
+import { warnOfArgument } from "../../runtime/options.ts";
 import { NotComparableError } from "../errors.ts";
 import { Queue } from "./queue.ts";
 
@@ -26,7 +28,7 @@ export class PriorityQueue<T> extends Queue<T> {
    */
   constructor(maxsize = 0, compare: Compare<T> = naturalOrder) {
     super(maxsize);
-    this.#compare = compare;
+    this.#compare = expectFunction("PriorityQueue: compare", compare);
   }
 
   protected override stored(): number {
@@ -78,7 +80,15 @@ export class PriorityQueue<T> extends Queue<T> {
   }
 
   #before(a: T, b: T): boolean {
-    return this.#compare(a, b) < 0;
+    const order = this.#compare(a, b);
+    if (typeof order === "boolean")
+      warnOfArgument(
+        "PriorityQueue: the result of compare",
+        "a number",
+        order,
+        "write a - b for a < b",
+      );
+    return order < 0;
   }
 }
 

@@ -10,9 +10,12 @@
  *   waits in `join`.
  */
 
+import { warnOfCancel } from "../../runtime/argument-kinds.ts";
 import { Fifo } from "../../runtime/fifo.ts";
+import { warnOfAnyExtra, warnOfArgument } from "../../runtime/options.ts";
 import { completed, completedWith, fail, parkAsync, ready } from "../../runtime/scheduler.ts";
 import { VALUE, type WaitedOn, WaitQueue } from "../../runtime/waiter.ts";
+import { checkShutdown } from "../checks.ts";
 import { Empty, Full, ShutDown, ValueError } from "../errors.ts";
 import { checkTimeout, parkOrThrow } from "../timeout.ts";
 
@@ -33,6 +36,9 @@ export class Queue<T> implements WaitedOn {
 
   /** @param maxsize the largest number of values; no limit if it is 0 or less. */
   constructor(maxsize = 0) {
+    if (typeof maxsize !== "number")
+      warnOfArgument(`${new.target.name}: maxsize`, "a number", maxsize);
+    if (arguments.length > 1 && new.target === Queue) warnOfAnyExtra("Queue", arguments[1]);
     this.#maxsize = maxsize;
   }
 
@@ -77,7 +83,7 @@ export class Queue<T> implements WaitedOn {
   }
 
   async #putWithin(value: T, timeoutMs: number): Promise<void> {
-    checkTimeout(timeoutMs);
+    checkTimeout("Queue.put: timeoutMs", timeoutMs);
     if (this.#offer(value)) return completed();
     if (timeoutMs === 0) throw new Full(this.#maxsize);
     return parkOrThrow<void>(this.#putters, value, timeoutMs, () => new Full(this.#maxsize));
@@ -115,7 +121,7 @@ export class Queue<T> implements WaitedOn {
   }
 
   async #getWithin(timeoutMs: number): Promise<T> {
-    checkTimeout(timeoutMs);
+    checkTimeout("Queue.get: timeoutMs", timeoutMs);
     if (this.stored() > 0 || this.#isShutdown) return this.get();
     if (timeoutMs === 0) throw new Empty();
     return parkOrThrow<T>(this.#getters, undefined, timeoutMs, () => new Empty());
@@ -201,6 +207,7 @@ export class Queue<T> implements WaitedOn {
 
   /** Waits until all values that were put have been processed (see `taskDone`). */
   join(): Promise<void> {
+    if (arguments.length === 1) warnOfCancel("Queue.join", arguments[0]);
     if (this.#unfinished > 0) return parkAsync(this.#joiners, VALUE);
     return completed();
   }
@@ -212,7 +219,9 @@ export class Queue<T> implements WaitedOn {
    *
    * @param immediate whether to drop the values in the queue, which then count as processed.
    */
-  shutdown({ immediate = false }: { readonly immediate?: boolean | undefined } = {}): void {
+  shutdown(options: { readonly immediate?: boolean | undefined } = {}): void {
+    checkShutdown("Queue.shutdown", options, ["immediate"]);
+    const { immediate = false } = options;
     this.#isShutdown = true;
     this.#putters.drain((w) => fail(w, new ShutDown()));
     if (immediate) this.#discard();
@@ -255,6 +264,8 @@ export class Queue<T> implements WaitedOn {
 
   /** Changing the limit keeps the values in the queue. Threads waiting to put resume if there is room now. */
   set maxsize(maxsize: number) {
+    if (typeof maxsize !== "number")
+      warnOfArgument(`${this.constructor.name}: maxsize`, "a number", maxsize);
     this.#maxsize = maxsize;
     this.#admit();
   }

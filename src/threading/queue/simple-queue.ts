@@ -5,6 +5,7 @@
  */
 
 import { Fifo } from "../../runtime/fifo.ts";
+import { warnOfAnyExtra } from "../../runtime/options.ts";
 import { completedWith, parkAsync, ready } from "../../runtime/scheduler.ts";
 import { VALUE, type WaitedOn, WaitQueue } from "../../runtime/waiter.ts";
 import { Empty } from "../errors.ts";
@@ -14,6 +15,11 @@ import { checkTimeout, parkOrThrow } from "../timeout.ts";
 export class SimpleQueue<T> implements WaitedOn {
   readonly #getters: WaitQueue = new WaitQueue("SimpleQueue.get", this);
   readonly #ring: Fifo<T> = new Fifo<T>();
+
+  constructor() {
+    if (arguments.length > 0 && new.target === SimpleQueue)
+      warnOfAnyExtra("SimpleQueue", arguments[0], "for a bounded queue, use Queue");
+  }
 
   /** Puts `value` into the queue. */
   put(value: T): void {
@@ -46,7 +52,7 @@ export class SimpleQueue<T> implements WaitedOn {
   }
 
   async #getWithin(timeoutMs: number): Promise<T> {
-    checkTimeout(timeoutMs);
+    checkTimeout("SimpleQueue.get: timeoutMs", timeoutMs);
     if (this.#ring.length > 0) return this.get();
     if (timeoutMs === 0) throw new Empty();
     return parkOrThrow<T>(this.#getters, undefined, timeoutMs, () => new Empty());

@@ -8,8 +8,10 @@
  * - A batch is sent in parts. All values of a part are packed before the channel is touched, or none is sent.
  */
 
+import { isMissing, requireThat } from "../../runtime/argument-kinds.ts";
 import { type Cancel, rejectionIfAborted } from "../../runtime/cancellation/cancel.ts";
 import { SendOnClosedError } from "../../runtime/channel-errors.ts";
+import { warnOfArgument } from "../../runtime/options.ts";
 import { postponedPromise, proceed } from "../../runtime/scheduler.ts";
 import { BatchSizeError, diedError, MustNotBlockError } from "../errors.ts";
 import type { WaiterAddress } from "../memory/addresses.ts";
@@ -80,6 +82,15 @@ function* sendAll<T>(
   channel: SharedChannel<T>,
   values: ArrayLike<T>,
 ): Generator<WaiterAddress, void> {
+  if (values?.length === undefined) {
+    requireThat(!isMissing(values), "sendBatch: values", "an array", values);
+    warnOfArgument(
+      "sendBatch: values",
+      "an array",
+      values,
+      "nothing is sent, so collect the values first",
+    );
+  }
   const { slots } = channel.agent;
   for (let next = 0; next < values.length; next += MAX_BATCH) {
     const total = pack(slots, values, next);

@@ -12,7 +12,9 @@
  * - A waiting operation refers to the handle, so the channel exists as long as anybody waits on it.
  */
 
+import { warnOfCancel } from "../../runtime/argument-kinds.ts";
 import { type Cancel, rejectionIfAborted } from "../../runtime/cancellation/cancel.ts";
+import { NotACancelError } from "../../runtime/cancellation/cancel-signal.ts";
 import {
   CapacityError,
   CloseOfClosedError,
@@ -318,6 +320,7 @@ export class SharedChannel<T> implements WaitedOn, Handle, AsyncIterable<T> {
    * @throws {CannotCrossError, SharedMemoryError} if `value` cannot be sent to another thread.
    */
   sendSync(value: T): void {
+    if (arguments.length === 2) warnOfCancel("sendSync", arguments[1]);
     const waiter = this.bring(value);
     const { agent, address } = this;
     if (mayBlock && this.cap === 0) {
@@ -334,6 +337,7 @@ export class SharedChannel<T> implements WaitedOn, Handle, AsyncIterable<T> {
    * @throws {MustNotBlockError} on a thread that must not block.
    */
   recvSync(): T | undefined {
+    if (arguments.length === 1) warnOfCancel("recvSync", arguments[0]);
     const { agent, address } = this;
     const waiter = agent.thread.waiter();
     if (mayBlock && this.cap === 0) {
@@ -352,6 +356,7 @@ export class SharedChannel<T> implements WaitedOn, Handle, AsyncIterable<T> {
    * @throws {MustNotBlockError} on a thread that must not block.
    */
   recvOkSync(): SharedReceived<T> {
+    if (arguments.length === 1) warnOfCancel("recvOkSync", arguments[0]);
     return this.receivingOk.block("recvOkSync", this.agent.thread.waiter());
   }
 
@@ -367,6 +372,7 @@ export class SharedChannel<T> implements WaitedOn, Handle, AsyncIterable<T> {
    * @throws {CannotCrossError, SharedMemoryError} if `value` cannot be sent to another thread.
    */
   send(value: T, cancel?: Cancel): Promise<void> {
+    if (cancel === null) throw new NotACancelError(cancel);
     const refused = cancel && rejectionIfAborted(cancel);
     if (refused) return refused;
     let waiter: WaiterAddress;
@@ -384,6 +390,7 @@ export class SharedChannel<T> implements WaitedOn, Handle, AsyncIterable<T> {
    * @param cancel ends the wait: the promise rejects with its reason, and no value was taken.
    */
   recvOk(cancel?: Cancel): Promise<SharedReceived<T>> {
+    if (cancel === null) throw new NotACancelError(cancel);
     return this.receivingOk.enter(this.agent.thread.waiter(), cancel && { cancel });
   }
 
@@ -393,6 +400,7 @@ export class SharedChannel<T> implements WaitedOn, Handle, AsyncIterable<T> {
    * @param cancel ends the wait: the promise rejects with its reason, and no value was taken.
    */
   recv(cancel?: Cancel): Promise<T | undefined> {
+    if (cancel === null) throw new NotACancelError(cancel);
     return this.receiving.enter(this.agent.thread.waiter(), cancel && { cancel });
   }
 

@@ -1,7 +1,7 @@
 /**
  * The types of addresses in shared memory, and of the outcomes of steps. At run time, all of them are plain numbers.
  *
- * The compiler accepts a plain number for each, such as a word that was read from memory, but not one kind for another.
+ * The compiler accepts a plain number as an address, such as a word read from memory, but not one kind for another.
  */
 
 type Named<Kind extends string> = number & { readonly kind?: Kind };
@@ -31,4 +31,4 @@ export type HolderAddress = Named<"holder">;
 export type BlockAddress = Named<"block">;
 
 /** The result of an operation on a monitor: DONE, WAITS, DIED, or a value that its algorithm defines. */
-export type Outcome = Named<"outcome">;
+export type Outcome = number;

@@ -22,7 +22,7 @@ const unreadable = {
  * @param list must have no ArrayBuffers, because Deno detaches those before it reads the value.
  */
 export function dryRun(value: unknown, list: readonly object[] = []): string | null {
-  const clone = structuredClone; // its absence is no fault of the value
+  const clone = structuredClone; // its absence is not the fault of the value
   try {
     clone([value, unreadable], { transfer: list as Transferable[] });
   } catch (error) {
@@ -36,7 +36,7 @@ export function dryRun(value: unknown, list: readonly object[] = []): string | n
  * do, since Node refuses some objects only after it has read the whole value.
  */
 export function tryCloning(object: object): { readonly isPlain: boolean } | string {
-  const clone = structuredClone; // its absence is no fault of the object
+  const clone = structuredClone; // its absence is not the fault of the object
   try {
     const copy: { close?: unknown } = clone(object);
     // The copy of a video frame or a bitmap would hold its memory until it is collected.

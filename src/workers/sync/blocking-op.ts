@@ -21,7 +21,6 @@ import { type Cancel, rejectionIfAborted, signalOf } from "../../runtime/cancell
 import { afterCancelBatch } from "../../runtime/cancellation/cancel-batch.ts";
 import { now, startTimer } from "../../runtime/clock.ts";
 import { type Operation, operation } from "../../runtime/operation.ts";
-import { warnOfObjectAsTimeout } from "../../runtime/options.ts";
 import {
   asyncWaiter,
   fail,
@@ -226,7 +225,6 @@ export class BlockingOp<T> {
     const { thread } = this.#agent;
     const outcome = begin(thread, this.#monitor, this.#rules.step, waiter);
     if (outcome !== WAITS) return outcome;
-    warnOfObjectAsTimeout(timeoutMs);
     if (queued !== undefined) {
       try {
         queued();

@@ -35,7 +35,7 @@ export const IDLE_QUERY = 1;
 export const REPORT_QUERY = 2;
 export const DEADLOCK_QUERY = 3;
 
-/** Marks the calling thread as idle. `sleep` is a number from 1 that it has not used before. */
+/** Marks the calling thread as idle. `sleep` is a positive integer that it has not used before. */
 export function becomeIdle(words: Int32Array, record: RecordAddress, sleep: number): void {
   Atomics.store(words, record + IDLE, sleep);
 }

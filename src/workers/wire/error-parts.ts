@@ -12,9 +12,9 @@
 
 import * as channelErrors from "../../runtime/channel-errors.ts";
 import { nameForCopies } from "../../runtime/copies.ts";
-import { describe } from "../../runtime/describe.ts";
 import { registerErrors } from "../../runtime/error-classes.ts";
 import * as workerErrors from "../errors.ts";
+import { standInFor } from "../errors.ts";
 import { isError } from "./built-ins.ts";
 import { ERRORS } from "./tags.ts";
 import { transfer, transferOf } from "./transfer-list.ts";
@@ -114,7 +114,7 @@ export function partsOf(
   error: Error,
   describesCause: boolean,
   canCross: (part: unknown) => boolean,
-  remainsOf: (part: unknown) => unknown = describe,
+  remainsOf: (part: unknown) => unknown = standInFor,
 ): Part[] {
   const keys = new Set(Object.getOwnPropertyNames(error));
   for (const key of ["stack", "code"]) if (key in error) keys.add(key); // they may be getters of the class
@@ -155,7 +155,7 @@ export function copyableParts(thrown: object, canCross: (part: unknown) => boole
       return []; // its getter has thrown
     }
   });
-  return parts.length > 0 ? Object.fromEntries(parts) : describe(thrown);
+  return parts.length > 0 ? Object.fromEntries(parts) : standInFor(thrown);
 }
 
 /** Appends `where` to the stack of an error that has arrived. A sentinel is restored instead. */
@@ -188,13 +188,13 @@ export function packThrown(thrown: unknown, put: (packed: PackedError) => void):
 
 /** Packs only the name and message of an error, or the description of another value. */
 function describeThrown(thrown: unknown): PackedError {
-  if (!isError(thrown)) return new Thrown(describe(thrown));
+  if (!isError(thrown)) return new Thrown(standInFor(thrown));
   try {
     return new Thrown(
       makeError("Error", String(thrown.name), String(thrown.message).slice(0, LONGEST_MESSAGE)),
     );
   } catch {
-    return new Thrown(describe(thrown)); // a getter has thrown
+    return new Thrown(standInFor(thrown)); // a getter has thrown
   }
 }
 

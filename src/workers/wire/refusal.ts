@@ -3,11 +3,13 @@
  * say that something could not be cloned, and might already have transferred other parts.
  *
  * Invariants:
- * - Everything that would be copied is visited once, in order; cycles are no problem.
+ * - Everything that would be copied is visited once, in order; cycles are allowed.
  * - An object of which structured clone would make a plain object counts as data. Only the platform can carry
  *   its own objects: a MessagePort, a Blob, a CryptoKey, a SharedArrayBuffer.
  */
 
+import { hasMethod } from "../../runtime/argument-kinds.ts";
+import { warnOnce } from "../../runtime/options.ts";
 import { CannotCrossError } from "../errors.ts";
 import { dryRun, isTransferable, tryCloning } from "../platform/cloning.ts";
 import { isShared } from "../platform/shared-memory.ts";
@@ -19,7 +21,7 @@ type Class = abstract new (...args: never[]) => unknown;
 const threadLocalClasses: Class[] = [Promise, WeakMap, WeakSet];
 if (typeof WeakRef === "function") threadLocalClasses.push(WeakRef);
 
-const adviceByClass = new Map<Class, string>();
+const adviceByClass = new Map<Class, string>([[Promise, "await it first"]]);
 
 /** Registers a class whose instances cannot leave their thread. `advice` tells the user what to do instead. */
 export function registerThreadLocal(local: Class, advice: string): void {
@@ -62,7 +64,8 @@ const GENERATOR_TAGS: readonly unknown[] = ["Generator", "AsyncGenerator"];
 /** Returns the error for an object that the platform will not copy. */
 function uncopyableError(path: string, value: object): CannotCrossError {
   if (GENERATOR_TAGS.includes(Reflect.get(value, Symbol.toStringTag))) {
-    const advice = "to stream its values from a worker, pass parallel an async function*";
+    const advice =
+      "to stream its values to a worker, use a sharedChan; to stream them from one, pass parallel an async function*";
     return new CannotCrossError(path, value, advice);
   }
   if (isTransferable(value) && dryRun(value) !== null) {
@@ -91,16 +94,16 @@ class Search {
     this.#crosses = crosses;
   }
 
-  walk(path: string, value: unknown): void {
+  walk(path: string, value: unknown, advice?: string): void {
     if (typeof value === "function" || typeof value === "symbol") {
-      throw new CannotCrossError(path, value);
+      throw new CannotCrossError(path, value, advice);
     }
     if (typeof value !== "object" || value === null || this.#visited.has(value)) return;
     this.#visited.add(value);
     if (this.#given.includes(value) || this.#crosses(value)) return;
-    if (isThreadLocal(value)) throw new CannotCrossError(path, value, adviceFor(value));
+    if (isThreadLocal(value)) throw new CannotCrossError(path, value, advice ?? adviceFor(value));
     const kind = builtInKind(value);
-    if (kind === undefined) this.#properties(path, value);
+    if (kind === undefined) this.#properties(path, value, isStream(value) ? STREAM_ADVICE : advice);
     else if (kind === "map") this.#map(path, value as Map<unknown, unknown>);
     else if (kind === "set") this.#set(path, value as Set<unknown>);
     else if (kind === "error") this.walk(`${path}.cause`, (value as Error).cause);
@@ -122,14 +125,15 @@ class Search {
     for (const inner of value) this.walk(`${path}.values()[${entry++}]`, inner);
   }
 
-  #properties(path: string, value: object): void {
+  #properties(path: string, value: object, advice?: string): void {
     const category = categoryOf(value, this.#given);
     if (category === "platform") return;
     // For a port, a file or a Blob, report the object itself. An error about one of its internal properties would
     // hide the real cause.
     if (category === "refused" && (isTransferable(value) || dryRun(value) === null))
       throw uncopyableError(path, value);
-    for (const [key, inner] of Object.entries(value)) this.walk(step(path, value, key), inner);
+    for (const [key, inner] of Object.entries(value))
+      this.walk(step(path, value, key), inner, advice);
     if (category === "refused") throw uncopyableError(path, value);
   }
 }
@@ -147,6 +151,30 @@ const dataPrototypes = new WeakSet<object>();
 /** Reports whether `value`, an instance of a class that has just been packed, was copied as plain data. */
 export function wasCopiedAsData(value: object): boolean {
   return dataPrototypes.has(Object.getPrototypeOf(value));
+}
+
+const STREAM_ADVICE =
+  "send the stream's values through a sharedChan, or transfer a ReadableStream, such as Readable.toWeb(stream)";
+
+/** Reports whether `value` is a Node stream, or an async iterable whose values cannot be in its own properties. */
+function isStream(value: object): boolean {
+  if (hasMethod(value, "pipe") && hasMethod(value, "on")) return true;
+  if (!hasMethod(value, Symbol.asyncIterator)) return false;
+  return hasMethod(value, "next") || hasMethod(value, "recv") || Object.keys(value).length === 0;
+}
+
+/** Warns if `value`, which was just packed, is a stream. One inside it is ignored, since the receiver may not need it. */
+export function warnIfStream(value: unknown): void {
+  if (typeof value !== "object" || value === null) return;
+  const mayBeStream =
+    Object.getPrototypeOf(value) === Object.prototype
+      ? Symbol.asyncIterator in value
+      : wasCopiedAsData(value);
+  if (mayBeStream && isStream(value))
+    warnOnce(
+      `a stream or async iterable arrives on another thread as a plain object without its data; ${STREAM_ADVICE}`,
+      "GOROUTINE_KIT_NOT_SHARED",
+    );
 }
 
 /** Classifies an object that has no tag of its own in tags.ts. `transferList` is that of the whole value. */

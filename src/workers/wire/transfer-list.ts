@@ -6,6 +6,7 @@
  * in advance, when the value is packed.
  */
 
+import { requireThat } from "../../runtime/argument-kinds.ts";
 import { CannotCrossError } from "../errors.ts";
 import { detach, dryRun, isPinned } from "../platform/cloning.ts";
 import { isShared } from "../platform/shared-memory.ts";
@@ -31,6 +32,14 @@ let isTransferUsed = false;
  * OffscreenCanvas that has a context, which cannot be detected in advance.
  */
 export function transfer<T extends object>(value: T, list: readonly object[]): T {
+  requireThat(Object(value) === value, "transfer: value", "an object", value);
+  requireThat(
+    typeof list?.[Symbol.iterator] === "function",
+    "transfer: list",
+    "an array",
+    list,
+    "write transfer(value, [buffer])",
+  );
   const objects = [...list];
   lists.set(value, objects.length > 1 ? [...new Set(objects)] : objects);
   isTransferUsed = true;

@@ -71,7 +71,9 @@ describe("a batch", () => {
 
   it("is rejected as a whole if one value is not supported", async () => {
     const channel = sharedChan<unknown>(8);
-    await expect(channel.sendBatch([1, { f: () => 1 }])).rejects.toThrow("value.f is function f");
+    await expect(channel.sendBatch([1, { f: () => 1 }])).rejects.toThrow(
+      "value.f is the function f",
+    );
     expect(channel.len).toBe(0);
   });
 
@@ -97,7 +99,7 @@ describe("a batch", () => {
 
   it.each([0, -1, 1.5, Number.NaN])("cannot have the size %s", async (max) => {
     await expect(sharedChan(1).recvBatch(max)).rejects.toThrow(
-      `recvBatch: ${max} is not a whole number from 1`,
+      `recvBatch: the batch size must be a positive integer, but got ${max}`,
     );
   });
 });

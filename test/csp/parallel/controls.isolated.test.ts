@@ -103,7 +103,10 @@ describe("configureWorkers", () => {
     [undefined, "options must be an object, but got undefined"],
     [{ onError: 1 }, "onError must be a function, but got 1"],
     [{ resourceLimits: 128 }, "resourceLimits must be an object, but got 128"],
-    [{ resourceLimits: { stackSizeMb: "4" } }, 'must be a positive finite number, but got "4"'],
+    [
+      { resourceLimits: { stackSizeMb: "4" } },
+      'must be a positive finite number, but got the string "4"',
+    ],
     [{ resourceLimits: { stackSizeMb: 0 } }, "resourceLimits.stackSizeMb must be a positive"],
   ])("rejects %j", (options, text) => {
     expect(() => configureWorkers(options as never)).toThrow(text);

@@ -120,7 +120,7 @@ describe("a thrown value keeps its name, its message and the properties that can
   });
 
   it("and is described if it has none", async () => {
-    expect(await thrown("a promise")).toBe("a promise");
+    expect(await thrown("a promise")).toBe("an object of class Promise");
   });
 });
 

@@ -56,7 +56,7 @@ describe("a refusal", () => {
 
   it("does not recommend transfer for an object that cannot be transferred either", () => {
     const generator = (function* () {})();
-    expect(() => sharedChan(1).trySend(generator)).toThrow(/cannot cross to another thread/);
+    expect(() => sharedChan(1).trySend(generator)).toThrow(/cannot be sent to another thread/);
   });
 });
 

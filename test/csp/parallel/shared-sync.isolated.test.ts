@@ -189,7 +189,7 @@ describe("atomic numbers", () => {
   it.each([1 as never, "1" as never])("of 64 bits reject %s and keep their value", (value) => {
     const x = new AtomicInt64(3n);
     expect(() => x.store(value)).toThrow(NotAnIntegerError);
-    expect(() => x.add(value)).toThrow("is not a bigint");
+    expect(() => x.add(value)).toThrow("must be a bigint");
     expect(x.load()).toBe(3n);
   });
 });

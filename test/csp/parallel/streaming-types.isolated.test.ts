@@ -21,7 +21,7 @@ it("a generator keeps the types of its values, all of which must be able to cros
   expectTypeOf(ask).toEqualTypeOf<
     ParallelGeneratorFunction<[n: number], number, string, boolean>
   >();
-  // @ts-expect-error A generator is no goroutine.
+  // @ts-expect-error A generator is not a goroutine.
   expectTypeOf(() => go(ask, 1)).toBeFunction();
 
   type Gives<Y, R = void, N = unknown> = () => AsyncGenerator<Y, R, N>;

@@ -241,7 +241,7 @@ describe("until", SLOW, () => {
     expect(state.load()).toBe(0);
   });
 
-  it("refuses what is no context", async () => {
+  it("refuses what is not a context", async () => {
     await expect(range.until(undefined as never, 1).next()).rejects.toMatchObject({
       name: "NotACancelError",
     });

@@ -81,9 +81,7 @@ describe("a transferred buffer", () => {
     const channel = sharedChan<ArrayBuffer>(2);
     const buffer = new ArrayBuffer(1);
     await channel.send(transfer(buffer, [buffer]));
-    await expect(channel.send(buffer)).rejects.toThrow(
-      "transfer is an object of class ArrayBuffer",
-    );
+    await expect(channel.send(buffer)).rejects.toThrow("transfer: an object of class ArrayBuffer");
     expect(channel.len).toBe(1);
   });
 });

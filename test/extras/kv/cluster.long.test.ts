@@ -294,7 +294,7 @@ describe("a client", () => {
       "the value of 500000 bytes exceeds the limit of 491520",
     );
     await expect(client.list("", { limit: 0 })).rejects.toThrow(
-      "limit is 0, not a whole number from 1",
+      "limit must be a positive integer, but got 0",
     );
   });
 
@@ -302,25 +302,27 @@ describe("a client", () => {
     const client = cluster.client();
     const anything = (value: unknown) => value as never;
     const refused = [
-      [
-        client.set("count", anything(5)),
-        "the value is 5, of type number; it must be a string or a Uint8Array",
-      ],
-      [client.set(anything(null), "v"), "the key is null, of type object; it must be a string"],
+      [client.set("count", anything(5)), "the value must be a string or a Uint8Array, but got 5"],
+      [client.set(anything(null), "v"), "the key must be a string, but got null"],
       [client.set("\ud800", "v"), "a lone surrogate"],
-      [client.compareAndSwap("a", anything(1), "v"), "the expected value is 1"],
+      [
+        client.compareAndSwap("a", anything(1), "v"),
+        "the expected value must be a string or a Uint8Array, but got 1",
+      ],
       [
         client.get("a", anything("strong")),
-        "consistency is strong; it must be one of quorum, lease, local",
+        'consistency must be one of quorum, lease, local, but got the string "strong"',
       ],
-      [client.list(anything(undefined)), "the prefix is undefined"],
-      [client.list("", { limit: 1.5 }), "limit is 1.5"],
+      [client.list(anything(undefined)), "the prefix must be a string, but got undefined"],
+      [client.list("", { limit: 1.5 }), "limit must be a positive integer, but got 1.5"],
     ] as const;
     for (const [request, reason] of refused) {
       await expect(request).rejects.toBeInstanceOf(KvInputError);
       await expect(request).rejects.toThrow(reason);
     }
-    expect(() => client.watch({ key: "a" }, anything("b"))).toThrow("version is b");
+    expect(() => client.watch({ key: "a" }, anything("b"))).toThrow(
+      'version must be a non-negative integer, but got the string "b"',
+    );
     await client.set("count", "5");
     expect(await client.getText("count")).toBe("5");
   });

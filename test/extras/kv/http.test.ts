@@ -101,7 +101,7 @@ describe("keys", () => {
     expect((await request("/kv/c", {}, follower)).text).toBe("1");
     expect((await request("/kv/c?consistency=hope")).json).toEqual({
       error: "input",
-      message: "consistency is hope; it must be one of quorum, lease, local",
+      message: 'consistency must be one of quorum, lease, local, but got the string "hope"',
     });
   });
 
@@ -205,7 +205,7 @@ describe("invalid requests", () => {
     ["/kv/%FF", {}, 400, "is not percent-encoded UTF-8"],
     [`/kv/${"k".repeat(2_000)}`, {}, 400, "the key of 2000 bytes exceeds the limit of 1024"],
     ["/watch?key=a&prefix=b", {}, 400, "not both"],
-    ["/watch?key=a&after=never", {}, 400, "not a whole number from 0"],
+    ["/watch?key=a&after=never", {}, 400, "must be a non-negative integer"],
     ["/members/none", { method: "PUT", body: "{}" }, 400, '{"address": "host:port"'],
     ["/members/0", { method: "DELETE" }, 400, "must be at least 1"],
     ["/members/4", { method: "PUT", body: '{"address": "x"}' }, 400, "is not an address"],

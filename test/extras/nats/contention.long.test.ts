@@ -17,7 +17,7 @@ import { programs, Server, startServers } from "./server.ts";
 
 if (!programs.some(({ isSafe }) => isSafe))
   console.log(
-    "not run: leases with replicas, since NATS_SERVER_CURRENT names no nats-server from 2.9.21 on",
+    "not run: leases with replicas, since NATS_SERVER_CURRENT names no nats-server of at least 2.9.21",
   );
 
 const take = async <T>(receiver: Receiver<T>) => (await receiver.channel.recv()) as Delivery<T>;

@@ -29,6 +29,6 @@ it.runIf(natsServer !== null)("only unknown options cause a warning", async () =
     'send: the option "msgID"',
     'receiver: the option "prefetch"',
     'NatsLeases.open: the option "history"',
-    'a lease: the option "ttl"',
+    'NatsLeases.acquire: the option "ttl"',
   ]);
 });

@@ -59,7 +59,7 @@ const numeric: Schema<string, number> = {
     validate: (value) =>
       Number.isFinite(Number(value))
         ? { value: Number(value) }
-        : { issues: [{ message: "is no number", path: ["count"] }] },
+        : { issues: [{ message: "is not a number", path: ["count"] }] },
   },
 };
 
@@ -200,7 +200,7 @@ describe.skipIf(natsServer === null)("a queue on NATS", () => {
   it("validates values with its schema and delivers the schema's output", async () => {
     const queue = await open({ schema: numeric });
     await expect(queue.send("many")).rejects.toThrow(
-      new InvalidValueError(["count: is no number"]),
+      new InvalidValueError(["count: is not a number"]),
     );
     await queue.send("7");
     await using receiver = await queue.receiver();

@@ -106,7 +106,7 @@ describe.each(bothRafts)("a node in %s", (_name, newNode) => {
       const leader = await start(newNode, 1, { ...partsOf(1), sharesCommands: true }, echo);
       const command = Buffer.from([1, 2, 3, 4]).subarray(1, 3);
       expect(await leader.propose(command)).toBe(command);
-      await expect(leader.propose("text" as never)).rejects.toThrow("not a Uint8Array");
+      await expect(leader.propose("text" as never)).rejects.toThrow("must be a Uint8Array");
       await expect(leader.propose(new Uint8Array(MAX_BYTES + 1))).rejects.toThrow(LimitError);
       const seen: number[][] = [];
       const parts = { ...partsOf(2), sharesCommands: true };
@@ -128,7 +128,7 @@ describe.each(bothRafts)("a node in %s", (_name, newNode) => {
         new ArrayBuffer(1),
         new Uint16Array(1),
       ])
-        await expect(node.propose(command as never)).rejects.toThrow("not a Uint8Array");
+        await expect(node.propose(command as never)).rejects.toThrow("must be a Uint8Array");
       await expect(node.propose(new Uint8Array(MAX_BYTES + 1))).rejects.toEqual(
         new LimitError("bytes of a command", MAX_BYTES + 1, MAX_BYTES),
       );
@@ -183,7 +183,7 @@ describe.each(bothRafts)("a node in %s", (_name, newNode) => {
 
   it("does not take the text of an environment variable for sharesCommands", async () => {
     await expect(start(newNode, 1, { sharesCommands: "false" as never }, echo)).rejects.toThrow(
-      /sharesCommands is .*"false", not a boolean/,
+      /sharesCommands must be a boolean, but got the string "false"/,
     );
   });
 
@@ -220,7 +220,7 @@ describe.each(bothRafts)("a node in %s", (_name, newNode) => {
     const answer = node.propose(buffer);
     buffer.fill(0);
     expect(await answer).toStrictEqual(Uint8Array.of(7));
-    await expect(node.propose("text" as never)).rejects.toThrow("not a Uint8Array");
+    await expect(node.propose("text" as never)).rejects.toThrow("must be a Uint8Array");
   });
 
   it("applies a copy of a Buffer as a Buffer while it is alone with its log in memory", async () => {

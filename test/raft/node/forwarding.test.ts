@@ -302,7 +302,10 @@ describe.each(bothRafts)("with forwardProposals, a node in %s", (_name, newNode)
     }));
 
   it.each([
-    [{ forwardProposals: "yes" }, 'newNode: forwardProposals must be a boolean, but got "yes"'],
+    [
+      { forwardProposals: "yes" },
+      'newNode: forwardProposals must be a boolean, but got the string "yes"',
+    ],
     [{ onLeaderChange: true }, "newNode: onLeaderChange must be a function, but got true"],
   ])("refuses %o", (parts, message) =>
     expect(startTrio(newNode, () => parts as never)).rejects.toThrow(new OptionError(message)),

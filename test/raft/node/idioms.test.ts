@@ -108,6 +108,8 @@ describe.each(bothRafts)("a node in %s", (_name, newNode) => {
       { limits: { commitNotice: "late" as never } },
       async () => {},
     );
-    await expect(started).rejects.toThrow('commitNotice is late, not "prompt" or "withNext"');
+    await expect(started).rejects.toThrow(
+      'commitNotice must be "prompt" or "withNext", but got the string "late"',
+    );
   });
 });

@@ -149,7 +149,7 @@ describe.each(bothRafts)("a node in %s", (_name, newNode) => {
       const remove = (node: unknown) =>
         leader.changeMembership([{ kind: "remove", node: node as number }]);
       for (const node of ["2", "2\n", 2n, [2], "4"])
-        await expect(remove(node)).rejects.toThrow("not a number");
+        await expect(remove(node)).rejects.toThrow("must be a number");
       expect(await remove("9")).toEqual(configurationOf([1, 2, 3], [4]));
     }));
 

@@ -142,7 +142,7 @@ async function startAlone(
   });
   await node.start();
   while ((await node.status()).role !== "leader") await sleep(1);
-  await node.read(() => {});
+  await node.applied((await node.status()).lastIndex);
   return { node, applied };
 }
 

@@ -302,8 +302,16 @@ describe("a configuration", () => {
   });
 
   it.each([
-    ["an invalid node id", { voters: [0] }, "0 in voters is not a node id"],
-    ["a fractional node id", { learners: [1.5] }, "1.5 in learners is not a node id"],
+    [
+      "an invalid node id",
+      { voters: [0] },
+      "each node id in voters must be a positive integer, but got 0",
+    ],
+    [
+      "a fractional node id",
+      { learners: [1.5] },
+      "each node id in learners must be a positive integer, but got 1.5",
+    ],
     ["unsorted nodes", { voters: [2, 1] }, "voters is not ascending at 1"],
     ["a duplicate node", { voters: [1, 1] }, "voters is not ascending at 1"],
     [
@@ -328,8 +336,12 @@ describe("a configuration", () => {
     ],
     ["learners but no voters", { voters: [], learners: [1] }, "has members but no voters"],
     ["autoLeave although it is not joint", { autoLeave: true }, "autoLeave is true, but"],
-    ["voters that are not a list", { voters: 3 }, "voters is not a list of nodes"],
-    ["autoLeave that is not a boolean", { autoLeave: "yes" }, "autoLeave is yes, not a boolean"],
+    ["voters that are not a list", { voters: 3 }, "voters must be an array of node ids"],
+    [
+      "autoLeave that is not a boolean",
+      { autoLeave: "yes" },
+      'autoLeave must be a boolean, but got the string "yes"',
+    ],
   ])("is rejected if it has %s", (_what, part, message) => {
     const whole = { ...configurationOf([1, 2, 3]), ...part } as Configuration;
     expect(() => checkConfiguration(whole)).toThrow(ConfigurationError);
@@ -348,7 +360,7 @@ describe("a configuration", () => {
   it("rejects a change of unknown kind", () => {
     const change = { kind: "promote", node: 4 } as unknown as MembershipChange;
     expect(() => simpleChange(configurationOf([1]), [change])).toThrow(
-      '"promote" for node 4 is not a membership change',
+      'or "remove", but got the string "promote"',
     );
   });
 });

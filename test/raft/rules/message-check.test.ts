@@ -107,7 +107,7 @@ describe("a received message", () => {
   });
 
   it.each([
-    ["index", { prevIndex: -1 }, "prevIndex is -1, not a whole number from 0"],
+    ["index", { prevIndex: -1 }, "prevIndex must be a non-negative integer, but got -1"],
     ["kind", { kind: "gossip" }, '"gossip" is not a kind of message'],
     [
       "kind that is a property of Object.prototype",
@@ -119,11 +119,15 @@ describe("a received message", () => {
       { entries: [{ ...command(8, 3), kind: "magic" }] },
       '"magic" is not a kind of',
     ],
-    ["data of an entry", { entries: [{ ...command(8, 3), data: "x" }] }, 'data of an entry is "x"'],
+    [
+      "data of an entry",
+      { entries: [{ ...command(8, 3), data: "x" }] },
+      'data of an entry must be a Uint8Array, but got the string "x"',
+    ],
     [
       "index of an entry",
       { entries: [{ ...command(8, 3), index: 0.5 }] },
-      "index of an entry is 0.5",
+      "index of an entry must be a non-negative integer, but got 0.5",
     ],
   ])("is rejected with a wrong %s, and the error names the value", (_what, part, text) => {
     const [message] = messages[4] as [Message, string];
@@ -152,7 +156,7 @@ describe("a received message", () => {
     const of = (part: object) => ({ ...chunk, snapshot: { ...snapshot, ...part } });
     expect(() => checkMessage(of({ index: 0 }), 2, limits)).toThrow("index of a snapshot is 0");
     expect(() => checkMessage(of({ configuration: { voters: [] } }), 2, limits)).toThrow(
-      "outgoing is not a list of nodes",
+      "outgoing must be an array of node ids",
     );
   });
 

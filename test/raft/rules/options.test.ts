@@ -24,16 +24,24 @@ describe("options", () => {
   });
 
   it.each([
-    ["id", 0, "id is 0, not a whole number from 1"],
-    ["id", 1.5, "id is 1.5"],
-    ["reader", -1, "reader is -1, not a whole number from 0"],
-    ["electionTimeoutMs", 0, "electionTimeoutMs is 0, not a number above 0"],
-    ["electionTimeoutMs", Number.NaN, "electionTimeoutMs is NaN"],
-    ["clockDriftBound", 0.9, "clockDriftBound is 0.9, not a number from 1"],
-    ["maxAppendEntries", 0, "maxAppendEntries is 0"],
-    ["maxInflightAppends", 0, "maxInflightAppends is 0"],
-    ["maxChunkBytes", Number.POSITIVE_INFINITY, "maxChunkBytes is Infinity"],
-    ["keptEntries", -1, "keptEntries is -1"],
+    ["id", 0, "id must be a positive integer, but got 0"],
+    ["id", 1.5, "id must be a positive integer, but got 1.5"],
+    ["reader", -1, "reader must be a non-negative integer, but got -1"],
+    ["electionTimeoutMs", 0, "electionTimeoutMs must be a positive finite number, but got 0"],
+    [
+      "electionTimeoutMs",
+      Number.NaN,
+      "electionTimeoutMs must be a positive finite number, but got NaN",
+    ],
+    ["clockDriftBound", 0.9, "clockDriftBound must be a finite number of at least 1, but got 0.9"],
+    ["maxAppendEntries", 0, "maxAppendEntries must be a positive integer, but got 0"],
+    ["maxInflightAppends", 0, "maxInflightAppends must be a positive integer, but got 0"],
+    [
+      "maxChunkBytes",
+      Number.POSITIVE_INFINITY,
+      "maxChunkBytes must be a positive integer, but got Infinity",
+    ],
+    ["keptEntries", -1, "keptEntries must be a non-negative integer, but got -1"],
   ])("reject %s of %s", (name, value, text) => {
     const options = { ...required, [name]: value };
     expect(() => checkOptions(options)).toThrow(OptionError);

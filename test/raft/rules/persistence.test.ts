@@ -280,7 +280,7 @@ describe("thesis 3.8: a restart", () => {
     [
       "an invalid term",
       { hardState: { term: -1, votedFor: null } },
-      "the recovered term is -1, not a whole number from 0",
+      "the recovered term must be a non-negative integer, but got -1",
     ],
   ])("rejects %s", (_what, part, text) => {
     const recovered = { ...nothingRecovered, hardState: { term: 1, votedFor: null }, ...part };

@@ -35,7 +35,7 @@ describe("thesis 9.6: pre-vote", () => {
 
   it("the option preVote must be a boolean", () => {
     expect(() => startNode({ options: { preVote: "false" as never } })).toThrow(
-      "preVote is the string false, not a boolean",
+      'preVote must be a boolean, but got the string "false"',
     );
   });
 

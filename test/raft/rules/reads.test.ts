@@ -247,7 +247,7 @@ describe("limits of reads", () => {
 
   it("a read id must be a whole number", () => {
     expect(() => requestRead(makeSettledLeader(startNode()), 0.5, startMs)).toThrow(
-      "read id is 0.5, not a whole number",
+      "read id must be an integer, but got 0.5",
     );
   });
 });

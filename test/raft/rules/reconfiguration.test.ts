@@ -208,7 +208,7 @@ describe("thesis 4.1: one change at a time", () => {
     const raft = makeSettledLeader(startNode());
     expect(() => changeSimply(raft, replace23, startMs)).toThrow(ConfigurationError);
     expect(() => changeSimply(raft, [{ kind: "addVoter", node: -1 }], startMs)).toThrow(
-      "-1 in voters is not a node id",
+      "each node id in voters must be a positive integer, but got -1",
     );
     expect(inForce(raft)).toBe("voters 1 2 3");
   });

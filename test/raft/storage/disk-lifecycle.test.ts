@@ -23,7 +23,9 @@ describe("options", () => {
   ])("%o are refused", (options) => {
     const make = () => new DiskStorage(new FaultyDirectory(), options);
     expect(make).toThrow(OptionError);
-    expect(make).toThrow(`${Object.keys(options)[0]} is ${Object.values(options)[0]}, not a whole`);
+    expect(make).toThrow(
+      `${Object.keys(options)[0]} must be an integer from 1 to 1073741824, but got ${Object.values(options)[0]}`,
+    );
   });
 });
 

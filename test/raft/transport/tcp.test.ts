@@ -461,7 +461,7 @@ describe("a connection after its handshake", () => {
     ["a message with another sender", [11, 3, 1, 1], /in the name of 3/],
     ["a message to another node", [11, 2, 3, 1], /node 1 received a message for node 3/],
     ["a value that is not a message", ["what?"], /not a kind of message/],
-    ["a message with an invalid field", [5, 2, 1, 1, "five"], /matchIndex is "five"/],
+    ["a message with an invalid field", [5, 2, 1, 1, "five"], /matchIndex must be .* "five"/],
     [
       "a message above the size limit",
       [4, 2, 1, 1, 0, 0, [1, 1, 0, new Uint8Array(2_000)], 0],

@@ -115,7 +115,7 @@ describe("WorkerTransport", () => {
 
   it("requires an inbox for its node, with a capacity above 0", () => {
     expect(() => new WorkerTransport(3, inboxesOf(2))).toThrow(
-      "none of the 2 inboxes belongs to node 3",
+      "id must be a key of inboxes (1, 2), but got 3",
     );
     expect(() => new WorkerTransport(1, inboxesOf(2, 0))).toThrow("node 1 has a capacity of 0");
   });

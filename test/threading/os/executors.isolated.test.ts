@@ -185,7 +185,7 @@ describe.each<
     (maxWorkers) => {
       expect(() => new Pool({ maxWorkers })).toThrow(ValueError);
       expect(() => new Pool({ maxWorkers })).toThrow(
-        `max_workers must be greater than 0, not ${maxWorkers}`,
+        `${maxWorkers < 1 ? "max_workers must be greater than 0" : "maxWorkers must be a positive integer"}, but got ${maxWorkers}`,
       );
     },
   );

@@ -26,7 +26,9 @@ afterAll(() => threads.end());
 describe.each(kinds)("a %s", (_, make) => {
   it("rejects a value that does not fit into 32 bits", () => {
     expect(() => make(2 ** 31)).toThrow(ValueError);
-    expect(() => make(2 ** 31)).toThrow("must be >= 0 and <= 2147483647, not 2147483648");
+    expect(() => make(2 ** 31)).toThrow(
+      "must be an integer from 0 to 2147483647, but got 2147483648",
+    );
   });
 
   it("test_acquire, test_default_value: can be acquired as often as its value, once by default", async () => {

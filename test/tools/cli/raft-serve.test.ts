@@ -69,7 +69,7 @@ describe("the command line", () => {
     const { status, err } = await run([...args, "--heartbeat-ms", "5000"]);
     expect(status).toBe(2);
     expect(err).toContain(
-      "heartbeatMs is 5000; it must be above 0 and below electionTimeoutMs, 1000",
+      "heartbeatMs must be positive and less than electionTimeoutMs (1000), but got 5000",
     );
   });
 });
@@ -81,7 +81,7 @@ it("refuses to start if --peers names other founders than the first start, which
   expect(await run([...args, "--peers", alone], "node 1 leads")).toMatchObject({ status: 0 });
   const { status, err } = await run([...args, "--peers", `${alone},2=127.0.0.1:${two}`]);
   expect(status).toBe(1);
-  expect(err).toContain("are 1, but this start names 1, 2");
+  expect(err).toContain("are 1, but this node was started with 1, 2");
   expect(await run([...args, "--peers", alone], "node 1 leads")).toMatchObject({ status: 0 });
 });
 

@@ -96,7 +96,7 @@ describe("a portable function", () => {
     const importMeta = Object.create(null);
     for (const mistake of [importMeta, null, Symbol("url"), () => {}]) {
       expect(() => declare(mistake, () => {})).toThrow(
-        "is not the URL of a module: use import.meta.url",
+        "the first argument must be import.meta.url",
       );
     }
   });

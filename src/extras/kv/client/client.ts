@@ -11,8 +11,16 @@
 import { OptionError } from "../../../raft/rules/index.ts";
 import { parseAddress } from "../../../raft/transport/address.ts";
 import { checkAuthority } from "../../../raft/transport/sockets.ts";
+import {
+  hasMethod,
+  isMissing,
+  requireOptions,
+  requireThat,
+  warnOfTypes,
+} from "../../../runtime/argument-kinds.ts";
+import { checkInteger, mustBe } from "../../../runtime/arguments.ts";
 import type { Cancel } from "../../../runtime/cancellation/cancel.ts";
-import { warnOfUnknown } from "../../../runtime/options.ts";
+import { isKeyOfIteration, warnOfExtra } from "../../../runtime/options.ts";
 import { ClientClosedError, KvInputError, KvTimeoutError } from "../errors.ts";
 import {
   checkConsistency,
@@ -100,7 +108,7 @@ export class KvClient {
    * @throws {AddressError} if the address of a node is invalid.
    */
   constructor(options: KvClientOptions) {
-    warnOfUnknown("KvClient", options, optionNames);
+    requireOptions("KvClient", options, optionNames);
     const {
       nodes,
       cluster = "goroutine-kit",
@@ -109,19 +117,20 @@ export class KvClient {
       timeoutMs = 10_000,
       maxOutstanding = 256,
     } = options;
-    if (nodes.length === 0)
+    if (nodes?.length === 0)
       throw new OptionError("nodes is empty; at least one address is required");
-    if (!(timeoutMs > 0)) throw new OptionError(`timeoutMs is ${timeoutMs}, not a number above 0`);
+    requireThat(
+      hasMethod(nodes, "map"),
+      "KvClient: nodes",
+      'an array such as ["host:7000"]',
+      nodes,
+    );
+    if (!(timeoutMs > 0))
+      throw new OptionError(mustBe("KvClient: timeoutMs", "a positive number", timeoutMs));
+    warnOfTypes("KvClient", "number", { timeoutMs });
     if (tls?.ca !== undefined) checkAuthority(tls.ca);
     const { maxResponses } = sessionLimits;
-    if (
-      !Number.isSafeInteger(maxOutstanding) ||
-      maxOutstanding < 1 ||
-      maxOutstanding > maxResponses
-    )
-      throw new OptionError(
-        `maxOutstanding is ${maxOutstanding}, not a whole number from 1 to ${maxResponses}`,
-      );
+    checkInteger("KvClient: maxOutstanding", maxOutstanding, 1, maxResponses, OptionError);
     this.#calls = new ClientCalls({
       cluster,
       token: token ?? null,
@@ -185,12 +194,13 @@ export class KvClient {
     } = {},
     cancel?: Cancel,
   ): Promise<readonly KvEntry[] & KvListed & Pick<KvPage, "next">> {
+    if (!isKeyOfIteration("list", arguments, 1))
+      requireOptions("KvClient.list", options, ["from", "limit", "consistency"]);
     const { from = "", limit = Number.MAX_SAFE_INTEGER, consistency = "quorum" } = options;
     checkPrefix("the prefix", prefix, largestSent);
     checkPrefix("from", from, largestSent);
     checkConsistency(consistency);
-    if (!Number.isSafeInteger(limit) || limit < 1)
-      throw new KvInputError(`limit is ${limit}, not a whole number from 1`);
+    checkInteger("KvClient.list: limit", limit, 1, undefined, KvInputError);
     const found: KvEntry[] = [];
     let version: number | undefined;
     let next: string | null = from;
@@ -260,6 +270,7 @@ export class KvClient {
 
   /** Sets or deletes a key, optionally with a condition. Throws the same errors as `set`. */
   async change(operation: Operation, cancel?: Cancel): Promise<KvOutcome> {
+    requireThat(!isMissing(operation), "KvClient.change: operation", "an object", operation);
     checkOperation(operation, largestSent);
     checkKey(writtenKey(operation.key), largestSent);
     const what = `${operation.kind} ${operation.key}`;
@@ -290,6 +301,12 @@ export class KvClient {
    * @throws {ClientClosedError} if the client is closed.
    */
   watch(keys: Keys, after: number | null = null): AsyncIterableIterator<Change> {
+    if (arguments.length === 3)
+      warnOfExtra(
+        "KvClient.watch",
+        arguments[2],
+        "read it with for await, and leave the loop to end it",
+      );
     return this.#watch(keys, after);
   }
 
@@ -321,6 +338,7 @@ export class KvClient {
 
   /** Starts a watch. Settles `start` when it has started, or failed before that. */
   #watch(keys: Keys, after: number | null, start?: Pending<ChangeFeed>): ChangeFeed {
+    requireThat(Object(keys) === keys, "KvClient.watch: keys", "{ key } or { prefix }", keys);
     if ("key" in keys) checkKey(keys.key, largestSent);
     else checkPrefix("the prefix", keys.prefix, largestSent);
     if (after !== null) checkVersion(after);

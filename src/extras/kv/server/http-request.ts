@@ -3,6 +3,7 @@
 import { OptionError, type SessionCommand } from "../../../raft/rules/index.ts";
 import type { Address } from "../../../raft/transport/address.ts";
 import { areDifferentClusters, isToken } from "../../../raft/transport/handshake.ts";
+import { requireThat } from "../../../runtime/argument-kinds.ts";
 import { KvBusyError, KvInputError } from "../errors.ts";
 import { type Condition, encodeCommand, type KvAnswer, type Operation } from "../store/commands.ts";
 import type { KvService } from "./service.ts";
@@ -164,7 +165,14 @@ export function checkExposure(
       );
 }
 
-function isLoopback({ host }: Address): boolean {
+function isLoopback(address: Address): boolean {
+  requireThat(
+    typeof address?.host === "string",
+    "KvServer: listen and http",
+    "{ host, port }",
+    address,
+  );
+  const { host } = address;
   return host.toLowerCase() === "localhost" || host === "::1" || /^127(\.\d{1,3}){3}$/.test(host);
 }
 

@@ -10,6 +10,7 @@
 
 import { NotRunningError } from "../../../raft/node/errors.ts";
 import type { NodeId } from "../../../raft/rules/index.ts";
+import { mustBe } from "../../../runtime/arguments.ts";
 import { KvBusyError, KvInputError } from "../errors.ts";
 import { consistencies, type KvConsistency, type Refusal, refusalOf } from "../protocol.ts";
 import type { ChangeFeed } from "../store/change-feed.ts";
@@ -403,7 +404,7 @@ function consistencyIn(query: Query): KvConsistency {
   const text = query.text("consistency") ?? "quorum";
   const found = consistencies.find((each) => each === text.toLowerCase());
   if (found === undefined)
-    throw new KvInputError(`consistency is ${text}; it must be one of ${consistencies.join(", ")}`);
+    throw new KvInputError(mustBe("consistency", `one of ${consistencies.join(", ")}`, text));
   return found;
 }
 
@@ -421,7 +422,9 @@ function nodeOf(text: string): NodeId {
 function wholeOf(text: string, what: string): number {
   const number = Number(text);
   if (!/^\d+$/.test(text) || !Number.isSafeInteger(number))
-    throw new KvInputError(`${what} is ${JSON.stringify(text)}, not a whole number from 0`);
+    throw new KvInputError(
+      `${what} must be a non-negative integer, but got ${JSON.stringify(text)}`,
+    );
   return number;
 }
 

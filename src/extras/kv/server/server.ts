@@ -25,11 +25,24 @@ import {
 import { DiskStorage } from "../../../raft/storage/disk.ts";
 import { wholeState } from "../../../raft/storage/memory.ts";
 import type { ClusterMemory, Storage } from "../../../raft/storage/storage.ts";
-import { type Address, describeAddress, parseAddress } from "../../../raft/transport/address.ts";
+import {
+  type Address,
+  describeAddress,
+  parseAddress,
+  warnIfNotAnAddress,
+} from "../../../raft/transport/address.ts";
 import { AddressError } from "../../../raft/transport/errors.ts";
 import { TcpTransport } from "../../../raft/transport/tcp.ts";
 import type { TcpObserver, TlsCertificates } from "../../../raft/transport/tcp-options.ts";
-import { warnOfUnknown } from "../../../runtime/options.ts";
+import {
+  hasMethod,
+  requireOptions,
+  requireThat,
+  warnOfChoice,
+  warnOfTypes,
+} from "../../../runtime/argument-kinds.ts";
+import { mustBeInteger } from "../../../runtime/arguments.ts";
+import { warnOfArgument, warnOfUnknown } from "../../../runtime/options.ts";
 import { defaultLimits, type KvLimits } from "../limits.ts";
 import { encodeCommand, type KvAnswer } from "../store/commands.ts";
 import { KvStore } from "../store/store.ts";
@@ -112,6 +125,31 @@ const optionNames = Object.keys({
   observer: true,
 } satisfies Record<keyof KvServerOptions, unknown>);
 
+/** Checks the options that the node and the transport do not. */
+function checkOptions(options: KvServerOptions): void {
+  requireOptions("KvServer", options, optionNames);
+  const { makeNode, storage, peers, http, hosts, membership, exposure, limits } = options;
+  requireThat(
+    typeof makeNode === "function",
+    "KvServer: makeNode",
+    "a function such as newNode",
+    makeNode,
+  );
+  requireThat(Object(storage) === storage, "KvServer: storage", "a Storage", storage);
+  requireThat(
+    hasMethod(peers, membership === "founder" ? "has" : "keys"),
+    "KvServer: peers",
+    "a Map from node ids to addresses",
+    peers,
+  );
+  if (http !== undefined) warnIfNotAnAddress("KvServer: http", http);
+  if (typeof hosts === "string") warnOfArgument("KvServer: hosts", "an array", hosts);
+  warnOfChoice("KvServer: membership", membership, ["founder", "joiner"]);
+  warnOfChoice("KvServer: exposure", exposure ?? "guarded", ["guarded", "insecure"]);
+  warnOfUnknown("the limits of KvServer", limits, Object.keys(defaultLimits));
+  warnOfTypes("the limits of KvServer", "number", limits ?? {});
+}
+
 /** Callbacks for a node's connections and leaders. */
 export interface KvObserver extends TcpObserver {
   /** Called when the leader changes. `leader` is null while none is known. */
@@ -150,14 +188,17 @@ export class KvServer {
    * @throws {OptionError} if an option is invalid, or if `exposure` forbids one of the addresses.
    */
   constructor(options: KvServerOptions) {
-    warnOfUnknown("KvServer", options, optionNames);
-    warnOfUnknown("the limits of KvServer", options.limits ?? {}, Object.keys(defaultLimits));
+    checkOptions(options);
     const { id, cluster = "goroutine-kit", peers, tls, token } = options;
     const isGuarded = options.exposure === "insecure" || (tls !== undefined && token !== undefined);
     checkExposure([options.listen, options.http], isGuarded);
     // The nodes in `peers` are the first voters. If each left itself out, there could never be a leader.
     if (options.membership === "founder" && !peers.has(id))
-      throw new OptionError(`peers has no address for node ${id}, which founds the cluster`);
+      throw new OptionError(
+        typeof id === "number"
+          ? `peers has no address for node ${id}, which founds the cluster`
+          : mustBeInteger("KvServer: id", id, 1),
+      );
     const service = () => (this.#listening === null ? null : this.#reachable(this.#listening));
     this.transport = new TcpTransport({
       id,
@@ -348,7 +389,7 @@ export class KvServer {
     }
     try {
       this.transport.setPeer(node, parseAddress(address));
-      // The log may have kept the address of a node that is no member.
+      // The log may have kept the address of a node that is not a member.
       this.transport.setMembers(this.#members);
     } catch (error) {
       if (!(error instanceof AddressError)) throw error;

@@ -23,6 +23,7 @@ import {
 import { clientWork } from "../../../raft/storage/work-slice.ts";
 import { describeAddress, parseAddress } from "../../../raft/transport/address.ts";
 import type { PeerStatus, TcpTransport } from "../../../raft/transport/tcp.ts";
+import { mustBeInteger } from "../../../runtime/arguments.ts";
 import { now } from "../../../runtime/clock.ts";
 import { randomBelow } from "../../../runtime/random.ts";
 import { CommandError, CutOffError, KvBusyError, KvInputError, QuotaError } from "../errors.ts";
@@ -255,7 +256,7 @@ export class KvService {
   /** @internal Checks the arguments of `list`, and returns its query for `read`. */
   pageQuery(prefix: string, from: string, limit: number): () => KvPage & KvListed {
     if (limit < 1 || limit > MAX_LISTED)
-      throw new KvInputError(`limit is ${limit}; it must be from 1 to ${MAX_LISTED}`);
+      throw new KvInputError(mustBeInteger("limit", limit, 1, MAX_LISTED));
     return () => ({
       ...this.#store.list(prefix, limit, from, MAX_PAGE_BYTES),
       version: this.version,

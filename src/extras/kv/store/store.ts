@@ -18,7 +18,8 @@ import {
 } from "../../../raft/rules/index.ts";
 import { wholeState } from "../../../raft/storage/memory.ts";
 import { clientWork, WorkQueue } from "../../../raft/storage/work-slice.ts";
-import { warnOfUnknown } from "../../../runtime/options.ts";
+import { expectFunction, requireOptions, warnOfTypes } from "../../../runtime/argument-kinds.ts";
+import { warnOfArgument } from "../../../runtime/options.ts";
 import { CommandError, HistoryGoneError } from "../errors.ts";
 import type { ChangeFeed, Keys } from "./change-feed.ts";
 import { Changes } from "./changes.ts";
@@ -100,7 +101,7 @@ export class KvStore implements StateMachine<KvAnswer> {
   #isInSubclass = false;
 
   constructor(options: KvStoreOptions = {}) {
-    warnOfUnknown("KvStore", options, optionNames);
+    requireOptions("KvStore", options, optionNames);
     const {
       maxKeptChanges = 65_536,
       maxKeptBytes = 16 << 20,
@@ -108,13 +109,14 @@ export class KvStore implements StateMachine<KvAnswer> {
       onMember = () => {},
       onClusterId = () => {},
     } = options;
+    warnOfTypes("KvStore", "number", { maxKeptChanges, maxKeptBytes, maxQueuedChanges });
     this.#changes = new Changes({
       maxKept: maxKeptChanges,
       maxKeptBytes,
       maxQueued: maxQueuedChanges,
     });
-    this.#onMember = onMember;
-    this.#onClusterId = onClusterId;
+    this.#onMember = expectFunction("KvStore: onMember", onMember);
+    this.#onClusterId = expectFunction("KvStore: onClusterId", onClusterId);
   }
 
   /** The log index of the last applied command. */
@@ -177,6 +179,7 @@ export class KvStore implements StateMachine<KvAnswer> {
     from = "",
     maxBytes: number = Number.POSITIVE_INFINITY,
   ): KvPage {
+    warnOfTypes("KvStore.list", "number", { limit, maxBytes });
     const entries: KvEntry[] = [];
     let bytes = 0;
     for (const entry of this.#entries.from(from > prefix ? from : prefix)) {
@@ -200,6 +203,8 @@ export class KvStore implements StateMachine<KvAnswer> {
     after: number | null = null,
     clusterId: string | null = this.#clusterId,
   ): ChangeFeed {
+    if (typeof keys !== "object")
+      warnOfArgument("KvStore.watch: keys", "{ key } or { prefix }", keys);
     if (after !== null && !this.#isInHistory(after, clusterId))
       throw new HistoryGoneError(after, "foreign");
     return this.#changes.follow(keys, after ?? this.#version);

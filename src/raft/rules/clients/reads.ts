@@ -11,6 +11,7 @@
  *   if a message is lost: the node needs a timeout and calls `forgetRead`.
  */
 
+import { mustBeInteger } from "../../../runtime/arguments.ts";
 import { LimitError, RangeOfStateError } from "../errors.ts";
 import type { ReadReply, ReadRequest } from "../messages.ts";
 import { currentConfiguration, observeTime, type Raft, send, type WaitingRead } from "../raft.ts";
@@ -29,8 +30,7 @@ import { notLeader } from "./not-leader.ts";
  */
 export function requestRead(raft: Raft, id: number, nowMs: number): void {
   const { options } = raft;
-  if (!Number.isSafeInteger(id))
-    throw new RangeOfStateError(`read id is ${id}, not a whole number`);
+  if (!Number.isSafeInteger(id)) throw new RangeOfStateError(mustBeInteger("the read id", id));
   if (raft.leader === null) throw notLeader(raft);
   const waiting = raft.waitingReads.length + raft.forwardedReads.size;
   if (waiting >= options.maxWaitingReads)

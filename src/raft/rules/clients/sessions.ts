@@ -11,6 +11,7 @@
  *   same on all nodes.
  */
 
+import { checkInteger } from "../../../runtime/arguments.ts";
 import { OptionError } from "../errors.ts";
 
 interface Session<Response> {
@@ -61,8 +62,7 @@ export function newSessions<Response>(
   maxResponses: number,
 ): Sessions<Response> {
   for (const [name, limit] of Object.entries({ maxSessions, maxResponses }))
-    if (!Number.isSafeInteger(limit) || limit < 1)
-      throw new OptionError(`${name} is ${limit}, not a whole number from 1`);
+    checkInteger(name, limit, 1, undefined, OptionError);
   return { maxSessions, maxResponses, byId: new Map() };
 }
 

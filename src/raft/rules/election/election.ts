@@ -11,6 +11,7 @@
  *   counts (thesis 4.1).
  */
 
+import { mustBe } from "../../../runtime/arguments.ts";
 import { notLeader } from "../clients/not-leader.ts";
 import { ConfigurationError, NoSuccessorError, TransferInProgressError } from "../errors.ts";
 import { isVoter, type NodeId, votersOf } from "../membership/configuration.ts";
@@ -178,6 +179,8 @@ export function transferLeadership(raft: Raft, to: NodeId | null, nowMs: number)
   const target = to ?? raft.transfer?.target ?? successorOf(raft);
   if (raft.transfer !== null && raft.transfer.target !== target)
     throw new TransferInProgressError(raft.transfer.target);
+  if (typeof target !== "number")
+    throw new ConfigurationError(mustBe("transferLeadership: target", "a node id or null", target));
   if (target === id || !isVoter(currentConfiguration(raft), target))
     throw new ConfigurationError(
       `node ${target} ${target === id ? "is already the leader" : "is not a voter"}`,

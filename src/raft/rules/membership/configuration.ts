@@ -11,7 +11,8 @@
  *   `learnersNext` until the joint configuration is left.
  */
 
-import { ConfigurationError, show } from "../errors.ts";
+import { checkInteger, mustBe } from "../../../runtime/arguments.ts";
+import { ConfigurationError } from "../errors.ts";
 
 /**
  * Identifies a node of the cluster for all time: an id must never be reused for another machine or a wiped
@@ -50,6 +51,9 @@ export function configurationOf(
   voters: readonly NodeId[],
   learners: readonly NodeId[] = [],
 ): Configuration {
+  for (const [name, nodes] of Object.entries({ voters, learners }))
+    if (!(Symbol.iterator in Object(nodes ?? [])))
+      throw new TypeError(mustBe(`configurationOf: ${name}`, "an array of node ids", nodes));
   return checkConfiguration({
     ...noConfiguration,
     voters: ascending(voters),
@@ -94,7 +98,7 @@ export function checkConfiguration(configuration: Configuration): Configuration 
   for (const [name, nodes] of Object.entries({ voters, outgoing, learners, learnersNext }))
     checkNodes(name, nodes);
   if (typeof configuration.autoLeave !== "boolean")
-    throw new ConfigurationError(`autoLeave is ${String(configuration.autoLeave)}, not a boolean`);
+    throw new ConfigurationError(mustBe("autoLeave", "a boolean", configuration.autoLeave));
   const learner = learners.find((node) => isVoter(configuration, node));
   if (learner !== undefined)
     throw new ConfigurationError(`node ${learner} is both voter and learner`);
@@ -111,16 +115,13 @@ export function checkConfiguration(configuration: Configuration): Configuration 
 }
 
 function checkNodes(name: string, nodes: readonly NodeId[]): void {
-  if (!Array.isArray(nodes)) throw new ConfigurationError(`${name} is not a list of nodes`);
+  if (!Array.isArray(nodes))
+    throw new ConfigurationError(mustBe(name, "an array of node ids", nodes));
   let before = 0;
   for (const node of nodes as readonly unknown[]) {
-    if (!Number.isSafeInteger(node) || (node as number) < 1)
-      throw new ConfigurationError(
-        `${show(node)} in ${name} is not a node id, a whole number from 1 to ${Number.MAX_SAFE_INTEGER}`,
-      );
-    if ((node as number) <= before)
-      throw new ConfigurationError(`${name} is not ascending at ${String(node)}`);
-    before = node as number;
+    checkInteger(`each node id in ${name}`, node, 1, undefined, ConfigurationError);
+    if (node <= before) throw new ConfigurationError(`${name} is not ascending at ${String(node)}`);
+    before = node;
   }
 }
 
@@ -277,7 +278,9 @@ function applyChanges(
     if (kind === "addVoter") voters.add(node);
     else if (kind === "addLearner") (outgoing.includes(node) ? learnersNext : learners).add(node);
     else if (kind !== "remove")
-      throw new ConfigurationError(`"${String(kind)}" for node ${node} is not a membership change`);
+      throw new ConfigurationError(
+        mustBe("changeMembership: kind", '"addVoter", "addLearner" or "remove"', kind),
+      );
   }
   if (voters.size === 0) throw new ConfigurationError("the change would leave no voter");
   return checkConfiguration({
@@ -293,9 +296,7 @@ function applyChanges(
 function refuseIfMember(id: unknown, members: readonly NodeId[]): void {
   const node = Number(String(id));
   if (members.includes(node))
-    throw new ConfigurationError(
-      `the id of node ${node} is not a number: its type is ${typeof id}`,
-    );
+    throw new ConfigurationError(mustBe("changeMembership: node", "a number", id));
 }
 
 /** Returns the nodes that are in only one of the lists. */

@@ -1,0 +1,38 @@
+/** Checks of the arguments that several classes take. Where Python has a message for a mistake, ours begins with its words. */
+
+import { hasMethod, isMissing, requireOptions, warnOfCancel } from "../runtime/argument-kinds.ts";
+import { checkInteger } from "../runtime/arguments.ts";
+import { warnOfArgument } from "../runtime/options.ts";
+import { ValueError } from "./errors.ts";
+
+/** Throws a ValueError unless `value` is an integer within the limits. `tooSmall` is Python's message. */
+export function checkCount(
+  subject: string,
+  value: number,
+  min: number,
+  tooSmall: string,
+  max: number = Number.POSITIVE_INFINITY,
+): void {
+  if (typeof value === "number" && value < min)
+    throw new ValueError(`${tooSmall}, but got ${value}`);
+  checkInteger(subject, value, min, max, ValueError);
+}
+
+/** Warns unless `args` is a list of arguments. A string would be spread into its characters. */
+export function warnOfArgs(subject: string, args: unknown): void {
+  if (isMissing(args) || (typeof args === "object" && hasMethod(args, Symbol.iterator))) return;
+  warnOfArgument(subject, "an array", args, "write [value] for one argument");
+}
+
+/** Checks the options of a `shutdown`. As a listener, it may also get a signal's name, an exit code, an event or an error. */
+export function checkShutdown(caller: string, options: unknown, known: readonly string[]): void {
+  const type = typeof options;
+  if (
+    options === null ||
+    type === "boolean" ||
+    type === "function" ||
+    options?.constructor === Object
+  )
+    requireOptions(caller, options, known);
+  else warnOfCancel(caller, options);
+}

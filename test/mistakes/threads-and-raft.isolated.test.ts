@@ -1,0 +1,175 @@
+// Wrong arguments to threads, workers, Raft and the stores cause one warning, or an error that names the argument.
+
+import { Readable } from "node:stream";
+import { expect, it } from "vitest";
+import { map } from "../../src/csp/pipeline/index.ts";
+import { background, Mutex } from "../../src/index.ts";
+import {
+  captureWarnings,
+  leader,
+  machine,
+  nothing,
+  parallel,
+  pool,
+  py,
+  raft,
+} from "./threads-and-raft.ts";
+
+const ctx = background();
+const promise = Promise.resolve([1]);
+const listen = { host: "127.0.0.1", port: 0 };
+const tcp = (options: object) => new raft.TcpTransport({ id: 1, cluster: "c", listen, ...options });
+const server = (options: object) =>
+  new raft.KvServer({
+    id: 1,
+    makeNode: raft.newNode,
+    storage: new raft.MemoryStorage(new raft.MemoryDisk()),
+    listen,
+    peers: new Map([[1, listen]]),
+    membership: "founder",
+    ...options,
+  });
+const remote = parallel.parallel(import.meta.url, () => {});
+
+function started(thread: { start(): void; join(timeoutMs?: unknown): Promise<void> }) {
+  thread.start();
+  return thread;
+}
+
+it.each<[warning: string, call: () => unknown, result?: unknown]>([
+  [
+    "Thread.join: timeoutMs must be a number of milliseconds, but got null",
+    () => started(new py.Thread()).join(null),
+  ],
+  ["Timer: intervalMs must", () => started(new py.Timer(null, nothing)).join()],
+  ["wait: timeoutMs must", () => py.wait([new py.Future()], { timeoutMs: null })],
+  ["Event.wait: timeoutMs must", () => new py.Event().wait(null), false],
+  ["SharedEvent.waitSync: timeoutMs must", () => new py.SharedEvent().waitSync(ctx), false],
+  ["no blocking argument", () => new py.Lock().acquire(true, 5000)],
+  ["Semaphore.acquire: timeoutMs must", () => new py.Semaphore().acquire(false)],
+  ["Queue.put: timeoutMs must", () => new py.Queue().put(1, true)],
+  ["sleep: durationMs must", () => py.sleep(null)],
+  ["Queue: maxsize must be a number", () => new py.Queue({ maxsize: 2 }).full(), false],
+  ["PriorityQueue: maxsize must", () => new py.PriorityQueue(nothing)],
+  ["SimpleQueue: an extra argument (2)", () => new py.SimpleQueue(2)],
+  ["Event: an extra argument", () => new py.Event(true).isSet(), false],
+  ["Future: an extra argument", () => new py.Future(nothing)],
+  ["Queue.join: an extra argument (a context)", () => new py.Queue().join(ctx)],
+  ["Thread: args must be an array", () => new py.Thread({ target: nothing, args: "ab" })],
+  ["ThreadPoolExecutor: a number", () => new py.ThreadPoolExecutor(1)],
+  ["ThreadPoolExecutor.shutdown: a boolean", () => pool().shutdown(false)],
+  ["SharedQueue.shutdown: a boolean", () => new py.SharedQueue().shutdown(true)],
+  ['asCompleted: the option "timeout"', () => py.asCompleted([], { timeout: 1 })],
+  ["wait: a number", () => py.wait([], 10)],
+  ["collect its values", () => pool().map(nothing, Readable.from([1]))],
+  ["SharedWaitGroup: an extra argument (2)", () => new parallel.SharedWaitGroup(2)],
+  ["SharedMutex.lockSync: an extra", () => new parallel.SharedMutex().lockSync(ctx)],
+  ["sendBatch: values must be an array", () => parallel.sharedChan(1).sendBatch(new Set([1]))],
+  ["parallel: an extra", () => parallel.parallel("#extra", nothing, { workers: 2 })],
+  [
+    "through a sharedChan",
+    () => parallel.sharedChan(1).trySend(map([], nothing, { limit: 1 })),
+    true,
+  ],
+  [
+    "lacks capture(), restore()",
+    async () =>
+      (await leader({ stateMachine: { apply: machine.apply } })).propose(new Uint8Array(1)),
+    7,
+  ],
+  ["read: consistency must", async () => (await leader()).read(() => 1, ctx), 1],
+  ["applied: index must", async () => (await leader()).applied(null)],
+  [
+    "changeMembership: node must",
+    async () => (await leader()).changeMembership([{ kind: "remove", id: 2 }]),
+  ],
+  ["...reliableNetwork", () => new raft.MemoryNetwork({ dropRate: 0.1 })],
+  ["partition: each group", () => new raft.MemoryNetwork().partition([[1], [2]])],
+  ["cut: each argument", () => new raft.MemoryNetwork().cut("1", 2)],
+  ["TcpTransport: listen must", () => tcp({ listen: "127.0.0.1:0" })],
+  ["TcpTransport: peers must be a Map", () => tcp({ peers: { 1: listen } })],
+  ["KvServer: membership must", () => server({ membership: "leader" })],
+  ["KvStore: maxKeptBytes must", () => new raft.KvStore({ maxKeptBytes: "1MB" })],
+  ["Cluster: voters must", () => new raft.Cluster({ makeNode: raft.newNode, voters: [1, 2] })],
+])("warns once: %s", async (warning, call, result) => {
+  const warnings = captureWarnings();
+  const results = [await call(), await call()];
+  if (result !== undefined) expect(results).toEqual([result, result]);
+  expect(warnings).toEqual([expect.stringContaining(warning)]);
+});
+
+it.each<[name: string, message: string, call: () => unknown]>([
+  [
+    "ValueError",
+    'maxWorkers must be a positive integer, but got the string "4"',
+    () => new py.ThreadPoolExecutor({ maxWorkers: "4" }),
+  ],
+  [
+    "ValueError",
+    'n must be a positive integer, but got the string "1"',
+    () => new py.BoundedSemaphore().release("1"),
+  ],
+  ["TypeError", "Thread: options must be an object", () => new py.Thread(null, nothing)],
+  ["TypeError", "Condition: lock must", () => new py.Condition(new Mutex()).acquire()],
+  ["TypeError", "local: init must be a function", () => py.local({ count: 0 }).count],
+  ["NotPortableError", "new OsThread({ target: fn })", () => new py.OsThread(nothing)],
+  ["ModuleUrlError", "portable: the first argument", () => py.portable(nothing)],
+  ["TypeError", "parallel: fn must be a function", () => parallel.parallel("#missing")],
+  ["TypeError", "transfer: list must", () => parallel.transfer(new ArrayBuffer(1))],
+  ["NotACancelError", "null", () => parallel.sharedChan().send(1, null)],
+  ["TypeError", "configurationOf: voters must", () => raft.configurationOf(1, 2, 3)],
+  ["ConfigurationError", 'but got the string "1"', () => raft.configurationOf(["1"])],
+  ["TypeError", "WorkerTransport: inboxes must", () => new raft.WorkerTransport(1, {})],
+  ["TypeError", "KvClient: nodes must", () => new raft.KvClient({ nodes: "127.0.0.1:0" })],
+  ["TypeError", "KvServer: peers must", () => server({ peers: {} })],
+])("throws a %s: %s", (name, message, call) => {
+  captureWarnings();
+  expect(call).toThrow(
+    expect.objectContaining({ name, message: expect.stringContaining(message) }),
+  );
+});
+
+it.each<[name: string, message: string, call: () => unknown]>([
+  ["TypeError", "wait: each element must be a Future, but got a promise", () => py.wait([promise])],
+  ["TypeError", "asCompleted: each element", () => py.asCompleted([promise]).next()],
+  ["TypeError", "withLock: lock must", () => py.withLock(new Mutex(), nothing)],
+  ["TypeError", "waitFor: predicate must", () => new py.Condition().waitFor(true)],
+  [
+    "CannotCrossError",
+    "argument 2 is a promise, which cannot be sent to another thread: await it first",
+    () => remote(1, promise),
+  ],
+  ["CannotCrossError", "done in argument 1 is", () => remote({ done: nothing })],
+  ["CannotCrossError", "through a sharedChan", () => remote(Readable.from([1]))],
+  ["TypeError", "nodeDirectory(path)", () => new raft.DiskStorage("data").load()],
+  ["TypeError", "MemoryStorage: disk must", () => new raft.MemoryStorage().load()],
+  ["TypeError", "newNode: transport must", () => leader({ transport: new raft.MemoryNetwork() })],
+  ["TypeError", "newNode: storage must", () => leader({ storage: undefined })],
+  [
+    "OptionError",
+    "heartbeatMs must be a number",
+    () => leader({ heartbeatMs: "20", electionTimeoutMs: "100" }),
+  ],
+  ["ConfigurationError", "write configurationOf", () => leader({ bootstrap: [1] })],
+  [
+    "ConfigurationError",
+    'but got the string "1"',
+    async () => (await leader()).transferLeadership("1"),
+  ],
+  ["TypeError", "read: query must", async () => (await leader()).read("key")],
+  ["TypeError", "changes must be an array", async () => (await leader()).changeMembership({})],
+  ["TypeError", "NatsQueue.open: connection must", () => raft.NatsQueue.open(promise, "jobs")],
+])("rejects with a %s: %s", async (name, message, call) => {
+  captureWarnings();
+  await expect(call()).rejects.toMatchObject({ name, message: expect.stringContaining(message) });
+});
+
+it("calls the function that capture returns without a this", async () => {
+  const seen = new py.Future();
+  function encode(this: unknown): Uint8Array {
+    if (!seen.done()) seen.setResult(this);
+    return new Uint8Array();
+  }
+  await leader({ snapshotEveryEntries: 1, stateMachine: { ...machine, capture: () => encode } });
+  expect(await seen.result()).toBeUndefined();
+});
