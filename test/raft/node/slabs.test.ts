@@ -130,8 +130,7 @@ async function startAlone(
   const node = newNode<unknown>({
     id: 1,
     bootstrap: configurationOf([1]),
-    // A read fails after a few of these, and waits for a real disk.
-    electionTimeoutMs: 150,
+    electionTimeoutMs: 10,
     heartbeatMs: 5,
     stateMachine: {
       apply: (command) => applied.push(command),
