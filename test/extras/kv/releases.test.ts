@@ -71,6 +71,8 @@ const withBackups = [
   "0e192470/restored-data",
   "c2d89dd2/data",
   "c2d89dd2/restored-data",
+  "06fec644/data",
+  "d3181d9b/data",
 ];
 
 it.each(["6f71040/data", "6f71040/marked-data", ...withBackups])(
