@@ -46,7 +46,7 @@ it.each([
   ["--on udp", "choose from loop, workers, tcp"],
   ["--on tcp --profile", "--profile samples one thread"],
   ["weight --profile", "not available for the suite weight"],
-  ["--rate 0", '(commands per second), but got "0"'],
+  ["--rate 0", 'such as 1000 or 50k, but got "0"'],
   ["--rate 1000 --only failover", "failover is not measured with these options"],
   ["--election 50ms --delay 20ms", "the minimum is 80ms"],
   ["channels --rate 1000", "--rate is a parameter of raft; channels takes only --size"],

@@ -96,7 +96,9 @@ it.each([{}, { lang: "ts" }])("--style gives several files one example, with %j"
 });
 
 it("--style needs a known style, and files", async () => {
-  await expect(session(["a.ts"], { style: "actors" })).rejects.toThrow("must be channels or locks");
+  await expect(session(["a.ts"], { style: "actors" })).rejects.toThrow(
+    "choose from channels, locks",
+  );
   await expect(sessionOf("raft", { style: "locks" })).rejects.toThrow("beside your own files");
 });
 

@@ -27,16 +27,22 @@ describe("compare", () => {
     [["--clients", "1,024"], '--clients is "1,024", which is ambiguous'],
     [["--loss", "0.05"], '--loss is "0.05", which is ambiguous (0.05% or 5%?)'],
     [["--loss", "0,51%"], "--loss must be a percentage from 0 to 50%"],
-    [["--loss", ""], 'but got ""'],
+    [["--loss", ""], '--loss must be a percentage from 0 to 50%, with its % sign, but got ""'],
     [["--delay", "5"], '--delay is "5", which is ambiguous (5ms or 5s?)'],
     [
       ["--delay", "1s"],
       "--delay must be 0, or a duration from 1ms (the timer resolution) to 100ms",
     ],
-    [["--delay", "100us"], 'but got "100us"'],
+    [
+      ["--delay", "100us"],
+      '--delay must be 0, or a duration from 1ms (the timer resolution) to 100ms, but got "100us"',
+    ],
     [["--bytes", "4k"], '--bytes is "4k", which is ambiguous (4kB or 4KiB?)'],
     [["--bytes", "1MB"], "--bytes must be a size from 8 bytes to 64KiB"],
-    [["--bytes", "7"], 'but got "7"'],
+    [
+      ["--bytes", "7"],
+      '--bytes must be a size from 8 bytes to 64KiB, such as 128, 4kB or 4KiB, but got "7"',
+    ],
     [
       ["--bytes", "64KiB", "--clients", "1024"],
       "--clients 1024 with --bytes 65536 puts 64 MiB in flight; the limit is 32 MiB",
