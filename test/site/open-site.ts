@@ -48,7 +48,7 @@ export async function openSite(): Promise<Site> {
       await page.goto(new URL(file, address).href);
       return { page, faults };
     },
-    async openWithFonts(file, options) {
+    async openWithFonts(this: Site, file, options) {
       const opened = await this.open("about:blank", options);
       await opened.page.route("**/style.css", async (route) => {
         const response = await route.fetch();

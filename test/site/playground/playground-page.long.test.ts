@@ -93,7 +93,8 @@ describe.runIf(hasBrowser)("the playground", () => {
     await type(page, program(""));
     await page.waitForURL(/#code=/);
     await page.reload();
-    await page.waitForSelector('#lesson p:has-text("Try it: remove the using line")');
+    await page.waitForSelector("#shared");
+    expect(await page.innerText("#lesson")).toContain("Try it: remove the using line");
     // This step needs worker threads.
     await page.click("#lesson a[rel=next]");
     await page.waitForURL(/tutorial\.html#10-use-another-core$/);
