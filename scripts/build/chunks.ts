@@ -31,8 +31,12 @@ const COMMAND_CHUNKS: typeof CHUNKS = [
   ["checker-skeleton", /^tools\/checker\/skeleton\//],
   ["checker-judging", /^tools\/checker\/(?:faults|properties|report)\//],
   ["checker-remote", /^tools\/checker\/remote\//],
+  [
+    "checker-typescript",
+    /^tools\/checker\/typescript\/(?:compile|contract|loop-guard|program|runner|waits)$/,
+  ],
   ["metrics", /^tools\/metrics\//],
-  ["cli-$1", /^tools\/cli\/(compare|examples|simulate)\//],
+  ["cli-$1", /^tools\/cli\/(compare|examples|raft|simulate)\//],
 ];
 
 /** Reports whether a module of the commands is built as a file of its own. */
