@@ -10,9 +10,9 @@ const OPENING = `# Core API on one page
 
 This page describes everything that you can import from \`goroutine-kit\`, by topic. [The tutorial](tutorial.md) introduces the
 main parts. For the other entry points, see their guides, the comments that your editor shows, or the full API reference on the
-project's site.
+project's site, which \`npm run site -- --serve\` builds in a clone.
 
-In the examples, \`// =>\` gives the output. \`npm run docs:api\` writes this page from the comments in the source.`;
+In the examples, \`// =>\` gives the output. \`npm run generate\` writes this page from the comments in the source.`;
 
 /** The types that appear in signatures, but are not exported. */
 const HELPER_TYPES = `## Types in the signatures
@@ -23,13 +23,11 @@ These names appear in the signatures above, but you never need to write or impor
 |---|---|
 | \`Nil\` | \`null\` or \`undefined\`, which stand for Go's nil channel |
 | \`Uninferred<T>\` | \`T\`, but the compiler takes it from the channel rather than from the value |
-| \`LastResort<T>\` | \`T\`, in an overload that the compiler chooses only if no other fits |
 | \`NumericEvent<C>\`, \`AnyEvent<C>\` | the event of a case whose key is a number, and that of any case |
 | \`Steps<T>\` | the generator of a goroutine that returns \`T\` |
 | \`Locked<T>\` | a plain, async or generator function that returns \`T\` |
 | \`Lockable\` | a \`Mutex\`, an \`RWMutex\` or its \`rLocker()\`, or a lock that worker threads share |
-| \`Acquirable\` | a \`Semaphore\`, or one that worker threads share |
-| \`{ valueOf?: unknown }\` | nothing to pass: it lets the compiler accept any object, even one without any of the options |`;
+| \`Acquirable\` | a \`Semaphore\`, or one that worker threads share |`;
 
 /** Private members, those named by symbols, and those that only the scheduler calls. */
 const INTERNAL = /^(#|__@|(describe|perform|then)$)/;
@@ -139,7 +137,9 @@ function entryOf(entry: Export, checker: ts.TypeChecker): string[] {
   const constructorSymbol = symbol.members?.get(ts.InternalSymbolName.Constructor);
   return [
     heading,
-    ...(declaration === undefined ? [] : [...basesOf(declaration), ...commentOf(declaration)]),
+    ...(declaration === undefined
+      ? []
+      : [...basesOf(declaration, inherited), ...commentOf(declaration)]),
     ...(constructorSymbol !== undefined && isDocumented(constructorSymbol)
       ? described(`new ${name}`, constructorSymbol, checker)
       : []),
@@ -147,12 +147,15 @@ function entryOf(entry: Export, checker: ts.TypeChecker): string[] {
   ];
 }
 
-function basesOf(declaration: ts.Declaration): string[] {
+function basesOf(declaration: ts.Declaration, inherited: readonly ts.Symbol[]): string[] {
   if (!ts.isInterfaceDeclaration(declaration)) return [];
   const bases = declaration.heritageClauses?.flatMap(({ types }) =>
     types.map((type) => `\`${type.getText()}\``),
   );
-  return bases === undefined ? [] : [`Extends ${bases.join(" and ")}.`];
+  const names = new Set(inherited.filter(isDocumented).map(({ name }) => `\`${name}\``));
+  const members =
+    names.size === 0 ? "" : `, and so has ${new Intl.ListFormat("en-GB").format(names)}`;
+  return bases === undefined ? [] : [`Extends ${bases.join(" and ")}${members}.`];
 }
 
 function isDocumented({ name, declarations: [declaration] = [] }: ts.Symbol): boolean {
@@ -170,7 +173,12 @@ function described(name: string, symbol: ts.Symbol, checker: ts.TypeChecker): st
   const overloads = declarations.filter((each) => !("body" in each && each.body !== undefined));
   const blocks: { signatures: string[]; comment: string[] }[] = [];
   for (const declaration of overloads.length > 0 ? overloads : declarations) {
-    const signature = signatureOf(name, declaration, checker);
+    // These two only steer the compiler, and mean nothing to a caller.
+    const signature = signatureOf(name, declaration, checker).replace(
+      " & { valueOf?: unknown }",
+      "",
+    );
+    if (signature.includes("LastResort<")) continue;
     if (blocks.some(({ signatures }) => signatures.includes(signature))) continue;
     const comment = commentOf(declaration);
     const previous = comment.length === 0 ? blocks.at(-1) : undefined;
