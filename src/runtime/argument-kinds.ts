@@ -5,6 +5,7 @@
  */
 
 import { mustBe } from "./arguments.ts";
+import { withoutText } from "./describe.ts";
 import { warnOfAnyExtra, warnOfArgument, warnOfUnknown, warnUnlessType } from "./options.ts";
 
 /** Throws a TypeError unless `isValid`. */
@@ -80,14 +81,14 @@ export function expectMethods<T extends object>(
   }
   if (missing.length === 0) return value;
   const advice = hint ?? `it lacks ${missing.join("(), ")}()`;
-  warnOfArgument(subject, expected, value, advice);
+  warnOfArgument(subject, expected, withoutText(value), advice);
   return new Proxy({} as T, {
     has: (_, name) => name in Object(value),
     get(_, name) {
       const member: unknown = Object(value)[name];
       if (typeof member === "function") return member.bind(value);
       return missing.includes(name)
-        ? () => requireThat(false, subject, expected, value, advice)
+        ? () => requireThat(false, subject, expected, withoutText(value), advice)
         : member;
     },
   });

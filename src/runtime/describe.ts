@@ -27,6 +27,11 @@ export function describe(value: unknown): string {
   }
 }
 
+/** Replaces a string by a value that is described as "a string". Use it where the text does not help and may be a secret. */
+export function withoutText(value: unknown): unknown {
+  return typeof value === "string" ? { [KIND]: "a string" } : value;
+}
+
 function kindOf(value: Record<PropertyKey, unknown>): string {
   if (typeof value[KIND] === "string") return value[KIND];
   if (Array.isArray(value)) return "an array";

@@ -8,7 +8,7 @@
  */
 
 import { mustBe } from "./arguments.ts";
-import { describe } from "./describe.ts";
+import { describe, withoutText } from "./describe.ts";
 import { node } from "./platform/host.ts";
 
 /** Limits the number of warnings, in case the names come from data. */
@@ -73,7 +73,7 @@ export function warnOfExtra(caller: string, extra: unknown, hint?: string): void
 export function warnOfAnyExtra(caller: string, extra: unknown, hint?: string): void {
   if (extra !== undefined && !warned?.has(caller))
     warnOfIgnored(
-      `${caller}: an extra argument (${describe(extra)}) has no effect${hint ? `; ${hint}` : ""}`,
+      `${caller}: an extra argument (${describe(withoutText(extra))}) has no effect${hint ? `; ${hint}` : ""}`,
       caller,
     );
 }

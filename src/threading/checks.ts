@@ -2,6 +2,7 @@
 
 import { hasMethod, isMissing, requireOptions, warnOfCancel } from "../runtime/argument-kinds.ts";
 import { checkInteger } from "../runtime/arguments.ts";
+import { withoutText } from "../runtime/describe.ts";
 import { warnOfArgument } from "../runtime/options.ts";
 import { ValueError } from "./errors.ts";
 
@@ -21,11 +22,18 @@ export function checkCount(
 /** Warns unless `args` is a list of arguments. A string would be spread into its characters. */
 export function warnOfArgs(subject: string, args: unknown): void {
   if (isMissing(args) || (typeof args === "object" && hasMethod(args, Symbol.iterator))) return;
-  warnOfArgument(subject, "an array", args, "write [value] for one argument");
+  warnOfArgument(subject, "an array", withoutText(args), "write [value] for one argument");
 }
 
 /** Checks the options of a `shutdown`. As a listener, it may also get a signal's name, an exit code, an event or an error. */
-export function checkShutdown(caller: string, options: unknown, known: readonly string[]): void {
+export function checkShutdown(
+  caller: string,
+  options: unknown,
+  known: readonly string[],
+  defaultFlag: boolean,
+): void {
+  // Python's flag does no harm if it asks for the default.
+  if (options === defaultFlag) return;
   const type = typeof options;
   if (
     options === null ||

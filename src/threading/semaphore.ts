@@ -95,6 +95,8 @@ export class BoundedSemaphore extends Semaphore {
   /** @throws {ValueError} if `value` is not a non-negative integer. */
   constructor(value = 1) {
     super(value);
+    if (arguments.length > 1 && new.target === BoundedSemaphore)
+      warnOfAnyExtra("BoundedSemaphore", arguments[1]);
     this.#initial = value;
   }
 

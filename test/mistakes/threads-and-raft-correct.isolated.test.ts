@@ -111,3 +111,18 @@ it.each<[string, () => unknown]>([
   await run();
   expect(warnings).toEqual([]);
 });
+
+it("is silent about a shutdown's flag that asks for the default, and a page of results", async () => {
+  const warnings = captureWarnings();
+  new py.Queue().shutdown(false);
+  await pool().shutdown(true);
+  class Page {
+    items = [1, 2];
+    next() {}
+    async *[Symbol.asyncIterator]() {
+      yield* this.items;
+    }
+  }
+  await parallel.sharedChan(1).send(new Page());
+  expect(warnings).toEqual([]);
+});

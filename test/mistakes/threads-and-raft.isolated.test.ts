@@ -41,6 +41,8 @@ it.each<[warning: string, call: () => unknown, result?: unknown]>([
     "Thread.join: timeoutMs must be a number of milliseconds, but got null",
     () => started(new py.Thread()).join(null),
   ],
+  ["LifoQueue: an extra argument (a string)", () => new py.LifoQueue(0, "secret")],
+  ["BoundedSemaphore: an extra argument (5)", () => new py.BoundedSemaphore(1, 5)],
   ["Timer: intervalMs must", () => started(new py.Timer(null, nothing)).join()],
   ["wait: timeoutMs must", () => py.wait([new py.Future()], { timeoutMs: null })],
   ["Event.wait: timeoutMs must", () => new py.Event().wait(null), false],
@@ -121,6 +123,12 @@ it.each<[name: string, message: string, call: () => unknown]>([
   ["ConfigurationError", 'but got the string "1"', () => raft.configurationOf(["1"])],
   ["TypeError", "WorkerTransport: inboxes must", () => new raft.WorkerTransport(1, {})],
   ["TypeError", "KvClient: nodes must", () => new raft.KvClient({ nodes: "127.0.0.1:0" })],
+  ["TypeError", "but got a string", () => new raft.KvClient({ nodes: "user:secret@127.0.0.1:0" })],
+  [
+    "TypeError",
+    "TcpTransport: token must",
+    () => new raft.TcpTransport({ id: 1, token: Buffer.from("secret") }),
+  ],
   ["TypeError", "KvServer: peers must", () => server({ peers: {} })],
 ])("throws a %s: %s", (name, message, call) => {
   captureWarnings();

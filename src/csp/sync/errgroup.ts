@@ -390,7 +390,7 @@ export function withContext(
   // `valueOf` admits the index that `parents.map(...)` passes. Overloads would break wrappers typed with `typeof`.
   options?: GroupOptions & { valueOf?: unknown },
 ): [group: Group, ctx: Context] {
-  const isCancellation = testOf("errgroup.withContext", options, arguments.length);
+  const isCancellation = testOf("errgroup.withContext", options, arguments);
   const [ctx, cancel] = withCancelCause(parent);
   return [new Group(cancel, null, ctx, isCancellation), ctx];
 }
@@ -412,7 +412,7 @@ export function withResults<T>(
   parent: Context | Cancel,
   options?: GroupOptions & { valueOf?: unknown },
 ): [group: Group<T[]>, ctx: Context] {
-  const isCancellation = testOf("errgroup.withResults", options, arguments.length);
+  const isCancellation = testOf("errgroup.withResults", options, arguments);
   const [ctx, cancel] = withCancelCause(parent);
   return [new Group<T[]>(cancel, [], ctx, isCancellation), ctx];
 }
@@ -420,12 +420,11 @@ export function withResults<T>(
 function testOf(
   caller: string,
   options: GroupOptions | undefined,
-  argumentCount: number,
+  args: IArguments,
 ): GroupOptions["isCancellation"] {
   if (options === undefined || options === null) return undefined;
   // `parents.map(withContext)` passes an index and the array.
-  if (argumentCount === 2 && !isKeyOfIteration(caller, [options], 0))
-    warnOfUnknown(caller, options, ["isCancellation"]);
+  if (!isKeyOfIteration(caller, args, 1)) warnOfUnknown(caller, options, ["isCancellation"]);
   const { isCancellation } = options;
   if (isCancellation === undefined || typeof isCancellation === "function") return isCancellation;
   throw new NotAFunctionError(caller, isCancellation, "isCancellation");

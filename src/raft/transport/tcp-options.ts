@@ -1,6 +1,12 @@
 /** The options of the TCP transport. */
 
-import { expectMethods, requireOptions, warnOfTypes } from "../../runtime/argument-kinds.ts";
+import {
+  expectMethods,
+  hasMethod,
+  requireOptions,
+  requireThat,
+  warnOfTypes,
+} from "../../runtime/argument-kinds.ts";
 import { checkInteger, mustBe } from "../../runtime/arguments.ts";
 import { warnOfArgument } from "../../runtime/options.ts";
 import { type NodeId, OptionError, withDefaults } from "../rules/index.ts";
@@ -145,6 +151,13 @@ export function checkTcpOptions(options: TcpOptions): CheckedTcpOptions {
         checked.silenceMs,
       ),
     );
+  requireThat(
+    hasMethod(checked.token ?? "", "trim"),
+    "TcpTransport: token",
+    "a string",
+    Object(checked.token),
+    'read a file with the encoding "utf8"',
+  );
   if (checked.token?.trim() === "") throw new OptionError("the token is empty");
   if (checked.tls !== undefined) checkCertificates(checked.tls);
   const { cluster, listen, peers, clusterId, service, report, acceptClient } = checked;

@@ -144,7 +144,7 @@ function requireFutures(caller: string, values: Iterable<unknown>): void {
     if (isFuture(value)) continue;
     const hint = Array.isArray(value)
       ? "for a Map, pass its keys()"
-      : "an executor's submit returns one";
+      : "an executor of this copy of the package returns one from submit";
     throw new TypeError(mustBe(`${caller}: each element`, "a Future", value, hint));
   }
 }

@@ -223,7 +223,7 @@ export class ProcessPoolExecutor<I extends readonly unknown[] = readonly []>
    * have not begun are cancelled.
    */
   async shutdown(options: ShutdownOptions = {}): Promise<void> {
-    checkShutdown("ProcessPoolExecutor.shutdown", options, ["wait", "cancelFutures"]);
+    checkShutdown("ProcessPoolExecutor.shutdown", options, ["wait", "cancelFutures"], true);
     const { wait = true, cancelFutures = false } = options;
     if (this.#state === "open") this.#state = "shut down"; // before `cancel`, which runs callbacks
     if (cancelFutures) for (const call of this.#waiting.values()) call.future.cancel();

@@ -217,7 +217,7 @@ export class SharedQueue<T> extends SharedObject {
    * @param immediate whether to drop the values in the queue, which then count as processed.
    */
   shutdown(options: { readonly immediate?: boolean | undefined } = {}): void {
-    checkShutdown("SharedQueue.shutdown", options, ["immediate"]);
+    checkShutdown("SharedQueue.shutdown", options, ["immediate"], false);
     const { immediate = false } = options;
     this.#shutting.take();
     if (!immediate) return;

@@ -38,7 +38,8 @@ export class Queue<T> implements WaitedOn {
   constructor(maxsize = 0) {
     if (typeof maxsize !== "number")
       warnOfArgument(`${new.target.name}: maxsize`, "a number", maxsize);
-    if (arguments.length > 1 && new.target === Queue) warnOfAnyExtra("Queue", arguments[1]);
+    if (arguments.length > 1 && (new.target === Queue || new.target === LifoQueue))
+      warnOfAnyExtra(new.target.name, arguments[1]);
     this.#maxsize = maxsize;
   }
 
@@ -220,7 +221,7 @@ export class Queue<T> implements WaitedOn {
    * @param immediate whether to drop the values in the queue, which then count as processed.
    */
   shutdown(options: { readonly immediate?: boolean | undefined } = {}): void {
-    checkShutdown("Queue.shutdown", options, ["immediate"]);
+    checkShutdown("Queue.shutdown", options, ["immediate"], false);
     const { immediate = false } = options;
     this.#isShutdown = true;
     this.#putters.drain((w) => fail(w, new ShutDown()));

@@ -160,7 +160,8 @@ const STREAM_ADVICE =
 function isStream(value: object): boolean {
   if (hasMethod(value, "pipe") && hasMethod(value, "on")) return true;
   if (!hasMethod(value, Symbol.asyncIterator)) return false;
-  return hasMethod(value, "next") || hasMethod(value, "recv") || Object.keys(value).length === 0;
+  const isIterator = hasMethod(value, "next") && hasMethod(value, "return");
+  return isIterator || hasMethod(value, "recv") || Object.keys(value).length === 0;
 }
 
 /** Warns if `value`, which was just packed, is a stream. One inside it is ignored, since the receiver may not need it. */

@@ -20,6 +20,7 @@ import {
 } from "../../../runtime/argument-kinds.ts";
 import { checkInteger, mustBe } from "../../../runtime/arguments.ts";
 import type { Cancel } from "../../../runtime/cancellation/cancel.ts";
+import { withoutText } from "../../../runtime/describe.ts";
 import { isKeyOfIteration, warnOfExtra } from "../../../runtime/options.ts";
 import { ClientClosedError, KvInputError, KvTimeoutError } from "../errors.ts";
 import {
@@ -123,7 +124,7 @@ export class KvClient {
       hasMethod(nodes, "map"),
       "KvClient: nodes",
       'an array such as ["host:7000"]',
-      nodes,
+      withoutText(nodes),
     );
     if (!(timeoutMs > 0))
       throw new OptionError(mustBe("KvClient: timeoutMs", "a positive number", timeoutMs));
