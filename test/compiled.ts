@@ -31,6 +31,7 @@ const folders = [
   "src",
   "examples",
   "test/runtime/platform-internals",
+  "test/conformance",
   "test/csp/parallel",
   "test/raft/processes/programs",
   "test/threading",
