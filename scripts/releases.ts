@@ -10,7 +10,7 @@ import { wrapLine } from "../src/tools/wrap.ts";
 import { isCi, runCommand } from "./command.ts";
 import { Checkout, pack } from "./releases/checkout.ts";
 import { brokenTests, fileOf, suspectFiles } from "./releases/compare.ts";
-import { corrections, releases } from "./releases/corrections.ts";
+import { corrections, releases, rewordedTests } from "./releases/corrections.ts";
 
 const help = `usage: npm run test:releases -- [--release COMMIT] [--package FILE] [--changed]
                                 [FILTER ...]
@@ -54,13 +54,17 @@ const isSelected = (file: string): boolean =>
 const listed = corrections.flatMap(({ tests }) => tests[release] ?? []);
 
 await checkout.install(current);
-const results = await checkout.test((await checkout.testFiles()).filter(isSelected));
+const results = new Map(await checkout.test((await checkout.testFiles()).filter(isSelected)));
+const reworded = [...results.keys()].filter(
+  (name) => results.get(name) !== null && rewordedTests.some((part) => name.includes(part)),
+);
+for (const name of reworded) results.delete(name);
 const typeErrors = await checkout.typeErrors();
 
 // A test may fail merely because it uses an internal name. So run the files with failures again, against the release's
 // own package. A failure counts only if the test passes there.
 await checkout.install(checkout.tarball);
-const differences = brokenTests(await checkout.test(suspectFiles(results)), results);
+const differences = brokenTests(await checkout.test(suspectFiles(results), reworded), results);
 const ownTypeErrors = await checkout.typeErrors();
 
 // Some tests wait for real time, and fail now and then on a busy machine. So a difference must show twice. The
@@ -83,7 +87,7 @@ for (const name of listed)
 
 for (const [name, reason] of failures) console.log(`FAILED ${name}\n    ${reason.split("\n")[0]}`);
 const passed = [...results.values()].filter((reason) => reason === null).length;
-const corrected = listed.filter((name) => differences.has(name)).length;
+const corrected = listed.filter((name) => differences.has(name)).length + reworded.length;
 if (passed === 0) console.log("FAILED no test has passed");
 console.log(`${release}: ${passed} tests still pass, ${corrected} are listed as corrected`);
 console.log(`\n${passed} passed, ${failures.size} failed`);

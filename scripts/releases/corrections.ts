@@ -175,3 +175,36 @@ export const corrections: readonly Correction[] = [
     },
   },
 ];
+
+/**
+ * The tests of any release that expect a text which 0.10.0 has reworded, by a part of their titles. reworded.ts covers the
+ * messages that follow its pattern.
+ */
+export const rewordedTests: readonly string[] = [
+  // Values were described by their private classes.
+  "gets an error that says what to write instead",
+  "a batch is rejected as a whole if one value is not supported",
+  "a refusal does not recommend transfer for an object that cannot be transferred either",
+  "a transferred buffer cannot be sent again by the sender",
+  "a channel of one thread cannot be sent, and the error names its path",
+  // These messages were hard to read, or did not name the function.
+  "of another entry point warns of a signal after its arguments",
+  "threading warns of a signal as a timeout",
+  "newTicker throws Go's message, with the interval",
+  "keys are read with any consistency, and from followers",
+  "only unknown options cause a warning",
+  "refuses to start if --peers names other founders",
+  // The warning came once for each value.
+  "warns of a priority that is no number",
+  // A mistyped name got the whole help, without a suggestion.
+  "and prints its usage",
+  "says no more than that an option is unknown",
+  "refuses an unknown command",
+  '"--twin","go"] is refused',
+  '"--loud"] is refused',
+  'says what is wrong with ["--twin","python"]',
+  'says what is wrong with ["--sed","1"]',
+  // The list of examples looked unsorted, and a narrow terminal showed their programs in fragments.
+  "examples lists the examples that match a word",
+  "examples in 80 columns with []",
+];
