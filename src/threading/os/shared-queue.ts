@@ -214,7 +214,7 @@ export class SharedQueue<T> extends SharedObject {
    * Shuts the queue down, as in Python 3.13: `put` fails from now on, and `get` fails once the queue is
    * empty.
    *
-   * @param immediate whether to drop the values in the queue, which then count as processed.
+   * @param options.immediate whether to drop the values in the queue, which then count as processed.
    */
   shutdown(options: { readonly immediate?: boolean | undefined } = {}): void {
     checkShutdown("SharedQueue.shutdown", options, ["immediate"], false);

@@ -218,7 +218,7 @@ export class Queue<T> implements WaitedOn {
   /**
    * Shuts the queue down, as in Python 3.13: `put` fails from now on, and `get` fails once the queue is empty.
    *
-   * @param immediate whether to drop the values in the queue, which then count as processed.
+   * @param options.immediate whether to drop the values in the queue, which then count as processed.
    */
   shutdown(options: { readonly immediate?: boolean | undefined } = {}): void {
     checkShutdown("Queue.shutdown", options, ["immediate"], false);
