@@ -37,8 +37,8 @@ const folders = [
   "test/threading",
   "test/workers",
 ];
-/** Not compiled: these tests plant bugs in copies of the TypeScript sources, and start no threads. */
-const excluded = "test/workers/model";
+/** Tests import these as sources, since they find other files from their own paths. */
+const fromSource = ["src/tools/", "test/conformance/process.ts", "test/workers/model/"];
 
 /** Globs of the compiled files. Vitest does not load these itself, so watch mode must be told about them. */
 export const compiledSources: readonly string[] = folders.map(
@@ -82,7 +82,7 @@ function compileChanged(): void {
       tsBuildInfoFile: join(compiledRoot, "tsconfig.tsbuildinfo"),
     },
     include: folders.map((folder) => join(root, folder)),
-    exclude: [join(root, "**/*.test.ts"), join(root, excluded)],
+    exclude: [join(root, "**/*.test.ts")],
   };
   const settings = join(compiledRoot, "tsconfig.json");
   writeFileSync(settings, JSON.stringify(config));
@@ -127,9 +127,7 @@ export const importCompiled: Plugin = {
     const isCompiled =
       path.endsWith(".ts") &&
       !path.endsWith(".test.ts") &&
-      !path.startsWith(`${excluded}/`) &&
-      // The tools find the examples and their drivers from their own paths.
-      !path.startsWith("src/tools/") &&
+      !fromSource.some((prefix) => path.startsWith(prefix)) &&
       folders.some((folder) => path.startsWith(`${folder}/`));
     return isCompiled ? { id: compiledFile(join(root, path)), external: true } : found;
   },

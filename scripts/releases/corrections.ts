@@ -192,6 +192,7 @@ export const rewordedTests: readonly string[] = [
   "threading warns of a signal as a timeout",
   "newTicker throws Go's message, with the interval",
   "keys are read with any consistency, and from followers",
+  "shutdown warns once of an option that it does not know",
   "only unknown options cause a warning",
   "refuses to start if --peers names other founders",
   // The warning came once for each value.

@@ -50,7 +50,7 @@ describe.skipIf(process.platform === "win32")("a toolchain", () => {
       "own",
       { command: ["own", "-B", "a.py"] },
     ],
-    [{ own: "true" }, "own", { kind: "failed", reason: expect.stringContaining("is own") }],
+    [{ own: "true" }, "own", { kind: "failed", reason: expect.stringContaining("but got own") }],
   ])(
     "of free-threaded Python with %j and the setting %j is %j",
     async (scripts, setting, expected) => {

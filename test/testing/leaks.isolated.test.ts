@@ -171,7 +171,7 @@ describe("leakCheck", () => {
     }
     for (let i = 0; i < 3; i++) go(leaker);
     const { dump } = (await check.verify().catch((error: unknown) => error)) as LeakError;
-    expect(dump.match(/: leaker\n +at .*leaks\.test\.ts:\d+/g)).toHaveLength(3);
+    expect(dump.match(/: leaker\n +at .*leaks\.isolated\.test\.ts:\d+/g)).toHaveLength(3);
     expect(dump.match(/chan receive/g)).toHaveLength(3);
   });
 

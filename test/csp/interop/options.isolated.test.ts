@@ -93,7 +93,7 @@ it.each<[string, (options: object) => unknown]>([
   ["Thread", (options) => new Thread(options)],
   ["ThreadPoolExecutor", (options) => new ThreadPoolExecutor(options)],
   ["Executor.map", (options) => new ThreadPoolExecutor().map((n: number) => n, [], options)],
-  ["shutdown", (options) => new ThreadPoolExecutor().shutdown(options)],
+  ["ThreadPoolExecutor.shutdown", (options) => new ThreadPoolExecutor().shutdown(options)],
   ["wait", (options) => wait([], options)],
   ["simulate", (options) => simulate(1, () => {}, { ...options, switches: undefined })],
   ["record", (options) => record(1, () => {}, options)],
