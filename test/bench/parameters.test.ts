@@ -1,4 +1,5 @@
 // Each parameter of the command line reaches the measured cluster.
+// @module-tag slow
 
 import { readdirSync } from "node:fs";
 import { afterEach, expect, it, onTestFinished, vi } from "vitest";

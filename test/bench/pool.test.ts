@@ -1,4 +1,5 @@
 /** The reference, pooled from separate runs. */
+// @module-tag slow
 
 import { describe, expect, it } from "vitest";
 import { objectionsToPooling, pooled } from "../../bench/report/pool.ts";

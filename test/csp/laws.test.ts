@@ -253,6 +253,7 @@ function play(scenario: Scenario): Both<[T]> {
 describe("a channel", () => {
   it.each(kinds)(
     "never loses, duplicates or reorders values, even with cancellations, in $name",
+    { tags: "slow-platform" },
     async ({ runs }) => {
       await fc.assert(
         fc.asyncProperty(scenarios, (scenario) => run(play(scenario), runs)),

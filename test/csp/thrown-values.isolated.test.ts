@@ -1,4 +1,5 @@
 // Goroutines that throw unusual values, in a program that goes on after an uncaught exception.
+// @module-tag slow-platform
 
 import { describe, expect, it } from "vitest";
 import { runProgram } from "../conformance/process.ts";

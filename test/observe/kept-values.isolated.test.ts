@@ -1,4 +1,5 @@
 // The flight recorder keeps no value of a program alive.
+// @module-tag slow-platform
 
 import { expect, it } from "vitest";
 import { map } from "../../src/csp/pipeline/index.ts";

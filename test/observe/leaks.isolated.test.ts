@@ -1,4 +1,5 @@
 // Leaked goroutines: those that nothing can wake are garbage-collected and reported, others are not.
+// @module-tag slow-platform
 
 import { spawn } from "node:child_process";
 import { setFlagsFromString } from "node:v8";

@@ -1,5 +1,6 @@
 // Fake timers, including those that replace `performance` and, like Jest's by default, `process.nextTick`. They must
 // neither stop the scheduler nor overtake it. `npm run test:package` tries the real tools.
+// @module-tag slow-platform
 
 import { expect, it } from "vitest";
 import { runProgram } from "../conformance/process.ts";

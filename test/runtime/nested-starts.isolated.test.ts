@@ -1,4 +1,5 @@
 // CPU-bound goroutines that start others do not starve the event loop. The tests count steps instead of measuring time.
+// @module-tag slow-platform
 
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { expect, it } from "vitest";

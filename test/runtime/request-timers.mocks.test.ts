@@ -1,5 +1,6 @@
 // Platforms whose timers belong to a request and end with it, such as Cloudflare's workerd: no request may rely
 // on the timers of another. This test imitates such a platform; `npm run test:package` runs the real one.
+// @module-tag slow-platform
 
 import { afterEach, expect, it, vi } from "vitest";
 

@@ -1,4 +1,5 @@
 // The filter for duplicate signals watches `process.kill` without disturbing the program.
+// @module-tag slow-platform
 
 import { spawn } from "node:child_process";
 import { once } from "node:events";

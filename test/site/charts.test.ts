@@ -1,4 +1,5 @@
 // The content, descriptions and colours of the charts.
+// @module-tag slow
 
 import { describe, expect, it } from "vitest";
 import { curveChart } from "../../bench/report/charts/curve.ts";

@@ -1,4 +1,5 @@
 // Documents as HTML and as Markdown, with data escaped in both.
+// @module-tag slow
 
 import { describe, expect, it } from "vitest";
 import {

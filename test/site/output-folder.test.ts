@@ -1,4 +1,5 @@
 // Generated files and the user's files in one folder.
+// @module-tag slow
 
 import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

@@ -1,4 +1,5 @@
 // Traces of a real cluster are reproducible and follow the rules of Raft.
+// @module-tag slow
 
 import { describe, expect, it } from "vitest";
 import { eventLogOf } from "../../site/charts/timeline.ts";

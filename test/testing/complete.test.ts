@@ -1,4 +1,5 @@
 // The law of `complete`: a complete search has the outcome of every seed, and of every real run, whoever calls it.
+// @module-tag slow-platform
 
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";

@@ -1,4 +1,5 @@
 // Explorations of wrong programs: each must fail, or say that it was not complete.
+// @module-tag slow-platform
 
 import { randomInt } from "node:crypto";
 import fc from "fast-check";

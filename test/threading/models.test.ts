@@ -1,5 +1,6 @@
 // Comparisons of the queues, semaphores and RLock with simple models: a list, a number, an owner. Random operations
 // run in virtual time. Their results, and the threads that wait and wake, must match the model.
+// @module-tag slow
 
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";

@@ -1,5 +1,6 @@
 // Threads that die at any step. A second agent stands for such a thread: an exception ends its operation before one of
 // its atomic accesses. Whatever it was doing, the others get what it has passed on, or an error, and no lock stays locked.
+// @module-tag slow-platform
 
 import { describe, expect, it } from "vitest";
 import {

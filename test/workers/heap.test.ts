@@ -1,5 +1,6 @@
 // The allocator of shared memory: blocks never overlap, freed memory serves any size, and a thread that dies at
 // any step leaves the heap consistent.
+// @module-tag slow-platform
 
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";

@@ -1,6 +1,7 @@
 // A context without a cancel function stays connected to its parent while somebody listens to its signal, through any
 // number of garbage collections. Otherwise a parent that lives on does not keep it. Of the finished calls of `retry` and
 // `map` it keeps only the latest 1,000, unless their results are reachable.
+// @module-tag slow-platform
 
 import { addAbortListener, once } from "node:events";
 import { describe, expect, it } from "vitest";

@@ -1,4 +1,5 @@
 // When the system's clock jumps, dates follow it and timeouts do not.
+// @module-tag slow-platform
 
 import { afterEach, expect, it, vi } from "vitest";
 import {

@@ -1,5 +1,6 @@
 // An error that nobody looked at is printed and sets the exit status, but never ends a running process. The cancellation of
 // work that was given up goes to the observers. test/csp/sync/error-rule.test.ts has the whole rule.
+// @module-tag slow-platform
 
 import { describe, expect, it } from "vitest";
 import { runProgram } from "../../conformance/process.ts";

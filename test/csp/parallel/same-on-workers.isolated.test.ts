@@ -1,4 +1,5 @@
 // Code behaves alike on a worker and on the main thread, and with arguments that are copied or transferred.
+// @module-tag slow-platform
 
 import { background, DeadlineExceeded, withCancel } from "goroutine-kit";
 import { afterAll, describe, expect, it } from "vitest";

@@ -1,4 +1,5 @@
 // The contexts, results and errors of the calls of `map`, after success and after failure.
+// @module-tag slow-platform
 
 import { once } from "node:events";
 import { createServer } from "node:http";

@@ -1,4 +1,5 @@
 // One cancellation starts none of the calls that wait under it, in whatever order it reaches them.
+// @module-tag slow
 
 import { describe, expect, it } from "vitest";
 import { RateLimiter } from "../../../src/csp/pipeline/index.ts";

@@ -1,4 +1,5 @@
 // The log keeps its copies of commands in slabs, but only where no code of the user can tell.
+// @module-tag slow-platform
 
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";

@@ -1,4 +1,5 @@
 // A snapshot whose transfer takes longer than the time between two snapshots.
+// @module-tag slow
 
 import { describe, expect, it } from "vitest";
 import { simulate } from "../../../src/testing/index.ts";

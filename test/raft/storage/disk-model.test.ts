@@ -1,5 +1,6 @@
 // Recovery after a power failure at any point of a workload. The recovered state is that after some number of complete
 // writes, which includes all acknowledged ones.
+// @module-tag slow
 
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";

@@ -1,4 +1,5 @@
 // Steps through clusters that are still being computed.
+// @module-tag slow
 
 import { describe, expect, it } from "vitest";
 import { History } from "../../../site/live/history.ts";

@@ -1,4 +1,5 @@
 // Listings extracted from source files.
+// @module-tag slow
 
 import { describe, expect, it } from "vitest";
 import type { PageData } from "../../../site/page-data.ts";

@@ -1,5 +1,6 @@
 // SharedLock and SharedRLock, alone and through a SharedCondition: the cases of CPython's lock_tests for all locks,
 // then for each kind, between OS threads.
+// @module-tag slow-platform
 
 import { afterAll, describe, expect, it } from "vitest";
 import { ValueError } from "../../../src/threading/index.ts";

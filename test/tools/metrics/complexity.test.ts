@@ -1,4 +1,5 @@
 // Each complexity rule on small function bodies with a known result, in every language that has the construct.
+// @module-tag slow
 
 import { describe, expect, it } from "vitest";
 import { openMeasurer } from "../../../src/tools/metrics/measure.ts";

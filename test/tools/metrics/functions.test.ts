@@ -1,4 +1,5 @@
 // Nested functions, top-level code, names and recursion.
+// @module-tag slow
 
 import { describe, expect, it } from "vitest";
 import { type FileMetrics, openMeasurer } from "../../../src/tools/metrics/measure.ts";

@@ -1,4 +1,5 @@
 // A worker that loads the package by both `import` and `require` declares its role twice.
+// @module-tag slow-platform
 
 import { expect, it, onTestFinished, vi } from "vitest";
 import { START_DATA } from "../../../src/runtime/threads.ts";

@@ -1,4 +1,5 @@
 // Sending values to other threads: every way to do so, for goroutines and Python's threads, supports the same values.
+// @module-tag slow-platform
 
 import { afterAll, describe, expect, it } from "vitest";
 import { sharedChan, shutdown, transfer } from "../../../src/csp/parallel/index.ts";
