@@ -1,6 +1,5 @@
 // Memory of contexts: neither a parent nor a signal retains contexts that are cancelled or unreachable.
 // TestCancelRemoves of Go's context, and tests that force garbage collection.
-// @module-tag slow-platform
 
 import { getEventListeners } from "node:events";
 import { describe, expect, it } from "vitest";
