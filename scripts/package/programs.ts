@@ -16,7 +16,7 @@ export async function* asModules(folder: string, run: Command): AsyncIterable<At
   yield await attempt("worker threads", folder, [...run, "parallel.mjs"]);
   yield await expectEnd("a deadlock", folder, [...run, "deadlock.mjs"], 2, deadlock);
   yield await expectEnd(
-    "a timeout is no deadlock",
+    "a timeout is not a deadlock",
     folder,
     [...run, "timeout.mjs"],
     0,

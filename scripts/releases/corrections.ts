@@ -177,7 +177,7 @@ export const corrections: readonly Correction[] = [
 ];
 
 /**
- * The tests of any release that expect a text which 0.10.0 has reworded, by a part of their titles. reworded.ts covers the
+ * The tests of any release that expect a text that was reworded after 0.9.0, by a part of their titles. reworded.ts covers the
  * messages that follow its pattern.
  */
 export const rewordedTests: readonly string[] = [

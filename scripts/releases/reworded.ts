@@ -1,4 +1,4 @@
-// A setup file for the tests of a release. Since 0.10.0, errors about arguments follow the pattern "must be X, but got Y".
+// A setup file for the tests of a release. After 0.9.0, errors about arguments follow the pattern "must be X, but got Y".
 // Such a message stands in for whichever text an older test expects. The test must still get an error, of the same
 // class if it checks that, and all of its other assertions count.
 

@@ -66,7 +66,7 @@ function tableOf(
   render: (tokens: Token[]) => string,
 ): string {
   const classOf = (i: number): string => (align[i] === "right" ? ' class="number"' : "");
-  // An empty corner is no heading.
+  // An empty corner is not a heading.
   const heads = header.map(({ text, tokens }, i) =>
     text === "" ? "<td></td>" : `<th${classOf(i)}>${render(tokens)}</th>`,
   );

@@ -25,6 +25,6 @@ it("merge takes the type of its values, or those of its sources", async () => {
   await using explicit = merge<Chan<number> | Chan<string>>([numbers, texts]);
   expectTypeOf(inferred).toEqualTypeOf<Stream<number | string>>();
   expectTypeOf(explicit).toEqualTypeOf<Stream<number | string>>();
-  // @ts-expect-error A number is no source.
+  // @ts-expect-error A number is not a source.
   expect(() => merge([1])).toThrow("merge");
 });

@@ -250,7 +250,7 @@ it("lets requests finish after SIGTERM, and cancels those that outlast the grace
 });
 
 it("has types that need only the library of the DOM", async () => {
-  // The others need a package of their own, or are no modules.
+  // The others need a package of their own, or are not modules.
   const entries = Object.keys(manifest.exports).filter((path) => !/nats|ts-chan|\.json/.test(path));
   const imports = entries.map(
     (path, n) => `export * as m${n} from "goroutine-kit${path.slice(1)}";`,

@@ -62,7 +62,7 @@ describe("a link", () => {
     expect(siteLinks(repository())(from, href)).toBe(address);
   });
 
-  it("to docs/paper.md leads to the site's paper, which is no guide", () => {
+  it("to docs/paper.md leads to the site's paper, which is not a guide", () => {
     const root = repository();
     const pages = guidePages(root, siteLinks(root));
     expect(pages.map(({ file }) => file)).toEqual(["guides/index.html", "guides/one.html"]);

@@ -70,7 +70,7 @@ export class SharedChan<T> extends SharedChannel<T> implements Chan<T>, ForeignC
    * without waiting. Returns an empty array once the channel is closed and drained.
    *
    * @param cancel ends the wait: the promise rejects with the signal's reason, and no value was taken.
-   * @throws {BatchSizeError} if `most` is not a whole number from 1.
+   * @throws {BatchSizeError} if `most` is not a positive integer.
    */
   recvBatch(most: number, cancel?: Cancel): Promise<T[]> {
     return recvBatch(this, most, cancel);
@@ -118,7 +118,7 @@ export class SharedChan<T> extends SharedChannel<T> implements Chan<T>, ForeignC
  * another shared channel. The default capacity of 0 makes it unbuffered: a send waits for a receiver, on any
  * thread.
  *
- * @throws {CapacityError} if `capacity` is not a whole number from 0 to 1,048,576.
+ * @throws {CapacityError} if `capacity` is not an integer from 0 to 1,048,576.
  * @throws {SharedMemoryError} if the shared memory of the process has no room for the buffer, which takes 16
  *   bytes per value.
  */

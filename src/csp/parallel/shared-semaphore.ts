@@ -51,7 +51,7 @@ export class SharedSemaphore extends SharedObject implements Acquirable {
   }
 
   /**
-   * @throws {SemaphoreSizeError} if `size` is not a whole number from 0 to 2,147,483,647.
+   * @throws {SemaphoreSizeError} if `size` is not an integer from 0 to 2,147,483,647.
    * @throws {SharedMemoryError} if the shared memory of the process is full.
    */
   constructor(size: number | SharedLocation) {
@@ -83,7 +83,7 @@ export class SharedSemaphore extends SharedObject implements Acquirable {
    * @param weight 1 by default.
    * @param cancel ends the wait: the promise rejects with the signal's reason, nothing is held, and those
    *   that waited behind it go on if they can.
-   * @throws {WeightError} (as a rejection) if `weight` is not a whole number from 0 to 2,147,483,647.
+   * @throws {WeightError} (as a rejection) if `weight` is not an integer from 0 to 2,147,483,647.
    */
   acquire(weight = 1, cancel?: Cancel): Promise<Permit> {
     if (arguments.length === 3) warnOfExtra("SharedSemaphore.acquire", arguments[2]);
@@ -96,7 +96,7 @@ export class SharedSemaphore extends SharedObject implements Acquirable {
    * Like `acquire`, but blocks the thread.
    *
    * @throws {MustNotBlockError} on a thread that must not block.
-   * @throws {WeightError} if `weight` is not a whole number from 0 to 2,147,483,647.
+   * @throws {WeightError} if `weight` is not an integer from 0 to 2,147,483,647.
    */
   acquireSync(weight = 1): Permit {
     if (arguments.length === 2) warnOfCancel("SharedSemaphore.acquireSync", arguments[1]);
@@ -107,7 +107,7 @@ export class SharedSemaphore extends SharedObject implements Acquirable {
   /**
    * Acquires `weight`, 1 by default, if that is possible without waiting. Returns whether it did.
    *
-   * @throws {WeightError} if `weight` is not a whole number from 0 to 2,147,483,647.
+   * @throws {WeightError} if `weight` is not an integer from 0 to 2,147,483,647.
    */
   tryAcquire(weight = 1): boolean {
     if (!isWeight(weight)) throw new WeightError("tryAcquire", weight, semaphore.MOST);
@@ -120,7 +120,7 @@ export class SharedSemaphore extends SharedObject implements Acquirable {
    * Releases `weight`, 1 by default. Any thread may call it.
    *
    * @throws {ReleasedMoreThanHeldError} if less than that is held.
-   * @throws {WeightError} if `weight` is not a whole number from 0 to 2,147,483,647.
+   * @throws {WeightError} if `weight` is not an integer from 0 to 2,147,483,647.
    */
   release(weight = 1): void {
     if (!isWeight(weight)) throw new WeightError("release", weight, semaphore.MOST);

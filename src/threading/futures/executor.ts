@@ -64,7 +64,7 @@ export abstract class Executor implements AsyncDisposable {
    * The results come in the order of the calls: `for await (const
    * result of pool.map(fn, values))`. The last argument may be options.
    *
-   * @throws {ValueError} if `buffersize` is not a whole number from 1.
+   * @throws {ValueError} if `buffersize` is not a positive integer.
    * @throws from the loop: the error of a call, in place of its result; {TimeoutError} if a result does not
    *   come in time. Either way, and also when the loop is left early, calls that have not begun are
    *   cancelled.

@@ -62,7 +62,7 @@ const LARGE_BUFFER = 16;
  * Makes a channel and returns its address. The caller owns the reference.
  *
  * @param slots the number of slots per value: 1 or 2.
- * @throws {CapacityError} if `capacity` is not a whole number from 0 to MAX_SHARED_CAPACITY.
+ * @throws {CapacityError} if `capacity` is not an integer from 0 to MAX_SHARED_CAPACITY.
  * @throws {SharedMemoryError} if shared memory has no room for the buffer.
  */
 export function makeChannel({ heap, handles }: Agent, capacity: number, slots = 1): ChannelAddress {

@@ -15,7 +15,7 @@ export interface SoakOptions {
   readonly replicas: 1 | 3;
   /** The number of faults. */
   readonly faults: number;
-  /** Returns a whole number from 0 to `below` - 1. */
+  /** Returns an integer from 0 to `below` - 1. */
   readonly random: (below: number) => number;
 }
 

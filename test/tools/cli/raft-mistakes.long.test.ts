@@ -1,4 +1,4 @@
-// Mistakes with the `raft` commands: repeated flags, paths that no shell has handled, outputs that are no files, runs that
+// Mistakes with the `raft` commands: repeated flags, paths that no shell has handled, outputs that are not files, runs that
 // overlap, and secrets in the wrong place.
 
 import { spawnSync } from "node:child_process";

@@ -82,7 +82,7 @@ function noteOnStaleSuccess({ events, safety }: History, id: number, index: numb
 function noteOnFormerLeader({ safety }: History, id: number, term: number): string {
   const led = [...safety.leaders].findLast(([each, leader]) => leader === id && each < term);
   if (led === undefined || safety.node(id).votes.get(term) === id) return "";
-  return `\nNode ${id} led term ${led[0]}, and was no candidate in term ${term}. Check that a leader steps down at a later term, and checks its role again after it has waited or released its lock.`;
+  return `\nNode ${id} led term ${led[0]}, and was not a candidate in term ${term}. Check that a leader steps down at a later term, and checks its role again after it has waited or released its lock.`;
 }
 
 /** No leader has entries from a later term than its own, so such an entry got into a message after it was sent. */
