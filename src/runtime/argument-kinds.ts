@@ -33,6 +33,11 @@ export function hasMethod(value: unknown, name: PropertyKey): boolean {
   return typeof (value as Record<PropertyKey, unknown> | undefined)?.[name] === "function";
 }
 
+/** A context in second place need not be a mistake, since `map` passes one to its callback. */
+export function isContext(value: unknown): boolean {
+  return hasMethod(value, "deadline");
+}
+
 /** Warns of each of `values` that is given and has another type. */
 export function warnOfTypes(
   caller: string,
@@ -51,7 +56,7 @@ export function warnOfChoice(subject: string, value: unknown, choices: readonly 
 
 /** Warns if `extra` is a context or a signal. Any other value may come from a promise or an emitter. */
 export function warnOfCancel(caller: string, extra: unknown): void {
-  if (hasMethod(extra, "throwIfAborted") || hasMethod(extra, "deadline"))
+  if (hasMethod(extra, "throwIfAborted") || isContext(extra))
     warnOfAnyExtra(caller, extra, "this call cannot be cancelled");
 }
 

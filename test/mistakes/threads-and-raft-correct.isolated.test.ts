@@ -3,6 +3,8 @@
 import { EventEmitter } from "node:events";
 import { Readable } from "node:stream";
 import { expect, it } from "vitest";
+import { map } from "../../src/csp/pipeline/index.ts";
+import { trySelect } from "../../src/index.ts";
 import {
   captureWarnings,
   leader,
@@ -124,5 +126,15 @@ it("is silent about a shutdown's flag that asks for the default, and a page of r
     }
   }
   await parallel.sharedChan(1).send(new Page());
+  expect(warnings).toEqual([]);
+});
+
+it.each<[string, Callback, unknown]>([
+  ["asCompleted", py.asCompleted, []],
+  ["nodeDirectory", raft.nodeDirectory, "data"],
+  ["trySelect", trySelect as Callback, { never: null }],
+])("%s is silent as the callback of map", async (_, callback, value) => {
+  const warnings = captureWarnings();
+  await map([value], callback, { limit: 1 });
   expect(warnings).toEqual([]);
 });

@@ -42,6 +42,7 @@ import { tmpdir } from "node:os";
 import { dirname, join, resolve } from "node:path";
 import process from "node:process";
 import { setTimeout as pause } from "node:timers/promises";
+import { isContext } from "../../runtime/argument-kinds.ts";
 import { mustBe } from "../../runtime/arguments.ts";
 import { warnOfExtra } from "../../runtime/options.ts";
 import type { Directory, DiskFile } from "./directory.ts";
@@ -130,7 +131,7 @@ class NodeFile implements DiskFile {
 
 /** Returns the directory at `path`. `lock` creates it if it does not exist. */
 export function nodeDirectory(path: string): Directory {
-  if (arguments.length === 2)
+  if (arguments.length === 2 && !isContext(arguments[1]))
     warnOfExtra("nodeDirectory", arguments[1], "pass options to DiskStorage");
   if (typeof path !== "string")
     throw Object.assign(new TypeError(mustBe("nodeDirectory: path", "a string", path)), {

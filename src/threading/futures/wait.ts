@@ -7,7 +7,13 @@
  * - The loop returns each future once: completed ones first, then the others as they complete.
  */
 
-import { hasMethod, isMissing, requireOptions, requireThat } from "../../runtime/argument-kinds.ts";
+import {
+  hasMethod,
+  isContext,
+  isMissing,
+  requireOptions,
+  requireThat,
+} from "../../runtime/argument-kinds.ts";
 import { mustBe } from "../../runtime/arguments.ts";
 import { now } from "../../runtime/clock.ts";
 import { isKeyOfIteration, warnOfAnyExtra, warnOfArgument } from "../../runtime/options.ts";
@@ -125,7 +131,7 @@ export function asCompleted<F extends Future<unknown>>(
   futures: Iterable<F>,
   options: { readonly timeoutMs?: number | undefined } = {},
 ): AsyncIterableIterator<F> {
-  if (!isKeyOfIteration("asCompleted", arguments, 1))
+  if (!isKeyOfIteration("asCompleted", arguments, 1) && !isContext(options))
     requireOptions("asCompleted", options, ["timeoutMs"]);
   const { timeoutMs } = options;
   warnOfTimeout("asCompleted: timeoutMs", timeoutMs);

@@ -145,7 +145,7 @@ function unknownCommand(word: string, rest: readonly string[]): string {
   if (precedesCommand && meant === undefined)
     return `${hidden}; the command must come before its options`;
   const advice = meant === undefined ? "see --help" : `did you mean ${meant}?`;
-  return `${isWord ? `unknown command ${word}` : hidden}; ${advice}`;
+  return `${isWord && !precedesCommand ? `unknown command ${word}` : hidden}; ${advice}`;
 }
 
 function version(): string {
