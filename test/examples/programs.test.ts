@@ -35,7 +35,7 @@ describe("the examples", () => {
   it("start with those of the paper, and end with its cluster", () => {
     const ofPaper = examples.map(({ paper }) => paper !== undefined);
     const between = ofPaper.slice(ofPaper.indexOf(false), ofPaper.lastIndexOf(false));
-    expect(between).not.toContain(true);
+    expect(between, "in chapters.json, list the others between these").not.toContain(true);
     expect(ofPaper[0]).toBe(true);
     expect(examples.at(-1)).toMatchObject({ name: "raft", paper: expect.any(String) });
   });
