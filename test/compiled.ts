@@ -67,10 +67,6 @@ function recompile(): void {
 
 function compileChanged(): void {
   mkdirSync(compiledRoot, { recursive: true });
-  writeFileSync(
-    join(compiledRoot, "package.json"),
-    JSON.stringify({ name: manifest.name, type: "module", exports: sourceExports }),
-  );
   const config = {
     extends: join(root, "tsconfig.base.json"),
     compilerOptions: {
@@ -88,6 +84,11 @@ function compileChanged(): void {
   writeFileSync(settings, JSON.stringify(config));
   const tsc = join(root, "node_modules/typescript/lib/tsc.js");
   execFileSync(process.execPath, [tsc, "-p", settings], { stdio: "inherit" });
+  // Afterwards, since the compiler copies the real package.json here if a source imports it.
+  writeFileSync(
+    join(compiledRoot, "package.json"),
+    JSON.stringify({ name: manifest.name, type: "module", exports: sourceExports }),
+  );
   removeOrphans();
 }
 

@@ -8,7 +8,7 @@
  */
 
 import { mustBe } from "./arguments.ts";
-import { describe, withoutText } from "./describe.ts";
+import { describe } from "./describe.ts";
 import { node } from "./platform/host.ts";
 
 /** Limits the number of warnings, in case the names come from data. */
@@ -69,11 +69,11 @@ export function warnOfExtra(caller: string, extra: unknown, hint?: string): void
     warnOfAnyExtra(caller, extra, hint);
 }
 
-/** Like `warnOfExtra` for any value but undefined. It suits constructors, which cannot be callbacks. */
+/** Like `warnOfExtra` for any value but undefined. It suits constructors, which cannot be callbacks. A string may be a secret. */
 export function warnOfAnyExtra(caller: string, extra: unknown, hint?: string): void {
   if (extra !== undefined && !warned?.has(caller))
     warnOfIgnored(
-      `${caller}: an extra argument (${describe(withoutText(extra))}) has no effect${hint ? `; ${hint}` : ""}`,
+      `${caller}: an extra argument (${typeof extra === "string" ? "a string" : describe(extra)}) has no effect${hint ? `; ${hint}` : ""}`,
       caller,
     );
 }
