@@ -21,7 +21,7 @@ async function stepsPerItem(count: number, program: (count: number) => unknown):
   await program(count);
   const { result } = await session.post("Profiler.takePreciseCoverage");
   const blocks = result
-    .filter(({ url }) => url.includes("/src/") && !url.includes("/node_modules/"))
+    .filter(({ url }) => /\/src\/(csp|runtime)\//.test(url))
     .flatMap(({ functions }) => functions.flatMap(({ ranges }) => ranges));
   const steps = Math.max(...blocks.map((block) => block.count)) / count;
   expect(steps).toBeGreaterThanOrEqual(1);
