@@ -150,6 +150,7 @@ describe.each(bothRafts)("a node in %s", (_name, newNode) => {
         leader.changeMembership([{ kind: "remove", node: node as number }]);
       for (const node of ["2", "2\n", 2n, [2], "4"])
         await expect(remove(node)).rejects.toThrow("must be a number");
+      using _warning = vi.spyOn(process, "emitWarning").mockImplementation(() => {});
       expect(await remove("9")).toEqual(configurationOf([1, 2, 3], [4]));
     }));
 
