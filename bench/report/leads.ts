@@ -9,9 +9,9 @@ const LIST = new Intl.ListFormat("en-GB");
 
 function speedInWords(comparison: Comparison | undefined, rival: Rival): string {
   if (comparison?.ratio === undefined) return "not measured";
+  if (rival === "library" && isClose(comparison.ratio, comparison.verdict)) return "close";
   if (comparison.verdict === "noisy") return "not clearly faster or slower";
   const { mean } = comparison.ratio;
-  if (rival === "library" && isClose(mean)) return "close";
   if (comparison.verdict === "same" || isTie(mean)) return "about as fast";
   const factor = Number(Math.max(mean, 1 / mean).toPrecision(2));
   if (factor >= 2)
@@ -75,6 +75,7 @@ export const LEADS: Sections = {
   ]),
   "everyday lead": lead("Compared with libraries that do one job, ours is", "library", [
     ["at mapping a stream (p-map)", "everyday/map-source", "ours", "p-map"],
+    ["at mapping four items", "everyday/map-small", "ours", "p-map"],
     ["at limiting concurrency (p-limit)", "everyday/limit", "ours", "p-limit"],
     ["with priorities (p-queue)", "everyday/priorities", "ours", "p-queue"],
   ]),

@@ -66,8 +66,7 @@ export function pairTable(
     const isNarrow =
       rival === "library" &&
       comparison?.ratio !== undefined &&
-      comparison.verdict !== "noisy" &&
-      isClose(shownRatio(row, comparison.ratio).mean);
+      isClose(shownRatio(row, comparison.ratio), comparison.verdict);
     const figures = programs.map((program) => {
       // A figure stays on one line with its unit.
       const text = figureOf(row, program).replace(" ", "\u00a0") || "not measured";
@@ -77,10 +76,11 @@ export function pairTable(
     });
     const status = programs.map((program) => program && caveatOf(program)?.status).find(Boolean);
     const floor = floorOf(programs);
+    const ratio = ratioCell(row, comparison);
     return [
       withClock(capitalized(label), row).replace(/^P99/, "p99"),
       ...figures,
-      status ?? `${isNarrow ? "close, " : ""}${ratioCell(row, comparison)}`,
+      status ?? (isNarrow ? `close, ${ratio}`.replace(", undecided", "") : ratio),
       floor > 0 ? amount(floor, row.unit) : "",
     ];
   });

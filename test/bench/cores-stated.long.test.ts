@@ -54,7 +54,11 @@ it.each([
   ["small-raft", "two-cores", "These could use 2 cores: Go on two cores; "],
   ["raft", "commit-throughput-disk", "Each program could use all 8 cores."],
   ["raft", "commit-throughput-workers", "Each program could use all 8 cores."],
-  ["everyday", "", "These could use all 8 cores: to a worker and back"],
+  [
+    "everyday",
+    "",
+    "These could use all 8 cores: small worker calls, back to back; to a worker and back",
+  ],
   ["cores", "", "Each program could use 2 cores."],
   ["weight", "", "Each program could use all 8 cores."],
 ])("in %s/%s: %s", (suite, row, sentence) => {

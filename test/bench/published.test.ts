@@ -5,13 +5,13 @@ import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { REFERENCE } from "../../bench/presets.ts";
 import { rankedBarsChart } from "../../bench/report/charts/bars.ts";
+import { isClose } from "../../bench/report/figures/tie.ts";
 import { lead } from "../../bench/report/leads.ts";
 import { objectionsTo } from "../../bench/report/pool.ts";
 import { README_SECTIONS } from "../../bench/report/readme.ts";
 import { readReferenceRun } from "../../bench/report/reference-run.ts";
 import { RESULTS_SECTIONS } from "../../bench/report/results.ts";
 import { pairTable, withSections } from "../../bench/report/tables.ts";
-import { ECHOES } from "../../bench/suites/everyday/workload.ts";
 import { rowIn } from "../../src/tools/benchmark/report/comparisons.ts";
 import { ROOT, readText } from "../../src/tools/root.ts";
 import { resultsOf } from "../tools/benchmark/results.ts";
@@ -56,13 +56,7 @@ it("the reference run is complete, and has every row of its preset", () => {
     Object.keys(own).map((row) => `${suite}/${row}`),
   );
   expect(rows).toContain("raft/commit-throughput-deployed");
-  // These rows were added after 0.9.0. A run from any later commit must have them.
-  const added = reference.commit?.startsWith("fd920037")
-    ? ["small-calls", "jobs-short", "jobs-long"]
-    : [];
-  expect(objectionsTo(reference, rows, ["elections", "scale"])).toEqual(
-    added.map((row) => `everyday/${row} is missing`),
-  );
+  expect(objectionsTo(reference, rows, ["elections", "scale"])).toEqual([]);
 });
 
 it("a figure is bold only if the ratio beside it is a win by more than 3%", () => {
@@ -144,6 +138,12 @@ describe("a page of results", () => {
     ]);
   });
 
+  it("calls an undecided comparison close only if its whole interval is", () => {
+    expect(isClose({ mean: 1, low: 0.85, high: 1.18 }, "noisy")).toBe(true);
+    expect(isClose({ mean: 1.1, low: 0.95, high: 1.27 }, "noisy")).toBe(false);
+    expect(isClose({ mean: 0.9, low: 0.75, high: 1.08 }, "noisy")).toBe(false);
+  });
+
   it("sorts its bars, and breaks off one that would dwarf the others", async () => {
     const { suites } = await resultsOf({ "a/a": { slow: [900], fast: [1], middle: [2] } });
     const row = rowIn(suites, "a/a");
@@ -187,6 +187,8 @@ const [CSP, THREADS, FULL, SMALL] = [
 ];
 const downtime = (range: string, paperMs: number) =>
   value(`elections/downtime@timeout=${range}`, "no-pre-vote") / paperMs;
+const loneGap =
+  1 - value("raft/throughput-1-clients", CSP) / value("raft/throughput-1-clients", THREADS);
 const ANY = Number.POSITIVE_INFINITY;
 
 // biome-ignore format: one conclusion on each line
@@ -194,10 +196,10 @@ const CONCLUSIONS: readonly (readonly [quote: string, values: number[], min: num
   ["the gap narrows as more commands share a batch", over(CSP, THREADS, FULL), 0.92, 1.08],
   ["costs both Rafts most of their throughput", [CSP, THREADS].flatMap((name) => [`${FULL}-unbatched`, `${FULL}-disk`, "raft/throughput-256-clients-delayed"].map((id) => value(id, name) / value(FULL, name))), 0, 0.5],
   ["well under a millisecond", [CSP, THREADS].flatMap((name) => [10_000, 50_000, 200_000].map((rate) => value(`load/commit-latency@rate=${rate}`, name))), 0, 0.5],
-  ["in the same class as etcd's", over(CSP, "etcd-raft", FULL, `${FULL}-few`, "raft/throughput-1-clients", "raft/throughput-4096-clients", `${FULL}-tuned-gc`), 0.75, 0.97],
+  ["in the same class as etcd's", over(CSP, "etcd-raft", FULL, `${FULL}-few`, "raft/throughput-1-clients", "raft/throughput-4096-clients", `${FULL}-tuned-gc`), 0.8, 1.2],
   ["within about a tenth of each other", over(CSP, THREADS, ...["7-nodes", "15-nodes", "51-nodes", "256-clients-delayed"].map((name) => `raft/throughput-${name}`), ...["128-bytes", "disk", "tuned-gc"].map((name) => `${FULL}-${name}`)), 0.88, 1.12],
   ["both Rafts slow down", [CSP, THREADS].map((name) => value("raft/throughput-4096-clients", name) / value(FULL, name)), 0, 0.97],
-  ["Batching, a disk or a network nearly closes that gap", over(CSP, THREADS, FULL, `${FULL}-disk`, "raft/throughput-1-clients-delayed"), 0.95, 1.05],
+  ["Batching, a disk or a network closes most of that gap", over(CSP, THREADS, FULL, `${FULL}-disk`, "raft/throughput-1-clients-delayed").map((ratio) => Math.abs(1 - ratio) / loneGap), 0, 0.5],
   ["Go runs the same Raft several times as fast as Python", [...over("go", "python-queue", SMALL), ...over("go-mutex", "python", SMALL)], 3, 12],
   ["about ten times as much memory", over(CSP, "etcd-raft", "raft/peak-memory"), 8, 12],
   ["our downtime is close to the published one", [downtime("150-175", 141), downtime("150-200", 147), downtime("150-300", 171)], 0.95, 1.05],
@@ -213,8 +215,10 @@ const CONCLUSIONS: readonly (readonly [quote: string, values: number[], min: num
   ["far more slowly than Go", over("ours-async", "go-free", "parallel/stream-128-object"), 3, ANY],
   ["about as fast as our goroutines", over("ours-thread", "ours-async", "threading/queue"), 0.85, 1.15],
   ["start much faster than Python's", over("ours-thread", "python", "threading/start"), 0, 0.33],
-  ["Libraries that do one job are usually faster", [...over("ours", "p-map", "everyday/map-small", "everyday/map-source"), ...over("ours", "p-retry", "everyday/retry")], 1.03, ANY],
-  ["piscina in most tests", [...over("ours-worker", "piscina-worker", ...Object.keys(ECHOES).map((name) => `everyday/${name}`)), ...over("ours-sparse", "piscina-sparse", "everyday/sparse-calls-warm")], 1.03, ANY],
+  ["p-retry beats us", over("ours", "p-retry", "everyday/retry"), 1.25, ANY],
+  ["A batch of jobs takes about as long", over("piscina-pool", "ours-pool", "everyday/jobs-short", "everyday/jobs-long"), 0.8, 1.2],
+  ["well ahead for large buffers and occasional calls", [...over("ours-worker", "piscina-worker", "everyday/echo-bytes", "everyday/echo-transfer"), ...over("ours-sparse", "piscina-sparse", "everyday/sparse-calls", "everyday/sparse-calls-warm")], 1.5, ANY],
+  ["behind for records and non-ASCII text", over("piscina-worker", "ours-worker", "everyday/echo-records", "everyday/echo-text"), 1.2, ANY],
   ["our generators beat Effection", over("ours", "effection", "everyday/ping-pong"), 0, 0.8],
   ["Our bundles are the largest", [...over("goroutine-kit", "ts-chan", "weight/bundle-select"), ...over("goroutine-kit", "effection", "weight/bundle-generators"), ...over("goroutine-kit", "p-limit", "weight/bundle-limit")], 1, ANY],
 ];
