@@ -139,9 +139,9 @@ describe("a page of results", () => {
   });
 
   it("calls an undecided comparison close only if its whole interval is", () => {
-    expect(isClose({ mean: 1, low: 0.85, high: 1.18 }, "noisy")).toBe(true);
-    expect(isClose({ mean: 1.1, low: 0.95, high: 1.27 }, "noisy")).toBe(false);
-    expect(isClose({ mean: 0.9, low: 0.75, high: 1.08 }, "noisy")).toBe(false);
+    expect(isClose({ mean: 1, low: 0.85, high: 1.18, rounds: 12 }, "noisy")).toBe(true);
+    expect(isClose({ mean: 1.1, low: 0.95, high: 1.27, rounds: 12 }, "noisy")).toBe(false);
+    expect(isClose({ mean: 0.9, low: 0.75, high: 1.08, rounds: 12 }, "noisy")).toBe(false);
   });
 
   it("sorts its bars, and breaks off one that would dwarf the others", async () => {
