@@ -6,7 +6,6 @@ package main
 import (
 	"context"
 	"fmt"
-	"os"
 	"os/signal"
 	"sync"
 	"sync/atomic"
@@ -56,13 +55,8 @@ func main() {
 		s.submit(n)
 	}
 
-	self, err := os.FindProcess(os.Getpid())
-	if err == nil {
-		err = self.Signal(syscall.SIGTERM)
-	}
-	if err != nil {
-		panic(err)
-	}
+	// Cancels ctx, as the signal that kill sends would.
+	stop()
 	<-s.closed
 	fmt.Println("shutting down")
 	s.submit(4)

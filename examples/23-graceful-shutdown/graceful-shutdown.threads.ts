@@ -39,8 +39,8 @@ main(async () => {
 
   for (let n = 1; n <= 3; n++) server.submit(n);
 
-  // The same signal that the shell command `kill` sends.
-  process.kill(process.pid, "SIGTERM");
+  // Stands in for the signal that `kill` sends.
+  process.emit("SIGTERM");
   await server.stopping.wait();
   await server.close();
   console.log("shutting down");

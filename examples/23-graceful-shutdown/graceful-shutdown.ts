@@ -46,8 +46,8 @@ main(async () => {
   go(() => server.serve(ctx));
   for (let n = 1; n <= 3; n++) await server.submit(n);
 
-  // The same signal that the shell command `kill` sends.
-  process.kill(process.pid, "SIGTERM");
+  // Stands in for the signal that `kill` sends.
+  process.emit("SIGTERM");
   await server.closed.recv();
   console.log("shutting down");
   await server.submit(4);
