@@ -29,6 +29,10 @@ const alias = Object.entries(sourceExports).map(([subpath, target]) => ({
   find: new RegExp(`^${manifest.name}${subpath.slice(1)}$`),
   replacement: fileURLToPath(new URL(target.replace(/\.js$/, ".ts"), import.meta.url)),
 }));
+alias.push({
+  find: /^fast-check$/,
+  replacement: fileURLToPath(new URL("test/seeded-fast-check.ts", import.meta.url)),
+});
 
 // Node parses these certificates at every start, which can triple its time. The tests start hundreds of processes, and
 // connect to no other machine.
@@ -40,6 +44,8 @@ export default defineConfig(({ mode }) => ({
     // Some tests wait, above all the long ones, so more workers than cores are useful.
     maxWorkers: availableParallelism() + (isLongPart(mode) ? 2 : 1),
     testTimeout: 60_000,
+    // A poll waits for an event, which may take long on a busy machine.
+    expect: { poll: { timeout: 30_000 } },
     // Some suites first build the site or the package, perhaps on a busy machine.
     hookTimeout: 300_000,
     execArgv: ["--enable-source-maps"],

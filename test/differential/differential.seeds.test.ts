@@ -7,13 +7,13 @@ import { describe, expect, it } from "vitest";
 import { Channel } from "../../src/csp/chan.ts";
 import { Gosched, type wait } from "../../src/gen.ts";
 import { chan, Mutex } from "../../src/index.ts";
+import { SEED } from "../seed.ts";
 import { forbiddenOutcome, outcomesOf } from "./compare.ts";
 import { unrestrictedPrograms } from "./generate.ts";
 import type { Overrides } from "./print-typescript.ts";
 import { compareDeterminate, compareUnrestricted } from "./programs.ts";
 import { goVersion } from "./toolchain.ts";
 
-const SEED = 1;
 const version = await goVersion();
 const installed = version === undefined ? [] : [version];
 if (version === undefined) {
@@ -27,7 +27,7 @@ describe("a random program", () => {
       if (allowed === undefined) return;
       expect(await forbiddenOutcome(program, allowed, [seed, seed + 1, seed + 2])).toBe(undefined);
     });
-    await fc.assert(property, { seed: SEED, numRuns: 200 });
+    await fc.assert(property, { numRuns: 200 });
   });
 
   it("with one possible outcome has it in goroutines of every kind and on every schedule", async () => {
@@ -69,7 +69,7 @@ const faults: readonly (readonly [string, Overrides])[] = [
 
 describe("the comparison", () => {
   it.each(faults)("detects %s", async (_name, overrides) => {
-    const programs = fc.sample(unrestrictedPrograms, { seed: SEED, numRuns: 200 });
+    const programs = fc.sample(unrestrictedPrograms, { numRuns: 200 });
     for (const program of programs) {
       const allowed = outcomesOf(program);
       if (allowed === undefined) continue;

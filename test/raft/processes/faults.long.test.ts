@@ -4,6 +4,8 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { SEED } from "../../seed.ts";
+import { randomOf } from "../rules/random.ts";
 import { ProcessCluster, stoppedStatus } from "./node-process.ts";
 import { allFaults, soak } from "./soak.ts";
 
@@ -24,12 +26,11 @@ describe.each(["csp", "threads"])("a cluster of %s processes", (style) => {
     const times = ["--election-timeout-ms", "500", "--heartbeat-ms", "50"];
     const more = ["--twin", style, "--snapshot-every", "200", ...times];
     cluster = await ProcessCluster.make(base, 3, more);
-    const draw = (n: number) => Math.floor(Math.random() * n);
     const report = await soak({
       cluster,
       faults: allFaults,
       clients: 4,
-      draw,
+      draw: randomOf(SEED).below,
       answersBetween: 60,
     });
     expect(report.answered).toBeGreaterThan(60 * allFaults.length);
