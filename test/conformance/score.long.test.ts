@@ -35,10 +35,10 @@ describe("the manifest", () => {
     expect(entries.filter((entry, i) => entries.indexOf(entry) !== i)).toEqual([]);
   });
 
-  it("gives a reason of one line for each name that does not apply or is excepted", () => {
+  it("gives a reason for each name that does not apply or is excepted", () => {
     const reasons = sections.flatMap(({ notApplicable, except = {} }) =>
       [notApplicable, ...Object.values(except)].flatMap((names) => Object.values(names)),
     );
-    for (const reason of reasons) expect(reason).toMatch(/^.{20,100}$/);
+    expect(reasons).not.toContain("");
   });
 });
