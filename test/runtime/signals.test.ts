@@ -58,9 +58,22 @@ describe.runIf(hasSignals)("after notifyContext was stopped", { tags: "slow-plat
   it.each(["SIGINT", "SIGTERM"])(
     "the copy of %s that a launcher forwards is ignored",
     async (signal) => {
-      const copy = `execSync("kill -s ${signal.slice(3)} " + process.pid);
-        await sleep(20); console.log("saved");`;
-      expect(await shutDown(signal, copy)).toEqual({ status: 0, stdout: "saved\n", stderr: "" });
+      // The copy is sent in the same turn as the signal arrives, so it is in time however busy the machine is.
+      const result = await runModule(`
+        import { execSync } from "node:child_process";
+        import { background, main, notifyContext, sleep } from "goroutine-kit";
+        main(async () => {
+          const [running, stop] = notifyContext(background());
+          running.signal.addEventListener("abort", () => {
+            stop();
+            execSync("kill -s ${signal.slice(3)} " + process.pid);
+          });
+          process.kill(process.pid, "${signal}");
+          await running.done().recv();
+          await sleep(20);
+          console.log("saved");
+        });`);
+      expect(result).toEqual({ status: 0, stdout: "saved\n", stderr: "" });
     },
   );
 

@@ -402,9 +402,10 @@ describe("a client", () => {
 
   it("is rejected by a cluster with another name", async () => {
     const client = cluster.client({ cluster: "other", timeoutMs: 300 });
-    await expect(client.get("a")).rejects.toThrow(
-      /belongs to cluster "other", this node to "goroutine-kit"/,
-    );
+    // The timeout names the refusal only once that has arrived.
+    await expect
+      .poll(() => client.get("a").catch(String))
+      .toMatch(/belongs to cluster "other", this node to "goroutine-kit"/);
   });
 
   it("gets a new session after its own has expired", async () => {

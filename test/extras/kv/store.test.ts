@@ -427,10 +427,11 @@ describe("a watch", () => {
 
   it("ends with an error if the restored snapshot lacks some of the changes", async () => {
     const [ahead, behind] = [new KvStore({ maxKeptChanges: 3 }), new KvStore()];
-    const waiting = behind.watch({ key: "a" }).next();
+    const feed = behind.watch({ key: "a" });
+    const ended = feed.next().catch((error: unknown) => error);
     for (let index = 1; index <= 5; index++) ahead.apply(change(set("a", "v")), index);
     await behind.restore(await joined(ahead.capture()()));
-    await expect(waiting).rejects.toBeInstanceOf(HistoryGoneError);
+    expect(await ended).toBeInstanceOf(HistoryGoneError);
   });
 
   it("gets no change again when the log is replayed after a restart", async () => {

@@ -24,7 +24,7 @@ const take = async <T>(receiver: Receiver<T>) => (await receiver.channel.recv())
 
 /** Waits until the queue's only value is back, and returns the attempt of its next delivery. */
 async function attemptOfReturned(queue: NatsQueue<number>) {
-  await expect.poll(() => queue.status(), { timeout: 5_000 }).toEqual({ waiting: 1, delivered: 0 });
+  await expect.poll(() => queue.status()).toEqual({ waiting: 1, delivered: 0 });
   await using next = await queue.receiver();
   return (await take(next)).attempt;
 }
@@ -121,7 +121,7 @@ describe.each(programs)("a cluster of $version", ({ program, isSafe }) => {
     const held = await leases.acquire("a");
     expect(await consumers()).toBe(0);
     const waiting = leases.acquire("a");
-    await expect.poll(consumers, { timeout: 4_000 }).toBe(1);
+    await expect.poll(consumers).toBe(1);
     await held.release();
     await (await waiting).release();
     await expect.poll(consumers, { timeout: 4_000 }).toBe(0);
@@ -156,14 +156,12 @@ describe.each(programs)("a cluster of $version", ({ program, isSafe }) => {
     for (let deployment = 0; deployment < 4; deployment++) {
       const worker = await queue.receiver({ window: 64 });
       const job = await take(worker);
-      await expect.poll(async () => (await queue.status()).waiting, { timeout: 5_000 }).toBe(0);
+      await expect.poll(async () => (await queue.status()).waiting).toBe(0);
       await worker.close();
       await job.doubleAck();
       handled.push(job);
     }
-    await expect
-      .poll(() => queue.status(), { timeout: 5_000 })
-      .toEqual({ waiting: 36, delivered: 0 });
+    await expect.poll(() => queue.status()).toEqual({ waiting: 36, delivered: 0 });
     const last = await (await jetstreamManager(connection)).streams.getMessage("deployed", {
       last_by_subj: "queue.deployed",
     });
@@ -182,7 +180,7 @@ describe.each(programs)("a cluster of $version", ({ program, isSafe }) => {
     const queue = await NatsQueue.open<number>(machine, "interrupted", { maxAttempts: 1 });
     await queue.send(1);
     const first = await queue.receiver();
-    await expect.poll(() => first.channel.len, { timeout: 5_000 }).toBe(1);
+    await expect.poll(() => first.channel.len).toBe(1);
     vi.spyOn(machine, "request").mockRejectedValueOnce(new TimeoutError());
     await first.close();
     expect(await attemptOfReturned(queue)).toBe(1);
@@ -225,7 +223,7 @@ describe.each(programs)("a cluster of $version", ({ program, isSafe }) => {
     await queue.send(1);
     const first = await queue.receiver();
     (await take(first)).nack();
-    await expect.poll(() => first.channel.len, { timeout: 5_000 }).toBe(1);
+    await expect.poll(() => first.channel.len).toBe(1);
     await first.close();
     await using second = await queue.receiver();
     const job = await take(second);

@@ -17,6 +17,9 @@ import { natsServer, Server } from "./server.ts";
 
 if (natsServer === null) console.log("not run: leases on NATS, since nats-server is not installed");
 
+/** A lease lives on the server's clock. With this time to live, a renewal is in time even on a busy machine. */
+const PATIENT_TTL_MS = 6000;
+
 let server: Server;
 let nc: NatsConnection;
 let leases: NatsLeases;
@@ -85,7 +88,7 @@ describe.skipIf(natsServer === null)("a lease on NATS", () => {
   });
 
   it("of a live holder is not taken by a machine whose clock is ahead", async () => {
-    await using lease = await leases.acquire("ahead", undefined, { ttlMs: 2000 });
+    await using lease = await leases.acquire("ahead", undefined, { ttlMs: 100_000 });
     setClockAhead();
     expect(await (await NatsLeases.open(nc)).tryAcquire("ahead")).toBe(undefined);
     expect(lease.context.err()).toBe(undefined);
@@ -115,12 +118,12 @@ describe.skipIf(natsServer === null)("a lease on NATS", () => {
   });
 
   it("is kept beyond its bucket's maximum age, and lost before the bucket drops it", async () => {
-    await new Kvm(nc).create("aging", { ttl: 1500 });
+    await new Kvm(nc).create("aging", { ttl: PATIENT_TTL_MS });
     const disconnected = await server.connect();
     const own = await NatsLeases.open(disconnected, "aging");
     const lease = await own.acquire("a", undefined, { ttlMs: 300_000 });
     const waiting = (await NatsLeases.open(nc, "aging")).acquire("a", undefined, { ttlMs: 1000 });
-    await sleep(2000);
+    await sleep(PATIENT_TTL_MS + 500);
     expect(lease.context.err()).toBe(undefined);
     disconnected.publish = () => {};
     await using _ = await waiting;
@@ -128,8 +131,8 @@ describe.skipIf(natsServer === null)("a lease on NATS", () => {
   });
 
   it("is renewed while its holder is alive", async () => {
-    await using lease = await leases.acquire("long", undefined, { ttlMs: 1000 });
-    const [ctx, cancel] = withTimeout(background(), 2500);
+    await using lease = await leases.acquire("long", undefined, { ttlMs: PATIENT_TTL_MS });
+    const [ctx, cancel] = withTimeout(background(), 2 * PATIENT_TTL_MS);
     using _ = cancel;
     await expect(leases.acquire("long", ctx)).rejects.toBe(DeadlineExceeded);
     expect(lease.context.err()).toBe(undefined);

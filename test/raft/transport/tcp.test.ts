@@ -23,7 +23,8 @@ import { EventLog } from "./event-log.ts";
 
 const anyPort: Address = { host: "127.0.0.1", port: 0 };
 const quick = { minBackoffMs: 1, maxBackoffMs: 5, pingMs: 20, silenceMs: 1_000_000 };
-const shortSilence = { silenceMs: 100 };
+/** Silence is counted in pings, and a busy machine sends one on every turn of the event loop. A handshake needs several. */
+const shortSilence = { silenceMs: 300 };
 /** Reported when node 2 has closed the connection. A ping sent at that moment fails with one of the errors. */
 const closedByNode2 = /^disconnected 2: (the other end closed the connection|.*(ECONNRESET|EPIPE))/;
 const opened: { close(): unknown }[] = [];
@@ -214,9 +215,7 @@ describe("two nodes", () => {
     const one = await open(1, { report: async () => ["all is well"] });
     const two = await open(2, { peers: new Map([[1, one.transport.address]]) });
     await two.events.waitFor("connected 1");
-    await expect
-      .poll(() => two.transport.reportOf(1), { timeout: 30_000 })
-      .toEqual(["all is well"]);
+    await expect.poll(() => two.transport.reportOf(1)).toEqual(["all is well"]);
   });
 });
 
@@ -287,7 +286,7 @@ describe("a silent connection", () => {
     await once(server, "listening");
     opened.push(server);
     const one = await open(1, { ...shortSilence, peers: new Map([[2, portOf(server)]]) });
-    await one.events.waitFor("disconnected 2: silent for 100 ms");
+    await one.events.waitFor("disconnected 2: silent for 300 ms");
     await one.events.waitFor("connected 2");
     await one.events.waitFor("connected 2");
     expect(one.transport.peers()[0]?.connected).toBe(true);
@@ -307,7 +306,7 @@ describe("a silent connection", () => {
     const socket = await connectSocket(one.transport.address);
     socket.write(frameOf(valueOfHello({ role: "client", cluster: "test", token: null })));
     await once(socket, "close");
-    expect(one.events.lines).toEqual(["left null: silent for 100 ms"]);
+    expect(one.events.lines).toEqual(["left null: silent for 300 ms"]);
   });
 
   it("is not one on which a message arrives slowly", async () => {
@@ -366,7 +365,7 @@ describe("a silent connection", () => {
     opened.push(proxy);
     const one = await open(1, { ...shortSilence, peers: new Map([[2, portOf(proxy)]]) });
     await one.events.waitFor("connected 2");
-    one.transport.send(append(1, 3_000));
+    one.transport.send(append(1, 6_000));
     await Promise.race([two.events.waitFor("message 1"), one.events.waitFor(/^disconnected 2/)]);
     expect(two.messages).toHaveLength(1);
   });

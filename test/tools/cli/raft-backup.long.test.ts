@@ -14,7 +14,7 @@ import {
 import { createServer } from "node:http";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from "vitest";
+import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { KvClient } from "../../../src/extras/kv/client/client.ts";
 import { DiskStorage } from "../../../src/raft/storage/disk.ts";
 import { backup } from "../../../src/tools/cli/raft/backup.ts";
@@ -24,10 +24,9 @@ import { freePorts } from "../../free-ports.ts";
 import { runCaptured } from "../../run-captured.ts";
 
 let base = "";
-beforeAll(async () => {
+beforeEach(async () => {
   base = await mkdtemp(join(tmpdir(), "goroutine-kit-backup-"));
 });
-afterAll(() => rm(base, { recursive: true }));
 
 type Command = (
   args: readonly string[],
@@ -44,7 +43,10 @@ async function stopAll(): Promise<void> {
   for (const { stop } of running) stop.abort();
   for (const { ended } of running.splice(0)) expect(await ended).toBe(0);
 }
-afterEach(stopAll);
+afterEach(async () => {
+  await stopAll();
+  await rm(base, { recursive: true });
+});
 
 interface Cluster {
   readonly peers: string;
@@ -96,6 +98,32 @@ async function restoreAll(file: string, folder: string, count: number): Promise<
   expect(ids.size).toBe(1);
 }
 
+/** Runs a cluster that sets "a" to "19", and returns the directory of its last node. */
+async function stoppedNode(folder: string, count = 1): Promise<string> {
+  const { addresses } = await start(folder, count);
+  const client = new KvClient({ nodes: addresses });
+  for (let n = 0; n < 20; n++) await client.set("a", String(n));
+  client.close();
+  // A follower on a busy machine may not have the last write yet.
+  for (const address of addresses) {
+    const reader = new KvClient({ nodes: [address] });
+    await expect.poll(() => reader.getText("a", "local")).toBe("19");
+    reader.close();
+  }
+  await stopAll();
+  return join(base, folder, String(count));
+}
+
+/** Backs up a node's directory, and returns the file. */
+async function backupOf(data: string): Promise<string> {
+  const file = join(base, "node.backup");
+  expect(await run(backup, ["--data", data, "--output", file])).toMatchObject({
+    status: 0,
+    err: "",
+  });
+  return file;
+}
+
 /** Starts a node and stops it immediately. */
 const startAndStop: Command = (args, output) => serve(args, output, AbortSignal.abort(), {});
 
@@ -128,14 +156,7 @@ describe("raft backup and restore", () => {
   });
 
   it("rebuild a cluster that has lost its majority from the directory of one node", async () => {
-    const { addresses } = await start("lost", 3);
-    const client = new KvClient({ nodes: addresses });
-    for (let n = 0; n < 20; n++) await client.set("a", String(n));
-    client.close();
-    await stopAll();
-    const file = join(base, "rescue.backup");
-    const done = await run(backup, ["--data", join(base, "lost", "2"), "--output", file]);
-    expect([done.status, done.err]).toEqual([0, ""]);
+    const file = await backupOf(await stoppedNode("lost", 3));
     await restoreAll(file, "rescued", 1);
     const rescued = await start("rescued", 1);
     const other = new KvClient({ nodes: rescued.addresses });
@@ -144,7 +165,7 @@ describe("raft backup and restore", () => {
   });
 
   it("require an interrupted restore to be repeated before a node can start", async () => {
-    const file = join(base, "rescue.backup");
+    const file = await backupOf(await stoppedNode("lost"));
     const data = join(base, "interrupted", "1");
     const args = ["--id", "1", "--data", data, "--peers", "1=127.0.0.1:1"];
     vi.spyOn(DiskStorage.prototype, "saveSnapshot").mockRejectedValueOnce(new Error("interrupted"));
@@ -165,6 +186,7 @@ describe("raft backup and restore", () => {
   it.skipIf(process.platform === "win32")(
     "sync the file before it is renamed, and its folder afterwards",
     async () => {
+      const data = await stoppedNode("lost");
       const folder = await mkdtemp(join(base, "synced-"));
       await using handle = await open(folder);
       const { ino } = await handle.stat();
@@ -175,7 +197,7 @@ describe("raft backup and restore", () => {
         if (stats.isFile() || stats.ino === ino)
           synced.push(`${stats.isFile() ? "file" : "folder"}: ${(await readdir(folder)).join()}`);
       });
-      await run(backup, ["--data", join(base, "lost", "2"), "--output", join(folder, "backup")]);
+      await run(backup, ["--data", data, "--output", join(folder, "backup")]);
       expect(synced).toEqual([
         expect.stringMatching(/^file: backup\.[\w-]+\.tmp$/),
         "folder: backup",
@@ -207,12 +229,7 @@ describe("raft backup and restore", () => {
   });
 
   it("can write a backup of a log next to it", async () => {
-    const { addresses } = await start("beside", 1);
-    const client = new KvClient({ nodes: addresses });
-    await client.set("a", "1");
-    client.close();
-    await stopAll();
-    const data = join(base, "beside", "1");
+    const data = await stoppedNode("beside");
     const done = await run(backup, ["--data", data, "--output", join(data, "backup")]);
     expect(done).toMatchObject({ status: 0, err: "" });
   });
@@ -224,8 +241,10 @@ describe("raft backup and restore", () => {
     const data = join(base, "small", "1");
     const empty = await run(backup, ["--data", data, "--output", file]);
     expect(empty.err).toContain("contains no log of a key-value store");
-    const args = ["--id", "1", "--peers", "1=:1", "--backup", join(base, "rescue.backup")];
-    const taken = await run(restore, [...args, "--data", join(base, "lost", "1")]);
+    const lost = await stoppedNode("lost");
+    const rescue = await backupOf(lost);
+    const args = ["--id", "1", "--peers", "1=:1", "--backup", rescue];
+    const taken = await run(restore, [...args, "--data", lost]);
     expect(taken).toMatchObject({ status: 1 });
     expect(taken.err).toContain("already contains a log");
     const started = ["--id", "1", "--data", join(base, "started")];
@@ -234,9 +253,9 @@ describe("raft backup and restore", () => {
     });
     const used = await run(restore, [...args, ...started]);
     expect(used.err).toContain("already contains a log");
-    const bytes = await readFile(join(base, "rescue.backup"));
+    const bytes = await readFile(rescue);
     bytes[bytes.length >> 1] = (bytes[bytes.length >> 1] ?? 0) ^ 1;
-    await writeFile(join(base, "rescue.backup"), bytes);
+    await writeFile(rescue, bytes);
     await mkdir(join(base, "new"));
     const changed = await run(restore, [...args, "--data", join(base, "new")]);
     expect(changed.err).toContain("it is damaged or truncated");
