@@ -11,6 +11,7 @@ import { isCi, runCommand } from "./command.ts";
 import { Checkout, pack } from "./releases/checkout.ts";
 import { brokenTests, fileOf, suspectFiles } from "./releases/compare.ts";
 import { corrections, releases, rewordedTests } from "./releases/corrections.ts";
+import { unmatchedPatterns } from "./releases/selection.ts";
 
 const help = `usage: npm run test:releases -- [--release COMMIT] [--package FILE] [--changed]
                                 [FILTER ...]
@@ -53,10 +54,15 @@ const isSelected = (file: string): boolean =>
   !(changed && checkout.isStillTested(file));
 const listed = corrections.flatMap(({ tests }) => tests[release] ?? []);
 
+const files = await checkout.testFiles();
+const unmatched = release === releases.at(-1) ? unmatchedPatterns(files) : [];
+if (unmatched.length > 0) throw new Error(`no test of ${release} matches ${unmatched.join(", ")}`);
+
 await checkout.install(current);
-const results = new Map(await checkout.test((await checkout.testFiles()).filter(isSelected)));
+const results = new Map(await checkout.test(files.filter(isSelected)));
+const oldTitles = releases.indexOf(release) < releases.indexOf("17be1f4e") ? rewordedTests : [];
 const reworded = [...results.keys()].filter(
-  (name) => results.get(name) !== null && rewordedTests.some((part) => name.includes(part)),
+  (name) => results.get(name) !== null && oldTitles.some((part) => name.includes(part)),
 );
 for (const name of reworded) results.delete(name);
 const typeErrors = await checkout.typeErrors();
@@ -88,7 +94,9 @@ for (const name of listed)
 for (const [name, reason] of failures) console.log(`FAILED ${name}\n    ${reason.split("\n")[0]}`);
 const passed = [...results.values()].filter((reason) => reason === null).length;
 const corrected = listed.filter((name) => differences.has(name)).length + reworded.length;
-if (passed === 0) console.log("FAILED no test has passed");
+// Just after a release, `--changed` rightly leaves nothing to run.
+const isSound = passed > 0 || (changed && filters.length === 0 && results.size === 0);
+if (!isSound) console.log("FAILED no test has passed");
 console.log(`${release}: ${passed} tests still pass, ${corrected} are listed as corrected`);
 console.log(`\n${passed} passed, ${failures.size} failed`);
-process.exitCode = failures.size === 0 && passed > 0 ? 0 : 1;
+process.exitCode = failures.size === 0 && isSound ? 0 : 1;

@@ -13,7 +13,7 @@ export function hasChanged(file: string, release: string, current: string): bool
   const paths = new Set([file]);
   for (const path of paths) {
     const [before, now] = [release, current].map((root) => textOf(join(root, path)));
-    if (normalized(before) !== normalized(now)) return true;
+    if (before !== now) return true;
     for (const [, relative = ""] of before?.matchAll(RELATIVE_PATH) ?? []) {
       const named = posix.join(posix.dirname(path), relative);
       if (named.startsWith("test/")) paths.add(named);
@@ -23,18 +23,5 @@ export function hasChanged(file: string, release: string, current: string): bool
 }
 
 function textOf(path: string): string | undefined {
-  // Like a tag, the kind in a file's name only decides how it runs.
-  const found = ["", ".isolated", ".mocks", ".long"]
-    .map((kind) => path.replace(/\.test\.ts$/, `${kind}$&`))
-    .find((each) => existsSync(each));
-  return found === undefined ? undefined : readFileSync(found, "utf8");
-}
-
-/** The text without tags, which only decide when a test runs, and without the line breaks that a tag causes. */
-function normalized(text: string | undefined): string | undefined {
-  return text
-    ?.replace(/\/\/ @module-tag .*|\{\s*tags: [^{}]*\},/g, "")
-    .replace(/,\s*(?=[)\]}])/g, "")
-    .replace(/\s+/g, " ")
-    .replace(/ ?([()[\]{}]) ?/g, "$1");
+  return existsSync(path) ? readFileSync(path, "utf8") : undefined;
 }

@@ -14,25 +14,7 @@ import { join, relative, sep } from "node:path";
 import { type Command, runCommand } from "../command.ts";
 import { hasChanged } from "./changed.ts";
 import { writeFacades } from "./facades.ts";
-
-/** The tests of the library, of which the quick ones run. */
-const libraryTests =
-  /^test\/(conformance|context|csp|extras\/kv|interop|observe|parallel|pipeline|raft|runtime|sync|testing|threading|time)\/.*(?<!\.long|\.seeds)\.test\.ts$/;
-
-/**
- * The tests of commands, NATS, workers and clusters, which run although they are long. The other tests in those folders
- * use internal names, or take minutes.
- */
-const longTests: readonly RegExp[] = [
-  /^test\/(tools\/)?cli\/(command-line|examples\/command|main|metrics|raft-[\w-]+|simulate)\.test\.ts$/,
-  /^test\/(extras\/)?nats\/(lease|options|queue|refusals\.long)\.test\.ts$/,
-  /^test\/workers\/(hosts|program-worker|values)\/.*\.test\.ts$/,
-  /^test\/((csp\/)?parallel|threading\/os)\/(deadlock|death|process)\.test\.ts$/,
-  /^test\/raft\/processes\/(exits|faults|open-files)\.test\.ts$/,
-  /^test\/(raft|extras)\/kv\/(cluster|cut-off|server-stop)\.test\.ts$/,
-];
-
-const isLong = (file: string): boolean => longTests.some((pattern) => pattern.test(file));
+import { isSlow, selectTests } from "./selection.ts";
 
 /** The time limit of a test in each mode of vitest. Shorter than usual, since a test that uses an internal name often hangs. */
 const timeoutsMs = { quick: 20_000, all: 120_000 } as const;
@@ -107,9 +89,8 @@ export class Checkout {
 
   /** Returns the files whose tests may run. */
   async testFiles(): Promise<string[]> {
-    return (await readdir(join(this.#root, "test"), { recursive: true }))
-      .map((file) => `test/${file.replaceAll(sep, "/")}`)
-      .filter((file) => libraryTests.test(file) || isLong(file));
+    const files = await readdir(join(this.#root, "test"), { recursive: true });
+    return selectTests(files.map((file) => `test/${file.replaceAll(sep, "/")}`));
   }
 
   /** Reports whether the work tree has the same tests as `file`. */
@@ -119,9 +100,10 @@ export class Checkout {
 
   /** Runs the tests of `files`, except `skipped`. A file that does not load has one result, with an empty name of a test. */
   async test(files: readonly string[], skipped: readonly string[] = []): Promise<Results> {
-    const others = files.filter((file) => !isLong(file));
+    const slow = files.filter((file) => isSlow(this.#root, file));
+    const others = files.filter((file) => !slow.includes(file));
     const quick = await this.#runVitest("quick", others, skipped);
-    return new Map([...quick, ...(await this.#runVitest("all", files.filter(isLong), skipped))]);
+    return new Map([...quick, ...(await this.#runVitest("all", slow, skipped))]);
   }
 
   async #runVitest(

@@ -13,6 +13,7 @@ export const releases: readonly string[] = [
   "c2d89dd2",
   "06fec644",
   "d3181d9b",
+  "17be1f4e",
 ];
 
 export interface Correction {
@@ -177,7 +178,7 @@ export const corrections: readonly Correction[] = [
 ];
 
 /**
- * The tests of any release that expect a text that was reworded after 0.9.0, by a part of their titles. reworded.ts covers the
+ * The tests up to 0.9.0 that expect a text that was reworded in 0.10.0, by a part of their titles. reworded.ts covers the
  * messages that follow its pattern.
  */
 export const rewordedTests: readonly string[] = [

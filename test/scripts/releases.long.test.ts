@@ -1,19 +1,18 @@
 // The parts of `npm run test:releases` that decide what a release's tests see, and which failures count.
 
 import { spawnSync } from "node:child_process";
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { dirname, join } from "node:path";
-import { expect, it, onTestFinished } from "vitest";
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, it } from "vitest";
 import { hasChanged } from "../../scripts/releases/changed.ts";
 import { brokenTests, suspectFiles } from "../../scripts/releases/compare.ts";
 import { INTERNAL, writeFacades } from "../../scripts/releases/facades.ts";
+import { isSlow, selectTests, unmatchedPatterns } from "../../scripts/releases/selection.ts";
+import { root as repository, sourceFiles } from "../repository/sources.ts";
 import { folderWith } from "../temporary-folder.ts";
 
 it("facades take public names from the package, and keep no code of the release", () => {
-  const root = mkdtempSync(join(tmpdir(), "goroutine-kit-facades-"));
-  onTestFinished(() => rmSync(root, { recursive: true }));
-  const files = {
+  const root = folderWith({
     "package.json": '{ "type": "module", "exports": { ".": { "node": "./dist/index.js" } } }',
     "src/index.ts": `export { open as start, type Options } from "./a/door.ts";
       export * as group from "./group.ts";`,
@@ -22,11 +21,7 @@ it("facades take public names from the package, and keep no code of the release"
       export const LIMIT = 4 << 20;
       export const open = () => "old code";
       export const hidden = () => "old code";`,
-  };
-  for (const [name, text] of Object.entries(files)) {
-    mkdirSync(dirname(join(root, name)), { recursive: true });
-    writeFileSync(join(root, name), text);
-  }
+  });
   writeFacades(root);
   const read = (name: string) => readFileSync(join(root, name), "utf8");
   expect(read("src/a/door.ts").split("\n")).toEqual(
@@ -108,11 +103,29 @@ it("a test that was removed has changed", () => {
   );
 });
 
+it("every pattern of the selection matches a test, so the next release is checked as fully as the last", () => {
+  const selected = selectTests(sourceFiles(repository, ["test"]).map(({ path }) => path));
+  expect(unmatchedPatterns(selected)).toEqual([]);
+  expect(unmatchedPatterns(selected.filter((file) => !file.includes("/lease.")))).toEqual([
+    "nats/lease.",
+  ]);
+});
+
 it.each([
-  [false, 'it(\n  "adds",\n  { tags: "slow" },\n  () => check(1),\n);'],
-  [true, 'it("adds", { tags: "slow" }, () => check(2));'],
-])("a tag alone does not change a test (changed: %s)", (expected, text) => {
-  const folderOf = (body: string) => folderWith({ "test/a.test.ts": `// A test.\n${body}` });
-  const [release, current] = [folderOf('it("adds", () => check(1));'), folderOf(text)];
-  expect(hasChanged("test/a.test.ts", release, current)).toBe(expected);
+  ["test/csp/parallel/death.test.ts", true],
+  ["test/csp/parallel/death.long.test.ts", true],
+  ["test/csp/parallel/memory.long.test.ts", false],
+  ["test/csp/parallel/pool.isolated.test.ts", true],
+  ["test/csp/parallel/functions.ts", false],
+  ["test/site/charts.test.ts", false],
+])("%s is selected: %s", (file, expected) => {
+  expect(selectTests([file]).length === 1).toBe(expected);
+});
+
+it.each([
+  ["// @module-tag slow-platform", true],
+  ['it("adds", { tags: "slow" }, check);', true],
+  ['it("adds", check);', false],
+])("a file with %s runs in the mode that loads slow tests: %s", (text, expected) => {
+  expect(isSlow(folderWith({ "test/a.test.ts": text }), "test/a.test.ts")).toBe(expected);
 });
