@@ -27,7 +27,7 @@ export type GoroutineBody =
   | PromiseLike<unknown>
   | Generator<Parked, unknown, unknown>
   | (object & { readonly next?: never; readonly then?: never })
-  // biome-ignore lint/suspicious/noConfusingVoidType: a plain function is a goroutine too.
+  // A plain function is a goroutine too.
   | void
   | undefined
   | null

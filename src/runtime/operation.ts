@@ -84,7 +84,6 @@ export abstract class Operation<T> implements Iterable<Parked> {
    * Operations are not promises: `await` is rejected at compile time and at run time. The two callbacks make linters
    * treat an operation as a thenable, so that they report a forgotten `yield*`.
    */
-  // biome-ignore lint/suspicious/noThenProperty: it stands here to make `await` fail.
   then(this: never, _yieldStarInAGenerator: () => never, _orAwaitTheMethod: () => never): never {
     throw new AwaitedOperationError();
   }

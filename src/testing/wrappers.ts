@@ -16,7 +16,7 @@ import { areValid, delay, intervals, timeoutSignal } from "./timer-promises.ts";
 import { EPOCH_MS } from "./virtual-clock.ts";
 import type { VirtualPlatform } from "./virtual-platform.ts";
 
-// biome-ignore lint/suspicious/noExplicitAny: the platform's functions have many signatures.
+// The platform's functions have many signatures.
 export type Fn = (...args: any[]) => unknown; // oxlint-disable-line typescript/no-explicit-any
 /** A virtual function, which returns PASS to leave the call to the original. */
 export type Virtual = (platform: VirtualPlatform, ...args: Parameters<Fn>) => unknown;

@@ -4,6 +4,5 @@
 export function thenable<T>(
   then: (resolve: (value: T) => void, reject: (reason: unknown) => void) => void,
 ): PromiseLike<T> {
-  // biome-ignore lint/suspicious/noThenProperty: that is its purpose.
   return { then } as PromiseLike<T>;
 }

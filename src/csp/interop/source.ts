@@ -238,7 +238,6 @@ class WatchedPromise extends Promise<void> {
     super.then(undefined, () => {});
   }
 
-  // biome-ignore lint/suspicious/noThenProperty: it is a promise.
   override then<A = void, B = never>(
     onFulfilled?: ((value: undefined) => A | PromiseLike<A>) | null,
     onRejected?: ((reason: unknown) => B | PromiseLike<B>) | null,
