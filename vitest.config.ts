@@ -58,8 +58,13 @@ export default defineConfig(({ mode }) => ({
     projects: projects.map(({ files, plugins, ...test }) => ({
       extends: true,
       plugins,
-      // A project reads this file again without the mode, so it cannot inherit `exclude`.
-      test: { ...test, include: [`test/**/${files}.test.ts`], exclude: leftOut(mode) },
+      // A project reads this file again without the mode, so it cannot inherit `exclude`. macOS may keep the attributes of
+      // a test in a file `._name` beside it.
+      test: {
+        ...test,
+        include: [`test/**/${files}.test.ts`],
+        exclude: ["**/._*", ...leftOut(mode)],
+      },
     })),
   },
 }));

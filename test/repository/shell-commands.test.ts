@@ -1,13 +1,13 @@
 // Every command in every page can be pasted into zsh, and those of the README also into cmd.exe.
 
-import { readdirSync, readFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { commandsOf, faultsInCmd, faultsInZsh } from "./shell-commands.ts";
-import { root, sourceFiles } from "./sources.ts";
+import { namesIn, root, sourceFiles } from "./sources.ts";
 
 const pages = [
-  ...readdirSync(root).filter((name) => name.endsWith(".md")),
+  ...namesIn(".").filter((name) => name.endsWith(".md")),
   ...sourceFiles(root, ["bench", "docs", "examples", "site", "test"], [".md"]).map(
     ({ path }) => path,
   ),

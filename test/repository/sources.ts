@@ -14,6 +14,16 @@ export interface SourceFile {
   readonly text: string;
 }
 
+/** Reports whether a file manager has left this file. macOS writes `._name` beside `name` on a foreign disk. */
+export function isLitter(name: string): boolean {
+  return /^(\._.*|\.DS_Store|Thumbs\.db|desktop\.ini)$/.test(name);
+}
+
+/** The names in a folder of the repository, without a file manager's. */
+export function namesIn(folder: string): string[] {
+  return readdirSync(resolve(root, folder)).filter((name) => !isLitter(name));
+}
+
 /** All files below `folders` in `base` whose names end in one of `endings`, sorted. */
 export function sourceFiles(
   base: string,
@@ -24,7 +34,8 @@ export function sourceFiles(
   for (const folder of folders) {
     if (!existsSync(join(base, folder))) continue;
     for (const entry of readdirSync(join(base, folder), { recursive: true, withFileTypes: true })) {
-      if (!entry.isFile() || !endings.some((ending) => entry.name.endsWith(ending))) continue;
+      if (!entry.isFile() || isLitter(entry.name)) continue;
+      if (!endings.some((ending) => entry.name.endsWith(ending))) continue;
       const absolute = join(entry.parentPath, entry.name);
       const path = relative(base, absolute).split(sep).join("/");
       if (/(^|\/)(node_modules|dist)\//.test(path)) continue;

@@ -1,15 +1,7 @@
 // The report of a failed exploration: a shrunk schedule, its steps with files and lines, and a line that replays it.
 
 import { execFileSync } from "node:child_process";
-import {
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  realpathSync,
-  rmSync,
-  writeFileSync,
-} from "node:fs";
+import { mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { transformSync } from "esbuild";
@@ -22,6 +14,7 @@ import {
   OptionError,
   simulate,
 } from "../../src/testing/index.ts";
+import { namesIn } from "../repository/sources.ts";
 
 const failureOf = (exploration: Promise<unknown>) =>
   exploration.then(
@@ -104,7 +97,7 @@ it("tells the user's files from its own under a path with spaces and parentheses
   ]) {
     const from = join(import.meta.dirname, "../../src", part);
     mkdirSync(join(folder, "kit (1)", part), { recursive: true });
-    for (const file of readdirSync(from).filter((name) => name.endsWith(".ts"))) {
+    for (const file of namesIn(from).filter((name) => name.endsWith(".ts"))) {
       const source = readFileSync(join(from, file), "utf8").replaceAll('.ts"', '.js"');
       const { code } = transformSync(source, { loader: "ts", format: "cjs" });
       writeFileSync(join(folder, "kit (1)", part, file.replace(/ts$/, "js")), code);

@@ -141,7 +141,10 @@ function sourcesDirectlyIn(folder: string): string[] {
 
 function entriesOf(folder: string): Dirent[] {
   const entries = readdirSync(folder, { withFileTypes: true });
-  return entries.sort((one, other) => (one.name < other.name ? -1 : 1));
+  // On a foreign disk, macOS keeps the attributes of `name` in a binary file `._name`.
+  return entries
+    .filter(({ name }) => !name.startsWith("._"))
+    .sort((one, other) => (one.name < other.name ? -1 : 1));
 }
 
 function isMeasuredFolder(name: string): boolean {

@@ -127,6 +127,7 @@ describe("a folder", () => {
       "node_modules/c/c.ts": "",
       "coverage/d.ts": "",
       ".e/f.ts": "",
+      "g/._h.ts": "",
     });
     expect(groupsUnder([root]).map(({ title }) => title)).toEqual([root]);
   });
