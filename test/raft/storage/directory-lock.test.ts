@@ -55,12 +55,16 @@ const container = ["unshare", "--pid", "--net", "--fork", "--kill-child", "--mou
 const [unshare = "", ...flags] = container;
 const canContain = spawnSync(unshare, [...flags, "true"]).status === 0;
 
-it.skipIf(!canContain)("works between containers that share only the volume", async () => {
-  const child = await startHolder(container);
-  await expect(nodeDirectory(path).lock()).rejects.toBeInstanceOf(DirectoryLockedError);
-  child.kill("SIGKILL");
-  await (await lockOnceFree())();
-});
+it.skipIf(!canContain)(
+  "works between containers that share only the volume",
+  { tags: "slow-platform" },
+  async () => {
+    const child = await startHolder(container);
+    await expect(nodeDirectory(path).lock()).rejects.toBeInstanceOf(DirectoryLockedError);
+    child.kill("SIGKILL");
+    await (await lockOnceFree())();
+  },
+);
 
 it("works between threads, and is released when its thread ends", {
   tags: "slow-platform",

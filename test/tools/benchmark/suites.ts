@@ -5,7 +5,7 @@ import {
   measureSuites,
   type SuitesRequest,
 } from "../../../src/tools/benchmark/measure-suites.ts";
-import type { ResultSet } from "../../../src/tools/benchmark/results.ts";
+import { type ResultSet, machine as thisMachine } from "../../../src/tools/benchmark/results.ts";
 import type {
   Measured,
   MeasureRound,
@@ -108,12 +108,13 @@ function isOutcome(given: readonly number[] | Outcome): given is Outcome {
   return !Array.isArray(given);
 }
 
-/** Selects rows as a command does, and measures them. */
+/** Selects rows as a command does, and measures them. Unless the request says otherwise, on two cores that can be pinned. */
 export function runSuites(
   request: SuitesRequest & Selection,
   suites: readonly Suite[],
   listener?: Listener,
   clock?: () => number,
 ): Promise<ResultSet> {
-  return measureSuites(request, selectPlan(suites, request), listener, clock);
+  const machine = request.machine ?? { ...thisMachine(), cores: 2, canPin: true };
+  return measureSuites({ ...request, machine }, selectPlan(suites, request), listener, clock);
 }
