@@ -9,7 +9,7 @@ import spawn from "cross-spawn";
 export type Command = readonly string[];
 
 /** Longer than any command takes on a busy machine, except the tests. */
-const defaultLimitMs = 20 * 60_000;
+const defaultLimitMs = 40 * 60_000;
 
 /** In CI, a check that cannot run fails. */
 export const isCi: boolean = !["", "0", "false"].includes(process.env["CI"] ?? "");

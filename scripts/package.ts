@@ -1,7 +1,7 @@
 // `npm run test:package`: installs the packed package into an empty project. There, each runtime, browser and
 // tool of docs/where-it-works.md runs, bundles or compiles the same programs. `-- --quick` tests only what
-// needs neither downloads, Wine nor WebKit, `-- vite jest` only names with these prefixes, and `-- --package FILE` an
-// existing tarball. Tools that cannot be installed are reported as not run, which in CI is a failure.
+// needs nothing but Node and Chromium, `-- vite jest` only names with these prefixes, and `-- --package FILE` an existing
+// tarball. Tools that cannot be installed are reported as not run, which in CI is a failure.
 
 import { existsSync } from "node:fs";
 import { cp, mkdir, mkdtemp, readdir, readFile, rm, symlink, writeFile } from "node:fs/promises";
@@ -47,7 +47,7 @@ const { values, positionals } = await readArguments(
 );
 const wanted = targets.filter(
   ({ name, tools, isSlow }) =>
-    (!values.quick || (tools === undefined && !isSlow)) &&
+    (!values.quick || (tools === undefined && (!isSlow || positionals.includes(name)))) &&
     (positionals.length === 0 || positionals.some((start) => name.startsWith(start))),
 );
 const total = { passed: 0, failed: 0, notRun: 0 };

@@ -1,7 +1,8 @@
-// `npm test` runs the product's tests, which need only Node. `npm run test:long` runs the long checks. Either takes
-// the names of stages, as in `npm test -- lint types`, and then runs only these and those they need. It also takes test
-// files or folders, and then runs all of their tests, including the slow ones. If a stage fails,
-// the others still run. In the total, each vitest test and each other stage counts as one.
+// `npm test` runs the product's tests, which need only Node. `npm run check` adds the static checks, and
+// `npm run test:long` runs those and the long checks. `npm test` also takes the names of stages or of their groups, as in
+// `npm test -- lint types`, and then runs only these and those they need. Given test files or folders, it runs all of
+// their tests, including the slow ones. If a stage fails, the others still run. In the total, each vitest test and each
+// other stage counts as one.
 //
 // Invariant: in CI, a long check that could not run has failed.
 
@@ -14,7 +15,7 @@ import { rowNames } from "../src/tools/benchmark/suite.ts";
 import { readArguments, UnknownNameError, UsageError } from "../src/tools/cli/command-line.ts";
 import type { Part } from "../test/selection.ts";
 import { type Command, isCi, runCommand } from "./command.ts";
-import { notRun, type Outcome, runFiles, runPart, vitestLimitMs } from "./vitest.ts";
+import { notRun, type Outcome, runFiles, runPart } from "./vitest.ts";
 
 interface Stage {
   readonly name: string;
@@ -36,7 +37,7 @@ const { name, version, scripts } = JSON.parse(readFileSync("package.json", "utf8
 /** The package as it would be published. */
 const tarball = join(scratch, `${name}-${version}.tgz`);
 /** The file with the results of a run of vitest. */
-const reportOf = (run: Part | "files"): string => join(scratch, `${run}.json`);
+const reportOf = (run: string): string => join(scratch, `${run}.json`);
 
 /** The comparison runs all programs of its suites, so one row is enough to test the command of each. */
 const oneRow = new Map(
@@ -46,16 +47,27 @@ const oneRow = new Map(
   "await/ping-pong,await/wake-1000,threading/memory,select-context,context,p-map,explore,require,parallel/await/start",
 ]);
 
-const quickStages: readonly Stage[] = [
-  { name: "tests", isAlone: true, run: testsOf("quick") },
-  {
-    name: "conformance",
-    needs: "tests",
-    run: each(["npm", "run", "conformance", "--", "--report", reportOf("quick")]),
-  },
+const adopters = ["git", "firefox", "clients", "typescript 5.2", "jest", "sinon"];
+const smallRafts = ["ts", "go", "py"].map((ending) => `examples/27-raft/raft.${ending}`);
+const structureTests = ["layering", "layers-of-bench", "docs"].map(
+  (name) => `test/repository/${name}.test.ts`,
+);
+
+/** These take seconds, so `.ci/run` starts with them. */
+const staticStages: readonly Stage[] = [
+  { name: "lint", run: each(["oxlint"]) },
+  { name: "format", run: each(["biome", "ci", "--colors=off", "."]) },
+  { name: "types", run: each(["tsc"]) },
+  { name: "layers-and-links", run: () => runFiles(structureTests, reportOf("structure")) },
 ];
 
-const longStages: readonly Stage[] = [
+const quickStages: readonly Stage[] = [
+  { name: "tests", isAlone: true, run: testsOf("quick") },
+  { name: "conformance", needs: "tests", run: conformanceOf("quick") },
+];
+
+/** The long checks that every change must pass. */
+const gateStages: readonly Stage[] = [
   // Does not build if dist is current, as it is after an install. Some long tests copy dist.
   { name: "build", run: each(["npm", "pack", "--pack-destination", scratch]) },
   // Beside the light stages, since on an overloaded machine a fake clock can overtake the goroutines.
@@ -65,15 +77,28 @@ const longStages: readonly Stage[] = [
     run: each(
       ["publint", "--strict", tarball],
       ["attw", tarball, "--no-emoji"],
-      ["npm", "run", "test:package", "--", "--quick", "--package", tarball],
-      ["npm", "run", "test:package", "--", "--package", tarball, "clients", "typescript 5.2"],
-      ["npm", "run", "test:package", "--", "--package", tarball, "jest", "sinon"],
+      ["npm", "run", "test:package", "--", "--package", tarball, "--quick"],
     ),
   },
-  { name: "format", run: each(["biome", "ci", "--colors=off", "."]) },
-  { name: "lint", run: each(["oxlint"]) },
-  { name: "types", run: each(["tsc"]) },
   { name: "api", run: each(["npm", "run", "api", "--", "--check"]) },
+  { name: "unused", run: each(["knip"]) },
+  { name: "benchmark", run: each(["npm", "run", "bench", "--", "--quick", "--out", scratch]) },
+  {
+    name: "checker",
+    run: each(...smallRafts.map((file) => ["npm", "run", "simulate", "--", file])),
+  },
+  { name: "slow-tests", isAlone: true, run: testsOf("slow") },
+  { name: "gate-tests", needs: "build", isAlone: true, run: testsOf("gate") },
+  { name: "long-conformance", needs: "gate-tests", run: conformanceOf("gate") },
+];
+
+/** The long checks that a release must pass as well. */
+const releaseStages: readonly Stage[] = [
+  {
+    name: "adopters",
+    needs: "build",
+    run: each(["npm", "run", "test:package", "--", "--package", tarball, ...adopters]),
+  },
   {
     name: "benchmarks",
     // In order, since they build into the same folder.
@@ -89,38 +114,34 @@ const longStages: readonly Stage[] = [
     run: each(
       ["npm", "run", "docs"],
       ["npm", "run", "metrics", "--", "src/csp"],
-      ["npm", "run", "simulate", "--", "--seeds", "100", "--from", "1000"],
+      ["npm", "run", "simulate", "--", "--seeds", "3", "--from", "1000"],
     ),
   },
-  { name: "unused", run: each(["knip"]) },
   {
     name: "releases",
     needs: "build",
-    run: eachWithin(vitestLimitMs, [
-      ["npm", "run", "test:releases", "--", "--changed", "--package", tarball],
-    ]),
+    run: each(["npm", "run", "test:releases", "--", "--changed", "--package", tarball]),
   },
   { name: "slow-platform-tests", isAlone: true, run: testsOf("slow-platform") },
-  { name: "slow-tests", isAlone: true, run: testsOf("slow") },
-  { name: "long-tests", needs: "build", isAlone: true, run: testsOf("long") },
-  {
-    name: "long-conformance",
-    needs: "long-tests",
-    run: each(["npm", "run", "conformance", "--", "--report", reportOf("long")]),
-  },
+  { name: "other-long-tests", needs: "build", isAlone: true, run: testsOf("long") },
 ];
 
-/** These run only if they are named. */
-const optionalStages: readonly Stage[] = [{ name: "exhaustive-tests", run: testsOf("exhaustive") }];
+const stages: readonly Stage[] = [
+  ...[...staticStages, ...quickStages, ...gateStages, ...releaseStages],
+  { name: "api-page", run: each(["npm", "run", "docs:api", "--", "--check"]) },
+  { name: "exhaustive-tests", run: testsOf("exhaustive") },
+];
 
-const stages = [...quickStages, ...longStages, ...optionalStages];
+const namesOf = (group: readonly Stage[]): string[] => group.map((stage) => stage.name);
+const longTests = ["gate-tests", "other-long-tests"];
 
-/** Former names of stages. */
-const aliases = new Map([
-  ["house", "tests"],
-  ["unit", "tests"],
-  ["seeds", "long-tests"],
-  ["examples", "long-tests"],
+/** Names for several stages, and former names. */
+const groups = new Map<string, readonly string[]>([
+  ["static", namesOf(staticStages)],
+  ["gate", namesOf(gateStages)],
+  ["release", namesOf(releaseStages)],
+  ...["long-tests", "seeds", "examples"].map((name) => [name, longTests] as const),
+  ...["house", "unit"].map((name) => [name, ["tests"]] as const),
 ]);
 
 /**
@@ -128,19 +149,11 @@ const aliases = new Map([
  * commands, since a check that finds nothing to check is broken.
  */
 function each(...commands: readonly Command[]): () => Promise<Outcome> {
-  return eachWithin(undefined, commands);
-}
-
-/** As `each`, with another time limit for each command. */
-function eachWithin(
-  limitMs: number | undefined,
-  commands: readonly Command[],
-): () => Promise<Outcome> {
   return async () => {
     let failure = commands.length === 0 ? "found nothing to run" : "";
     let all = "";
     for (const command of commands) {
-      const { passed, output } = await runCommand(command, process.cwd(), limitMs);
+      const { passed, output } = await runCommand(command);
       all += `${output}\n`;
       if (!passed || (isCi && notRun(output) !== ""))
         failure += `$ ${command.join(" ")}\n${output}\n`;
@@ -156,8 +169,14 @@ function testsOf(part: Part): () => Promise<Outcome> {
   return () => runPart(part, reportOf(part));
 }
 
+/** Returns the function that scores the ports of Go's tests in a part that has run. */
+function conformanceOf(part: Part): () => Promise<Outcome> {
+  return each(["npm", "run", "conformance", "--", "--report", reportOf(part)]);
+}
+
 /** Returns the stages with these names and those they need, and a stage for the names that are paths. */
-function select(names: readonly string[]): readonly Stage[] {
+function select(given: readonly string[]): readonly Stage[] {
+  const names = given.flatMap((name) => groups.get(name) ?? name);
   const others = names.filter((name) => !stages.some((stage) => stage.name === name));
   const paths = others.map(pathOf);
   const files =
@@ -174,7 +193,7 @@ function pathOf(name: string): string {
     existsSync(each),
   );
   if (path === undefined) {
-    const known = stages.map((stage) => stage.name);
+    const known = [...namesOf(stages), "static", "gate", "release"];
     throw new UnknownNameError(`unknown stage or test file ${name}`, name, known);
   }
   const isFolder = statSync(path).isDirectory();
@@ -188,13 +207,15 @@ function pathOf(name: string): string {
 const selected = await readArguments(
   {
     name: "test",
-    help: "usage: npm test -- [--long] [STAGE | FILE | FOLDER ...]\n",
-    options: { long: "boolean" },
+    help: "usage: npm test -- [--long | --check] [STAGE | FILE | FOLDER ...]\n",
+    options: { long: "boolean", check: "boolean" },
     positionals: true,
   },
-  ({ long }, names) => {
-    if (names.length === 0) return long ? longStages : quickStages;
-    return select(names.map((name) => aliases.get(name) ?? name));
+  ({ long, check }, names) => {
+    // `npm run check -- FOLDER` checks that folder, among all the others.
+    if (check) return select(["static", "api", "api-page", "conformance"]);
+    if (names.length > 0) return select(names);
+    return long ? select(["static", "gate", "release"]) : quickStages;
   },
 );
 

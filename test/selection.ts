@@ -1,8 +1,9 @@
 // A test's own file name or tag decides when it runs. Each test belongs to exactly one part:
 // - "exhaustive": the files named *.exhaustive.test.ts, which run only on request.
-// - "long": the files named *.long.test.ts or *.seeds.test.ts, in `npm run test:long`.
-// - "slow" and "slow-platform": the tests with that tag in any other file, also in `npm run test:long`.
+// - "gate" and "long": the files named *.long.test.ts or *.seeds.test.ts. `.ci/run` runs those that GATE lists.
+// - "slow" and "slow-platform": the tests with that tag in any other file.
 // - "quick": the rest, in `npm test` and `npm run check`.
+// `npm run test:long` and `.ci/run --all` run all the long and slow parts.
 
 import { readdirSync, readFileSync } from "node:fs";
 import { join, sep } from "node:path";
@@ -13,11 +14,18 @@ export const SLOW_TAGS = [
   { name: "slow-platform", description: "A slow test that CI runs on every version of Node." },
 ] as const;
 
+/**
+ * The long tests that every change must pass, by the start of their paths in `test`. They guard users' programs and data.
+ * The others cover the benchmark harness, the checker's tables, the site and the scripts, or take minutes.
+ */
+export const GATE: readonly string[] = ["conformance/", "differential/"];
+
 /** Vitest's options for each part. */
 export const PARTS = {
   quick: ["--mode=quick", "--tagsFilter=!slow && !slow-platform"],
   slow: ["--mode=slow", "--tagsFilter=slow && !slow-platform"],
   "slow-platform": ["--mode=slow-platform", "--tagsFilter=slow-platform"],
+  gate: ["--mode=gate"],
   long: ["--mode=long"],
   exhaustive: ["--mode=exhaustive"],
 } as const;
@@ -26,13 +34,14 @@ export type Part = keyof typeof PARTS;
 
 /** Reports whether a part consists of whole files, whose tests may need other programs. */
 export function isLongPart(part: string): boolean {
-  return part === "long" || part === "exhaustive";
+  return ["gate", "long", "exhaustive"].includes(part);
 }
 
 /** Returns the part of a test in `file` with these tags. */
 export function partOf(file: string, tags: readonly string[]): Part {
   if (file.endsWith(".exhaustive.test.ts")) return "exhaustive";
-  if (/\.(long|seeds)\.test\.ts$/.test(file)) return "long";
+  if (/\.(long|seeds)\.test\.ts$/.test(file))
+    return GATE.some((start) => file.startsWith(`test/${start}`)) ? "gate" : "long";
   return SLOW_TAGS.findLast(({ name }) => tags.includes(name))?.name ?? "quick";
 }
 

@@ -40,13 +40,13 @@ jobs:
       # The job below runs these tests on Linux with Node 20.
       - run: npm test && npm test -- slow-platform-tests
         if: matrix.os != 'ubuntu-24.04' || matrix.node != 20
-      - run: npm start -- --quick
+      - run: npm run bench -- --quick && npm start -- --quick
       - run: npm run test:package -- --quick node git command tsx vitest typescript
 
   all:
-    name: all checks, with Go, Python, NATS, etcd and browsers
+    name: all checks, with Go, Python, NATS, etcd, browsers and Wine
     runs-on: ubuntu-24.04
-    timeout-minutes: 60
+    timeout-minutes: 120
     container:
       image: node:20-bookworm
       options: --init --privileged # a test of the directory lock creates namespaces
@@ -60,12 +60,10 @@ jobs:
           micromamba-binary-path: /usr/local/bin/micromamba
           generate-run-shell: false
           init-shell: none
-      - run: bash .ci/run
-        env:
-          NODE_MAJORS: "" # the job above tests the other versions
+      - run: bash .ci/run --all
 
   exhaustive:
-    name: the tables that .ci/run only samples
+    name: the tables that .ci/run --all only samples
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     container:
@@ -80,8 +78,6 @@ jobs:
           generate-run-shell: false
           init-shell: none
       - run: bash .ci/run exhaustive-tests
-        env:
-          NODE_MAJORS: ""
 
   package:
     name: packed, in the runtimes, browsers and tools of its users

@@ -64,6 +64,7 @@ const node: Target = {
 /** The last commit, installed from git instead of the tarball. npm has to build it. */
 const git: Target = {
   name: "git",
+  isSlow: true,
   async *run({ folder }) {
     const address = `git+${pathToFileURL(process.cwd()).href}`;
     const install = [
@@ -339,7 +340,7 @@ export const targets: readonly Target[] = [
   readme,
   command,
   browser("chromium"),
-  browser("firefox"),
+  { ...browser("firefox"), isSlow: true },
   { ...browser("webkit"), isSlow: true },
   wine,
   nodeTest,
