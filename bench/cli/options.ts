@@ -13,6 +13,7 @@ import { SESSION_OPTIONS, type Session } from "../../src/tools/cli/compare/sessi
 import { readSettings } from "../../src/tools/cli/compare/settings.ts";
 import { readRunLength } from "../../src/tools/cli/run-options.ts";
 import { readStyle } from "../../src/tools/cli/style.ts";
+import { withDeployments } from "../suites/raft/plain-run.ts";
 import { type OwnFile, ownRafts } from "../suites/small-raft/own-file.ts";
 import { installedLanguages, smallRafts } from "../suites/small-raft/suite.ts";
 import { SUITES, suiteNamed } from "../suites.ts";
@@ -41,7 +42,7 @@ type Target = string | readonly string[];
 /** The default of `--out`. */
 export const REPORT = "report";
 
-/** The time for measuring. A default run should end within 45 seconds, including its start and its charts. */
+/** The time for measuring one setting, which should end within 45 seconds, including its start and its charts. */
 const BUDGET_MS = 34_000;
 
 /** @throws {UsageError} if the options cannot be measured. */
@@ -80,9 +81,16 @@ export async function sessionOf(target: Target | undefined, values: Options): Pr
     remarks,
     time: suite.sideBySide && { budgetMs: BUDGET_MS },
   };
+  if (only === undefined && isPlain(suite, values)) session = withDeployments(session, runLength);
   if (commit !== undefined) session = withCommit(session, against as string, commit);
   if (saved !== undefined) session = withSavedRun(session, saved, settings);
   return values.profile ? withProfiles(session, runLength, values.out ?? REPORT) : session;
+}
+
+/** True for a run of the two Rafts whose options select no setting, program, baseline or profile. */
+function isPlain({ name, parameters = [] }: Suite, values: Options): boolean {
+  const selecting = [...parameters.map(({ option }) => option), "peers", "against", "profile"];
+  return name === "raft" && !selecting.some((option) => isGiven(values[option]));
 }
 
 /** Finds a file from the folder where the command was typed, or else from the clone's root, where npm runs it. */

@@ -102,6 +102,20 @@ it("applies the delay to real clusters, and saves the run", async () => {
   expect(readdirSync(join(folder, "runs"))).toHaveLength(1);
 });
 
+it("checks for a busy machine in every row of a sweep with a delay", async () => {
+  const { out } = await run(
+    `--delay 0,2ms --only latency --peers csp-event-loop --rounds 1 --json`,
+  );
+  const share = { subjects: [{ outcome: { coreShares: [expect.any(Number)] } }] };
+  expect(JSON.parse(out).suites[0].rows).toMatchObject([share, share]);
+});
+
+it("runs both Rafts in all three deployments", async () => {
+  const { status, err, out } = await run("--quick --csv -");
+  expect([status, err]).toEqual([0, expect.stringContaining("All 10 programs gave the right")]);
+  expect(new Set(parseCsv(out).map(({ on }) => on))).toEqual(new Set(["loop", "workers", "tcp"]));
+});
+
 it("lists only a suite's own parameters in its help", async () => {
   const { out } = await run("threading --help");
   expect(out.match(/--\w+ LIST/g)).toEqual(["--size LIST"]);

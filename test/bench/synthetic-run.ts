@@ -30,7 +30,8 @@ export function costing(costs: Record<string, readonly number[]> = {}): Invent {
   };
 }
 
-export function raft(options: Record<string, string | boolean> = {}): Promise<Session> {
+/** The default has a parameter, and so lacks the further rows of a plain run. */
+export function raft(options: Record<string, string | boolean> = { nodes: "3" }): Promise<Session> {
   return sessionOf("raft", options);
 }
 

@@ -53,7 +53,11 @@ describe("the work of two programs", () => {
     [raft({ messages: 370_000 }), raft(), "3.7 messages a commit against 4"],
     [messages(0.016), messages(0.008), "0.016 messages a commit against 0.008"],
     [raft({ drops: 2_000 }), raft(), "0.02 drops a commit against 0"],
-    [raft({ medianUs: 10 }), raft(), "1 clients in flight against 15"],
+    [
+      raft({ medianUs: 10 }),
+      raft(),
+      "1 clients in flight against 15 (by median latency; the other clients were stalled)",
+    ],
     [messages(4), { work: [] }, "messages a commit unknown"],
     [{ work: [] }, { work: [] }, "amount of work unknown"],
   ])("is different: %#", (one, other, says) => {

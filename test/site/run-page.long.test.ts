@@ -88,7 +88,7 @@ it("has the result, the table and the charts before the details, and no internal
   const parts = [...page.querySelectorAll("h1, h1 + p, .notice, table, figure, ul")];
   expect(parts.map(({ localName }) => localName).join(" ")).toMatch(/^h1 p p table (figure )+ul$/);
   expect(parts[1]?.textContent).toBe(resultInWords(findings));
-  expect(parts.at(-1)?.textContent).toContain("200 ms (Throughput; Latency, 1 client)");
+  expect(parts.at(-1)?.textContent).toContain("200 ms; for “Failover”, 150 ms.");
   expect(page.documentElement.textContent).not.toMatch(/latency-one-client|commit-|event-loop/);
 });
 

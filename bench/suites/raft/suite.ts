@@ -25,6 +25,7 @@ import type { Suite } from "../../../src/tools/benchmark/suite.ts";
 import { ONE_OPERATION } from "../../../src/tools/benchmark/work.ts";
 import { BENCH_DIST, buildPrograms } from "../../build.ts";
 import { nodeStart } from "../../harness/languages.ts";
+import { DEPLOYED } from "../../report/two-rafts.ts";
 import { ON, PLACES, placeOf, refuse } from "./places.ts";
 import { buildLibraries, startOf, versions } from "./program-list.ts";
 import { IMPOSSIBLE, namedRows } from "./rows.ts";
@@ -71,6 +72,7 @@ const sweep: Suite = raftSweep({
 
 export const raftSuite: Suite = {
   ...sweep,
+  ...DEPLOYED,
   named: {
     ...common,
     setting: settingOf(USUAL),

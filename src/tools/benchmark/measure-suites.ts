@@ -86,7 +86,7 @@ const UNPLANNED: Cost = { ms: 20_000, rounds: 6 };
  * Returns the planned cost of a row. It is zero if the processes of an earlier row (`sameAs`) measure this one too. If
  * that row was not selected, this one needs processes of its own and has its full cost.
  */
-function costOf({ cost = UNPLANNED, sameAs }: RowPlan, rows: readonly RowPlan[]): Cost {
+export function costOf({ cost = UNPLANNED, sameAs }: RowPlan, rows: readonly RowPlan[]): Cost {
   return rows.some(({ name }) => name === sameAs?.name) ? { ms: 0, rounds: 0 } : cost;
 }
 

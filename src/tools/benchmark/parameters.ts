@@ -127,8 +127,10 @@ export function productOf(
   return settings;
 }
 
-export function settingsOf(rows: readonly Pick<RowPlan, "parameters">[]): readonly Setting[] {
-  return rows.map(({ parameters = {} }) => parameters);
+export function settingsOf(
+  rows: readonly Pick<RowPlan, "parameters" | "isExtra">[],
+): readonly Setting[] {
+  return rows.filter(({ isExtra }) => !isExtra).map(({ parameters = {} }) => parameters);
 }
 
 /** Returns the parameters that have more than one value. */

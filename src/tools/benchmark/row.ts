@@ -36,6 +36,8 @@ export interface RowPlan {
   /** The measured quantity and its setting, in a suite with parameters. */
   readonly metric?: string;
   readonly parameters?: Setting;
+  /** Set if the row has a fixed setting of its own, which is not one of those that the run compares. */
+  readonly isExtra?: true;
   /** The programs. Saved runs have them under this key. */
   readonly subjects: readonly ProgramPlan[];
   /** The pairs of programs to compare. */
@@ -170,7 +172,10 @@ export interface Measured {
    * programs are compared only if these agree (work.ts), and not at all if there are none.
    */
   readonly work: readonly Figure[];
-  /** One per round: processor time over wall time, where a program only computes. Far below 1, others had its core. */
+  /**
+   * One per round: processor time over wall time, of a program that only computes or of a probe in its place
+   * (processes/probe.ts). Far below 1, others had its core.
+   */
   readonly coreShares?: readonly number[];
   /** Quantiles of the latest round, in the row's unit; `share` is the fraction below the value. */
   readonly distribution?: readonly { readonly share: number; readonly value: number }[];

@@ -1,7 +1,9 @@
 // The report follows from what the machine really had: its cores, and their time.
 
 import { expect, it } from "vitest";
+import { machineNotices } from "../../../src/tools/benchmark/report/notices.ts";
 import { machine } from "../../../src/tools/benchmark/results.ts";
+import type { Row } from "../../../src/tools/benchmark/row.ts";
 import type { Suite } from "../../../src/tools/benchmark/suite.ts";
 import { resultsOf } from "./results.ts";
 import { runSuites, suitesOf } from "./suites.ts";
@@ -19,6 +21,20 @@ it.each([
     );
   },
 );
+
+it.each([
+  ["wall", [expect.stringMatching(/busy.*in “slow”, a program had its core for only 25%/)]],
+  ["processor", []],
+] as const)("warns of one disturbed row among quiet ones by its clock: %s", (clock, notices) => {
+  const rowOf = (title: string, share: number) =>
+    ({
+      title,
+      clock,
+      subjects: [{ outcome: { kind: "measured", samples: [1], coreShares: [share] } }],
+    }) as unknown as Row;
+  const rows = [rowOf("fast", 1), rowOf("slow", 0.25), rowOf("fast", 1)];
+  expect(machineNotices({ ...machine(), canPin: true }, rows)).toEqual(notices);
+});
 
 it.each([
   [2, "brief", "measured"],

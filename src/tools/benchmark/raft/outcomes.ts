@@ -21,7 +21,7 @@ import {
 } from "../work.ts";
 import { type CommitsLine, LATENCY_SHARES } from "./load.ts";
 import type { FailoverLine, MemoryLine } from "./process.ts";
-import { type ClusterConfig, configIn } from "./rows.ts";
+import { type ClusterConfig, configIn, waits } from "./rows.ts";
 
 export const P99_LATENCY = "p99 latency";
 export const OFFERED = "offered rate";
@@ -44,7 +44,12 @@ export function outcomeOf(row: RowPlan, program: ProgramPlan, lines: readonly ob
   if (row.unit === "B") return ofPeakMemory(line);
   return config.rate
     ? ofOpenLoop(line, config)
-    : ofCommits(line, row.unit, clockOf(row, program), config.mayWait);
+    : ofCommits(line, row.unit, clockOf(row, program), mayIdle(config, program));
+}
+
+/** True if a cluster may leave a core idle, so that its CPU time says nothing about other load on the machine. */
+export function mayIdle(config: ClusterConfig, { hasManyCores }: ProgramPlan): boolean {
+  return config.mayWait ?? hasManyCores ?? waits(config);
 }
 
 /** Returns the outcome in a row of commits a second, or in one of the median latency. */
@@ -68,18 +73,20 @@ export function ofCommits(line: CommitsLine, unit: Unit, clock: Clock, mayWait =
     line.elections === undefined
       ? []
       : [workOf(LEADER_CHANGES, line.elections), workOf(STALLS, line.hasStalled ? 1 : 0)];
+  const share = !mayWait && { coreShares: [(commitsASecond * processorMs) / (1_000 * commits)] };
   if (unit === "1/s")
     return {
       kind: "measured",
       samples: [rate],
       work,
-      ...(clock === "processor" && !mayWait && { coreShares: [commitsASecond / rate] }),
+      ...share,
       beside: [latency(MEDIAN_LATENCY, 0.5), p99, ...changes, mean],
     };
   return {
     kind: "measured",
     samples: [usAt(0.5) / 1_000],
     work,
+    ...share,
     distribution: LATENCY_SHARES.map((share) => ({ share, value: usAt(share) / 1_000 })),
     beside: [p99, ...changes, mean],
   };
@@ -89,7 +96,7 @@ export function ofOpenLoop(
   line: CommitsLine,
   { rate = 0, quantile = 0.5 }: Pick<ClusterConfig, "rate" | "quantile">,
 ): Measured {
-  const { work, beside = [], ...outcome } = ofCommits(line, "ms", "wall");
+  const { work, beside = [], ...outcome } = ofCommits(line, "ms", "wall", true);
   return {
     ...outcome,
     samples: [(line.latencyUs[LATENCY_SHARES.indexOf(quantile)] as number) / 1_000],

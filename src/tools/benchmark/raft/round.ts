@@ -7,8 +7,10 @@
 import { randomInt } from "node:crypto";
 import { mkdtemp, rm } from "node:fs/promises";
 import { join } from "node:path";
-import { type Command, onOneCore } from "../processes/cores.ts";
+import { type Command, LANES, onOneCore } from "../processes/cores.ts";
 import { type Ended, runInterleaved } from "../processes/group.ts";
+import { probeCores } from "../processes/probe.ts";
+import { needsAllCores } from "../rounds.ts";
 import {
   type Measured,
   type MeasureRound,
@@ -20,7 +22,7 @@ import {
 } from "../row.ts";
 import { sum } from "../statistics.ts";
 import { workOf } from "../work.ts";
-import { outcomeOf, QUEUED } from "./outcomes.ts";
+import { mayIdle, outcomeOf, QUEUED } from "./outcomes.ts";
 import { PHASES, phasesOf } from "./phases.ts";
 import { type ClusterConfig, configIn } from "./rows.ts";
 import { type Part, type PhaseLengths, runMsOf, slicesOf } from "./slices.ts";
@@ -151,6 +153,7 @@ async function runRound(
       }
       const isLossy = config.measure === "failover" && (config.loss ?? 0) > 0;
       if (!isLossy && failures.some((failure) => failure?.isVoid) && attempt < ATTEMPTS) continue;
+      const share = starts.length > 0 ? await probed(row, clusters, lane, signal) : undefined;
       return plans.map((plan, i) => {
         if ("kind" in plan) return plan;
         const at = starts.indexOf(plan);
@@ -163,6 +166,7 @@ async function runRound(
           config.where !== "processes" &&
           plan.command.includes("--election-ms");
         const outcomeIn = (each: RowPlan): Measured => ({
+          ...(share !== undefined && { coreShares: [share] }),
           ...withQueuesMarked(
             outcomeOf(each, programs[i] as ProgramPlan, (ended[at] as Ended<Line>).lines),
             plan,
@@ -180,6 +184,20 @@ async function runRound(
   } finally {
     if (folder !== null) await rm(folder, { recursive: true, force: true, maxRetries: 5 });
   }
+}
+
+/** Returns the share of a round's cores that was free, if its own programs cannot tell. */
+async function probed(
+  row: RowPlan,
+  { runLength }: Clusters,
+  lane: number,
+  signal: AbortSignal,
+): Promise<number | undefined> {
+  const config = configIn(row);
+  const isNeeded =
+    config.measure === "commits" && row.subjects.some((each) => mayIdle(config, each));
+  if (!isNeeded || runLength === "quick") return undefined;
+  return probeCores(needsAllCores(row) ? [...new Array(LANES).keys()] : [lane], signal);
 }
 
 function withQueuesMarked(outcome: Measured, { queuedAfter }: ClusterCommand): Measured {

@@ -20,6 +20,9 @@ export interface Metric extends MetricStyle {
   readonly rows: readonly RowResult[];
 }
 
+const SWEEP_CAVEAT =
+  "Settings are measured one after another, so a change in the machine's load can bend a curve, but hardly affects a ratio.";
+
 export class Findings {
   readonly results: ResultSet;
   readonly suite: SuiteResult;
@@ -56,13 +59,13 @@ export class Findings {
       capitalized(
         first.title.endsWith(suffix) ? first.title.slice(0, -suffix.length) : first.title,
       );
-    const label = withClock(title, first);
+    const short = style?.narrow?.title ?? title;
     return {
       ...style,
       title,
-      label,
+      label: withClock(title, first),
       // A latency is always wall time, so only a rate is ambiguous without its clock.
-      shortLabel: first.unit === "1/s" ? label.replace(/ time\)$/, ")") : title,
+      shortLabel: first.unit === "1/s" ? withClock(short, first).replace(/ time\)$/, ")") : short,
       name,
       axes,
       rows,
@@ -111,12 +114,21 @@ export class Findings {
       compared.some(({ unit }) => !isSpeed(unit)) &&
         `A size ratio is that of ${one} to ${other}: above 1x is larger.`,
       comparisons.length > 0 && `In parentheses is its ${rule}.`,
-      comparisons.some(({ verdict, isWithinFloor }) => verdict === "noisy" && !isWithinFloor) &&
-        '"Undecided" needs more --rounds or a quieter machine.',
+      this.hasUsualReport && this.advice,
+      compared.length > 0 && this.swept.length > 0 && SWEEP_CAVEAT,
       ...this.metrics.map(({ legend, rows }) => legend?.(rows[0] as RowResult)),
     ]
       .filter(Boolean)
       .join(" ");
+  }
+
+  /** Says what to do about an undecided comparison; empty if there is none. */
+  get advice(): string {
+    return this.rows
+      .flatMap((row) => row.answers)
+      .some(({ verdict, isWithinFloor }) => verdict === "noisy" && !isWithinFloor)
+      ? '"Undecided" needs more --rounds or a quieter machine.'
+      : "";
   }
 
   /** The caveats about whole programs, which a chart must state too. */

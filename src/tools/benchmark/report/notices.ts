@@ -23,7 +23,14 @@ export function machineNotices({ canPin }: Machine, rows: readonly Row[]): reado
       ({ metric, parameters }) => metric !== "failover" && !parameters?.loss && !parameters?.rate,
     ),
   );
-  const sign = sharingInWords(measured) ?? driftInWords(steady);
+  // Other load slows a figure in wall time directly, so it is enough that one such row was disturbed.
+  const disturbed = rows.find(
+    (row) => row.clock !== "processor" && sharingInWords(measuredIn([row]), "") !== null,
+  );
+  const sign =
+    sharingInWords(measured, "a typical program") ??
+    (disturbed && sharingInWords(measuredIn([disturbed]), `in “${disturbed.title}”, a program`)) ??
+    driftInWords(steady);
   const busy = `The machine was busy during the run: ${sign}. A quiet machine decides more comparisons.`;
   return [...(canPin ? [] : [NOT_PINNED]), ...(sign === null ? [] : [busy])];
 }
@@ -34,10 +41,10 @@ function measuredIn(rows: readonly Row[]): readonly Measured[] {
   );
 }
 
-function sharingInWords(measured: readonly Measured[]): string | null {
+function sharingInWords(measured: readonly Measured[], who: string): string | null {
   const shares = measured.flatMap(({ coreShares = [] }) => coreShares);
   if (shares.length === 0 || median(shares) >= MIN_IDLE_SHARE) return null;
-  return `a typical program had its core for only ${Math.round(100 * median(shares))}% of the time`;
+  return `${who} had its core for only ${Math.round(100 * median(shares))}% of the time`;
 }
 
 function driftInWords(measured: readonly Measured[]): string | null {

@@ -8,23 +8,32 @@ import { capitalized } from "./words.ts";
 
 const MAX_FILES = 5;
 
-/** A run from an older release lacks some of these. */
-export function originOf({ results, metrics }: Findings): readonly string[] {
-  const { command, baseline, startedAt, machine, versions } = results;
-  const rounds = byMetric(metrics, ({ rows }) =>
+/** With more metrics, the rounds are given as one range. The CSV and JSON files have those of each. */
+const MAX_METRICS = 6;
+
+export function roundsInWords(findings: Findings): string {
+  const roundsOf = ({ rows }: Pick<Metric, "rows">): string =>
     rangeText(
       rows.flatMap(({ subjects: programs }) =>
         programs.flatMap(({ outcome }) =>
           outcome.kind === "measured" ? outcome.samples.length : [],
         ),
       ),
-    ),
-  );
+    );
+  const { metrics } = findings;
+  const rounds = metrics.length > MAX_METRICS ? roundsOf(findings) : byMetric(metrics, roundsOf);
+  return rounds && `Rounds: ${rounds}.`;
+}
+
+/** A run from an older release lacks some of these. */
+export function originOf(findings: Findings): readonly string[] {
+  const { results } = findings;
+  const { command, baseline, startedAt, machine, versions } = results;
   return [
     command ? `Command: ${command}` : "",
     commitText(results),
     baseline ? `Baseline: ${baseline}.` : "",
-    rounds && `Rounds: ${rounds}.`,
+    roundsInWords(findings),
     `Measured at ${startedAt}.`,
     `Machine: ${machine.cpu}, ${machine.cores} core${machine.cores === 1 ? "" : "s"} (${machine.platform} ${machine.arch}).`,
     `Versions: ${Object.entries(versions)
@@ -42,7 +51,7 @@ function commitText({ commit, dirty, changedFiles = [] }: ResultSet): string {
   return `Commit: ${commit}${dirty === false ? ", clean" : ""}.`;
 }
 
-/** For example "Election timeout: 200 ms (Throughput); 150 ms at 1 ms delay, 500 ms at 50 ms delay (Failover)." */
+/** For example "Election timeout: 200 ms; for “Failover”, 150 ms at 1 ms delay, 500 ms at 50 ms delay." */
 export function derivedSettings({ rows, metrics }: Findings): readonly string[] {
   const kinds = new Map(rows.flatMap(derivedIn).map(({ what, unit }) => [what, unit]));
   return [...kinds].map(([what, unit]) => {
@@ -83,13 +92,11 @@ function rangeText(values: readonly number[]): string {
     : [...new Set([Math.min(...values), Math.max(...values)])].join(" to ");
 }
 
-/** Names the metrics only if their texts differ. */
+/** Returns the text of the first metric, followed by the exceptions. */
 function byMetric(metrics: readonly Metric[], textOf: (metric: Metric) => string): string {
   const texts = metrics.map(textOf);
-  const distinct = [...new Set(texts.filter(Boolean))];
+  const [usual = "", ...others] = new Set(texts.filter(Boolean));
   const namesOf = (text: string): string =>
-    [...new Set(metrics.flatMap(({ title }, i) => (texts[i] === text ? title : [])))].join("; ");
-  return distinct
-    .map((text) => (distinct.length > 1 ? `${text} (${namesOf(text)})` : text))
-    .join("; ");
+    metrics.flatMap(({ title }, i) => (texts[i] === text ? `“${title}”` : [])).join(" and ");
+  return [usual, ...others.map((text) => `for ${namesOf(text)}, ${text}`)].join("; ");
 }

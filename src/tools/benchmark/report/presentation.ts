@@ -5,7 +5,7 @@
 
 import type { PALETTE } from "../../palette.ts";
 import type { Parameter } from "../parameters.ts";
-import type { ProgramResult, RowResult } from "../results.ts";
+import type { Machine, ProgramResult, RowResult } from "../results.ts";
 import type { ProgramPlan, Row, Setting, SideBySide, Unit } from "../row.ts";
 import type { Table } from "./table.ts";
 
@@ -34,6 +34,11 @@ export interface Presentation {
   readonly charts?: (rows: readonly RowResult[]) => readonly LineChart[];
   /** Set if `tables` and `charts` replace the usual ones. A comparison with a baseline has both. */
   readonly hasOwnReport?: true;
+  /** Returns the finding and the method in a few lines. The terminal then leaves the full legend to the page. */
+  readonly summaryOf?: (
+    rows: readonly RowResult[],
+    machine: Machine,
+  ) => { readonly finding: string; readonly method: string } | undefined;
   /** Returns the project's own performance targets as text, which a full run prints. */
   readonly targets?: (rows: readonly RowResult[]) => string;
 }
@@ -52,6 +57,8 @@ export interface Caveat {
 /** The presentation of the rows that measure one quantity. */
 export interface MetricStyle {
   readonly title: string;
+  /** A shorter title for a narrow terminal, and the heading above it that says the rest. */
+  readonly narrow?: { readonly heading: string; readonly title: string };
   /** Set to show it before the other metrics. */
   readonly isFirst?: true;
   /** The keys of the parameters that do not affect it. */

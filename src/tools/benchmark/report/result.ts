@@ -12,15 +12,17 @@ import { figureOf, isSpeed, shortTitle, shownRatio, times } from "./words.ts";
 /** The most comparisons in the sentence. It refers to the table for the rest. */
 const MAX_PAIRS = 3;
 
-/** Describes the first metric that has a comparison, or else the first that has a figure. */
+/** Returns the suite's own finding. By default, describes the first metric that has a comparison, or else a figure. */
 export function resultInWords(findings: Findings): string {
   if (findings.results.effort === "quick")
     return "A quick run only checks answers, and has no winner.";
   const sentences = [
+    findings.hasFigures &&
+      findings.presentation.summaryOf?.(findings.rows, findings.results.machine)?.finding,
     ...findings.metrics.map((metric) => comparisonsInWords(findings, metric)),
     ...findings.metrics.map((metric) => figuresInWords(findings, metric)),
   ];
-  return sentences.find(Boolean) ?? "Nothing was measured.";
+  return sentences.find(Boolean) || "Nothing was measured.";
 }
 
 function comparisonsInWords(findings: Findings, { label, rows }: Metric): string {

@@ -8,10 +8,16 @@ import { wrapLine } from "../../wrap.ts";
 import { printable } from "./escape.ts";
 import { capitalized } from "./words.ts";
 
-/** A label can read differently in a heading: "3" under "nodes" becomes "3 nodes". `short` is for a narrow terminal. */
-export type Cell =
-  | string
-  | { readonly text: string; readonly phrase: string; readonly short?: string };
+export type Cell = string | Label;
+
+interface Label {
+  readonly text: string;
+  /** The label in a heading: "3" under "nodes" becomes "3 nodes". */
+  readonly phrase: string;
+  /** The label in a narrow terminal, and a heading for its row there. */
+  readonly short?: string;
+  readonly shortHeading?: string | undefined;
+}
 
 export interface Table {
   readonly title?: string;
@@ -35,20 +41,21 @@ export interface Layout {
 }
 
 /** Moves the `folded` columns into headings, and drops the empty ones. */
-export function layoutOf(table: Table, folded: readonly number[] = []): Layout {
-  const read = (cell: Cell | undefined, as: "text" | "phrase"): string =>
-    printable(typeof cell === "object" ? cell[as] : (cell ?? ""));
+export function layoutOf(table: Table, folded: readonly number[] = [], isNarrow = false): Layout {
+  const read = (cell: Cell | undefined, as: "text" | "phrase"): string => {
+    if (typeof cell !== "object") return printable(cell ?? "");
+    return printable((isNarrow && as === "text" && cell.short) || cell[as]);
+  };
   const kept = [...table.head.keys()].filter(
     (i) => !folded.includes(i) && table.rows.some((row) => read(row[i], "text") !== ""),
   );
   const sections = new Map<string, string[][]>();
   for (const row of table.rows) {
-    const title = headingOf(
-      folded
-        .map((i) => read(row[i], "phrase"))
-        .filter(Boolean)
-        .join(", "),
-    );
+    const phrases = [
+      ...folded.map((i) => read(row[i], "phrase")),
+      ...kept.map((i) => isNarrow && typeof row[i] === "object" && row[i].shortHeading),
+    ];
+    const title = headingOf(phrases.filter(Boolean).join(", "));
     sections.set(title, [...(sections.get(title) ?? []), kept.map((i) => read(row[i], "text"))]);
   }
   const rows = [...sections.values()].flat();
@@ -71,11 +78,8 @@ export function layoutsOf(table: Table): readonly Layout[] {
 
 /** Returns the table in the first layout that fits `width`, or else in the last. */
 export function renderTable(table: Table, width: number): string {
-  const shortened = (cell: Cell): Cell =>
-    typeof cell === "object" ? { ...cell, text: cell.short ?? cell.text } : cell;
-  const narrow = { ...table, rows: table.rows.map((row) => row.map(shortened)) };
   const candidates = (table.folds ?? [[]]).flatMap((folded) =>
-    [table, narrow].map((each) => render(layoutOf(each, folded), width)),
+    [false, true].map((isNarrow) => render(layoutOf(table, folded, isNarrow), width)),
   );
   const lines =
     candidates.find((each) => each.every((line) => cellsOf(line) <= width)) ??

@@ -60,6 +60,9 @@ function figureCell(row: RowResult, program: ProgramResult | undefined): string 
   return program?.outcome.kind === "failed" ? "FAILED" : "n/a";
 }
 
+/** Stands for an interval that says nothing. */
+const TOO_WIDE = "(interval too wide)";
+
 function comparisonCells(
   row: RowResult,
   comparison: Comparison,
@@ -67,7 +70,7 @@ function comparisonCells(
 ): readonly string[] {
   const { ratio, verdict } = comparison;
   return [
-    ratio === undefined ? "" : ratioText(shownRatio(row, ratio), verdict === "noisy"),
+    ratio === undefined ? "" : ratioText(shownRatio(row, ratio), verdict === "noisy") || TOO_WIDE,
     verdicts[["better", "worse"].indexOf(verdict)] ?? verdictText(row, comparison),
   ];
 }
@@ -123,7 +126,12 @@ function pairedTable(findings: Findings, { sides, verdicts, matches }: SideBySid
         return cells
           ? [
               [
-                { text: metric.label, phrase: metric.label, short: metric.shortLabel },
+                {
+                  text: metric.label,
+                  phrase: metric.label,
+                  short: metric.shortLabel,
+                  shortHeading: metric.narrow?.heading,
+                },
                 label,
                 ...settingCells(findings, metric, row),
                 ...cells,

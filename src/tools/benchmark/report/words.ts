@@ -15,7 +15,7 @@ import {
   type Verdict,
   verdictOf,
 } from "../statistics.ts";
-import type { WorkDifference } from "../work.ts";
+import { IN_FLIGHT, type WorkDifference } from "../work.ts";
 
 /** An interval whose ends are further apart than this factor says nothing, and is not shown. */
 const WIDEST_INTERVAL = 20;
@@ -86,7 +86,8 @@ export function differenceInWords({ what, one, other }: WorkDifference): string 
   const [own, others] = [one, other].map((size) =>
     size.toLocaleString("en-US", { maximumSignificantDigits: size < 1 ? 2 : 3 }),
   );
-  return `${own} ${what} against ${others}`;
+  const source = what === IN_FLIGHT ? " (by median latency; the other clients were stalled)" : "";
+  return `${own} ${what} against ${others}${source}`;
 }
 
 /** "Go" for "Go, one core", and "our threads" for "goroutine-kit, threads". */

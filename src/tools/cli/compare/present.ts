@@ -3,7 +3,8 @@
 import { dirname, isAbsolute, relative, resolve } from "node:path";
 import { Display, type Output } from "../../benchmark/display.ts";
 import type { Findings } from "../../benchmark/report/findings.ts";
-import { derivedSettings, originOf } from "../../benchmark/report/origin.ts";
+import { derivedSettings, originOf, roundsInWords } from "../../benchmark/report/origin.ts";
+import { resultInWords } from "../../benchmark/report/result.ts";
 import { renderRight, renderWarnings } from "../../benchmark/report/summary.ts";
 import { renderTable } from "../../benchmark/report/table.ts";
 import { tablesOf } from "../../benchmark/report/tables.ts";
@@ -57,9 +58,11 @@ export async function present(report: readonly Findings[], outlets: Outlets): Pr
   const written = due.filter((file) => writeExport(file, report, output));
   const isQuick = results.effort === "quick";
   if (isQuick) display.block(renderRight(results));
-  else for (const findings of report) print(findings, outlets);
+  else for (const findings of report) print(findings, outlets, findings === report[0]);
   display.lines([
-    ...(isQuick ? report.flatMap(({ programNotes }) => programNotes) : []),
+    ...(isQuick
+      ? report.flatMap((each) => (each.sideBySide ? each.notes : each.programNotes))
+      : []),
     ...(due.length < exports.length
       ? ["No export was written, because nothing was measured."]
       : []),
@@ -92,17 +95,19 @@ export async function present(report: readonly Findings[], outlets: Outlets): Pr
   return status === 0 && written.length < due.length ? 1 : status;
 }
 
+/** The suites of a saved run share their origin, so only the first states it. */
 function print(
   findings: Findings,
   { display, output, isStreamed, hasTargets, isReplay }: Outlets,
+  isFirst: boolean,
 ): void {
   const { sideBySide, hasUsualReport, rows, presentation, results } = findings;
-  if (isReplay)
+  if (isReplay) {
+    const origin = isFirst ? originOf(findings) : [roundsInWords(findings)];
     display.lines(
-      [capitalized(findings.suite.title), findings.conditions, ...originOf(findings)].filter(
-        Boolean,
-      ),
+      [capitalized(findings.suite.title), findings.conditions, ...origin].filter(Boolean),
     );
+  }
   // Without a side-by-side table, each row is printed as a block (report/blocks.ts), which has room for the long names
   // of libraries and includes its own notes.
   const hasBlocks = hasUsualReport && sideBySide === undefined;
@@ -110,14 +115,13 @@ function print(
   for (const table of tablesOf(findings, hasUsualReport && !hasBlocks))
     display.block(renderTable(table, output.width));
   if (hasTargets || results.effort === "full") display.block(presentation.targets?.(rows) ?? "");
-  display.lines(
-    [
-      findings.hasFigures ? findings.legend : "",
-      findings.cores,
-      ...derivedSettings(findings),
-      ...(hasBlocks ? [] : findings.notes),
-    ].filter(Boolean),
-  );
+  const { hasFigures, legend, cores, advice } = findings;
+  if (hasFigures && sideBySide) display.paragraph(resultInWords(findings));
+  const brief = hasFigures && presentation.summaryOf?.(rows, results.machine)?.method;
+  const method = brief
+    ? [brief, advice]
+    : [hasFigures ? legend : "", cores, ...derivedSettings(findings)];
+  display.lines([...method, ...(hasBlocks ? [] : findings.notes)].filter(Boolean));
 }
 
 /** Returns the path relative to the directory in which the user typed the command if it is below that, else in full. */

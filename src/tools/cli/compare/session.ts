@@ -5,6 +5,7 @@
 
 import type { Display, Output } from "../../benchmark/display.ts";
 import {
+  costOf,
   type Listener,
   roundsFor,
   type SuitePlan,
@@ -16,7 +17,7 @@ import { fullRaftsInWords } from "../../benchmark/raft/programs.ts";
 import { conditionsOf, Findings } from "../../benchmark/report/findings.ts";
 import { estimateText, ProgressBar } from "../../benchmark/report/progress.ts";
 import { capitalized } from "../../benchmark/report/words.ts";
-import { needsAllCores } from "../../benchmark/rounds.ts";
+import { needsAllCores, shareMs } from "../../benchmark/rounds.ts";
 import { sum } from "../../benchmark/statistics.ts";
 import { type Command, type Kinds, runCommand, usageOf, type Values } from "../command-line.ts";
 import { openHistory, saveRun } from "../run-history.ts";
@@ -143,16 +144,18 @@ const PROGRAM_MS = { quick: 100, brief: 700, full: 2_500 };
 
 /** Returns the expected durations of the build and of each row. */
 function stepsOf({ suite, rows }: Session, request: SuitesRequest): readonly number[] {
-  const { runLength, budgetMs = Number.POSITIVE_INFINITY } = request;
-  const [firstMs = 0, ...laterMs] = rows.map((row) => {
-    if (rows.some(({ name }) => name === row.sameAs?.name)) return 0;
+  const { runLength, budgetMs } = request;
+  const costs = rows.map((row) => costOf(row, rows));
+  const stepsMs = [BUILD_MS];
+  for (const [i, row] of rows.entries()) {
+    const isShared = rows.some(({ name }) => name === row.sameAs?.name);
     const roundMs =
       suite.roundMs?.(row, rows, runLength) ?? row.subjects.length * PROGRAM_MS[runLength];
     const { most } = roundsFor(request, suite, row);
-    return roundMs * Math.ceil(most / (needsAllCores(row) ? 1 : LANES));
-  });
-  // The first row gets what the others leave of the budget.
-  return [BUILD_MS, Math.min(firstMs, Math.max(0, budgetMs - BUILD_MS - sum(laterMs))), ...laterMs];
+    const ms = isShared ? 0 : roundMs * Math.ceil(most / (needsAllCores(row) ? 1 : LANES));
+    stepsMs.push(budgetMs ? Math.min(ms, shareMs(budgetMs, sum(stepsMs), costs, i)) : ms);
+  }
+  return stepsMs;
 }
 
 const REDRAW_MS = 500;

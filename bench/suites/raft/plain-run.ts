@@ -1,0 +1,136 @@
+/**
+ * A plain `npm run bench`: the rows on one event loop, followed by two published rows whose nodes run in parallel. All
+ * of them share one time budget.
+ *
+ * Invariant: a row that lacks sockets or a writable folder is skipped with the reason, and does not fail the run.
+ */
+
+import { once } from "node:events";
+import { writeFileSync } from "node:fs";
+import { type AddressInfo, connect, createServer } from "node:net";
+import { join } from "node:path";
+import { productOf } from "../../../src/tools/benchmark/parameters.ts";
+import {
+  type Clusters,
+  estimateRoundMs,
+  measureClusters,
+} from "../../../src/tools/benchmark/raft/round.ts";
+import { configIn } from "../../../src/tools/benchmark/raft/rows.ts";
+import type {
+  Cost,
+  MeasureRound,
+  RowPlan,
+  RunLength,
+  Setting,
+} from "../../../src/tools/benchmark/row.ts";
+import type { Suite } from "../../../src/tools/benchmark/suite.ts";
+import type { Session } from "../../../src/tools/cli/compare/session.ts";
+import { BENCH_DIST, Scratch } from "../../build.ts";
+import { TCP_ROW, WORKERS_ROW } from "../../report/two-rafts.ts";
+import { startOf } from "./program-list.ts";
+import { namedRows } from "./rows.ts";
+
+/** The time for building and measuring. With its start and its charts, the run should end within 90 seconds. */
+const BUDGET_MS = 82_000;
+
+/**
+ * Each row's claim on the budget; failover keeps its own. Between rounds, the ratio of the two Rafts varies by about 3%
+ * on one event loop and by 5% elsewhere. A verdict therefore takes four to six rounds there, which run two at a time,
+ * and six to eight here, which need the whole machine.
+ */
+const COSTS: Readonly<Record<string, Cost>> = {
+  "commit-throughput": { ms: 19_000, rounds: 24 },
+  [WORKERS_ROW]: { ms: 26_000, rounds: 16 },
+  [TCP_ROW]: { ms: 34_000, rounds: 16 },
+};
+
+/**
+ * The part of the published rows' warm-up that a brief run keeps, which is still past the first snapshot. The whole
+ * warm-up would take longer than the measurement, and leave time for too few rounds.
+ */
+const WARM_UP_SHARE = 0.25;
+
+const CONDITIONS =
+  "Two more rows run the nodes in parallel: on a worker thread each, and as three processes over TCP with logs on disk and JSON commands.";
+
+/** Adds the two rows to a session of the Raft suite in its default setting. */
+export function withDeployments(session: Session, runLength: RunLength): Session {
+  const { suite, rows } = session;
+  const extra = [extraRow(suite, WORKERS_ROW, "workers"), extraRow(suite, TCP_ROW, "tcp")];
+  const clusters = clustersFor(runLength);
+  return {
+    ...session,
+    rows: [...rows, ...extra].map((row) => ({ ...row, cost: COSTS[row.name] ?? row.cost })),
+    time: { budgetMs: BUDGET_MS },
+    suite: {
+      ...suite,
+      conditions: (settings) => [...(suite.conditions?.(settings) ?? []), CONDITIONS],
+      measure(length, wanted) {
+        const [usual, deployed] = [suite.measure(length, wanted), measureDeployed(clusters)];
+        return (row, ...rest) => (row.isExtra ? deployed : usual)(row, ...rest);
+      },
+      roundMs: (row, wanted, length) =>
+        row.isExtra
+          ? estimateRoundMs(row, wanted, clusters)
+          : (suite.roundMs?.(row, wanted, length) ?? 0),
+    },
+  };
+}
+
+/** Returns a published row, with the parameters that describe it in the exports. */
+function extraRow({ parameters = [] }: Suite, name: string, on: string): RowPlan {
+  const row = namedRows("brief", "main").find((each) => each.name === name) as RowPlan;
+  const { storage, commandBytes: bytes } = configIn(row);
+  const setting: Setting = { ...productOf(parameters)[0], bytes, storage, on };
+  return { ...row, isExtra: true, metric: name, parameters: setting };
+}
+
+function clustersFor(runLength: RunLength): Clusters {
+  const share = runLength === "full" ? 1 : WARM_UP_SHARE;
+  return {
+    runLength,
+    scratch: BENCH_DIST,
+    startOf,
+    phasesOf: (usual) => ({ ...usual, compileCommits: [share * usual.compileCommits[0], 0] }),
+  };
+}
+
+function measureDeployed(clusters: Clusters): MeasureRound {
+  return async (row, programs, ...rest) => {
+    if (row.name !== TCP_ROW) return measureClusters([], clusters)(row, programs, ...rest);
+    const scratch = new Scratch();
+    const reason = (await lackOfSockets()) ?? lackOfFolder(scratch);
+    if (reason !== undefined) return programs.map(() => ({ kind: "cannot", reason }));
+    const measure = measureClusters([], { ...clusters, scratch: scratch.folder });
+    return measure(row, programs, ...rest).finally(scratch.remove);
+  };
+}
+
+/** Returns the reason, if any, why one process cannot connect to another. A sandbox may forbid either end. */
+async function lackOfSockets(): Promise<string | undefined> {
+  const server = createServer((socket) => socket.on("error", () => {}).end());
+  try {
+    await once(server.listen(0, "127.0.0.1"), "listening");
+    const socket = connect((server.address() as AddressInfo).port, "127.0.0.1");
+    await once(socket, "connect").finally(() => socket.destroy());
+    return undefined;
+  } catch (error) {
+    return `needs TCP sockets on 127.0.0.1 (${(error as Error).message})`;
+  } finally {
+    server.close();
+  }
+}
+
+/** Creates the folder for the logs, or returns the reason why nothing can be written there. */
+function lackOfFolder(scratch: Scratch): string | undefined {
+  let isCreated = false;
+  try {
+    scratch.create();
+    isCreated = true;
+    writeFileSync(join(scratch.folder, "test"), "test");
+    return undefined;
+  } catch (error) {
+    if (isCreated) scratch.remove();
+    return `needs a writable folder for its logs (${(error as Error).message})`;
+  }
+}

@@ -1,0 +1,34 @@
+/**
+ * Finds out whether other processes compete for a core. A program that only computes shows this by itself, as the ratio
+ * of its CPU time to its wall time. One that waits does not, so a short busy loop takes its place between rounds.
+ */
+
+import { execFile } from "node:child_process";
+import { promisify } from "node:util";
+import { sum } from "../statistics.ts";
+import { onOneCore } from "./cores.ts";
+
+/** Windows counts CPU time in steps of 16 ms, so a shorter loop could look starved on an idle machine. */
+const PROBE_MS = 100;
+
+const PROGRAM = `
+const [before, beganMs] = [process.cpuUsage(), performance.now()];
+while (performance.now() < beganMs + ${PROBE_MS});
+const { user, system } = process.cpuUsage(before);
+process.stdout.write(String((user + system) / 1000 / (performance.now() - beganMs)));`;
+
+/** Returns the mean share of the lanes' cores that a busy loop gets, or undefined if the loop could not run. */
+export async function probeCores(
+  lanes: readonly number[],
+  signal: AbortSignal,
+): Promise<number | undefined> {
+  const shares = lanes.map(async (lane) => {
+    const start = onOneCore({ command: [process.execPath, "--eval", PROGRAM], env: {} }, lane);
+    const [command = "", ...args] = start.command;
+    // Node would parse these certificates at every start.
+    const env = { ...process.env, NODE_EXTRA_CA_CERTS: undefined };
+    return Number((await promisify(execFile)(command, args, { env, signal })).stdout);
+  });
+  const share = sum(await Promise.all(shares).catch(() => [])) / lanes.length;
+  return share > 0 ? share : undefined;
+}
