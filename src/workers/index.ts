@@ -42,6 +42,7 @@ export {
   foundAlready,
   type Place,
   type PortableFunction,
+  placeAt,
   placeOf,
 } from "./portable.ts";
 export {
@@ -69,6 +70,7 @@ export { currentAgent } from "./threads/current-agent.ts";
 export { isRoleTaken, role, type Start, type StartedThread } from "./threads/role.ts";
 export { DIED, entryOf, MAX_ENTRIES, SECOND_VALUE, VALUE } from "./waiting/shared-waiter.ts";
 export {
+  copyOfThrown,
   type PackedError,
   packThrown,
   registerSentinel,

@@ -25,8 +25,7 @@ import { publish, published } from "./memory/heap.ts";
 import { asImport, importModule, urlOf } from "./platform/modules.ts";
 import { startData, workerScriptValue } from "./platform/start-data.ts";
 import { isError } from "./wire/built-ins.ts";
-import { kindOf, makeError, partsOf, setPart } from "./wire/error-parts.ts";
-import { ERRORS } from "./wire/tags.ts";
+import { setPart, withMessage } from "./wire/error-parts.ts";
 
 /** The location of a portable function, which can be sent to another thread. */
 export interface Place {
@@ -131,8 +130,7 @@ function duringImport(thrown: unknown, module: string): unknown {
   if (!isError(thrown)) return thrown;
   const note = ` (thrown while a worker thread imported ${module}, whose top level runs again on every worker)`;
   const message = String(thrown.message);
-  const copy = makeError(ERRORS[kindOf(thrown)] as string, String(thrown.name), message + note);
-  for (const part of partsOf(thrown, false, () => true)) setPart(copy, part);
+  const copy = withMessage(thrown, message + note);
   const { stack = "" } = copy;
   const header = `${copy.name}: ${message}`;
   const noted = stack.includes(header)

@@ -1,7 +1,7 @@
 /** The functions by which a program sizes, warms up, recycles and ends the pool's workers. */
 
-import { warnOfCancel } from "../../runtime/argument-kinds.ts";
-import { describe } from "../../runtime/describe.ts";
+import { requireThat, warnOfCancel } from "../../runtime/argument-kinds.ts";
+import { warnOfUnknown } from "../../runtime/options.ts";
 import { sched } from "../../runtime/running.ts";
 import { isMainThread } from "../../runtime/threads.ts";
 import { addressOf, cores, type PortableFunction, placeOf } from "../../workers/index.ts";
@@ -46,25 +46,57 @@ export async function shutdown(): Promise<void> {
   await thePool().shutdown();
 }
 
+/** The options of {@link recycleWorkers}. */
+export interface RecycleOptions {
+  /** If true, the old workers serve until the new ones have imported every warmed module, and stay if that fails. */
+  readonly warmFirst?: boolean | undefined;
+}
+
+/**
+ * With `warmFirst`, replaces all workers only once their successors are ready. GOMAXPROCS new workers import the modules of
+ * all functions whose `warmUp` has succeeded, as do GOMAXPROCS more if any was warmed for `until`. Meanwhile the old workers
+ * take every call. Then the new ones take over, and the old ones finish their work as they do without the option. Modules
+ * that were not warmed are not checked.
+ *
+ * There is no timeout: if an import hangs, the old workers go on serving, and the promise keeps the process alive. A later
+ * recycling of either kind starts the imports anew on other workers, and this promise then shares their outcome.
+ *
+ * @throws (as a rejection) the error of an import, a WorkerDiedError if a new worker dies, or the reason why one could not
+ *   start. The old workers then stay in service. But a worker that starts later, such as after a death, loads the new code.
+ * @throws {ShutdownError} (as a rejection) if `shutdown` is called before the new workers have taken over.
+ * @throws {TypeError} (as a rejection) if `warmFirst` is not a boolean.
+ */
+export function recycleWorkers(options: RecycleOptions | undefined): Promise<void>;
 /**
  * Replaces all workers without disturbing their work, and resolves when the old ones have ended. Use it to release leaked
  * memory, to reload code, or after Node's `setEnvironmentData`. Reloaded modules must declare the same parallel functions
- * in the same order.
+ * in the same order. It does not check that they load; for that, pass `{ warmFirst: true }`.
  *
  * Every later call runs on a fresh worker, even before the promise resolves. A call that has not begun may run on either
  * kind. An old worker ends once its calls, generators and goroutines have, so one that never ends keeps the promise
- * pending. Timers, sockets and streams outside goroutines end with their worker. So do goroutines that a module started at
- * its top level, provided that the worker ran nothing else when it imported the module.
+ * pending, and the process alive, until `shutdown`. Timers, sockets and streams outside goroutines end with their worker, so
+ * a ReadableStream that it has returned never ends, and a context that it has returned never reaches its deadline.
+ * Goroutines that a module started at its top level end too, provided that the worker ran nothing else when it imported the
+ * module. To ensure that, call `warmUp` before the first call.
  *
  * Old workers do not count towards GOMAXPROCS, although their calls by `until` do. They share the limit of 256 extra
- * workers with blocked ones, beyond which calls wait. A process can start 65,535 workers in all.
+ * workers with blocked ones, beyond which calls wait. A process can start 65,535 workers in all. Await one recycling before
+ * the next, or a busy machine may spend its time starting workers.
  *
  * @throws {OnMainThreadOnlyError} (as a rejection) on a worker.
  */
-export async function recycleWorkers(): Promise<void> {
-  if (arguments.length === 1) warnOfCancel("recycleWorkers", arguments[0]);
+export function recycleWorkers(): Promise<void>;
+export async function recycleWorkers(options: RecycleOptions = {}): Promise<void> {
+  if (arguments.length === 1) warnOfCancel("recycleWorkers", options);
   if (!isMainThread) throw new OnMainThreadOnlyError("recycleWorkers");
-  await thePool().recycle();
+  // As a listener, it gets a signal's name or an event in place of the options.
+  if (options?.constructor === Object) warnOfUnknown("recycleWorkers", options, ["warmFirst"]);
+  await thePool().recycle(flagOf("recycleWorkers: warmFirst", options?.warmFirst));
+}
+
+function flagOf(subject: string, value: boolean = false): boolean {
+  requireThat(typeof value === "boolean", subject, "a boolean", value);
+  return value;
 }
 
 /** The options of a parallel function's `warmUp`. */
@@ -78,9 +110,7 @@ export async function warmUp(fn: PortableFunction, options: WarmUpOptions = {}):
   if (!isMainThread) throw new OnMainThreadOnlyError("warmUp");
   if (sched.simulated) throw new SimulatedWorldError(fn.name);
   checkOptions("warmUp", "options", options, ["until"]);
-  const { until = false } = options;
-  if (typeof until !== "boolean")
-    throw new TypeError(`warmUp: until must be a boolean, but got ${describe(until)}`);
+  const until = flagOf("warmUp: until", options.until);
   const pool = thePool();
   await pool.warmUp(addressOf(pool.agent.heap, placeOf(fn)), fn.name, until);
 }

@@ -14,7 +14,14 @@ export {
 export type { ResourceLimits } from "../../workers/platform/host.ts";
 export { transfer } from "../../workers/wire/transfer-list.ts";
 export { AtomicInt32, AtomicInt64 } from "./atomics.ts";
-export { GOMAXPROCS, NumCPU, recycleWorkers, shutdown, type WarmUpOptions } from "./controls.ts";
+export {
+  GOMAXPROCS,
+  NumCPU,
+  type RecycleOptions,
+  recycleWorkers,
+  shutdown,
+  type WarmUpOptions,
+} from "./controls.ts";
 export {
   NotAnIntegerError,
   OnMainThreadOnlyError,

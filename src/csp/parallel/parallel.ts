@@ -78,7 +78,8 @@ export interface ParallelFunction<A extends unknown[], R> {
    *
    * From then until `shutdown`, a worker that is terminated, is recycled or dies is replaced at once, by one that imports
    * the module too. If a worker and two replacements in a row die during that import or before their first call, the
-   * next one starts only on demand. Warm workers do not keep the process alive.
+   * next one starts only on demand. A new worker finishes its imports before its first call, so one that hangs holds up
+   * the other functions too. Warm workers do not keep the process alive.
    *
    * @throws (as a rejection) the error of the import, a WorkerDiedError if a worker dies first, or a ShutdownError. A
    *   warm-up that fails does not keep workers warm.
@@ -115,6 +116,14 @@ export interface ParallelFunction<A extends unknown[], R> {
  * A goroutine that a call starts lives on after the call, and keeps a surplus worker from being ended. Timers, sockets
  * and promises outside goroutines do not. When a worker dies, calls that had not begun run on another one. If three
  * workers die while they import the module of a call, that call fails too.
+ *
+ * If the import throws, the calls that waited for it fail with that error, and the worker ends once its other work has.
+ * After that, or after those three deaths, the module's calls run only on workers that have imported it already. A call or
+ * `warmUp` also retries the import on one extra worker, and a success ends this state, as does `recycleWorkers`. A call
+ * that has no worker waits for the retry, or fails with the latest error if none is due. The first three retries are due at
+ * once. The next is due 200 ms after the last has failed, and each further pause is 5% longer. So a pause lasts at most
+ * 200 ms plus a twentieth of the outage, and a module that always fails is retried at most 60 times in the first minute
+ * and 330 in a year, whatever the number of calls. Calls made with `until` have their own retries.
  *
  * An async generator function streams its values to `for await`; see {@link ParallelGeneratorFunction}.
  *

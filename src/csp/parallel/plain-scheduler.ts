@@ -74,7 +74,7 @@ export class PlainScheduler extends Scheduler {
     return lag?.isStall && lag.seen === worker.tickets.seen ? lag : undefined;
   }
 
-  protected choose(): PoolWorker | undefined {
+  protected choose(module?: string): PoolWorker | undefined {
     let best: PoolWorker | undefined;
     let least = Number.POSITIVE_INFINITY;
     let usable = 0;
@@ -82,12 +82,12 @@ export class PlainScheduler extends Scheduler {
       if (!worker.isInService || worker.isBlocked) continue;
       usable++;
       const cost = this.#costOf(worker);
-      if (cost >= least || !worker.hasRoom) continue;
+      if (cost >= least || !worker.hasRoom || !worker.canRun(module)) continue;
       if (cost === 0) return worker;
       best = worker;
       least = cost;
     }
-    return usable < this.host.processors ? (this.start() ?? best) : best;
+    return module === undefined && usable < this.host.processors ? (this.start() ?? best) : best;
   }
 
   #costOf(worker: PoolWorker): number {

@@ -14,6 +14,7 @@
 
 import { standInFor } from "../../workers/index.ts";
 import "./crossable.ts";
+import { warnOnce } from "../../runtime/options.ts";
 import { PanicError } from "../../runtime/panic.ts";
 import { throwUncaught } from "../../runtime/platform/exit.ts";
 import { writeReport } from "../../runtime/platform/output.ts";
@@ -27,6 +28,7 @@ import {
   IMPORTED,
   isCall,
   KeepAlive,
+  LOADED,
   laterIfAlive,
   type Message,
   message,
@@ -34,6 +36,7 @@ import {
   PANICKED,
   type PackedError,
   packThrown,
+  placeAt,
   READY,
   RUN_DEDICATED,
   RUN_NO_RESULT,
@@ -47,11 +50,18 @@ import {
 import { type Caller, Calls, type Dispatcher } from "./call.ts";
 import { ShutdownError } from "./errors.ts";
 import { PlainScheduler } from "./plain-scheduler.ts";
+import { Reloader } from "./reloader.ts";
 import type { Scheduler, SchedulerHost } from "./scheduler.ts";
 import type { Panic } from "./server.ts";
 import { workerSettings } from "./settings.ts";
 import { UntilScheduler } from "./until-scheduler.ts";
-import { type Call, MAX_FALSE_STARTS, PoolWorker, type WorkerListener } from "./worker.ts";
+import {
+  type Call,
+  MAX_FALSE_STARTS,
+  moduleOf,
+  PoolWorker,
+  type WorkerListener,
+} from "./worker.ts";
 
 /** The interval between checks of the workers while any call has not begun. */
 const CHECK_MS = 10;
@@ -64,6 +74,9 @@ class Pool implements Dispatcher, WorkerListener, SchedulerHost {
   readonly #keepAlive: KeepAlive = new KeepAlive();
   readonly #plain: PlainScheduler = new PlainScheduler(this);
   readonly #until: UntilScheduler = new UntilScheduler(this);
+  readonly #reloader: Reloader = new Reloader([this.#plain, this.#until], (standbys) =>
+    this.#replaceAll(standbys),
+  );
   /** All workers that have not ended. */
   readonly #workers: Set<PoolWorker> = new Set();
   /** The number of calls that keep the process alive. */
@@ -139,18 +152,26 @@ class Pool implements Dispatcher, WorkerListener, SchedulerHost {
       if (worker.load === 0 && !worker.hasLiveGoroutines && worker.isUpToDate) worker.leave();
       else worker.terminate();
     }
+    this.#reloader.fail(new ShutdownError("recycleWorkers"));
     this.#plain.clear();
     this.#until.clear();
     for (const call of this.#calls.all()) this.#withdraw(call, new ShutdownError(call.caller.name));
     await stayAliveFor(Promise.all(workers.map(({ ended }) => ended)));
   }
 
-  /** Takes all workers out of service. Resolves when they have ended. */
-  recycle(): Promise<void> {
-    const ends = [...this.#workers].map(({ ended }) => ended);
-    this.#plain.recycle();
-    this.#until.recycle();
-    return stayAliveFor(Promise.all(ends));
+  /** Replaces all workers, at once or when their successors are warm. Resolves when they have ended. */
+  recycle(warmFirst: boolean): Promise<void> {
+    if (warmFirst) return stayAliveFor(this.#reloader.reload());
+    const replaced = this.#replaceAll([]);
+    this.#reloader.restart();
+    return stayAliveFor(replaced);
+  }
+
+  #replaceAll(standbys: readonly PoolWorker[]): Promise<unknown> {
+    const old = [...this.#workers].filter(({ isStandby }) => !isStandby);
+    this.#plain.recycle(standbys);
+    this.#until.recycle(standbys);
+    return Promise.all(old.map(({ ended }) => ended));
   }
 
   warmUp(fn: number, name: string, isDedicated: boolean): Promise<void> {
@@ -207,6 +228,7 @@ class Pool implements Dispatcher, WorkerListener, SchedulerHost {
     else if (kind === HAS_LIVE_GOROUTINES || kind === VACANT)
       worker.hasLiveGoroutines = kind === HAS_LIVE_GOROUTINES;
     else if (kind === IMPORTED) this.#imported(worker, received);
+    else if (kind === LOADED) this.#loaded(worker, received);
     else if (kind !== READY) this.#answer(worker, received);
     if (kind !== CANCEL) this.#schedulerOf(worker).schedule();
   }
@@ -227,6 +249,44 @@ class Pool implements Dispatcher, WorkerListener, SchedulerHost {
     if (body === null) end?.returned(undefined);
     else if (end === undefined) this.agent.slots.discard(body, 0);
     else takeAnswer(this.agent, message(THREW, call, body), worker.where, end);
+  }
+
+  #loaded(worker: PoolWorker, { call: fn, body }: Message): void {
+    if (body !== null) {
+      const failed = (error: unknown): void => this.#importFailed(worker, fn, error);
+      takeAnswer(this.agent, message(THREW, 0, body), worker.where, {
+        returned: failed,
+        threw: failed,
+      });
+      return;
+    }
+    if (!worker.modules.has(moduleOf(fn))) worker.modules.set(moduleOf(fn), "imported");
+    const scheduler = this.#schedulerOf(worker);
+    if (scheduler.outages.retriedBy(worker) !== fn) return;
+    scheduler.outages.retrySucceeded(fn);
+    for (const each of scheduler.inService) scheduler.warmer.warm(each);
+  }
+
+  /** Retires a worker whose import has failed, and reports the error unless a call or a warm-up receives it. */
+  #importFailed(worker: PoolWorker, fn: number, error: unknown): void {
+    const module = moduleOf(fn);
+    if (worker.isLeaving || worker.modules.get(module) === "failed") return;
+    worker.modules.set(module, "failed");
+    const scheduler = this.#schedulerOf(worker);
+    const waiting = [
+      ...this.#calls.all().filter((call) => call.worker === worker),
+      ...worker.imports.all().filter(({ end }) => end !== undefined),
+    ];
+    let isReceived = waiting.some((each) => moduleOf(each.fn) === module);
+    if (scheduler.outages.retriedBy(worker) === fn) {
+      worker.leave();
+      isReceived = scheduler.outages.retryFailed(fn, error);
+    } else if (worker.isInService) {
+      scheduler.outages.begin(fn, error);
+      scheduler.drain(worker);
+      scheduler.warmer.replace(worker, false);
+    }
+    if (!isReceived) reportFailedImport(worker, module, error);
   }
 
   // Dispatches a call that a goroutine on `worker` has made. The answer is passed back to that worker.
@@ -255,6 +315,22 @@ class Pool implements Dispatcher, WorkerListener, SchedulerHost {
   }
 
   ended(worker: PoolWorker, end: HostEnd, wasExpected: boolean): void {
+    this.#workers.delete(worker);
+    if (!worker.isStandby) this.#workerEnded(worker, end, wasExpected);
+    else if (!wasExpected) this.#standbyDied(worker, end);
+  }
+
+  #standbyDied(worker: PoolWorker, end: HostEnd): void {
+    const { outages } = this.#schedulerOf(worker);
+    const fn = outages.retriedBy(worker);
+    if (fn === undefined) return this.#reloader.fail(diedWarmingUp(worker, end));
+    const what = `worker ${worker.number} died while it imported the module of ${placeAt(this.agent.heap, fn).name || moduleOf(fn)}`;
+    const error = new WorkerDiedError(what, reasonOf(end), end.error);
+    if (!outages.retryFailed(fn, error)) reportFailedImport(worker, moduleOf(fn), error);
+  }
+
+  #workerEnded(worker: PoolWorker, end: HostEnd, wasExpected: boolean): void {
+    const scheduler = this.#schedulerOf(worker);
     const { loading, seen } = worker.tickets;
     const notStarted = worker.notStarted();
     const suspects = notStarted.filter(({ fn }) => (loading === 0 ? seen === 0 : fn === loading));
@@ -266,9 +342,12 @@ class Pool implements Dispatcher, WorkerListener, SchedulerHost {
     );
     const lost =
       worker.load === 0 ? [] : this.#calls.all().filter((call) => call.worker === worker);
-    this.#workers.delete(worker);
-    this.#schedulerOf(worker).remove(worker, retried);
-    if (!wasExpected) this.#schedulerOf(worker).warmer.replace(worker, true);
+    // A module that kills workers would otherwise cost several threads for each call.
+    for (const call of suspects)
+      if (call.worker === worker && !wasExpected && !worker.isDraining)
+        scheduler.outages.begin(call.fn, died(worker, call, end, loading));
+    scheduler.remove(worker, retried);
+    if (!wasExpected) scheduler.warmer.replace(worker, true);
     for (const call of lost) this.#withdraw(call, died(worker, call, end, loading));
     // Cancel the `until` calls that the dead worker had made, since nobody else can.
     for (const cancel of [...worker.cancels.values()]) cancel(undefined);
@@ -343,10 +422,9 @@ async function stayAliveFor(promise: Promise<unknown>): Promise<void> {
 /** Ends the waits of `warmUp` for a worker that has ended. Returns whether any of them has failed. */
 function endImports(worker: PoolWorker, end: HostEnd, wasExpected: boolean): boolean {
   const waits = worker.imports.all().flatMap((each) => each.end ?? []);
-  const what = `worker ${worker.number} died while it warmed up`;
   for (const { returned, threw } of waits) {
     if (wasExpected) returned(undefined);
-    else threw(new WorkerDiedError(what, reasonOf(end), end.error));
+    else threw(diedWarmingUp(worker, end));
   }
   return !wasExpected && waits.length > 0;
 }
@@ -368,6 +446,20 @@ function reportEnd(worker: PoolWorker, end: HostEnd, wasExpected: boolean): void
     writeReport(String(death()));
 }
 
+/** Reports a failed import whose error no call has received. Unlike a death, it never ends the process. */
+function reportFailedImport(worker: PoolWorker, module: string, error: unknown): void {
+  const what = `worker ${worker.number} was retired because it could not import ${module}`;
+  const death = new WorkerDiedError(what, describeError(error), error);
+  const { onError } = workerSettings();
+  if (onError !== undefined) Promise.resolve(death).then(onError).catch(throwUncaught);
+  else warnOnce(death.message, "GOROUTINE_KIT_FAILED_IMPORT", module);
+}
+
+function diedWarmingUp(worker: PoolWorker, end: HostEnd): WorkerDiedError {
+  const what = `worker ${worker.number} died while it warmed up`;
+  return new WorkerDiedError(what, reasonOf(end), end.error);
+}
+
 /** @param loading the address of the function whose module the worker was importing, or 0. */
 function died(worker: PoolWorker, call: Call, end: HostEnd, loading: number): WorkerDiedError {
   const doing = call.fn === loading ? "imported the module of" : "ran";
@@ -376,7 +468,10 @@ function died(worker: PoolWorker, call: Call, end: HostEnd, loading: number): Wo
 }
 
 function reasonOf({ error, status }: HostEnd): string {
-  if (error === undefined) return `it ended with status ${status}`;
+  return error === undefined ? `it ended with status ${status}` : describeError(error);
+}
+
+function describeError(error: unknown): string {
   return error instanceof Error ? `${error.name}: ${error.message}` : standInFor(error);
 }
 

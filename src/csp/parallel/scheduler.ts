@@ -2,15 +2,18 @@
  * The common part of the pool's two schedulers: a queue of calls, and the workers that run them.
  *
  * Invariants:
- * - A call that has not begun is in the queue or on offer to one worker, from which it can be taken back.
+ * - A call that has not begun is in the queue, held by an outage (outages.ts), or on offer to one worker, from which it can
+ *   be taken back.
  * - Calls leave the queue in order.
  * - A worker is retired only if it has no call and no goroutine.
  * - Recycling replaces the workers but not the queue, so the order of calls and the limit on `until` hold across it.
  */
 
 import { Fifo } from "../../runtime/fifo.ts";
+import { macrotask } from "../../runtime/platform/tasks.ts";
+import { Outages } from "./outages.ts";
 import { Warmer } from "./warmer.ts";
-import type { Call, PoolWorker } from "./worker.ts";
+import { type Call, moduleOf, type PoolWorker } from "./worker.ts";
 
 /** The maximum number of workers beyond GOMAXPROCS, which a scheduler starts to replace those that it cannot use. */
 const MAX_SPARE_WORKERS = 256;
@@ -30,11 +33,12 @@ export interface SchedulerHost {
 
 export abstract class Scheduler {
   protected abstract readonly isDedicated: boolean;
-  protected readonly host: SchedulerHost;
+  readonly host: SchedulerHost;
+  readonly outages: Outages = new Outages(this);
   readonly warmer: Warmer = new Warmer(this);
   protected workers: PoolWorker[] = [];
   readonly #queue = new Fifo<Call>();
-  /** The number of calls in the queue that were cancelled. */
+  /** The number of calls that were cancelled in the queue or in that of an outage. */
   #cancelled = 0;
   /** False if no worker is draining. */
   #hasDraining = false;
@@ -45,15 +49,34 @@ export abstract class Scheduler {
     this.host = host;
   }
 
-  /** Returns the worker for the next call, starting one if necessary. Returns undefined if the call must wait. */
-  protected abstract choose(): PoolWorker | undefined;
+  /**
+   * Returns the worker for the next call, starting one if necessary. Returns undefined if the call must wait.
+   *
+   * @param module limits the choice to the workers that have imported it.
+   */
+  protected abstract choose(module?: string): PoolWorker | undefined;
 
   /** Gives waiting calls to the workers that can take them, and retires those that are not needed. */
   abstract schedule(): void;
 
   /** True if any call has not begun. */
   get hasNotStarted(): boolean {
-    return this.#queue.length > 0 || this.workers.some(({ tickets }) => tickets.open > 0);
+    return (
+      this.#queues.some(({ length }) => length > 0) ||
+      this.workers.some(({ tickets }) => tickets.open > 0)
+    );
+  }
+
+  get #queues(): Fifo<Call>[] {
+    return [this.#queue, ...this.outages.queues];
+  }
+
+  get #isAtLimit(): boolean {
+    return this.workers.length >= this.host.processors + MAX_SPARE_WORKERS;
+  }
+
+  owns(worker: PoolWorker): boolean {
+    return worker.isDedicated === this.isDedicated;
   }
 
   get inService(): PoolWorker[] {
@@ -66,36 +89,73 @@ export abstract class Scheduler {
   }
 
   /**
-   * Takes all workers out of service. Calls that wait behind a running call return to the queue, or else each recycling
-   * would leave more threads with a backlog. Other workers keep theirs, so that calls run even if workers are recycled
-   * faster than they start.
+   * Starts a worker that gets no calls until it is enlisted.
+   *
+   * @throws if there are too many workers, or the platform refuses another thread.
    */
-  recycle(): void {
+  startStandby(): PoolWorker {
+    if (this.#isAtLimit)
+      throw new RangeError(
+        `parallel: cannot start a worker, because ${MAX_SPARE_WORKERS} extra ones are blocked or have yet to finish their work`,
+      );
+    const standby = this.host.startWorker(this.isDedicated);
+    standby.isStandby = true;
+    return standby;
+  }
+
+  /** Puts a standby into service. It comes first, because calls prefer the first worker and a surplus ends from the last. */
+  enlist(standby: PoolWorker): void {
+    standby.isStandby = false;
+    this.workers = [standby, ...this.workers];
+  }
+
+  /** Takes a worker out of service. It ends once it has finished its work. */
+  drain(worker: PoolWorker): void {
+    worker.isDraining = true;
+    this.#hasDraining = true;
+  }
+
+  /**
+   * Takes all workers out of service, and enlists `standbys`. Calls that wait behind a running call return to the queue, or
+   * else each recycling would leave more threads with a backlog. Other workers keep theirs, so that calls run even if
+   * workers are recycled faster than they start.
+   */
+  recycle(standbys: readonly PoolWorker[]): void {
+    this.outages.clear();
     const waiting = this.workers
       .filter((worker) => worker.load > worker.tickets.open)
       .flatMap((worker) => worker.notStarted().filter((call) => worker.takeBack(call)));
-    for (const call of waiting.sort((a, b) => b.order - a.order)) this.#queue.unshift(call);
-    for (const worker of this.workers) worker.isDraining = true;
-    this.#hasDraining = true;
+    this.requeue(waiting.sort((a, b) => a.order - b.order));
+    for (const worker of this.workers) this.drain(worker);
+    for (const standby of standbys) if (this.owns(standby)) this.enlist(standby);
     this.warmer.fill();
     this.schedule();
   }
 
   /** @throws the platform's error if there is no worker and none can be started. */
   add(call: Call): void {
-    const worker = this.#queue.length === 0 ? this.choose() : undefined;
+    const hasOutage = this.outages.has(call.fn);
+    const worker = this.#queue.length === 0 && !hasOutage ? this.choose() : undefined;
     if (worker === undefined) this.#queue.push(call);
     else worker.offer(call);
+    // Such a call may fail at once, so a caller that retries in a loop would otherwise block the event loop.
+    if (hasOutage) macrotask(() => this.schedule());
+  }
+
+  /** Makes `calls` the next to run. */
+  requeue(calls: readonly Call[]): void {
+    for (const call of calls.toReversed()) this.#queue.unshift(call);
   }
 
   /** Forgets a worker that has ended. Its `notStarted` calls are the next to run. */
   remove(worker: PoolWorker, notStarted: readonly Call[]): void {
     this.workers = this.workers.filter((each) => each !== worker);
-    for (const call of notStarted.toReversed()) this.#queue.unshift(call);
+    this.requeue(notStarted);
   }
 
   /** Forgets all calls and workers. */
   clear(): void {
+    this.outages.clear();
     this.#queue.clear();
     this.#cancelled = 0;
     this.workers = [];
@@ -103,12 +163,14 @@ export abstract class Scheduler {
   }
 
   /**
-   * Called after a queued call was cancelled. Cancelled calls stay in the queue until they make up more than half of
-   * it, and are then pruned together, which takes amortised constant time.
+   * Called after a queued call was cancelled. Cancelled calls stay in the queues until they make up more than half of
+   * them, and are then pruned together, which takes amortised constant time.
    */
   dropCancelled(): void {
-    if (2 * ++this.#cancelled <= this.#queue.length) return;
-    for (const call of this.#queue.takeAll()) if (this.host.isWanted(call)) this.#queue.push(call);
+    const queues = this.#queues;
+    if (2 * ++this.#cancelled <= queues.reduce((sum, { length }) => sum + length, 0)) return;
+    for (const queue of queues)
+      for (const call of queue.takeAll()) if (this.host.isWanted(call)) queue.push(call);
     this.#cancelled = 0;
   }
 
@@ -117,7 +179,7 @@ export abstract class Scheduler {
    * existing workers run all calls. It throws the platform's error only if there are none, or all are draining.
    */
   protected start(): PoolWorker | undefined {
-    if (this.workers.length >= this.host.processors + MAX_SPARE_WORKERS) return undefined;
+    if (this.#isAtLimit) return undefined;
     try {
       this.workers.push(this.host.startWorker(this.isDedicated));
       return this.workers.at(-1);
@@ -128,18 +190,32 @@ export abstract class Scheduler {
   }
 
   protected offerQueued(): void {
-    for (let call = this.#queue.at(0); call !== undefined; call = this.#queue.at(0)) {
+    this.outages.schedule();
+    this.offerAll(this.#queue);
+  }
+
+  /** Offers calls until one must wait. `module` is as for `choose`. */
+  offerAll(calls: Fifo<Call>, module?: string): void {
+    for (let call = calls.at(0); call !== undefined; call = calls.at(0)) {
       if (!this.host.isWanted(call)) this.#cancelled--;
-      else if (!this.#place(call)) return;
-      this.#queue.shift();
+      else if (!this.#place(call, module)) return;
+      calls.shift();
     }
   }
 
-  /** Offers the call, or fails it. Returns false if it must wait. */
-  #place(call: Call): boolean {
+  refuseAll(calls: Fifo<Call>, errorOf: () => unknown): void {
+    for (const call of calls.takeAll()) {
+      if (this.host.isWanted(call)) this.host.refuse(call, errorOf());
+      else this.#cancelled--;
+    }
+  }
+
+  /** Offers the call, fails it, or leaves it to an outage. Returns false if it must wait. */
+  #place(call: Call, module: string | undefined): boolean {
+    if (module === undefined && this.outages.hold(call)) return true;
     let worker: PoolWorker | undefined;
     try {
-      worker = this.choose();
+      worker = this.choose(module);
     } catch (error) {
       this.host.refuse(call, error);
       return true;
@@ -152,6 +228,7 @@ export abstract class Scheduler {
 
   /** Moves a call to another worker, unless it has begun. */
   protected move(call: Call, to: PoolWorker): void {
+    if (this.outages.has(call.fn) && !to.canRun(moduleOf(call.fn))) return;
     if (!to.hasRoom || call.worker?.takeBack(call) !== true) return;
     to.offer(call);
     this.offers++;

@@ -25,9 +25,12 @@ import {
   HAS_LIVE_GOROUTINES,
   isRoleTaken,
   KeepAlive,
+  LOADED,
   laterIfAlive,
   type Message,
   message,
+  NotDeclaredError,
+  NotLoadedError,
   onLoopEmpty,
   PANICKED,
   type Place,
@@ -107,8 +110,21 @@ class Server implements Dispatcher, Runner {
     return call;
   }
 
-  find(place: Place): Promise<PortableFunction> {
-    return find(place).finally(() => this.#liveGoroutines.imported());
+  async find(place: Place, address: number): Promise<PortableFunction> {
+    const loaded = message(LOADED, address, null);
+    try {
+      const fn = await find(place);
+      this.#server.post(loaded);
+      return fn;
+    } catch (error) {
+      // A module that lacks one function can still run its others.
+      const isMissing = error instanceof NotDeclaredError || error instanceof NotLoadedError;
+      if (isMissing) this.#server.post(loaded);
+      else this.#server.postError(LOADED, address, error, (packed) => packed);
+      throw error;
+    } finally {
+      this.#liveGoroutines.imported();
+    }
   }
 
   run(fn: PortableFunction, args: unknown[], { returned, threw }: CallEnd): void {

@@ -17,14 +17,18 @@ export interface WorkerSettings {
    * that exceeds its heap dies, and the calls that it has begun fail with a WorkerDiedError. If you limit the main heap,
    * `maxYoungGenerationSizeMb` defaults to 16, because with more Node may abort the process instead.
    *
-   * Node's `--max-old-space-size` overrides the limit on the main heap, and a single allocation far beyond that limit
-   * can still abort the process. In a browser, on Bun and with `workersFrom`, the limits only cause a warning.
+   * Node's `--max-old-space-size` overrides the limit on the main heap, even from `NODE_OPTIONS`. A single large
+   * allocation, such as by a growing Map, can still abort the process. On Node 26, a leak of small objects can grow well
+   * past the limit and slow its worker to a crawl. In a browser, on Bun and with `workersFrom`, the limits only cause a
+   * warning; with `workersFrom` on Node, pass them to your own `new Worker`.
    */
   readonly resourceLimits?: ResourceLimits | undefined;
   /**
    * Receives the death of a worker that no call has reported, such as by a stray rejection on an idle worker, which
    * would otherwise end the process. An error that escapes a goroutine is a panic instead, and does not come here.
-   * An error that `onError` throws is an uncaught exception.
+   *
+   * It also receives a failed import that no call has reported, as the `cause`. Without `onError`, that causes one warning
+   * for each module. An error that `onError` throws is an uncaught exception.
    */
   readonly onError?: ((error: WorkerDiedError) => void) | undefined;
 }

@@ -64,7 +64,7 @@ export class UntilScheduler extends Scheduler {
     this.#abandoned.delete(worker);
   }
 
-  protected choose(): PoolWorker | undefined {
+  protected choose(module?: string): PoolWorker | undefined {
     const { processors } = this.host;
     const serving = this.workers.filter(
       (worker) =>
@@ -75,12 +75,12 @@ export class UntilScheduler extends Scheduler {
     const busy = serving.filter((worker) => worker.load > 0 || worker.isLeaving);
     if (busy.length >= processors) return undefined;
     const free = serving.filter(
-      (worker) => worker.load === 0 && worker.hasRoom && !worker.isBlocked,
+      (worker) => worker.load === 0 && worker.hasRoom && !worker.isBlocked && worker.canRun(module),
     );
     const vacant =
       free.find((worker) => isVacant(worker) && worker.isUpToDate) ?? free.find(isVacant);
     const usable = serving.filter((worker) => worker.load > 0 || !worker.isBlocked);
-    const mayStart = usable.length < 2 * processors;
+    const mayStart = module === undefined && usable.length < 2 * processors;
     return vacant ?? (mayStart ? this.start() : undefined) ?? free[0];
   }
 

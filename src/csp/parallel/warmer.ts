@@ -5,17 +5,20 @@
  * - A function is kept warm from the success of its `warmUp` until `shutdown`. While there is none, nothing is replaced.
  * - Each lost worker gets at most one replacement, which inherits its count of false starts. At MAX_FALSE_STARTS it gets
  *   none, and only a call, `warmUp`, `recycleWorkers` or `GOMAXPROCS` fills its place. So restarts cannot form a loop.
- * - Nobody waits for a replacement, so it does not keep the process alive. If it cannot start, or its import throws, the
- *   next call meets the same error and reports it.
+ * - Nobody waits for a replacement, so it does not keep the process alive. If it cannot start, the next call meets the
+ *   same error and reports it.
+ * - A module that has an outage (outages.ts) is left out until that ends, so a failed import does not recur in a replacement.
  */
 
 import { attempt } from "../../runtime/platform/host.ts";
 import { ShutdownError } from "./errors.ts";
-import { MAX_FALSE_STARTS, type PoolWorker } from "./worker.ts";
+import type { Outages } from "./outages.ts";
+import { MAX_FALSE_STARTS, moduleOf, type PoolWorker } from "./worker.ts";
 
 /** A scheduler, as its warmer sees it. */
 interface Workers {
   readonly inService: readonly PoolWorker[];
+  readonly outages: Outages;
   startAhead(): PoolWorker | undefined;
 }
 
@@ -31,15 +34,26 @@ export class Warmer {
     this.#workers = workers;
   }
 
+  /** The functions that are kept warm, oldest first. */
+  get functions(): number[] {
+    return [...this.#functions];
+  }
+
   /** Starts all workers, waits until they have imported the module of `fn`, and keeps it warm. */
   async warmUp(fn: number, name: string): Promise<void> {
     const shutdowns = this.#shutdowns;
+    const { outages } = this.#workers;
+    const throwIfShutDown = (): void => {
+      if (this.#shutdowns !== shutdowns) throw new ShutdownError(`the warm-up of ${name}`);
+    };
     let asked: readonly PoolWorker[];
     do {
+      while (outages.has(fn)) await outages.waitForEnd(fn);
+      throwIfShutDown();
       while (this.#startWorker());
       asked = this.#workers.inService;
       await Promise.all(asked.map((worker) => imported(worker, fn)));
-      if (this.#shutdowns !== shutdowns) throw new ShutdownError(`the warm-up of ${name}`);
+      throwIfShutDown();
     } while (asked.some((worker) => worker.isDraining));
     this.#functions.add(fn);
     // Workers may have come or gone during the wait.
@@ -53,7 +67,7 @@ export class Warmer {
     if (this.#functions.size > 0) while (attempt(() => this.#startWorker()));
   }
 
-  /** Replaces a worker that has died or was terminated. */
+  /** Replaces a worker that has died, was terminated or has failed an import. */
   replace(lost: PoolWorker, hasDied: boolean): void {
     if (this.#functions.size === 0) return;
     const isFalseStart = hasDied && (!lost.tickets.hasClaimed || lost.imports.size > 0);
@@ -69,9 +83,15 @@ export class Warmer {
     this.#shutdowns++;
   }
 
+  /** Has a worker import the warm modules that it lacks. */
+  warm(worker: PoolWorker): void {
+    for (const fn of this.#functions)
+      if (!worker.canRun(moduleOf(fn)) && !this.#workers.outages.has(fn)) worker.importModuleOf(fn);
+  }
+
   #startWorker(): PoolWorker | undefined {
     const worker = this.#workers.startAhead();
-    for (const fn of this.#functions) worker?.importModuleOf(fn);
+    if (worker !== undefined) this.warm(worker);
     return worker;
   }
 }

@@ -7,7 +7,7 @@
  *
  * Invariants:
  * - `load` is the number of calls that were offered to the worker and have neither ended nor been taken back.
- * - A worker that is draining or leaving gets no more calls.
+ * - A worker that is draining or leaving gets no more calls, and a standby gets none yet.
  */
 
 import { throwUncaught } from "../../runtime/platform/exit.ts";
@@ -15,6 +15,7 @@ import {
   type Agent,
   type CallEnd,
   CallThread,
+  currentAgent,
   type HostEnd,
   IMPORT,
   laterIfAlive,
@@ -22,6 +23,7 @@ import {
   message,
   PING,
   PLACES,
+  placeAt,
   placeOfTicket,
   RUN,
   RUN_NO_RESULT,
@@ -52,8 +54,17 @@ export interface Call {
 
 /** A request to import a module. */
 interface Import {
+  readonly fn: number;
   /** Receives the outcome; undefined if nobody waits for it. */
   readonly end: CallEnd | undefined;
+}
+
+const modules = new Map<number, string>();
+
+/** Returns the module of the function at the address `fn`. */
+export function moduleOf(fn: number): string {
+  if (!modules.has(fn)) modules.set(fn, placeAt(currentAgent().heap, fn).module);
+  return modules.get(fn) as string;
 }
 
 /** Receives the events of workers. */
@@ -93,8 +104,12 @@ export class PoolWorker {
   readonly cancels: Map<number, (reason: unknown) => void> = new Map();
   /** True if it was terminated at least ENDING_MS ago. */
   isOverdue = false;
-  /** True once it has been recycled. It leaves when its calls and goroutines have ended. */
+  /** True once it has been recycled or has failed an import. It leaves when its calls and goroutines have ended. */
   isDraining = false;
+  /** True if it must complete certain imports before it enters service; see outages.ts and reloader.ts. */
+  isStandby = false;
+  /** The outcome of each module's import. */
+  readonly modules: Map<string, "imported" | "failed"> = new Map();
   /** The imports that it has not answered. They are not calls: they cannot move, and do not count towards `load`. */
   readonly imports: Calls<Import> = new Calls();
   #isLeaving = false;
@@ -146,9 +161,14 @@ export class PoolWorker {
     return !this.#isLeaving && this.#thread.isBlocked;
   }
 
-  /** True unless it is draining or leaving. */
+  /** True unless it is a standby, draining or leaving. */
   get isInService(): boolean {
-    return !this.#isLeaving && !this.isDraining;
+    return !this.#isLeaving && !this.isDraining && !this.isStandby;
+  }
+
+  /** Reports whether it has imported `module`. True if none is given. */
+  canRun(module: string | undefined): boolean {
+    return module === undefined || this.modules.get(module) === "imported";
   }
 
   /** True if it can be offered a call now. */
@@ -230,7 +250,7 @@ export class PoolWorker {
 
   /** Has it import the module of `fn`. It is not up to date meanwhile, so the schedulers prefer workers that are warm. */
   importModuleOf(fn: number, end?: CallEnd): void {
-    this.post(message(IMPORT, this.imports.add({ end }), null, fn, this.tickets.issueBlank()));
+    this.post(message(IMPORT, this.imports.add({ fn, end }), null, fn, this.tickets.issueBlank()));
   }
 
   post(outgoing: Message): void {

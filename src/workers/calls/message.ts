@@ -41,6 +41,11 @@ export const VACANT = 12;
 export const IMPORT = 13;
 /** Answers IMPORT. If the import has failed, it has a body like that of THREW. */
 export const IMPORTED = 14;
+/**
+ * From a worker: an import has ended, whatever caused it. It precedes the answers that depend on that import. In place of a
+ * call number, it has the address of the function. If the import has failed, it has a body like that of THREW.
+ */
+export const LOADED = 15;
 
 /** The largest call number. */
 export const MAX_CALLS = 0x7fff_ffff;

@@ -138,6 +138,19 @@ export function partsOf(
   return parts;
 }
 
+/** Returns a copy of an error that has the nearest standard class, and another message. */
+export function withMessage(error: Error, message: string): Error {
+  const copy = makeError(ERRORS[kindOf(error)] as string, String(error.name), message);
+  for (const part of partsOf(error, false, () => true)) setPart(copy, part);
+  return copy;
+}
+
+/** Returns a shallow copy of an error that has arrived, for one of several receivers. Other values stay as they are. */
+export function copyOfThrown(thrown: unknown): unknown {
+  if (!isError(thrown)) return thrown;
+  return Object.setPrototypeOf(withMessage(thrown, thrown.message), Object.getPrototypeOf(thrown));
+}
+
 /**
  * Returns what can cross of a thrown object that is not an error: its name, its message and its own properties. If that
  * is nothing, it returns a description.

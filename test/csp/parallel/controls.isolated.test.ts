@@ -252,7 +252,7 @@ describe("warmUp", () => {
     await expect(unimportable.warmUp()).rejects.toMatchObject({ code: "EADDRINUSE" });
     await expect(inspect.warmUp()).rejects.toThrow(WorkerDiedError);
     await recycleWorkers();
-    expect([started, deaths.len]).toEqual([1, 0]);
+    expect([started, deaths.len]).toEqual([2, 0]); // the first was retired, and the second died
   });
 
   it("waits for the fresh workers if it is overtaken by a recycling", SLOW, async () => {
