@@ -2,7 +2,7 @@
 
 import { type Cost, plainName } from "../src/tools/benchmark/row.ts";
 import type { Suite } from "../src/tools/benchmark/suite.ts";
-import { ECHOES, WORKLOADS as EVERYDAY } from "./suites/everyday/workload.ts";
+import { ECHOES, PUBLISHED as EVERYDAY } from "./suites/everyday/workload.ts";
 import { WEIGHT_ROWS } from "./suites/weight/programs.ts";
 
 /** A value for each row, by suite and row. */

@@ -10,3 +10,14 @@ export interface Job {
 export function keyOf({ password, iterations }: Job): string {
   return pbkdf2Sync(password, "salt", iterations, 32, "sha256").toString("hex");
 }
+
+export interface User {
+  readonly id: number;
+  readonly name: string;
+  readonly active: boolean;
+}
+
+/** A small object. */
+export function userOf(id: number): User {
+  return { id, name: "user", active: true };
+}

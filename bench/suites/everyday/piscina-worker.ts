@@ -4,7 +4,7 @@ import { Piscina } from "piscina";
 import type { Echo } from "./program-set.ts";
 import { piscinaOptions } from "./workload.ts";
 
-const pool = new Piscina({
+export const pool: Piscina = new Piscina({
   filename: new URL("./bodies/piscina.js", import.meta.url).href,
   ...piscinaOptions(1),
 });

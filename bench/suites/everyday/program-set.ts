@@ -2,8 +2,8 @@
 
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Program } from "../../harness/program.ts";
-import { type Job, keyOf } from "./job.ts";
-import { type EchoName, IN_FLIGHT, ITERATIONS, type WorkloadName } from "./workload.ts";
+import { type Job, keyOf, type User, userOf } from "./job.ts";
+import { BATCH_SIZE, type EchoName, IN_FLIGHT, ITERATIONS, type WorkloadName } from "./workload.ts";
 
 /** The programs of a library. */
 export type ProgramSet = Readonly<Partial<Record<WorkloadName, Program>>>;
@@ -56,18 +56,25 @@ export interface Echo {
 
 const WARM_UP_CALLS = 10_000;
 
-/** At one call per millisecond, the harness's own warm-up ends before V8 has optimised the calls. */
+/** At one call per millisecond, the harness's own warm-up ends before V8 has optimised the calls. So this adds fast ones. */
+function warmed(program: Program, fastCalls: Program): Program {
+  let runs = 0;
+  return async (size) => {
+    // The second run is still within the harness's warm-up, and a quick check makes only one.
+    if (++runs === 2) await fastCalls(WARM_UP_CALLS);
+    return program(size);
+  };
+}
+
 export function sparseCalls(worker: Echo): ProgramSet {
   const sparse = inLanes(1, async (n) => sleep(1, await worker.copy(n)));
-  let runs = 0;
-  return {
-    "sparse-calls": sparse,
-    "sparse-calls-warm": async (size) => {
-      // The second run is still within the harness's warm-up, and a quick check makes only one.
-      if (++runs === 2) await inLanes(1, (n) => worker.copy(n))(WARM_UP_CALLS);
-      return sparse(size);
-    },
-  };
+  const dense = inLanes(1, (n) => worker.copy(n));
+  return { "sparse-calls": sparse, "sparse-calls-warm": warmed(sparse, dense) };
+}
+
+/** Calls a worker with one small object at a time. */
+export function smallCalls(copy: (user: User) => PromiseLike<unknown>): Program {
+  return inLanes(1, async (id) => ((await copy(userOf(id))) as User).id);
 }
 
 // Split and joined, which gives a flat string, as reading a file does.
@@ -101,10 +108,7 @@ export function echoes(worker: Echo): Record<EchoName | "small-calls", Program> 
   const lastCharacter = (text: string) => text.at(-1);
   const spare: Uint8Array<ArrayBuffer>[] = [];
   return {
-    "small-calls": inLanes(
-      1,
-      async (id) => (await worker.copy({ id, name: "user", active: true })).id,
-    ),
+    "small-calls": smallCalls((user) => worker.copy(user)),
     "echo-ascii": copied(() => prose("."), lastCharacter),
     "echo-text": copied(() => prose("€"), lastCharacter),
     "echo-records": copied(records, (all) => all.at(-1)?.at.getTime()),
@@ -117,14 +121,26 @@ export function echoes(worker: Echo): Record<EchoName | "small-calls", Program> 
   };
 }
 
+type RunJob = (job: Job) => PromiseLike<string>;
+
 /** Submits all jobs at once, and checks each key. */
-export function batches(run: (job: Job) => PromiseLike<string>): ProgramSet {
-  const batch = (iterations: number): Program => {
-    const jobs = ["one", "two", "three"].map((password) => ({ password, iterations }));
-    const keys = jobs.map(keyOf);
-    return allAtOnce(async (n) =>
-      (await run(jobs[n % jobs.length] as Job)) === keys[n % jobs.length] ? n : Number.NaN,
-    );
+function batch(run: RunJob, iterations: number): Program {
+  const jobs = ["one", "two", "three"].map((password) => ({ password, iterations }));
+  const keys = jobs.map(keyOf);
+  return allAtOnce(async (n) =>
+    (await run(jobs[n % jobs.length] as Job)) === keys[n % jobs.length] ? n : Number.NaN,
+  );
+}
+
+export function batches(run: RunJob, runWithContext: RunJob): ProgramSet {
+  // Small batches, because one of all the calls would leave a larger heap than the measured ones need.
+  const tiny = batch(runWithContext, 1);
+  const fastCalls: Program = (calls) =>
+    inLanes(1, async () => tiny(BATCH_SIZE))(calls / BATCH_SIZE);
+  return {
+    "jobs-short": batch(run, ITERATIONS.short),
+    "jobs-long": batch(run, ITERATIONS.long),
+    "jobs-short-context": warmed(batch(runWithContext, ITERATIONS.short), fastCalls),
+    "jobs-long-context": warmed(batch(runWithContext, ITERATIONS.long), fastCalls),
   };
-  return { "jobs-short": batch(ITERATIONS.short), "jobs-long": batch(ITERATIONS.long) };
 }

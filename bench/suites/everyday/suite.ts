@@ -26,10 +26,16 @@ export const everydaySuite: Suite = programSuite({
     entry("ours-sparse", "goroutine-kit", threads),
     entry("ours-pool", "goroutine-kit", { ...threads, hasManyCores: true }),
     entry("piscina-pool", "piscina", { ...threads, hasManyCores: true }),
+    entry("ours-no-context", "goroutine-kit", {
+      ...threads,
+      hasManyCores: true,
+      title: "goroutine-kit, without a context",
+    }),
     entry("piscina-worker", "piscina", { ...threads, hasManyCores: true }),
     entry("piscina-sparse", "piscina", threads),
     ...["p-map", "p-retry", "p-limit", "p-queue", "effection"].map((name) => entry(name, name)),
   ],
   takesPart: (program, name) => programsOf(name).includes(program),
-  pairsOf: ([ours, program]) => (ours && program ? [{ one: ours.name, other: program.name }] : []),
+  pairsOf: ([ours, ...others]) =>
+    ours ? others.map(({ name }) => ({ one: ours.name, other: name })) : [],
 });

@@ -21,7 +21,12 @@ function onWorkers(workers: number, title: string, operation: string, count: num
 function jobs(iterations: number): Workload {
   const work = `${countText(iterations)} iterations of PBKDF2`;
   const operation = `one job of a batch, which runs ${work} on one of ${POOL_SIZE} workers`;
-  return onWorkers(POOL_SIZE, `one of 200 jobs on ${POOL_SIZE} workers, ${work}`, operation, 200);
+  return onWorkers(
+    POOL_SIZE,
+    `one of ${BATCH_SIZE} jobs on ${POOL_SIZE} workers, ${work}`,
+    operation,
+    BATCH_SIZE,
+  );
 }
 
 function echo(value: string, count: number): Workload {
@@ -32,8 +37,9 @@ function echo(value: string, count: number): Workload {
 /** The number of concurrent calls to a worker. */
 export const IN_FLIGHT = 4;
 
-/** The workers of a batch, and the work of each of its jobs. */
+/** The workers and the jobs of a batch, and the work of each job. */
 export const POOL_SIZE = 2;
+export const BATCH_SIZE = 200;
 export const ITERATIONS = { short: 400, long: 4_000 } as const;
 
 export const ECHOES = {
@@ -44,7 +50,8 @@ export const ECHOES = {
   "echo-transfer": echo("1 MB, transferred", 64),
 } as const;
 
-export const WORKLOADS = {
+/** The rows that the published results have. */
+export const PUBLISHED = {
   "map-source": repeated(
     "map over an async source",
     "a number from an async generator passes a map of 8 calls at a time, to a loop",
@@ -100,13 +107,38 @@ export const WORKLOADS = {
   "jobs-long": jobs(ITERATIONS.long),
 } as const satisfies Readonly<Record<string, Workload>>;
 
+/** A server cancels its calls, so each has a context of its own, or for piscina an AbortSignal. */
+function withContext({ title, operation, note, ...rest }: Workload): Workload {
+  return {
+    ...rest,
+    title: `${title}, with a context`,
+    operation: `${operation}, with a context`,
+    note: `${note} Each of piscina's calls has an AbortSignal.`,
+  };
+}
+
+export const WORKLOADS = {
+  ...PUBLISHED,
+  "small-calls-context": withContext(PUBLISHED["small-calls"]),
+  "jobs-short-context": withContext(PUBLISHED["jobs-short"]),
+  "jobs-long-context": withContext(PUBLISHED["jobs-long"]),
+  "worker-generator": onWorkers(
+    1,
+    "a value from a generator on a worker",
+    "a generator with a context yields a small object; piscina, which has no generators, makes a call for each",
+    256,
+  ),
+} as const satisfies Readonly<Record<string, Workload>>;
+
 export type WorkloadName = keyof typeof WORKLOADS;
 export type EchoName = keyof typeof ECHOES;
 
-/** The two programs of a row. */
-export function programsOf(name: WorkloadName): readonly [ours: string, other: string] {
+/** The programs of a row. */
+export function programsOf(name: WorkloadName): readonly [ours: string, ...others: string[]] {
+  if (/^jobs-.*-context$/.test(name)) return ["ours-pool", "piscina-pool", "ours-no-context"];
   if (name.startsWith("jobs")) return ["ours-pool", "piscina-pool"];
-  if (name in ECHOES || name === "small-calls") return ["ours-worker", "piscina-worker"];
+  if (name in ECHOES || name.startsWith("small-calls") || name === "worker-generator")
+    return ["ours-worker", "piscina-worker"];
   if (name.startsWith("sparse-calls")) return ["ours-sparse", "piscina-sparse"];
   if (name === "retry") return ["ours", "p-retry"];
   if (name === "limit") return ["ours", "p-limit"];

@@ -37,4 +37,9 @@ export const PARALLEL_ROWS: Rows = new Map([
     "ours-sparse",
     () => import("../everyday/programs/ours-sparse.ts"),
   ),
+  ...everydayRows(
+    "parallel/everyday",
+    "ours-pool",
+    () => import("../everyday/programs/ours-pool.ts"),
+  ),
 ]);

@@ -2,7 +2,7 @@
 
 import { Piscina } from "piscina";
 
-export { keyOf as hash } from "../job.ts";
+export { keyOf as hash, userOf } from "../job.ts";
 
 export default function copy(value: unknown): unknown {
   return value;

@@ -10,4 +10,7 @@ const pool = new Piscina({
   ...piscinaOptions(POOL_SIZE),
 });
 
-export const programSet: ProgramSet = batches((job) => pool.run(job));
+export const programSet: ProgramSet = batches(
+  (job) => pool.run(job),
+  (job) => pool.run(job, { signal: new AbortController().signal }),
+);

@@ -1,6 +1,12 @@
 /** piscina with a worker on a second core. */
 
-import { worker } from "../piscina-worker.ts";
-import { echoes, type ProgramSet } from "../program-set.ts";
+import { pool, worker } from "../piscina-worker.ts";
+import { echoes, inLanes, type ProgramSet, smallCalls } from "../program-set.ts";
 
-export const programSet: ProgramSet = echoes(worker);
+export const programSet: ProgramSet = {
+  ...echoes(worker),
+  "small-calls-context": smallCalls((user) =>
+    pool.run(user, { signal: new AbortController().signal }),
+  ),
+  "worker-generator": inLanes(1, async (id) => (await pool.run(id, { name: "userOf" })).id),
+};
