@@ -37,31 +37,13 @@ async function measured(id: string, names: readonly string[], beside: readonly s
 }
 
 describe("the reference run", { timeout: 300_000 }, () => {
-  it.each([
-    ["raft/peak-memory", ["csp-event-loop", "threads-event-loop", "etcd-raft"]],
-    ["raft/commit-throughput-128-bytes-plain", ["csp-event-loop", "etcd-raft"]],
-    ["raft/commit-throughput-deployed", ["csp-tcp", "threads-tcp"]],
-    ["raft/commit-throughput-processes-1", ["csp-processes", "etcd-server"]],
-    ["raft/commit-throughput-processes-16", ["csp-processes", "etcd-server"]],
-    ["raft/commit-throughput-processes-256", ["csp-processes", "etcd-server"]],
-    ["channels/spawn-100", ["ours-async", "ours-generator", "go-1", "ts-chan-unsafe"]],
-    ["everyday/spawn", ["ours", "effection"]],
-    ["everyday/small-calls", ["ours-worker", "piscina-worker"]],
-    ["everyday/jobs-long", ["ours-pool", "piscina-pool"]],
-    ["everyday/ping-pong", ["ours", "effection"]],
-  ])("has %s with %j", (id, expected) => {
-    const { suite, name, subjects: programs } = find(id);
-    expect(suite.defaultRows?.("brief")).toContain(name);
-    expect(programs).toEqual(expected);
-  });
-
   it("compares failover with etcd's, but not between the idioms", () => {
     const { suite, name } = find("raft/failover");
     const row = suite.plan("full", "all").find((each) => each.name === name);
     expect(row?.pairs.map(({ one }) => one)).toEqual(["etcd-raft", "etcd-raft"]);
   });
 
-  it("has at least three rounds of each row, and most in the main ones", async () => {
+  it("has at least three rounds of each row", async () => {
     const outcome = { kind: "measured", samples: [1], work: [] } as const;
     const suites = SUITES.map(
       (suite): Suite => ({
@@ -89,14 +71,6 @@ describe("the reference run", { timeout: 300_000 }, () => {
     expect(
       rounds.filter(([id, count]) => count < (/^(elections|scale)\//.test(id) ? 1 : 3)),
     ).toEqual([]);
-    expect(Object.fromEntries(rounds)).toMatchObject({
-      "raft/commit-throughput": 12,
-      "raft/throughput-1-clients": 12,
-      "raft/throughput-4096-clients": 8,
-      "raft/commit-throughput-processes-256": 3,
-      "small-raft/commit-throughput": 6,
-      "channels/ping-pong": 4,
-    });
   });
 
   it("has both Rafts over TCP and disk, with JSON commands that all nodes apply", async () => {

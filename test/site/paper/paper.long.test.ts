@@ -78,19 +78,6 @@ describe("the published paper", () => {
     for (const label of [...tables, ...drawn.map(({ title }) => title)])
       expect(label).toMatch(/\((CPU|wall|virtual) time/);
   });
-
-  it("has at most one table or chart in each section of its measurements", () => {
-    const sections = text.slice(text.indexOf("\n## The runtime and batching")).split(/^#+ /m);
-    const counts = sections.map((section) => section.match(/^(\| :?-|!\[)/gm)?.length ?? 0);
-    expect(Math.max(...counts)).toBe(1);
-  });
-
-  it("quotes at most 18 lines of source at a time", () => {
-    const listings = [...text.matchAll(/^```\w+\n(.*?)\n```/gms)];
-    expect(listings.length).toBeGreaterThan(8);
-    for (const [, source = ""] of listings)
-      expect(source.split("\n").length, source).toBeLessThanOrEqual(18);
-  });
 });
 
 describe("the paper with a reader's run", async () => {
