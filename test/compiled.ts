@@ -6,12 +6,21 @@
 // structure. Its package.json makes imports by the package's name work there. Stack traces name the TypeScript files.
 
 import { execFileSync } from "node:child_process";
+import { randomUUID } from "node:crypto";
 import { existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
 import { join, relative, sep } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { Plugin } from "vitest/config";
 import type { TestProject } from "vitest/node";
 import manifest from "../package.json" with { type: "json" };
+
+declare module "vitest" {
+  interface ProvidedContext {
+    /** A folder for other builds that several test files share. It does not exist when a run begins. */
+    sharedBuilds: string;
+  }
+}
 
 const root = fileURLToPath(new URL("..", import.meta.url));
 
@@ -52,8 +61,19 @@ export const compiledSources: readonly string[] = folders.map(
 export default function compile(project?: TestProject): void {
   // Every project inherits the global setup, and all share its output.
   if (project !== undefined && !project.isRootProject()) return;
-  project?.onTestsRerun(recompile);
+  if (project !== undefined) {
+    project.onTestsRerun(recompile);
+    provideSharedBuilds(project);
+  }
   compileChanged();
+}
+
+function provideSharedBuilds(project: TestProject): void {
+  const folder = join(tmpdir(), `goroutine-kit-builds-${randomUUID()}`);
+  const remove = (): void => rmSync(folder, { recursive: true, force: true });
+  project.provide("sharedBuilds", folder);
+  project.onTestsRerun(remove);
+  project.vitest.onClose(remove);
 }
 
 /** After a syntax error, which the compiler has printed, the watcher must keep running and the tests must fail. */

@@ -1,13 +1,12 @@
 // The built site in headless Chromium.
 
-import { mkdtemp, rm } from "node:fs/promises";
+import { cp, mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type Browser, type BrowserContextOptions, chromium, type Page } from "playwright-core";
 import { findBrowser } from "../../scripts/browser.ts";
-import { buildSite } from "../../site/build/build.ts";
 import { serveFolder } from "../../site/build/static-server.ts";
-import { ROOT } from "../../src/tools/root.ts";
+import { sharedSite } from "./shared-site.ts";
 
 const found = await findBrowser();
 
@@ -27,10 +26,11 @@ export interface Site {
   close(): Promise<void>;
 }
 
-/** Builds and serves the site, and starts the browser. */
+/** Serves a copy of the site, to which a test may add files, and starts the browser. */
 export async function openSite(): Promise<Site> {
+  const { folder: built, pages } = await sharedSite();
   const folder = await mkdtemp(join(tmpdir(), "goroutine-kit-site-"));
-  const pages = await buildSite(ROOT, folder);
+  await cp(built, folder, { recursive: true });
   const { url: address, stop } = await serveFolder(folder);
   const browser: Browser = await chromium.launch({
     executablePath: found?.program ?? "",
@@ -39,7 +39,7 @@ export async function openSite(): Promise<Site> {
   return {
     folder,
     address,
-    pages: pages.map(({ file }) => file),
+    pages,
     open: async (file, options = {}) => {
       const page = await browser.newPage(options);
       const faults: string[] = [];
