@@ -134,5 +134,6 @@ function inWords(node: number, moment: Moment | undefined, member: boolean): str
   const { role, term, log, commit } = moment;
   const name = member ? `Node ${node}` : `Node ${node}, which is not a member,`;
   if (role === "down") return `${name} ${ROLES.down}`;
-  return `${name} ${ROLES[role]}, term ${term}, ${log.length} entries, ${commit} committed`;
+  const entries = log.length === 1 ? "1 entry" : `${log.length} entries`;
+  return `${name} ${ROLES[role]}, term ${term}, ${entries}, ${commit} committed`;
 }

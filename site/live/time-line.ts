@@ -8,6 +8,8 @@ import type { Playback } from "./playback.ts";
 const SHORTEST_MS = 3_000;
 /** The time shown beyond the current moment and the last action. */
 const MARGIN_MS = 700;
+/** The keys that move a slider. Others, such as Tab, must not stop the playback. */
+const MOVING_KEYS = /^(Arrow|Page|Home|End)/;
 
 export class TimeLine {
   readonly #slider: HTMLInputElement = byId("time");
@@ -20,7 +22,9 @@ export class TimeLine {
   constructor(moveTo: (ms: number) => void, pause: () => void) {
     this.#slider.addEventListener("input", () => moveTo(Number(this.#slider.value)));
     this.#slider.addEventListener("pointerdown", pause);
-    this.#slider.addEventListener("keydown", pause);
+    this.#slider.addEventListener("keydown", ({ key }) => {
+      if (MOVING_KEYS.test(key)) pause();
+    });
   }
 
   draw({ ms, isPlaying }: Playback, actions: readonly Action[]): void {

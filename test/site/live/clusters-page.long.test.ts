@@ -153,6 +153,34 @@ describe.runIf(hasBrowser)("the clusters page", () => {
     await page.close();
   });
 
+  it("keeps playing when Tab crosses the slider, and pauses when a key moves it", async () => {
+    const { page } = await site.open("clusters.html");
+    await page.waitForSelector('#play[aria-label="Pause"]');
+    await page.press("#time", "Tab");
+    await page.evaluate(() => new Promise(requestAnimationFrame));
+    expect(await page.getAttribute("#play", "aria-label")).toBe("Pause");
+    await page.press("#time", "ArrowLeft");
+    await page.waitForSelector('#play[aria-label="Play"]');
+    await page.close();
+  });
+
+  it("counts a single entry in the singular", async () => {
+    const { page } = await site.open("clusters.html#11/@635");
+    await leader(page);
+    expect((await nodesOf(page, "go")).join()).toContain(" 1 entry,");
+    await page.close();
+  });
+
+  it("keeps the stories clear of the links beside them, also in a wide font", async () => {
+    const { page } = await site.open("paper.html", { viewport: { width: 1280, height: 800 } });
+    await page.addStyleTag({ content: ":root { --sans: 'DejaVu Sans', Verdana }" });
+    const rights = await page.$$eval(".stories a", (all) =>
+      all.map((link) => link.getBoundingClientRect().right),
+    );
+    expect((await page.locator("#seed").boundingBox())?.x).toBeGreaterThan(Math.max(...rights));
+    await page.close();
+  });
+
   it("hides its controls without JavaScript", async () => {
     const { page } = await site.open("clusters.html", { javaScriptEnabled: false });
     expect(await page.isVisible("#clusters .notice")).toBe(true);

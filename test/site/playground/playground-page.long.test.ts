@@ -4,7 +4,7 @@ import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { pathToFileURL } from "node:url";
-import type { Page } from "playwright-core";
+import type { Page, Route } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
 import { toHash } from "../../../site/playground/share.ts";
 import { hasBrowser, openSite, type Site } from "../open-site.ts";
@@ -50,6 +50,19 @@ describe.runIf(hasBrowser)("the playground", () => {
       /^4 goroutines in \d+ steps: main, ann, ben, writer$/,
     );
     expect(faults).toEqual([]);
+  });
+
+  it("says that it is running until the first answer arrives", async () => {
+    const { page } = await site.open("about:blank");
+    const sign = () => page.$eval("#output", (pre) => getComputedStyle(pre, "::before").content);
+    // The script is held back, so there can be no answer yet.
+    const script = new Promise<Route>((resolve) => void page.route("**/playground.js", resolve));
+    await page.goto(`${site.address}playground.html`, { waitUntil: "commit" });
+    await expect.poll(sign, { timeout: 30_000 }).toBe('"Running…"');
+    await (await script).continue();
+    await outcomes(page, /outcomes$/);
+    expect(await sign()).toBe("none");
+    await page.close();
   });
 
   it("scrolls to the results when Run is pressed on a phone", async () => {
