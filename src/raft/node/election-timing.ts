@@ -38,7 +38,7 @@ export class ElectionTiming {
     return clock.lastsMs(Math.min(this.#nextMs, electionTimeoutMs));
   }
 
-  /** Handles the end of a wait, which is also the time to give up overdue reads. */
+  /** Handles the end of a wait, which is also the time to give up overdue requests. */
   expired(pending: Pick<PendingWork<unknown>, "raft" | "checkDeadlines">): void {
     const nowMs = this.#options.clock.now();
     pending.checkDeadlines(nowMs);

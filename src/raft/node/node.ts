@@ -79,7 +79,8 @@ export interface RaftNode<Answer> {
    *
    * @throws {NotLeaderError} if no leader is known.
    * @throws {LimitError} if too many reads are waiting.
-   * @throws {ReadAbandonedError} if the leader could not be confirmed in time.
+   * @throws {ReadAbandonedError} if the leader could not be confirmed in time, or did not send the entries that the read
+   *   needs.
    * @throws {NotRunningError} if the node is not running.
    */
   read<T>(query: () => T, consistency?: ReadConsistency, cancel?: Cancel): Promise<T>;
@@ -104,14 +105,15 @@ export interface RaftNode<Answer> {
 
   /**
    * Transfers the leadership to a voter, and waits until that is the leader (thesis 3.10). If `target` is
-   * null, it is the live voter with the most complete log; use this before stopping a leader. Works only on
-   * the leader.
+   * null, it is the live voter with the most complete log, preferably one that has answered the latest heartbeats; use
+   * this before stopping a leader. Works only on the leader.
    *
    * @throws {NotLeaderError} if this node is not the leader. Nothing has changed.
    * @throws {TransferInProgressError} during a transfer to another node. Nothing has changed.
    * @throws {ConfigurationError} if `target` is this node or not a voter. Nothing has changed.
    * @throws {NoSuccessorError} if no other voter is alive. Nothing has changed.
-   * @throws {TransferFailedError} if the target did not become leader.
+   * @throws {TransferFailedError} if the target did not become leader. That is usually known after one election timeout,
+   *   but takes about ten if this node loses its majority meanwhile.
    * @throws {NotRunningError} if the node is not running.
    */
   transferLeadership(target: NodeId | null, cancel?: Cancel): Promise<void>;
@@ -124,7 +126,8 @@ export interface RaftNode<Answer> {
   status(cancel?: Cancel): Promise<NodeStatus>;
 
   /**
-   * Waits until the state machine has applied the entry at `index`.
+   * Waits until the state machine has applied the entry at `index`. There is no time limit, since the entry may not have
+   * been proposed yet.
    *
    * @throws {NotRunningError} if the node is not running.
    */

@@ -217,7 +217,7 @@ function requireType(name: string, value: unknown, type: "boolean" | "function")
     throw new OptionError(`newNode: ${name} must be a ${type}, but got ${describe(value)}`);
 }
 
-/** Returns the time for which a node with `forwardProposals` lets a request wait without progress. */
+/** Returns the time for which a node lets a request wait for a leader, or for progress. */
 export function maxLeaderWaitMs(options: { readonly electionTimeoutMs: number }): number {
   return 10 * options.electionTimeoutMs;
 }

@@ -28,6 +28,7 @@ import {
   termAt,
   transferLeadership,
   votersAfter,
+  withCauses,
 } from "../rules/index.ts";
 import {
   CatchUpError,
@@ -36,6 +37,7 @@ import {
   TransferFailedError,
 } from "./errors.ts";
 import type { ReadConsistency } from "./node.ts";
+import { maxLeaderWaitMs } from "./options.ts";
 import type { Reply } from "./replies.ts";
 
 // ------------------------------------------------------------------------------------------- reads
@@ -46,6 +48,8 @@ import type { Reply } from "./replies.ts";
 // Invariants:
 // - Each read ends once: it is passed to the applier, rejected, or abandoned after two election timeouts,
 //   since a follower's request to the leader may be lost.
+// - A confirmed read waits for its entries as long as there is a leader to send them. It is abandoned after ten election
+//   timeouts without one.
 // - `#waiting` is in order of arrival, the oldest first.
 
 export interface Read {
@@ -80,6 +84,8 @@ interface WaitingRead {
 
 export class Reads {
   readonly #waiting: Map<number, WaitingRead> = new Map();
+  /** The confirmed reads whose index this node does not know to be committed. */
+  #ahead: ConfirmedRead[] = [];
   #lastId = 0;
 
   /** Requests a read, unless the caller has cancelled. Errors of the rules go to the caller. */
@@ -97,22 +103,25 @@ export class Reads {
   }
 
   /** Moves the confirmed reads to `into`, and rejects those that the rules have abandoned. */
-  settle({ options }: Raft, effects: Effects, into: ConfirmedRead[]): void {
+  settle(raft: Raft, effects: Effects, into: ConfirmedRead[]): void {
     for (const { id, readIndex } of effects.reads) {
       const read = this.#take(id);
-      if (read !== undefined) into.push({ readIndex, read });
+      if (read === undefined) continue;
+      into.push({ readIndex, read });
+      if (readIndex > raft.commitIndex) this.#ahead.push({ readIndex, read });
     }
-    for (const id of effects.abandonedReads)
-      this.#take(id)?.reply.reject(new ReadAbandonedError(options.id));
+    for (const id of effects.abandonedReads) abandon(raft, this.#take(id));
   }
 
-  /** Rejects the reads that have waited for two election timeouts. */
+  /** Rejects the overdue reads. */
   expire(raft: Raft, nowMs: number): void {
-    const { id: node, electionTimeoutMs } = raft.options;
+    this.#ahead = this.#ahead.filter(({ readIndex }) => readIndex > raft.commitIndex);
+    if (raft.role !== "leader" && nowMs - raft.leaderHeardMs >= maxLeaderWaitMs(raft.options))
+      for (const { read } of this.#ahead.splice(0)) abandon(raft, read);
     for (const [id, { sinceMs }] of this.#waiting) {
-      if (nowMs - sinceMs < 2 * electionTimeoutMs) return;
+      if (nowMs - sinceMs < 2 * raft.options.electionTimeoutMs) return;
       forgetRead(raft, id);
-      this.#take(id)?.reply.reject(new ReadAbandonedError(node));
+      abandon(raft, this.#take(id));
     }
   }
 
@@ -121,6 +130,10 @@ export class Reads {
     this.#waiting.delete(id);
     return waiting?.read;
   }
+}
+
+function abandon(raft: Raft, read: Read | undefined): void {
+  read?.reply.reject(withCauses(new ReadAbandonedError(raft.options.id), raft));
 }
 
 // ------------------------------------------------------------------------------ membership changes
@@ -170,6 +183,9 @@ interface Entered {
   /** The resulting configuration. */
   readonly configuration: Configuration;
 }
+
+const STUCK =
+  "did not catch up with the log and is still a learner; retry once it is running, or remove it";
 
 class Change {
   readonly #changes: readonly MembershipChange[];
@@ -237,15 +253,14 @@ class Change {
   }
 
   #mayEnter(raft: Raft): boolean {
-    if (!this.#leads(raft)) throw new OutcomeUnknownError("lost its leadership");
+    if (!this.#leads(raft)) throw withCauses(new OutcomeUnknownError("lost its leadership"), raft);
     if (!this.#haveCaughtUp(raft)) return false;
     const voters = votersAfter(currentConfiguration(raft), this.#changes);
     if (hasLiveMajority(raft, voters)) return true;
     // A new leader may not have heard from all live nodes yet.
     if (raft.nowMs - this.#sinceMs < raft.options.electionTimeoutMs) return false;
-    throw new NoLiveMajorityError(
-      `no majority of the new voters ${voters.join(" ")} is alive, so nothing could be committed`,
-    );
+    const why = `no majority of the new voters ${voters.join(" ")} is alive, so nothing could be committed`;
+    throw withCauses(new NoLiveMajorityError(why), raft, voters);
   }
 
   #haveCaughtUp(raft: Raft): boolean {
@@ -256,11 +271,7 @@ class Change {
       const { electionTimeoutMs } = raft.options;
       const last = lastIndex(raft.log);
       const next = advanceCatchUp(catchUp, follower, last, raft.nowMs, electionTimeoutMs);
-      if (next === "stuck")
-        throw new CatchUpError(
-          node,
-          "did not catch up with the log and is still a learner; retry once it is running, or remove it",
-        );
+      if (next === "stuck") throw withCauses(new CatchUpError(node, STUCK), raft, [node]);
       if (next === "ready") this.#learning.delete(node);
       else this.#learning.set(node, next);
     }
@@ -291,7 +302,7 @@ class Change {
     const last = isJoint ? raft.history.find((since) => since.index > index)?.index : index;
     if (isKept && last !== undefined && last <= raft.commitIndex) return configuration;
     if (this.#leads(raft)) return null;
-    throw new OutcomeUnknownError("lost its leadership");
+    throw withCauses(new OutcomeUnknownError("lost its leadership"), raft);
   }
 }
 
@@ -300,7 +311,8 @@ class Change {
 // Callers that wait for a leadership transfer (thesis 3.10), or for an entry to be applied. The end of each turn
 // answers those whose wait is over, and wakes no other.
 //
-// Invariant: a transfer has ended once this node follows another leader, or is still leader and has aborted it.
+// Invariant: a transfer has ended once this node follows another leader, or is still leader and has aborted it. If the
+// node steps down and no leader emerges, the transfer fails after ten election timeouts.
 
 export interface Transfer {
   /** The next leader, or null to let the rules choose. */
@@ -313,14 +325,24 @@ export interface AppliedWait {
   readonly reply: Reply<void>;
 }
 
+interface WaitingTransfer extends Transfer {
+  readonly target: NodeId;
+  readonly sinceMs: number;
+}
+
 export class Transfers {
-  #waiting: { readonly target: NodeId; readonly reply: Reply<void> }[] = [];
+  /** In order of arrival. */
+  readonly #waiting: WaitingTransfer[] = [];
 
   /** Starts a transfer, unless the caller has cancelled. Errors of the rules go to the caller. */
   request(raft: Raft, { target, reply }: Transfer, nowMs: number): void {
     if (reply.settled) return;
     try {
-      this.#waiting.push({ target: transferLeadership(raft, target, nowMs), reply });
+      this.#waiting.push({
+        target: transferLeadership(raft, target, nowMs),
+        reply,
+        sinceMs: nowMs,
+      });
     } catch (error) {
       reply.reject(error);
     }
@@ -329,11 +351,23 @@ export class Transfers {
   /** Answers the callers if the transfer has ended. */
   settle(raft: Raft): void {
     if (this.#waiting.length === 0 || isTransferring(raft)) return;
-    for (const { target, reply } of this.#waiting)
-      if (raft.leader === target) reply.resolve();
-      else reply.reject(new TransferFailedError(target, raft.leader));
-    this.#waiting = [];
+    for (const transfer of this.#waiting.splice(0)) endTransfer(raft, transfer);
   }
+
+  /** Answers the callers of overdue transfers. */
+  expire(raft: Raft, nowMs: number): void {
+    const overdueMs = nowMs - maxLeaderWaitMs(raft.options);
+    const count = this.#waiting.findLastIndex(({ sinceMs }) => sinceMs <= overdueMs) + 1;
+    for (const transfer of this.#waiting.splice(0, count)) endTransfer(raft, transfer);
+  }
+}
+
+function endTransfer(raft: Raft, { target, reply }: WaitingTransfer): void {
+  const { leader } = raft;
+  // If nobody leads, any voter may be the cause.
+  const suspects = leader === null ? undefined : [target];
+  if (leader === target) reply.resolve();
+  else reply.reject(withCauses(new TransferFailedError(target, leader), raft, suspects));
 }
 
 function isTransferring({ options, role, leader, transfer }: Raft): boolean {

@@ -311,7 +311,8 @@ export class Cluster {
 
   /**
    * Checks the history of the clients. There is no need to call this for Raft's own properties, which are checked at
-   * every step.
+   * every step. It covers only the built-in state machine: if `makeNode` substitutes another, this passes even if the
+   * replicas differ.
    *
    * @throws {LinearizabilityError} if the history is not linearizable.
    */

@@ -44,8 +44,8 @@ export interface Transport {
    */
   send(message: Message): void;
   /**
-   * Explains why messages do not reach the node, as in "node 2 has no address", or returns null if no cause is known. A
-   * node without a leader adds this to its errors. A wrapper should forward this method.
+   * Explains why messages do not reach the node, as in "node 2 has no address", or returns null if no cause is known. The
+   * node adds this to the errors that it can explain. A wrapper should forward this method.
    */
   whyUnreachable?(node: NodeId): string | null;
   /** Disconnects. No more messages are delivered after the call. Resolves once all resources are released. */

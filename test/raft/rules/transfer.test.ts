@@ -13,6 +13,7 @@ import {
   receive,
   TransferInProgressError,
   transferLeadership,
+  unreachable,
 } from "../../../src/raft/rules/index.ts";
 import { Cluster } from "./cluster.ts";
 import {
@@ -33,6 +34,42 @@ import {
 function timeoutsNow(raft: Raft): number[] {
   return ofKind(drain(raft).messages, "timeoutNow").map(({ to }) => to);
 }
+
+describe("the choice of a successor", () => {
+  /** Returns a leader whose follower 2 has a longer log than follower 3, after heartbeats that the given nodes answer. */
+  function leaderAfter(...rounds: number[][]): Raft {
+    const raft = makeSettledLeader(startNode());
+    const last = propose(raft, bytes("x"));
+    drain(raft);
+    accept(raft, 2, last);
+    for (const answering of rounds) {
+      heartbeatTimeout(raft, startMs);
+      for (const node of answering) answerHeartbeat(raft, node);
+    }
+    return raft;
+  }
+
+  it("falls on the longer log, even if the reply to the latest heartbeat is outstanding", () => {
+    expect(transferLeadership(leaderAfter([2, 3], [2, 3], [3]), null, startMs)).toBe(2);
+  });
+
+  it("passes over a follower that has missed a heartbeat, unless all have", () => {
+    expect(transferLeadership(leaderAfter([3], [3]), null, startMs)).toBe(3);
+    expect(transferLeadership(leaderAfter([3], [], []), null, startMs)).toBe(2);
+  });
+
+  it("passes over a follower that the transport has reported unreachable", () => {
+    const raft = leaderAfter([2, 3]);
+    unreachable(raft, 2);
+    expect(transferLeadership(raft, null, startMs)).toBe(3);
+  });
+
+  it("falls on the follower that has answered the latest heartbeat, if the logs are equal", () => {
+    const raft = leaderAfter([3]);
+    acceptAll(raft);
+    expect(transferLeadership(raft, null, startMs)).toBe(3);
+  });
+});
 
 describe("thesis 3.10: leadership transfer", () => {
   it("step 1: the leader rejects new requests", () => {

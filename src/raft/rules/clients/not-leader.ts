@@ -1,7 +1,7 @@
-/** The refusal of a request that needs the leader, with the reason why there is none if the transport knows it. */
+/** Errors that name the peers which the transport cannot reach, such as the refusal of a request that needs the leader. */
 
 import { NotLeaderError } from "../errors.ts";
-import { votersOf } from "../membership/configuration.ts";
+import { type NodeId, votersOf } from "../membership/configuration.ts";
 import { currentConfiguration, type Raft } from "../raft.ts";
 
 /** Keeps the message short in a large cluster. */
@@ -14,9 +14,21 @@ export function notLeader(
   return new NotLeaderError(raft.options.id, raft.role, raft.leader, reason);
 }
 
-/** Names the voters that the transport cannot reach, each with the cause. Returns "" if there are none. */
-export function unreachableVoters(raft: Raft): string {
-  const causes = votersOf(currentConfiguration(raft))
+/** Adds `unreachableVoters` to the message of a new error. */
+export function withCauses(error: Error, raft: Raft, voters?: readonly NodeId[]): Error {
+  const causes = unreachableVoters(raft, voters);
+  if (causes === "") return error;
+  error.message += `; ${causes}`;
+  Error.captureStackTrace?.(error, withCauses); // the stack begins with a copy of the message
+  return error;
+}
+
+/** Names those of `voters` that the transport cannot reach, each with the cause. Returns "" if there are none. */
+export function unreachableVoters(
+  raft: Raft,
+  voters: readonly NodeId[] = votersOf(currentConfiguration(raft)),
+): string {
+  const causes = voters
     .filter((node) => node !== raft.options.id)
     .flatMap((node) => raft.whyUnreachable(node) ?? []);
   const { length: more } = causes.splice(MAX_NAMED_PEERS);

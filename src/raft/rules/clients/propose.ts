@@ -13,7 +13,7 @@ import { type Configuration, encodeConfiguration } from "../membership/configura
 import { adoptConfiguration, markAllDue } from "../membership/members.ts";
 import type { Raft } from "../raft.ts";
 import { type EntryKind, entryBytes, lastIndex, newEntry, pushEntry } from "../replication/log.ts";
-import { notLeader } from "./not-leader.ts";
+import { notLeader, withCauses } from "./not-leader.ts";
 
 /**
  * Appends a command and returns its log index. Its term is `raft.term`. The bytes are not copied and must not
@@ -42,7 +42,8 @@ export function propose(raft: Raft, command: Uint8Array): number {
  */
 export function requireLeading(raft: Raft): void {
   if (raft.role !== "leader") throw notLeader(raft);
-  if (raft.transfer !== null) throw new TransferInProgressError(raft.transfer.target);
+  const target = raft.transfer?.target;
+  if (target !== undefined) throw withCauses(new TransferInProgressError(target), raft, [target]);
 }
 
 /** Appends an entry and returns its index. */

@@ -12,7 +12,7 @@
  */
 
 import { mustBe } from "../../../runtime/arguments.ts";
-import { notLeader } from "../clients/not-leader.ts";
+import { notLeader, withCauses } from "../clients/not-leader.ts";
 import { ConfigurationError, NoSuccessorError, TransferInProgressError } from "../errors.ts";
 import { isVoter, type NodeId, votersOf } from "../membership/configuration.ts";
 import { isPromotable, notifyIfRemoved } from "../membership/members.ts";
@@ -20,6 +20,7 @@ import type { Campaign, PreVote, PreVoteReply, TimeoutNow, Vote, VoteReply } fro
 import { currentConfiguration, observeTime, type Raft, send } from "../raft.ts";
 import { settleConfiguration } from "../replication/commit.ts";
 import { lastIndex, lastTerm } from "../replication/log.ts";
+import type { Progress } from "../replication/progress.ts";
 import {
   becomeCandidate,
   becomeFollower,
@@ -164,9 +165,9 @@ function candidacy(raft: Raft): { from: NodeId; lastIndex: number; lastTerm: num
 //   may take effect at any later time (6.4.1).
 
 /**
- * Starts a transfer of leadership to the voter `to`, or, if null, to the live voter with the most complete
- * log. Returns the id of the target. The transfer has succeeded once this node follows the target. It has
- * failed if `raft.transfer` is null while this node is still the leader.
+ * Starts a transfer of leadership to the voter `to`, or, if null, to the one that `successorOf` chooses. Returns the id
+ * of the target. The transfer has succeeded once this node follows the target. It has failed if `raft.transfer` is null
+ * while this node is still the leader.
  *
  * @throws {NotLeaderError} if this node is not the leader.
  * @throws {TransferInProgressError} if a transfer to another node is in progress.
@@ -178,7 +179,9 @@ export function transferLeadership(raft: Raft, to: NodeId | null, nowMs: number)
   if (raft.role !== "leader") throw notLeader(raft);
   const target = to ?? raft.transfer?.target ?? successorOf(raft);
   if (raft.transfer !== null && raft.transfer.target !== target)
-    throw new TransferInProgressError(raft.transfer.target);
+    throw withCauses(new TransferInProgressError(raft.transfer.target), raft, [
+      raft.transfer.target,
+    ]);
   if (typeof target !== "number")
     throw new ConfigurationError(mustBe("transferLeadership: target", "a node id or null", target));
   if (target === id || !isVoter(currentConfiguration(raft), target))
@@ -192,16 +195,30 @@ export function transferLeadership(raft: Raft, to: NodeId | null, nowMs: number)
   return target;
 }
 
+/**
+ * Returns the live voter with the most complete log. A node that has just stopped still counts as live for an election
+ * timeout, so those that are keeping up come first.
+ */
 function successorOf(raft: Raft): NodeId {
-  const { id } = raft.options;
-  const [first, ...others] = currentConfiguration(raft).voters.filter(
-    (node) => node !== id && isLive(raft, node),
-  );
-  if (first === undefined) throw new NoSuccessorError(`no voter except node ${id} is alive`);
-  return others.reduce(
-    (best, node) => (raft.matchOf(node) > raft.matchOf(best) ? node : best),
-    first,
-  );
+  const [best] = currentConfiguration(raft)
+    .voters.flatMap((node) => raft.progress.get(node) ?? [])
+    .filter(({ node }) => isLive(raft, node))
+    .sort(
+      (a, b) =>
+        Number(isKeepingUp(b)) - Number(isKeepingUp(a)) ||
+        b.matchIndex - a.matchIndex ||
+        a.unansweredBeats - b.unansweredBeats,
+    );
+  if (best !== undefined) return best.node;
+  throw withCauses(new NoSuccessorError(`no voter except node ${raft.options.id} is alive`), raft);
+}
+
+/**
+ * Reports whether the follower takes appends and answers heartbeats, of which the latest may still be in flight. It leaves
+ * the replicate state as soon as the transport reports it unreachable.
+ */
+function isKeepingUp({ state, unansweredBeats }: Progress): boolean {
+  return state === "replicate" && unansweredBeats <= 1;
 }
 
 /** Sends TimeoutNow if the target has the leader's complete log. */

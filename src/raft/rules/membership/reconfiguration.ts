@@ -7,6 +7,7 @@
  * - Changing more than one voter takes a joint configuration (4.3).
  */
 
+import { withCauses } from "../clients/not-leader.ts";
 import { appendConfiguration, requireLeading } from "../clients/propose.ts";
 import { ChangePendingError } from "../errors.ts";
 import { currentConfiguration, observeTime, type Raft } from "../raft.ts";
@@ -82,11 +83,10 @@ export function requireReady(raft: Raft): void {
     currentTerm: raft.term,
   });
   if (mayChange) return;
-  throw new ChangePendingError(
-    hasCommittedInTerm(raft)
-      ? `the configuration at index ${index} is not committed yet; the commit index is ${raft.commitIndex}`
-      : `the leader has not committed an entry of its term ${raft.term} yet`,
-  );
+  const why = hasCommittedInTerm(raft)
+    ? `the configuration at index ${index} is not committed yet; the commit index is ${raft.commitIndex}`
+    : `the leader has not committed an entry of its term ${raft.term} yet`;
+  throw withCauses(new ChangePendingError(why), raft);
 }
 
 // ---------------------------------------------------------------------------------------- catch-up

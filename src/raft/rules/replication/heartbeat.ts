@@ -32,8 +32,10 @@ export function heartbeatTimeout(raft: Raft, nowMs: number): void {
   // The appends in flight were sent before this heartbeat, so they should be acknowledged before it is answered. If
   // not, they may be lost (`resumeAppends`). Entries that the leader is still writing do not count, since the
   // follower's disk is likely to take as long.
-  for (const follower of raft.progress.values())
+  for (const follower of raft.progress.values()) {
     follower.expectedIndex = Math.min(follower.nextIndex - 1, raft.durability.stableIndex);
+    follower.unansweredBeats++;
+  }
   sendHeartbeats(raft);
 }
 
@@ -98,6 +100,7 @@ export function receiveHeartbeatReply(raft: Raft, message: HeartbeatReply): void
   const follower = followerOf(raft, message.from);
   if (follower === undefined) return;
   follower.heardMs = raft.nowMs;
+  follower.unansweredBeats = 0;
   follower.answeredRound = Math.max(follower.answeredRound, Math.min(message.round, raft.round));
   follower.answeredSentMs = Math.max(follower.answeredSentMs, Math.min(message.sentMs, raft.nowMs));
   resumeSnapshot(raft, follower);
