@@ -21,7 +21,7 @@ const change = (node: Node, kind: MembershipChange["kind"], id: number) =>
 /** Starts a cluster that node 1 leads. Its transports know which nodes have stopped, and that node 4 never ran. */
 async function start(newNode: NewNode, forwardProposals = false) {
   const down = new Set([4]);
-  const network = { isLost: (_: Message) => false };
+  const network: { isLost: (message: Message) => boolean } = { isLost: () => false };
   const { leader, followers } = await startTrio(newNode, (id, endpoint) => ({
     forwardProposals,
     random: () => id / 4,
