@@ -21,7 +21,16 @@ export type Program = (
 ) => unknown;
 
 type Main = Parameters<typeof kit.main>[0];
-type Module = (...args: unknown[]) => Promise<void>;
+/** The compiled program, which takes the result of `globalsOf`. */
+type Module = (globals: Record<string, unknown>) => Promise<void>;
+
+/** The ways in which a module reports its progress while it is evaluated. */
+interface Hooks {
+  /** Stands in for the library's `main`. */
+  readonly onMain: (fn: Main) => void;
+  /** Called after the module's last statement. */
+  readonly onEvaluated: () => void;
+}
 
 /** The program cannot run in the playground. */
 class ProgramError extends Error {
@@ -80,31 +89,39 @@ export function compile(source: string): Program {
       `${workers} needs worker threads, which the playground cannot simulate. Save this program as step.mts, and run it with: npx tsx step.mts`,
     );
   }
-  const names = Object.keys(REAL_TIME);
-  const module = moduleOf(["require", "exports", "console", "Math", ...names], code);
-  return (print, detach) => {
-    const globals = [consoleOf(print), SEEDED_MATH, ...names.map(explained)];
-    return start((main, evaluated) => module(evaluated, requirer(main), {}, ...globals), detach);
+  const module = moduleOf(code);
+  return (print, detach) => start((hooks) => module(globalsOf(print, hooks)), detach);
+}
+
+/** The names that the program sees in place of the browser's. */
+function globalsOf(print: (line: string) => void, hooks: Hooks): Record<string, unknown> {
+  return {
+    $evaluated: hooks.onEvaluated,
+    require: requirer(hooks.onMain),
+    exports: {},
+    console: consoleOf(print),
+    Math: SEEDED_MATH,
+    ...Object.fromEntries(Object.keys(REAL_TIME).map((name) => [name, explained(name)])),
   };
 }
 
 /** Evaluates the module, and runs the function that it passes to `main`. */
 function start(
-  evaluate: (main: (fn: Main) => void, evaluated: () => void) => Promise<void>,
+  evaluate: (hooks: Hooks) => Promise<void>,
   detach: (isDetached: boolean) => void,
 ): unknown {
   let main: Main | undefined;
   let launch: ((fn: Main) => void) | undefined;
   let isEvaluated = false;
-  const evaluation = evaluate(
-    (fn) => {
+  const evaluation = evaluate({
+    onMain(fn) {
       main = fn;
       launch?.(fn);
     },
-    () => {
+    onEvaluated() {
       isEvaluated = true;
     },
-  );
+  });
   if (isEvaluated && main !== undefined) return main();
   // The module has not finished, as with a top-level await, or has not called `main`. It occupies the first
   // goroutine, so `main` needs one of its own.
@@ -122,14 +139,14 @@ function start(
 
 const AsyncFunction = (async () => {}).constructor as new (...parts: string[]) => Module;
 
-/** The module as a function. Its first argument, which precedes `parameters`, is called after the last statement. */
-function moduleOf(parameters: readonly string[], body: string): Module {
+/** The module as a function. It calls `$evaluated` after its last statement. */
+function moduleOf(body: string): Module {
+  const names = ["$evaluated", "require", "exports", "console", "Math", ...Object.keys(REAL_TIME)];
   // The block lets a program declare a `fetch` or `process` of its own.
   const build = (code: string): Module =>
     new AsyncFunction(
-      "$evaluated",
-      ...parameters,
-      `"use strict";{${code}\n}$evaluated();\n//# sourceURL=playground-program`,
+      "$globals",
+      `"use strict";var {${names.join()}}=$globals;{${code}\n}$evaluated();\n//# sourceURL=playground-program`,
     );
   try {
     return build(body);

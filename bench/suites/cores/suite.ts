@@ -73,6 +73,9 @@ const PROGRAMS = [
   },
 ] as const;
 
+/** The name of the program that runs the job in two parts. Saved results contain it. */
+const splitName = (runtime: string): string => `${runtime}-2`;
+
 const ROW: RowPlan = {
   name: "computation",
   title: "counting primes",
@@ -82,9 +85,9 @@ const ROW: RowPlan = {
   better: "lower",
   subjects: PROGRAMS.flatMap(({ name, title, unit, ...rest }): ProgramPlan[] => [
     { ...rest, name, title: `${title} with 1 ${unit}`, hasManyCores: true },
-    { ...rest, name: `${name}-2`, title: `${title} with 2 ${unit}s`, hasManyCores: true },
+    { ...rest, name: splitName(name), title: `${title} with 2 ${unit}s`, hasManyCores: true },
   ]),
-  pairs: PROGRAMS.map(({ name }) => ({ one: `${name}-2`, other: name, isClose: true })),
+  pairs: PROGRAMS.map(({ name }) => ({ one: splitName(name), other: name, isClose: true })),
 };
 
 /** The default run leaves out the event loop, which has no second core to gain from. */
@@ -117,33 +120,35 @@ export const coresSuite: Suite = {
   versions: () => languageVersions(languages),
 };
 
+/** Returns the runtime of a program, and the number of parts into which it splits the job. */
+function variantOf({ name }: ProgramPlan): { readonly runtime: string; readonly parts: 1 | 2 } {
+  const split = PROGRAMS.find((each) => splitName(each.name) === name);
+  return split === undefined ? { runtime: name, parts: 1 } : { runtime: split.name, parts: 2 };
+}
+
+/** Both programs of a runtime share a process, unless they come from different commits. */
+function processKeyOf(program: ProgramPlan): string {
+  return `${variantOf(program).runtime} ${program.tree?.folder}`;
+}
+
+type Process = Command & { readonly key: string; readonly slices: readonly Slice[] };
+
 function measure(runLength: RunLength): MeasureRound {
   return async (_row, programs, signal) => {
-    const runtimeOf = ({ name }: ProgramPlan): string => name.replace(/-2$/, "");
-    const keyOf = (program: ProgramPlan): string => `${runtimeOf(program)} ${program.tree?.folder}`;
-    const plans = new Map(
-      programs.map((each) => [
-        keyOf(each),
-        { ...startOf(runtimeOf(each), each), jobs: jobsOf(runtimeOf(each)) },
-      ]),
-    );
-    const starts = [...plans.values()].filter((plan) => "command" in plan);
-    const jobs = starts.map((start) => start.jobs);
-    const ended = await runInterleaved<Line>(
-      starts,
-      TIMEOUT_MS,
-      signal,
-      instructionsOf(jobs, runLength),
-    );
-    return programs.map((program) => {
-      const at = starts.findIndex((start) => start === plans.get(keyOf(program)));
-      if (at === -1) return startOf(runtimeOf(program), program) as Unavailable;
-      return judge(
-        ended[at] as Ended<Line>,
-        program.name.endsWith("-2") ? 2 : 1,
-        slicesOfJobs(jobsOf(runtimeOf(program)), runLength),
-      );
-    });
+    const outcomes = new Map<ProgramPlan, Outcome>();
+    const processes: Process[] = [];
+    for (const program of programs) {
+      const [{ runtime }, key] = [variantOf(program), processKeyOf(program)];
+      const start = startOf(runtime, program);
+      if ("kind" in start) outcomes.set(program, start);
+      else if (!processes.some((each) => each.key === key))
+        processes.push({ ...start, key, slices: slicesOfJobs(jobsOf(runtime), runLength) });
+    }
+    const ended = await runInterleaved<Line>(processes, TIMEOUT_MS, signal, scheduleOf(processes));
+    for (const [at, { key, slices }] of processes.entries())
+      for (const program of programs.filter((each) => processKeyOf(each) === key))
+        outcomes.set(program, judge(ended[at] as Ended<Line>, variantOf(program).parts, slices));
+    return programs.map((program) => outcomes.get(program) as Outcome);
   };
 }
 
@@ -163,11 +168,13 @@ function slicesOfJobs({ short, long }: Jobs, runLength: RunLength): readonly Sli
   ];
 }
 
-function* instructionsOf(jobs: readonly Jobs[], runLength: RunLength): Schedule {
-  const instructions = jobs.map((each) =>
-    slicesOfJobs(each, runLength).map(({ limit, parts }) => `${limit} ${parts}`),
-  );
-  for (const i of instructions[0]?.keys() ?? []) yield instructions.map((own) => own[i] ?? null);
+/** Tells every process its first slice, then its second, and so on. All have the same number. */
+function* scheduleOf(processes: readonly Process[]): Schedule {
+  for (const turn of processes[0]?.slices.keys() ?? [])
+    yield processes.map(({ slices }) => {
+      const { limit, parts } = slices[turn] as Slice;
+      return `${limit} ${parts}`;
+    });
 }
 
 function startOf(name: string, program: ProgramPlan): Command | Unavailable {

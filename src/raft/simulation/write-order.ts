@@ -30,8 +30,11 @@ interface Segment {
  * the order of the other operations has no position for a failed swap.
  */
 export function checkByValues(operations: readonly Operation[]): boolean | "unclear" {
-  const segments = segmentsOf(operations);
-  if (segments === "unclear" || segments === false) return segments;
+  if (operations.some(({ call, answer }) => call.kind === "set" && answer === false)) return false;
+  const writes = writesByValue(operations);
+  if (writes === null) return "unclear";
+  const segments = segmentsOf(operations, writes);
+  if (segments === null) return false;
   const blocks: Block[] = [];
   let chained = 0;
   for (const segment of segments.values()) {
@@ -50,18 +53,29 @@ export function checkByValues(operations: readonly Operation[]): boolean | "uncl
   return hasPlaces(order, failed) ? true : "unclear";
 }
 
-/** Returns the segments by value, the initial one first, or false if an answer is impossible in any order. */
-function segmentsOf(operations: readonly Operation[]): Map<Value, Segment> | "unclear" | false {
+/** Returns the sets and swaps that may have taken effect, or null if two of them have the same value. */
+function writesByValue(operations: readonly Operation[]): Map<Value, Operation> | null {
   const writes = new Map<Value, Operation>();
   for (const operation of operations) {
     const { call, answer } = operation;
-    if (call.kind === "get" || answer === false) {
-      if (call.kind === "set") return false;
-      continue;
-    }
-    if (writes.has(call.value)) return "unclear";
+    if (call.kind === "get" || answer === false) continue;
+    if (writes.has(call.value)) return null;
     writes.set(call.value, operation);
   }
+  return writes;
+}
+
+/** Returns the value that the register must have had because of this operation's answer, if any. */
+function provenValue({ call, answer }: Operation): Value | undefined {
+  if (call.kind === "get") return answer as Value | undefined;
+  return answer === true ? call.value : undefined;
+}
+
+/** Returns the segments by value, the initial one first, or null if an answer is impossible in any order. */
+function segmentsOf(
+  operations: readonly Operation[],
+  writes: ReadonlyMap<Value, Operation>,
+): Map<Value, Segment> | null {
   const segments = new Map<Value, Segment>([[null, { write: null, reads: [], next: null }]]);
   /** Returns the segment of a value that was seen, and creates it if necessary; null if the value was never written. */
   const seen = (value: Value): Segment | null => {
@@ -72,20 +86,20 @@ function segmentsOf(operations: readonly Operation[]): Map<Value, Segment> | "un
     segments.set(value, segment);
     return segment;
   };
-  for (const { call, answer } of operations) {
-    if (call.kind === "get" ? answer === undefined : answer !== true) continue;
-    if (seen(call.kind === "get" ? (answer as Value) : call.value) === null) return false;
+  for (const operation of operations) {
+    const value = provenValue(operation);
+    if (value === undefined) continue;
+    const segment = seen(value);
+    if (segment === null) return null;
+    if (operation.call.kind === "get") segment.reads.push(operation);
   }
   // The loop also visits the segments that it adds.
   for (const segment of segments.values()) {
     if (segment.write?.call.kind !== "swap") continue;
     const replaced = seen(segment.write.call.expected);
-    if (replaced === null || replaced.next !== null) return false;
+    if (replaced === null || replaced.next !== null) return null;
     replaced.next = segment;
   }
-  for (const operation of operations)
-    if (operation.call.kind === "get" && operation.answer !== undefined)
-      segments.get(operation.answer as Value)?.reads.push(operation);
   return segments;
 }
 

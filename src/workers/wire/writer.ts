@@ -39,6 +39,7 @@ interface LongPart {
   readonly at: number;
   readonly size: number;
   readonly source: Uint8Array | string;
+  readonly encoding: "bytes" | "latin1" | "utf16";
 }
 
 export class Writer {
@@ -76,16 +77,12 @@ export class Writer {
   copyTo(target: Uint8Array, to: number): void {
     let copied = 0;
     let into = to;
-    for (const { at, size, source } of this.#long) {
+    for (const { at, size, source, encoding } of this.#long) {
       copy(this.#buffer, copied, at, target, into);
       into += at - copied;
       if (typeof source !== "string") copyBytes(source, target, into);
-      else
-        (size === source.length ? writeString : writeWideString)(
-          source,
-          target.subarray(into, into + size),
-          0,
-        );
+      else if (encoding === "latin1") writeString(source, target.subarray(into, into + size), 0);
+      else writeWideString(source, target.subarray(into, into + size), 0);
       into += size;
       copied = at;
     }
@@ -155,7 +152,7 @@ export class Writer {
     const { length } = value;
     this.tagged(TAG.utf16, length);
     if ((this.size & 1) === 1) this.byte(0);
-    if (length >= LONG) return this.#addLong(value, length * 2);
+    if (length >= LONG) return this.#addLong(value, "utf16");
     this.#reserve(length * 2);
     writeWideString(value, this.#buffer, this.#length);
     this.#length += length * 2;
@@ -187,12 +184,13 @@ export class Writer {
   #longText(tag: number, value: string): boolean {
     if (BEYOND_LATIN1.test(value)) return false;
     this.tagged(tag, value.length);
-    this.#addLong(value, value.length);
+    this.#addLong(value, "latin1");
     return true;
   }
 
-  #addLong(source: Uint8Array | string, size: number): void {
-    this.#long.push({ at: this.#length, size, source });
+  #addLong(source: Uint8Array | string, encoding: LongPart["encoding"]): void {
+    const size = encoding === "utf16" ? source.length * 2 : source.length;
+    this.#long.push({ at: this.#length, size, source, encoding });
     this.#longLength += size;
   }
 
@@ -203,7 +201,7 @@ export class Writer {
       this.#reserve(8);
       while ((this.size & 7) !== 0) this.#buffer[this.#length++] = 0;
     }
-    if (value.length >= LONG) return this.#addLong(value, value.length);
+    if (value.length >= LONG) return this.#addLong(value, "bytes");
     this.#reserve(value.length);
     this.#buffer.set(value, this.#length);
     this.#length += value.length;

@@ -72,24 +72,23 @@ export function compile(source: string): string {
   toCommonJs(source); // reports syntax errors at their original columns
   const rewritten = new Rewriter(source).rewrite().replace(/^#!/, "//");
   // Sucrase's output uses `require` and `exports`, and the program may have its own variables with these names. So the
-  // program's are first spelt with a Unicode escape, which means the same to JavaScript. Any plain ones that remain are
-  // Sucrase's, and are redirected to the helpers.
-  const escaped = replaceNames(rewritten, (name, isImport) =>
-    isImport ? name : name.replace("e", "\\u0065"),
-  );
-  return replaceNames(toCommonJs(escaped), (name) => `${HELPERS}.${name}`);
+  // program's are disguised first. Any plain ones that remain are Sucrase's, and are redirected to the helpers.
+  const disguised = replaceModuleNames(rewritten, (name) => DISGUISES[name]);
+  return replaceModuleNames(toCommonJs(disguised), (name) => `${HELPERS}.${name}`);
 }
 
-/** `isImport` is true for the `require` in `import name = require(path)`. */
-function replaceNames(
-  source: string,
-  replace: (name: string, isImport: boolean) => string,
-): string {
+/** Each name with a Unicode escape for its first "e". It means the same to JavaScript, but is a different text. */
+const DISGUISES = { require: "r\\u0065quire", exports: "\\u0065xports" } as const;
+type ModuleName = keyof typeof DISGUISES;
+
+/** Replaces `require` and `exports`, except in TypeScript's `import name = require(path)`, where it is a keyword. */
+function replaceModuleNames(source: string, replace: (name: ModuleName) => string): string {
   const tokens = tokenize(source);
   return tokens.reduceRight((code, { text, start, end }, at) => {
     if (text !== "require" && text !== "exports") return code;
-    const isImport = tokens[at - 3]?.text === "import" && tokens[at - 1]?.text === "=";
-    return code.slice(0, start) + replace(text, isImport) + code.slice(end);
+    const [keyword, _name, operator] = tokens.slice(Math.max(0, at - 3), at);
+    if (keyword?.text === "import" && operator?.text === "=") return code;
+    return code.slice(0, start) + replace(text) + code.slice(end);
   }, source);
 }
 
@@ -131,9 +130,14 @@ class Rewriter {
     return types.every((type, offset) => this.#tokens[at + 1 + offset]?.type === type);
   }
 
+  /** Reports whether the token at `at` is the parenthesis after a loop's keyword. */
+  #opensHeadOf(loop: "for" | "while", at: number): boolean {
+    return this.#tokens[at - 1]?.type === loop && this.#tokens[at]?.type === "(";
+  }
+
   #enter(at: number): void {
     this.#open.push({ at, semicolons: 0 });
-    if (this.#follow(at - 2, "while", "(")) this.#texts[at] += `${HELPERS}.loop(), `;
+    if (this.#opensHeadOf("while", at)) this.#texts[at] += `${HELPERS}.loop(), `;
   }
 
   #leave(at: number): void {
@@ -148,7 +152,7 @@ class Rewriter {
     const bracket = this.#open.at(-1);
     if (bracket === undefined) return;
     bracket.setter = undefined;
-    if (bracket.semicolons++ === 0 && this.#follow(bracket.at - 2, "for", "("))
+    if (bracket.semicolons++ === 0 && this.#opensHeadOf("for", bracket.at))
       this.#texts[at] += `${HELPERS}.loop()${this.#follow(at, ";") ? "" : ","}`;
   }
 
@@ -159,13 +163,21 @@ class Rewriter {
     if (block === undefined || this.#tokens[block.at]?.type !== "{") return;
     if (["const", "let", "var"].includes(type)) block.setter = undefined;
     if (!this.#follow(at, "name", "=")) return;
-    if (text === "using" && !this.#gapBefore(at + 1).includes("\n")) {
-      const isAsync = this.#tokens[at - 1]?.text === "await";
-      if (isAsync) this.#texts[at - 1] = "";
-      this.#texts[at] = "const";
-      block.setter = isAsync ? "awaitUsing" : "using";
-      block.disposal = isAsync ? "async" : (block.disposal ?? "sync");
-    } else if (type !== ",") return;
-    if (block.setter !== undefined) this.#texts[at + 2] += ` __scope.${block.setter} =`;
+    const [nameAt, equalsAt] = [at + 1, at + 2];
+    // Before a line break, `using` is an ordinary variable.
+    const isKeyword = text === "using" && !this.#gapBefore(nameAt).includes("\n");
+    if (isKeyword) this.#beginUsing(at, block);
+    const startsBinding = isKeyword || type === ",";
+    if (startsBinding && block.setter !== undefined)
+      this.#texts[equalsAt] += ` __scope.${block.setter} =`;
+  }
+
+  /** Replaces the keyword `using` or `await using` with `const`, and notes that the block must dispose of something. */
+  #beginUsing(at: number, block: Bracket): void {
+    const isAsync = this.#tokens[at - 1]?.text === "await";
+    if (isAsync) this.#texts[at - 1] = "";
+    this.#texts[at] = "const";
+    block.setter = isAsync ? "awaitUsing" : "using";
+    block.disposal = isAsync ? "async" : (block.disposal ?? "sync");
   }
 }

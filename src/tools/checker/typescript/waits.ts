@@ -11,7 +11,7 @@ import type { Blocked } from "../properties/deadlock.ts";
 import type { Program } from "./program.ts";
 
 /** Enough to see the program's frames below those of the library. */
-const STACK_FRAMES = 30;
+const STACK_FRAMES = 32;
 const LOCK_WAITS = ["Lock.acquire", "sync.Mutex.Lock"];
 /** The waits that end with the lock held. */
 const LOCKING_WAITS = [...LOCK_WAITS, "Condition.wait", "sync.Cond.Wait"];
@@ -39,7 +39,9 @@ export class WaitTracer implements Disposable {
   readonly #holders = new Map<object | undefined, Position>();
   readonly #stackTraceLimit = Error.stackTraceLimit;
   readonly #cleanups: (() => void)[];
-  #parks = 0;
+  #nextKey = 0;
+  /** True if a goroutine has parked since the last request for a lock. */
+  #hasParked = false;
 
   constructor(program: Program) {
     this.#program = program;
@@ -96,7 +98,8 @@ export class WaitTracer implements Disposable {
     // A notification moves another thread from its Condition to the lock, at the same line as before.
     if (wait.goroutine === currentGoroutine()) goroutine.site = new Error();
     goroutine.isAcquiring = LOCKING_WAITS.includes(wait.reason);
-    this.#waits.set(wait, { goroutine, site: goroutine.site, key: String(this.#parks++) });
+    this.#waits.set(wait, { goroutine, site: goroutine.site, key: String(this.#nextKey++) });
+    this.#hasParked = true;
   }
 
   #resumed(goroutine: Traced): void {
@@ -110,17 +113,21 @@ export class WaitTracer implements Disposable {
    * restores the method.
    */
   #traceLocks(prototype: object, method: string): () => void {
-    const original = Reflect.get(prototype, method) as () => unknown;
-    const traced = new Proxy(original, {
-      apply: (_, lock: object, args) => {
-        const [goroutine, parksBefore] = [this.#traced(), this.#parks];
-        goroutine.lock = lock;
-        const result: unknown = Reflect.apply(original, lock, args);
-        if (this.#parks === parksBefore) this.#holders.set(lock, { goroutine, site: new Error() });
-        return result;
-      },
+    const original = Reflect.get(prototype, method) as (...args: unknown[]) => unknown;
+    const request = this.#requestLock.bind(this);
+    Reflect.set(prototype, method, function (this: object, ...args: unknown[]): unknown {
+      return request(this, () => original.apply(this, args));
     });
-    Reflect.set(prototype, method, traced);
     return () => void Reflect.set(prototype, method, original);
+  }
+
+  /** Calls `take`. If the caller does not park, it holds the lock now; otherwise `#resumed` records that later. */
+  #requestLock(lock: object, take: () => unknown): unknown {
+    const goroutine = this.#traced();
+    goroutine.lock = lock;
+    this.#hasParked = false;
+    const result = take();
+    if (!this.#hasParked) this.#holders.set(lock, { goroutine, site: new Error() });
+    return result;
   }
 }
