@@ -55,8 +55,12 @@ export class SharedBarrier extends SharedObject {
    * @throws {SharedMemoryError} if the process has no shared memory left for it.
    */
   constructor(parties: number | SharedLocation, timeoutMs?: number);
-  /** Takes the arguments of a Barrier without an action. */
-  constructor(parties: number, action: undefined, timeoutMs: number | undefined);
+  /** Also takes the arguments of a Barrier without an action. It lists both forms, for `ConstructorParameters`. */
+  constructor(
+    ...args:
+      | [parties: number | SharedLocation, timeoutMs?: number | undefined]
+      | [parties: number, action: undefined, timeoutMs: number | undefined]
+  );
   constructor(parties: number | SharedLocation, second?: number, third?: number) {
     const timeoutMs = second === undefined ? third : second;
     if (!(parties instanceof SharedLocation)) check(parties, timeoutMs);
