@@ -9,9 +9,9 @@ import { readSavedRun } from "../bench/cli/saved-run.ts";
 import { REFERENCE } from "../bench/presets.ts";
 import { headlinesOf } from "../bench/report/headlines.ts";
 import { MIN_RUNS, objectionsTo, objectionsToPooling, pooled } from "../bench/report/pool.ts";
-import { README_SECTIONS } from "../bench/report/readme.ts";
+import { INTRODUCTIONS } from "../bench/report/readme.ts";
 import { REFERENCE_RUN } from "../bench/report/reference-run.ts";
-import { RESULTS_SECTIONS, resultCharts } from "../bench/report/results.ts";
+import { RESULTS_PAGES, resultCharts } from "../bench/report/results.ts";
 import { withSections } from "../bench/report/tables.ts";
 import { SUITES } from "../bench/suites.ts";
 import { gatherPageData } from "../site/page-data.ts";
@@ -26,8 +26,8 @@ import { ROOT } from "../src/tools/root.ts";
 const HELP = `usage: npm run reference -- [--from FILE,...]
 
 Runs npm start -- --reference ${MIN_RUNS} times and pools the rounds. Then writes
-${REFERENCE_RUN}, the paper in docs, and the figures in README.md and
-docs/results.md. It takes over an hour; use an idle machine.
+${REFERENCE_RUN}, the paper in docs, and the figures in the README, the
+guide and the results. It takes over an hour; use an idle machine.
 
   --from  pool the results.json of ${MIN_RUNS} or more such runs instead of measuring,
           or regenerate the pages from ${REFERENCE_RUN}
@@ -74,9 +74,7 @@ async function publish(from: string | undefined, output: Output): Promise<number
   await writePages(
     given === undefined ? pooled(runs) : { ...given, headlines: headlinesOf(given) },
   );
-  output.out(
-    `Wrote ${REFERENCE_RUN}, docs/paper.md, docs/charts, docs/results.md and README.md.\n`,
-  );
+  output.out(`Wrote ${REFERENCE_RUN}, and the figures in README.md and docs.\n`);
   return 0;
 }
 
@@ -85,10 +83,7 @@ async function writePages(results: ResultSet): Promise<void> {
   await writeFile(file, `${JSON.stringify(results, null, 2)}\n`);
   const biome = fileURLToPath(import.meta.resolve("@biomejs/biome/bin/biome"));
   execFileSync(process.execPath, [biome, "format", "--write", file], { cwd: ROOT });
-  for (const [path, sections] of [
-    ["docs/results.md", RESULTS_SECTIONS],
-    ["README.md", README_SECTIONS],
-  ] as const)
+  for (const [path, sections] of Object.entries({ ...RESULTS_PAGES, ...INTRODUCTIONS }))
     await writeFile(
       join(ROOT, path),
       withSections(await readFile(join(ROOT, path), "utf8"), sections, results),

@@ -1,4 +1,4 @@
-/** The sentences that open the sections of docs/results.md. They are computed from the run, like the tables below them. */
+/** The sentences that open the sections of the pages of results. They are computed from the run, like the tables below them. */
 
 import { comparisonBetween, rowIn } from "../../src/tools/benchmark/report/comparisons.ts";
 import type { Comparison } from "../../src/tools/benchmark/results.ts";
@@ -36,16 +36,19 @@ export function lead(opening: string, rival: Rival, lines: readonly Line[]): Sec
 
 const FULL = "raft/commit-throughput";
 const SMALL = "small-raft/commit-throughput";
-const RAFTS = ["csp-event-loop", "threads-event-loop"] as const;
+const RAFTS = ["threads-event-loop", "csp-event-loop"] as const;
 const ETCD = ["csp-event-loop", "etcd-raft"] as const;
 const STORES = ["csp-processes", "etcd-server"] as const;
 const CHANNELS = ["ours-async", "go-1"] as const;
 
-export const LEADS: Sections = {
-  "clients lead": lead("The goroutines are", "own", [
+export const RAFT_LEADS: Sections = {
+  "clients lead": lead("In throughput, the threads are", "own", [
     ["with one client", "raft/throughput-1-clients", ...RAFTS],
     ["with 256", FULL, ...RAFTS],
     ["with 4,096", "raft/throughput-4096-clients", ...RAFTS],
+  ]),
+  "workers lead": lead("Compared with the threads, the goroutines are", "own", [
+    ["on worker threads", `${FULL}-workers`, "csp-worker-threads", "threads-worker-threads"],
   ]),
   "deployed lead": lead("Compared with the threads, the goroutines are", "own", [
     ["in a real cluster", `${FULL}-deployed`, "csp-tcp", "threads-tcp"],
@@ -59,6 +62,9 @@ export const LEADS: Sections = {
     ["with one client", `${FULL}-processes-1`, ...STORES],
     ["with 256", `${FULL}-processes-256`, ...STORES],
   ]),
+};
+
+export const LANGUAGE_LEADS: Sections = {
   "styles lead": lead("In throughput, channels are", "own", [
     ["in Go", SMALL, "go", "go-mutex"],
     ["in TypeScript", SMALL, "csp", "threads"],
@@ -68,15 +74,16 @@ export const LEADS: Sections = {
     ["when messages arrive at once", SMALL, "go-mutex", "python"],
     ["when they take 5 ms", `${SMALL}-delay-5ms`, "go-mutex", "python"],
   ]),
+};
+
+export const LIBRARY_LEADS: Sections = {
   "channels lead": lead("Compared with Go on one core, async functions are", "library", [
     ["in ping-pong", "channels/ping-pong", ...CHANNELS],
     ["in a for-select loop", "channels/for-select-2", ...CHANNELS],
     ["in a buffered stream", "channels/stream-128", ...CHANNELS],
   ]),
-  "everyday lead": lead("Compared with libraries that do one job, ours is", "library", [
-    ["at mapping a stream (p-map)", "everyday/map-source", "ours", "p-map"],
-    ["at mapping four items", "everyday/map-small", "ours", "p-map"],
-    ["at limiting concurrency (p-limit)", "everyday/limit", "ours", "p-limit"],
-    ["with priorities (p-queue)", "everyday/priorities", "ours", "p-queue"],
+  "everyday lead": lead("Compared with p-map, our `map` is", "library", [
+    ["on a long stream", "everyday/map-source", "ours", "p-map"],
+    ["on four items", "everyday/map-small", "ours", "p-map"],
   ]),
 };

@@ -1,26 +1,33 @@
-/** The tables of the README. */
+/** The generated parts of the README and of the guide to the benchmarks. */
 
-import { fullRafts } from "../../src/tools/benchmark/raft/full-rafts.ts";
-import { raftSweep } from "../../src/tools/benchmark/raft/sweep.ts";
-import { rowIn } from "../../src/tools/benchmark/report/comparisons.ts";
-import { Findings } from "../../src/tools/benchmark/report/findings.ts";
 import { renderTable } from "../../src/tools/benchmark/report/table.ts";
 import { tablesOf } from "../../src/tools/benchmark/report/tables.ts";
 import type { ResultSet } from "../../src/tools/benchmark/results.ts";
+import { findingIn, NODES, raftsChart } from "./answer.ts";
 import { type Line, pairTable, type Sections } from "./tables.ts";
+import { plainRunIn } from "./two-rafts.ts";
 
 const TERMINAL_COLUMNS = 100;
 
-/** Prints the rows of a plain `npm run bench` as that command does. The reference run has them under the same names. */
+/** Prints the table of a plain `npm run bench` as that command does. */
 function benchOutput(results: ResultSet): string {
-  const suite = raftSweep(fullRafts());
-  const rows = suite.plan("brief", "main").flatMap(({ name, metric = name }) => {
-    const row = rowIn(results.suites, `${suite.name}/${name}`);
-    return row === undefined ? [] : { ...row, metric };
-  });
-  const findings = new Findings(results, { name: suite.name, title: suite.title, rows }, suite);
-  const tables = tablesOf(findings).map((table) => renderTable(table, TERMINAL_COLUMNS));
+  const tables = tablesOf(plainRunIn(results)).map((table) => renderTable(table, TERMINAL_COLUMNS));
   return ["```text", ...tables, "```"].join("\n");
+}
+
+/** Markdown has no columns, so both listings go into one block. */
+function nodesSideBySide(): string {
+  const [left = [], right = []] = Object.values(NODES).map((source) => source.split("\n"));
+  const width = 3 + Math.max(...left.map(({ length }) => length));
+  const lines = right.map((line, i) => (left[i] ?? "").padEnd(width) + line);
+  return ["```ts fragment", ...lines, "```"].join("\n");
+}
+
+function answer(results: ResultSet): string {
+  // The table has the figures, so the chart needs no longer description.
+  const { title, name } = raftsChart(results);
+  const chart = `![${title}](docs/charts/${name}.svg)`;
+  return [`**${findingIn(results)}**`, chart, benchOutput(results)].join("\n\n");
 }
 
 const LIBRARIES: readonly Line[] = [
@@ -42,8 +49,15 @@ const LIBRARIES: readonly Line[] = [
   ],
 ];
 
-export const README_SECTIONS: Sections = {
-  rafts: benchOutput,
+const README_SECTIONS: Sections = {
+  nodes: nodesSideBySide,
+  answer,
   figures: (results) =>
     pairTable(results, ["Benchmark", "goroutine-kit", "The other library"], LIBRARIES, "library"),
+};
+
+/** The generated parts of the pages that introduce the benchmark, by their paths. */
+export const INTRODUCTIONS: Readonly<Record<string, Sections>> = {
+  "README.md": README_SECTIONS,
+  "docs/benchmarks.md": { rafts: benchOutput, finding: (results) => `> ${findingIn(results)}` },
 };

@@ -1,4 +1,4 @@
-/** The tables and charts of docs/results.md. */
+/** The tables and charts of the pages of results. */
 
 import { latencyCharts } from "../../src/tools/benchmark/raft/offered-load.ts";
 import { rowIn } from "../../src/tools/benchmark/report/comparisons.ts";
@@ -13,12 +13,13 @@ import {
   shortTitle,
 } from "../../src/tools/benchmark/report/words.ts";
 import type { ResultSet, RowResult } from "../../src/tools/benchmark/results.ts";
+import { findingIn, raftsChart } from "./answer.ts";
 import { rankedBarsChart } from "./charts/bars.ts";
 import type { Chart } from "./charts/draw.ts";
 import { sweepChart } from "./charts/sweep.ts";
 import { electionCharts, medianTables } from "./figures/elections.ts";
 import { scaleTables } from "./figures/scale.ts";
-import { LEADS } from "./leads.ts";
+import { LANGUAGE_LEADS, LIBRARY_LEADS, RAFT_LEADS } from "./leads.ts";
 import { type Line, pairTable, type Sections } from "./tables.ts";
 
 const [GOROUTINES, THREADS] = ["csp-event-loop", "threads-event-loop"];
@@ -48,9 +49,10 @@ function downtimeChart(results: ResultSet): readonly Chart[] {
   );
 }
 
-/** The charts that the page links. */
+/** The charts that the pages link, other than the paper's. */
 export function resultCharts(results: ResultSet): readonly Chart[] {
-  return [libraryCharts, loadChart, downtimeChart].flatMap((charts) => charts(results));
+  const others = [libraryCharts, loadChart, downtimeChart].flatMap((charts) => charts(results));
+  return [raftsChart(results), ...others];
 }
 
 function imageOf({ description, name }: Chart): string {
@@ -92,7 +94,9 @@ function againstEach(suite: string, heading = "goroutine-kit"): Sections[string]
       }
     }
     return [...byRival]
-      .map(([rival, lines]) => libraryTable(heading, rival, () => lines)(results))
+      .map(([rival, lines]) =>
+        (rival.startsWith("our ") ? table : libraryTable)(heading, rival, () => lines)(results),
+      )
       .join("\n\n");
   };
 }
@@ -184,17 +188,21 @@ const underLoad: Lines = (results) =>
     ...rest,
   ]);
 
-export const RESULTS_SECTIONS: Sections = {
-  ...LEADS,
-  origin: (results) =>
-    [originOf(results), ...results.notices, renderMissing(results)].filter(Boolean).join("\n\n"),
+const RAFT_SECTIONS: Sections = {
+  ...RAFT_LEADS,
+  finding: (results) => `**${findingIn(results)}**`,
+  "rafts chart": (results) => imageOf(raftsChart(results)),
   clients: table("Goroutines", "Threads", between("raft", GOROUTINES, THREADS, BY_CLIENTS)),
   conditions: table(
     "Goroutines",
     "Threads",
     between("raft", GOROUTINES, THREADS, /(7|15|51)-nodes|bytes|disk|delayed|tuned|unbatched/),
-    between("raft", "csp-worker-threads", "threads-worker-threads"),
     between("raft", GOROUTINES, THREADS, /memory|failover/),
+  ),
+  workers: table(
+    "Goroutines",
+    "Threads",
+    between("raft", "csp-worker-threads", "threads-worker-threads"),
   ),
   deployed: table("Goroutines", "Threads", between("raft", "csp-tcp", "threads-tcp")),
   load: table("Goroutines", "Threads", underLoad),
@@ -205,6 +213,14 @@ export const RESULTS_SECTIONS: Sections = {
   ),
   store: libraryTable("Our store", "etcd", between("raft", "csp-processes", "etcd-server")),
   elections: (results) => titled(medianTables(rowsOf(results, "elections"))),
+  "load chart": (results) => loadChart(results).map(imageOf).join(),
+  "downtime chart": (results) => downtimeChart(results).map(imageOf).join(),
+  origin: (results) =>
+    [originOf(results), ...results.notices, renderMissing(results)].filter(Boolean).join("\n\n"),
+};
+
+const LANGUAGE_SECTIONS: Sections = {
+  ...LANGUAGE_LEADS,
   styles: table(
     "Channels",
     "Lock",
@@ -227,6 +243,14 @@ export const RESULTS_SECTIONS: Sections = {
         "commits, 5 ms delay": `${SMALL.commits}-delay-5ms`,
       },
       { channels: ["go", "python-queue"], lock: ["go-mutex", "python"] },
+    ),
+  ),
+  "typescript delayed": table(
+    "Channels",
+    "Lock",
+    grid(
+      { "commits, 5 ms delay": `${SMALL.commits}-delay-5ms` },
+      { TypeScript: ["csp", "threads"] },
     ),
   ),
   runtimes: (results) =>
@@ -258,7 +282,11 @@ export const RESULTS_SECTIONS: Sections = {
       },
     ),
   ),
-  scale: (results) => titled(scaleTables(rowsOf(results, "scale")).filter(({ note }) => note)),
+  scale: (results) => titled(scaleTables(rowsOf(results, "scale"))),
+};
+
+const LIBRARY_SECTIONS: Sections = {
+  ...LIBRARY_LEADS,
   "async goroutines": libraryTable(
     "Async functions",
     "Go",
@@ -269,8 +297,6 @@ export const RESULTS_SECTIONS: Sections = {
     libraryCharts(results)
       .map((chart) => `**${chart.title}**\n\n${imageOf(chart)}`)
       .join("\n\n"),
-  "load chart": (results) => loadChart(results).map(imageOf).join(),
-  "downtime chart": (results) => downtimeChart(results).map(imageOf).join(),
   parallel: againstEach("parallel"),
   threading: againstEach("threading", "our threads"),
   everyday: againstEach("everyday"),
@@ -278,15 +304,33 @@ export const RESULTS_SECTIONS: Sections = {
   weight: againstEach("weight"),
 };
 
-function originOf({ machine, versions, commit, startedAt, lastedMs, runs = 1 }: ResultSet): string {
+/** The generated parts of each page of results, by its path. */
+export const RESULTS_PAGES: Readonly<Record<string, Sections>> = {
+  "docs/results.md": RAFT_SECTIONS,
+  "docs/results-languages.md": LANGUAGE_SECTIONS,
+  "docs/results-library.md": LIBRARY_SECTIONS,
+};
+
+/** A run records every installed package, including those that it does not measure. */
+function measuredVersions({ suites, versions }: ResultSet): readonly string[] {
+  const titles = suites.flatMap(({ rows }) =>
+    rows.flatMap(({ subjects }) => subjects.map(({ title }) => title.toLowerCase())),
+  );
+  const isMeasured = (name: string): boolean =>
+    ["Node", "V8"].includes(name) || titles.some((title) => title.includes(name.toLowerCase()));
+  return Object.entries(versions)
+    .filter(([name]) => isMeasured(name))
+    .map((entry) => entry.join(" "));
+}
+
+function originOf(results: ResultSet): string {
+  const { machine, commit, startedAt, lastedMs, runs = 1 } = results;
   const { cores, cpu, memoryBytes, platform, arch } = machine;
   const at = commit === null ? "" : ` at commit ${commit.slice(0, 7)}`;
   const length = `${runs} runs in ${Math.round(lastedMs / 60_000)} minutes`;
   return [
     `- Command: \`npm run reference\`${at}, on ${startedAt.slice(0, 10)}; ${length}`,
     `- Hardware: ${cores} cores of ${cpu}, ${digits(memoryBytes / 2 ** 30)} GiB, ${platform} ${arch}`,
-    `- Versions: ${Object.entries(versions)
-      .map((entry) => entry.join(" "))
-      .join(", ")}`,
+    `- Versions: ${measuredVersions(results).join(", ")}`,
   ].join("\n");
 }

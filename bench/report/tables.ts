@@ -76,25 +76,38 @@ export function pairTable(
     });
     const status = programs.map((program) => program && caveatOf(program)?.status).find(Boolean);
     const floor = floorOf(programs);
-    const ratio = ratioCell(row, comparison);
     return [
       withClock(capitalized(label), row).replace(/^P99/, "p99"),
       ...figures,
-      status ?? (isNarrow ? `close, ${ratio}`.replace(", undecided", "") : ratio),
+      status ?? ratioCell(row, comparison, isNarrow),
       floor > 0 ? amount(floor, row.unit) : "",
     ];
   });
-  return markdownTable({ head, rows, holds: "figures" });
+  const notes = lines.flatMap((line) => workNote(suites, line) ?? []);
+  return [markdownTable({ head, rows, holds: "figures" }), ...notes].join("\n\n");
 }
 
-function ratioCell(row: RowResult, comparison: Comparison | undefined): string {
+/** A comparison states any difference in work after its interval. */
+function workNote(suites: ResultSet["suites"], [label, id, one, other]: Line): string | undefined {
+  const row = rowIn(suites, id);
+  const comparison = row && comparisonBetween(row, one, other);
+  if (comparison?.ratio === undefined || comparison.verdict === "noisy") return undefined;
+  const work = /\), with ([^,]* messages [^,]*)/.exec(comparison.words)?.[1];
+  return work && `In the line "${capitalized(label)}", the two did unequal work: ${work}.`;
+}
+
+function ratioCell(row: RowResult, comparison: Comparison | undefined, isNarrow: boolean): string {
   if (comparison?.ratio === undefined) return comparison?.words ?? "";
   const shown = shownRatio(row, comparison.ratio);
-  if (comparison.verdict === "noisy")
-    return `${verdictText(row, comparison)} ${ratioText(shown, true)}`.trimEnd();
+  if (comparison.verdict === "noisy") {
+    const verdict = verdictText(row, comparison);
+    // Within the floor, the interval describes the machine rather than the programs.
+    if (verdict === "within floor") return verdict;
+    return `${verdict}${isNarrow ? " but close" : ""} ${ratioText(shown, true)}`.trimEnd();
+  }
   if (!isSpeed(row.unit) && isTie(shown.mean)) return "about the same size";
   const text = times(shown.low) === times(shown.high) ? times(shown.mean) : ratioText(shown, false);
-  // A comparison states any difference in work after its interval.
-  const work = /\)(, with [^,]* messages [^,]*)/.exec(comparison.words)?.[1] ?? "";
-  return `${text}${isSpeed(row.unit) ? "" : " the size"}${work}`;
+  const ratio = isSpeed(row.unit) ? text : `${text} the size`;
+  if (isNarrow) return `close, ${ratio}`;
+  return winnerOf(row, comparison) === undefined ? `tie, ${ratio}` : ratio;
 }

@@ -58,7 +58,7 @@ export async function buildSite(root: string, folder: string): Promise<readonly 
   const programs = starters(source);
   const links = siteLinks(root);
   const pages = [
-    homePage(source, weightIn(results)),
+    homePage(source, weightIn(results), results),
     ...(await examplePages(root, links, citationsIn(source(PAPER_SOURCE)))),
     ...variantPages(root),
     paperPage(paperOf(pageData), links),

@@ -1,8 +1,10 @@
-/** The home page, with a first program in both languages. */
+/** The home page: the two Rafts and their result, then a first program with the library. */
 
+import { findingIn, NODES, raftsChart } from "../../bench/report/answer.ts";
 import type { Language } from "../../bench/report/document/document.ts";
 import { highlighted } from "../../bench/report/document/highlight.ts";
-import type { Page } from "../layout/layout.ts";
+import type { ResultSet } from "../../src/tools/benchmark/results.ts";
+import { escapeHtml, type Page } from "../layout/layout.ts";
 
 /** The package's size. */
 export interface Weight {
@@ -12,17 +14,24 @@ export interface Weight {
 
 export const FIRST_OUTPUT = "write a b c\nwrite d\nwrite e";
 
-export function homePage(source: (path: string) => string, weight: Weight): Page {
+export function homePage(
+  source: (path: string) => string,
+  weight: Weight,
+  results: ResultSet,
+): Page {
   return {
     file: "index.html",
-    title: "goroutine-kit: Go's channels and select, in TypeScript",
+    title: "goroutine-kit: Go's concurrency for TypeScript, measured against threads",
     description:
-      "Goroutines, channels, select, context and sync for TypeScript, with deadlock reports and schedules that can be replayed.",
+      "Goroutines, channels and select for TypeScript, and a benchmark of a Raft written with them against one written with Thread and join.",
     kind: "front",
     body: `<div class="hero">
-<h1>Go’s channels and <code>select</code>, in TypeScript.</h1>
-<p class="lead">Coordinate async functions with backpressure, timeouts and cancellation, in Node, Bun, Deno and browsers. Deadlock reports show where each goroutine is stuck, and race conditions replay from a seed. <a href="guides/tutorial.html">Start the tutorial</a>.</p>
+<h1>Go’s concurrency for TypeScript, measured against <code>Thread</code> and <code>join</code></h1>
+<p class="lead">In Go’s model, known as communicating sequential processes (CSP), lightweight tasks called <em>goroutines</em> pass values over buffered or unbuffered <em>channels</em>. This library brings that model to async functions and worker threads. To compare it with Python-style threads, we wrote two versions of Raft, an algorithm that keeps several servers in agreement. <a href="examples/index.html">Paired examples</a> mirror a student’s paper on Go and Python.</p>
 </div>
+${comparison(results)}
+<h2>Use the channels in your own code</h2>
+<p>Coordinate async functions with backpressure, timeouts and cancellation, in Node, Bun, Deno and browsers. Deadlock reports show where each goroutine is stuck, and race conditions replay from a seed. <a href="guides/tutorial.html">Start the tutorial</a>.</p>
 <section class="first" aria-label="A first program">
 <div class="tabs code">
 ${tab("ts", "TypeScript", source("site/front/first.ts"), "typescript", true)}
@@ -46,11 +55,11 @@ ${way("paper.html", "Channels or locks?", "One Raft cluster in three languages a
 ${way("clusters.html", "Watch it work", "Two Raft clusters run in your browser, one with goroutines, one with threads. Kill a leader.")}
 ${way("raft/index.html", "Read the two Rafts", "One proposal through both nodes, and their source files side by side.")}
 ${way("guides/raft-exercises.html", "Break a Raft", "Remove a rule, predict what goes wrong, and let the checker find the failure.")}
-${way("guides/benchmarks.html", "Benchmarks", "Results against Go, Python and other libraries, and how to run your own experiments.")}
+${way("guides/results.html", "Benchmarks", "Results for the two Rafts, and against Go, Python, etcd and other libraries.")}
 ${way("api/index.html", "API", "Every export of the package, by import path.")}
 </nav>
-<h2>The same Raft node, in both styles</h2>
-<p class="remark">With goroutines, a node waits for everything in one <code>select</code>. With threads, each kind of event has a thread of its own, and a lock guards the state. <a href="clusters.html">Watch both run in your browser</a>.</p>
+<h2>Watch both Rafts run</h2>
+<p class="remark"><a href="clusters.html">Two clusters run in your browser</a>, and show the line on which each goroutine and each thread is waiting.</p>
 <a class="picture" href="clusters.html"><img src="guides/clusters.png" width="1440" height="822" loading="lazy" alt="Two live Raft clusters. One leader waits in a single select, the other in several threads."></a>
 <div class="facts">
 <section>
@@ -71,6 +80,27 @@ ${way("api/index.html", "API", "Every export of the package, by import path.")}
 </section>
 </div>`,
   };
+}
+
+/** The code of a node in both styles, the finding with its chart, and the command that measures it. */
+function comparison(results: ResultSet): string {
+  const [goroutines = "", threads = ""] = Object.values(NODES).map(
+    (source) => `<pre tabindex="0"><code>${highlighted(source, "typescript")}</code></pre>`,
+  );
+  const { svg, narrowSvg = svg } = raftsChart(results);
+  return `<section class="halves nodes" aria-label="A Raft node in both styles">
+<div><p><b class="go">Goroutines.</b> A Raft server, or node, waits for messages, clients and timers in one <code>select</code>.</p>${goroutines}</div>
+<div><p><b class="threads">Threads.</b> Each kind of event has its own thread, and a lock guards the state.</p>${threads}</div>
+</section>
+<section class="halves" aria-labelledby="faster">
+<div>
+<h2 id="faster">Which is faster?</h2>
+<p><b>${escapeHtml(findingIn(results))}</b></p>
+<p><a href="guides/results.html">These results</a> are for our two complete Rafts, whose threads are async functions too. The code above is abridged from <a href="examples/27-raft.html">a smaller pair</a>. To measure on your own machine, run this in a clone of the repository:</p>
+<pre tabindex="0"><code>npm install &amp;&amp; npm run bench</code></pre>
+</div>
+${narrowSvg}
+</section>`;
 }
 
 /** A tab with a listing. Radio buttons switch tabs without JavaScript. */

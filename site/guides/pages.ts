@@ -32,7 +32,14 @@ const GROUPS: Readonly<Record<string, readonly string[]>> = {
     "shared-objects",
   ],
   Raft: ["raft", "raft-reference", "raft-exercises", "raft-checker", "raft-paper"],
-  Benchmarks: ["benchmarks", "results", "benchmark-reference", "benchmark-method"],
+  Benchmarks: [
+    "results",
+    "results-languages",
+    "results-library",
+    "benchmarks",
+    "benchmark-reference",
+    "benchmark-method",
+  ],
   Reference: ["api", "commands", "where-it-works", "how-it-works", "changelog"],
   Extras: ["store", "store-http", "store-operations", "nats", "code-metrics"],
 };

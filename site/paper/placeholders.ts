@@ -1,5 +1,6 @@
 /** The placeholders of the paper's source, and the formats of its figures. README.md describes them. */
 
+import { findingIn } from "../../bench/report/answer.ts";
 import { escaped } from "../../bench/report/document/document.ts";
 import { limitsOf, medianLimit, whole } from "../../bench/report/figures/scale.ts";
 import { isTie } from "../../bench/report/figures/tie.ts";
@@ -46,10 +47,16 @@ const FORMATS: Readonly<Record<string, Format>> = {
     const range = rangeOf(limitsOf(facts.program(row, program)).map(({ held }) => held));
     return range === median ? median : `${median} (${range})`;
   },
+  span(facts, row, one, other) {
+    const sizes = (program: string): number[] =>
+      limitsOf(facts.program(row, program)).map(({ held }) => held);
+    return rangeOf(sizes(one).flatMap((size) => sizes(other).map((by) => size / by)));
+  },
   messages: (facts, row) =>
     rangeOf(
       facts.row(row)?.subjects.flatMap((program) => medianLimit(program)?.messages ?? []) ?? [],
     ),
+  finding: ({ pageData }) => findingIn(pageData.results),
   version: ({ pageData }, name) => pageData.results.versions[name],
   run({ pageData }, field) {
     const { startedAt, machine, runs = 1 } = pageData.results;

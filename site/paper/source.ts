@@ -61,13 +61,10 @@ function paragraphOf(text: string, runs: Runs): Block | readonly Block[] {
   switch (kind) {
     case "chart":
       return chartsFor(argument, caption(), runs);
+    case "timelines":
+      return charts(caption(), timelines(published.pageData));
     case "clusters":
-      return {
-        kind,
-        invitation: argument,
-        html: clusters(),
-        instead: charts(caption(), timelines(published.pageData)),
-      };
+      return { kind, invitation: argument, html: clusters() };
     case "listing": {
       const listings = placeholders.map(([, title = "", path = "", from = "", until]) =>
         linesListing(published.pageData, path, title, from, until),

@@ -4,13 +4,15 @@ import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { REFERENCE } from "../../bench/presets.ts";
+import { NODES, raftsChart } from "../../bench/report/answer.ts";
 import { rankedBarsChart } from "../../bench/report/charts/bars.ts";
+import { limitsOf } from "../../bench/report/figures/scale.ts";
 import { isClose } from "../../bench/report/figures/tie.ts";
 import { lead } from "../../bench/report/leads.ts";
 import { objectionsTo } from "../../bench/report/pool.ts";
-import { README_SECTIONS } from "../../bench/report/readme.ts";
+import { INTRODUCTIONS } from "../../bench/report/readme.ts";
 import { readReferenceRun } from "../../bench/report/reference-run.ts";
-import { RESULTS_SECTIONS } from "../../bench/report/results.ts";
+import { RESULTS_PAGES } from "../../bench/report/results.ts";
 import { pairTable, withSections } from "../../bench/report/tables.ts";
 import { rowIn } from "../../src/tools/benchmark/report/comparisons.ts";
 import { ROOT, readText } from "../../src/tools/root.ts";
@@ -18,31 +20,55 @@ import { resultsOf } from "../tools/benchmark/results.ts";
 
 const read = (path: string) => readText(join(ROOT, path));
 const reference = readReferenceRun();
+const published = Object.keys(RESULTS_PAGES).map(read).join("\n");
 const against = (ours: readonly number[], go: number) => ({ "ours-generator": ours, "go-1": [go] });
 
-it.each([
-  ["README.md", README_SECTIONS],
-  ["docs/results.md", RESULTS_SECTIONS],
-])("%s shows the reference run, and lacks no figure", (path, sections) => {
-  expect(read(path)).toBe(withSections(read(path), sections, reference));
-  expect(read(path)).not.toMatch(/not measured|NaN|undefined|reference -->\s*<!-- end/);
+it.each(Object.entries({ ...INTRODUCTIONS, ...RESULTS_PAGES }))(
+  "%s shows the reference run, and lacks no figure",
+  (path, sections) => {
+    expect(read(path)).toBe(withSections(read(path), sections, reference));
+    expect(read(path)).not.toMatch(/not measured|NaN|undefined|reference -->\s*<!-- end/);
+  },
+);
+
+it.each(Object.entries(NODES))("the abridged node has only lines of %s", (path, listing) => {
+  const source = read(path).replace(/(this\.|readonly )#|, daemon: true/g, "");
+  const lines = listing.split("\n").map((line) => line.trim());
+  expect(lines.filter((line) => !line.startsWith("//") && !source.includes(line))).toEqual([]);
 });
 
-it("the README quotes the two programs of an example", () => {
-  const quoted = [...read("README.md").matchAll(/^```ts fragment\n(.*?)^```/gms)];
-  const compact = (code = "") => code.replace(/\s/g, "");
-  expect(quoted).toHaveLength(2);
-  for (const [i, ending] of ["ts", "threads.ts"].entries())
-    expect(compact(read(`examples/02-operation-done/operation-done.${ending}`))).toContain(
-      compact(quoted[i]?.[1]),
-    );
+it("the README and the guide show the same table, with a line for each deployment", () => {
+  const [readme, guide] = ["README.md", "docs/benchmarks.md"].map(
+    (path) => /```text\n(.*?)```/s.exec(read(path))?.[1],
+  );
+  expect(readme).toBe(guide);
+  expect(readme?.match(/^Throughput/gm)).toHaveLength(3);
+});
+
+it("the chart of the two Rafts has both in all three settings", () => {
+  expect(
+    raftsChart(reference).description.match(/goroutines \S+\/s, threads \S+\/s/g),
+  ).toHaveLength(3);
+});
+
+it("the results name only the versions of programs that were measured", () => {
+  expect(reference.versions).toHaveProperty("tinypool");
+  expect(published).not.toContain("tinypool");
+  expect(published).toContain(`piscina ${reference.versions["piscina"]}`);
+});
+
+it("docs/results.md keeps the anchors of the sections that have moved", () => {
+  const former =
+    `the-full-raft the-small-raft channels-against-a-lock go-against-python a-second-core
+    the-largest-clusters the-library channels-against-gos other-channel-libraries channels-between-threads
+    channels-between-worker-threads python-style-threads the-threads-api common-tasks load-time-and-bundle-size
+    appendix single-operations`.split(/\s+/);
+  expect(former.filter((id) => !read("docs/results.md").includes(`<a id="${id}">`))).toEqual([]);
 });
 
 it("a published ratio can be recomputed from the figures beside it", () => {
   const lines = [
-    ...read("docs/results.md")
-      .replace(/[*,]/g, "")
-      .matchAll(/\| (\d+)\/s \| (\d+)\/s \| (\d\.\d\d)x/g),
+    ...published.replace(/tie, |[*,]/g, "").matchAll(/\| (\d+)\/s \| (\d+)\/s \| (\d\.\d\d)x/g),
   ];
   expect(lines.length).toBeGreaterThan(15);
   for (const [line, one, other, ratio] of lines)
@@ -60,7 +86,7 @@ it("the reference run is complete, and has every row of its preset", () => {
 });
 
 it("a figure is bold only if the ratio beside it is a win by more than 3%", () => {
-  const lines = read("docs/results.md").match(/^\|.*\| (0\.9|1\.0)\dx \(.*$/gm) ?? [];
+  const lines = published.match(/^\|.*\| (tie, )?(0\.9|1\.0)\dx \(.*$/gm) ?? [];
   const isBold = (low: number, ratio: number, high: number) =>
     (ratio < 0.97 && high <= 1) || (ratio > 1.03 && low >= 1);
   expect(lines.length).toBeGreaterThan(5);
@@ -70,6 +96,7 @@ it("a figure is bold only if the ratio beside it is a win by more than 3%", () =
       .map(Number);
     if (line.includes("**")) expect(isBold(low, ratio, high), line).toBe(true);
     if (ratio >= 0.97 && ratio <= 1.03) expect(line).not.toContain("**");
+    expect(line.includes("tie, "), line).toBe(!line.includes("**"));
   }
 });
 
@@ -79,7 +106,7 @@ describe("the paper in docs", () => {
     [...page.matchAll(/\]\(charts\/(.+?)\)/g)].map(([, name]) => name);
 
   it("leaves the charts of the library to the page of figures", () => {
-    const [own, others] = [chartsIn(paper), chartsIn(read("docs/results.md"))];
+    const [own, others] = [chartsIn(paper), chartsIn(published)];
     expect(own.filter((name) => /^(channels|parallel|weight)-/.test(name ?? ""))).toEqual([]);
     expect(new Set([...own, ...others])).toEqual(new Set(readdirSync(join(ROOT, "docs/charts"))));
   });
@@ -189,6 +216,13 @@ const downtime = (range: string, paperMs: number) =>
   value(`elections/downtime@timeout=${range}`, "no-pre-vote") / paperMs;
 const loneGap =
   1 - value("raft/throughput-1-clients", CSP) / value("raft/throughput-1-clients", THREADS);
+const [START_UP, ELECTION] = [1, 2];
+const searches = (row: string, name: string) =>
+  limitsOf(rowIn(reference.suites, `scale/${row}`)?.subjects.find((each) => each.name === name));
+function shareFailedAt(phase: number, row: string, ...names: string[]): number {
+  const all = names.flatMap((name) => searches(row, name));
+  return all.filter(({ failedPhase }) => failedPhase === phase).length / all.length;
+}
 const ANY = Number.POSITIVE_INFINITY;
 
 // biome-ignore format: one conclusion on each line
@@ -199,7 +233,18 @@ const CONCLUSIONS: readonly (readonly [quote: string, values: number[], min: num
   ["in the same class as etcd's", over(CSP, "etcd-raft", FULL, `${FULL}-few`, "raft/throughput-1-clients", "raft/throughput-4096-clients", `${FULL}-tuned-gc`), 0.8, 1.2],
   ["within about a tenth of each other", over(CSP, THREADS, ...["7-nodes", "15-nodes", "51-nodes", "256-clients-delayed"].map((name) => `raft/throughput-${name}`), ...["128-bytes", "disk", "tuned-gc"].map((name) => `${FULL}-${name}`)), 0.88, 1.12],
   ["both Rafts slow down", [CSP, THREADS].map((name) => value("raft/throughput-4096-clients", name) / value(FULL, name)), 0, 0.97],
-  ["Batching, a disk or a network closes most of that gap", over(CSP, THREADS, FULL, `${FULL}-disk`, "raft/throughput-1-clients-delayed").map((ratio) => Math.abs(1 - ratio) / loneGap), 0, 0.5],
+  ["so the gap narrows", over(CSP, THREADS, FULL, "raft/throughput-4096-clients").map((ratio) => Math.abs(1 - ratio) / loneGap), 0, 0.5],
+  ["Without batching, the threads are well ahead", over(THREADS, CSP, `${FULL}-unbatched`), 1.2, ANY],
+  ["about as long as a lone client's extra wait", [value("channels/for-select-15", "ours-async") / 1e6 / (value("raft/commit-latency", CSP) - value("raft/commit-latency", THREADS))], 0.75, 1.33],
+  ["much slower than on one event loop", ["csp", "threads"].map((style) => value(`${FULL}-workers`, `${style}-worker-threads`) / value(FULL, `${style}-event-loop`)), 0, 0.5],
+  ["only in Go by a wide margin", [...over("csp", "threads", SMALL), ...over("python-queue", "python", SMALL)], 0.9, 1],
+  ["TypeScript comes as close to that limit as Go does", over("csp", "go", `${SMALL}-delay-5ms`), 0.97, 1.03],
+  ["searches can differ by a factor of three", [Math.max(...searches("many-clusters", "threads").map(({ held }) => held)) / Math.min(...searches("many-clusters", "threads").map(({ held }) => held))], 2.5, 3.5],
+  ["missed the deadline for start-up in every search", [shareFailedAt(START_UP, "one-cluster", "python-queue")], 1, 1],
+  ["the other five failed to elect a leader", [shareFailedAt(ELECTION, "one-cluster", "go", "go-mutex", "csp", "threads", "python")], 1, 1],
+  ["also missed that deadline in most searches", [shareFailedAt(START_UP, "many-clusters", "python", "python-queue")], 0.6, 1],
+  ["they gain little, or are somewhat slower", over("ours-generator", "ours-async", ...["for-select-2", "for-select-15", "ping-pong", "select-2", "spawn", "spawn-100"].map((name) => `channels/${name}`)), 0.85, 1.3],
+  ["We beat p-limit and p-queue", [...over("p-limit", "ours", "everyday/limit"), ...over("p-queue", "ours", "everyday/priorities")], 1.2, ANY],
   ["Go runs the same Raft several times as fast as Python", [...over("go", "python-queue", SMALL), ...over("go-mutex", "python", SMALL)], 3, 12],
   ["about ten times as much memory", over(CSP, "etcd-raft", "raft/peak-memory"), 8, 12],
   ["our downtime is close to the published one", [downtime("150-175", 141), downtime("150-200", 147), downtime("150-300", 171)], 0.95, 1.05],
@@ -209,7 +254,7 @@ const CONCLUSIONS: readonly (readonly [quote: string, values: number[], min: num
   ["fall far behind only on a buffered stream", over("ours-async", "go-1", "channels/stream-128"), 2, ANY],
   ["mostly disappears when it can reuse them", over("go-1", "ours-async", "channels/spawn-100"), 0, 1.5],
   ["at low rates the threads answer sooner", over(CSP, THREADS, ...[10_000, 50_000].map((rate) => `load/commit-latency@rate=${rate}`)), 1.03, ANY],
-  ["which helps most in a stream, and need far less memory", over("ours-generator", "ours-async", "channels/stream-128", "channels/memory"), 0, 0.7],
+  ["much faster than async functions in a stream, and need far less memory", over("ours-generator", "ours-async", "channels/stream-128", "channels/memory"), 0, 0.7],
   ["fastest among the JavaScript libraries", ["ts-chan-unsafe", "thi-ng-csp", "medium"].flatMap((name) => over("ours-async", name, "channels/select-2")), 0, 0.97],
   ["faster than a `MessagePort`", over("ours-async", "message-port", "parallel/stream-128-object"), 0, 0.97],
   ["far more slowly than Go", over("ours-async", "go-free", "parallel/stream-128-object"), 3, ANY],
@@ -224,8 +269,6 @@ const CONCLUSIONS: readonly (readonly [quote: string, values: number[], min: num
 ];
 
 it.each(CONCLUSIONS)("the reference run bears out “%s”", (quote, values, min, max) => {
-  expect(read("docs/results.md").replaceAll("\n", " ").includes(quote), "the page says so").toBe(
-    true,
-  );
+  expect(published.replaceAll("\n", " ").includes(quote), "the page says so").toBe(true);
   expect(values.filter((each) => !(each >= min && each <= max))).toEqual([]);
 });

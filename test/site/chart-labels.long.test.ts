@@ -44,7 +44,7 @@ async function faultsOf(page: Page, font: string): Promise<string[]> {
   );
 }
 
-describe.runIf(hasBrowser)("the paper's charts", () => {
+describe.runIf(hasBrowser)("the charts of the paper and the home page", () => {
   let site: Site;
   beforeAll(async () => {
     site = await openSite();
@@ -55,12 +55,15 @@ describe.runIf(hasBrowser)("the paper's charts", () => {
     const { page } = await site.open("paper.html", { viewport: { width, height: 900 } });
     expect(await page.locator("svg.chart").count()).toBeGreaterThan(1);
     for (const font of FONTS) expect(await faultsOf(page, font), font).toEqual([]);
+    await page.goto(`${site.address}index.html`);
+    expect(await page.locator("svg.chart").count()).toBe(1);
+    for (const font of FONTS) expect(await faultsOf(page, font), font).toEqual([]);
     await page.close();
   });
 
   it("are visible without JavaScript", async () => {
     const { page } = await site.open("paper.html", { javaScriptEnabled: false });
-    expect(await page.locator("noscript svg.chart, main svg.chart").count()).toBeGreaterThan(3);
+    expect(await page.locator("main svg.chart").count()).toBeGreaterThan(3);
     await page.close();
   });
 });

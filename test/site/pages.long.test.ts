@@ -7,6 +7,8 @@ import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import type { Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { findingIn } from "../../bench/report/answer.ts";
+import { readReferenceRun } from "../../bench/report/reference-run.ts";
 import { hasBrowser, openSite, type Site } from "./open-site.ts";
 
 if (!hasBrowser) console.log("not run: the pages in a browser, since there is no Chromium");
@@ -91,7 +93,7 @@ describe.runIf(hasBrowser)("the site", () => {
   }, 360_000);
 
   it.each([
-    ["index.html", ".lead, .ways b, .first .run pre"],
+    ["index.html", ".lead, .halves pre, .halves .chart, .halves b, .ways b, .first .run pre"],
     ["guides/index.html", "main li b, main li span"],
     ["guides/tutorial.html", "main > p, main h2, main pre"],
     ["examples/04-lock.html", ".lead, .step > pre.ts:not(.none), .prints .ts, .timeline .name"],
@@ -120,13 +122,26 @@ describe.runIf(hasBrowser)("the site", () => {
     await page.close();
   });
 
-  it("shows the charts of the results at their own size", async () => {
-    const { page } = await site.open("guides/results.html", SCREENS[0]);
-    const scales = await page.evaluate(() =>
-      [...document.images].map(({ width, naturalWidth }) => width / naturalWidth),
-    );
-    expect(new Set(scales)).toEqual(new Set([1]));
-    await page.close();
+  it.each(["results", "results-languages", "results-library"])(
+    "shows the charts of %s at their own size",
+    async (name) => {
+      const { page } = await site.open(`guides/${name}.html`, SCREENS[0]);
+      const scales = await page.evaluate(() =>
+        [...document.images].map(({ width, naturalWidth }) => width / naturalWidth),
+      );
+      expect(new Set(scales)).toEqual(new Set([1]));
+      await page.close();
+    },
+  );
+
+  it("gives the same finding on the home page, in the results and in the README", async () => {
+    const finding = findingIn(readReferenceRun());
+    for (const file of ["index.html", "guides/results.html"]) {
+      const { page } = await site.open(file);
+      expect(await page.textContent("main"), file).toContain(finding);
+      await page.close();
+    }
+    expect(await readFile("README.md", "utf8")).toContain(finding);
   });
 
   it("shows the tables of the paper on a phone without scrolling", async () => {

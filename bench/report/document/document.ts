@@ -34,13 +34,8 @@ export type Block =
   | { readonly kind: "charts"; readonly charts: readonly Chart[]; readonly caption: string }
   /** Further targets for links, such as the names of former headings. */
   | { readonly kind: "anchors"; readonly ids: readonly string[] }
-  /** The live clusters with a sentence before them, and the blocks that replace both without JavaScript or in Markdown. */
-  | {
-      readonly kind: "clusters";
-      readonly invitation: string;
-      readonly html: string;
-      readonly instead: readonly Block[];
-    }
+  /** The live clusters with a sentence before them. Markdown leaves both out. */
+  | { readonly kind: "clusters"; readonly invitation: string; readonly html: string }
   /** Details that most readers skip. */
   | { readonly kind: "folded"; readonly summary: string; readonly blocks: readonly Block[] };
 
@@ -98,8 +93,7 @@ export function splitAtChapters(
 export function chartsOf({ blocks }: Pick<Document, "blocks">): readonly Chart[] {
   const all = blocks.flatMap((block): readonly Chart[] => {
     if (block.kind === "charts") return block.charts;
-    if (block.kind === "folded") return chartsOf(block);
-    return block.kind === "clusters" ? chartsOf({ blocks: block.instead }) : [];
+    return block.kind === "folded" ? chartsOf(block) : [];
   });
   return [...new Map(all.map((chart) => [chart.name, chart])).values()];
 }

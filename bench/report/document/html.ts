@@ -53,7 +53,7 @@ function htmlOf(block: Block): string {
     case "anchors":
       return block.ids.map((id) => `<a id="${id}"></a>`).join("");
     case "clusters":
-      return `<p>${inline(block.invitation)}</p>${block.html}\n<noscript>${block.instead.map(htmlOf).join("")}</noscript>`;
+      return `<p>${inline(block.invitation)}</p>${block.html}`;
     case "folded":
       return `<details><summary>${inline(block.summary)}</summary>${block.blocks.map(htmlOf).join("\n")}</details>`;
   }

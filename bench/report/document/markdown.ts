@@ -46,7 +46,7 @@ function markdownOf(block: Block, chartFile: (name: string) => string): string {
     case "anchors":
       return block.ids.map((id) => `<a id="${id}"></a>`).join("");
     case "clusters":
-      return block.instead.map((each) => markdownOf(each, chartFile)).join("\n\n");
+      return "";
     case "folded":
       return [
         `<details><summary>${block.summary}</summary>`,

@@ -2,7 +2,7 @@
 // If new data fails a line, rewrite the sentence in site/paper/paper.md and its condition together.
 
 import { expect, it } from "vitest";
-import { medianLimit } from "../../../bench/report/figures/scale.ts";
+import { limitsOf, medianLimit } from "../../../bench/report/figures/scale.ts";
 import { TIE } from "../../../bench/report/figures/tie.ts";
 import { readReferenceRun } from "../../../bench/report/reference-run.ts";
 import { gatherPageData } from "../../../site/page-data.ts";
@@ -29,6 +29,11 @@ const extra = (row: string, pair: Pair) => facts.extraNs(row, ...pair);
 const gap = (row: string) => Math.abs(1 - times(row, TS));
 const messages = (program: string) =>
   medianLimit(facts.program("clusters", program))?.messages ?? Number.NaN;
+const [START_UP, ELECTION] = [1, 2];
+function shareFailedAt(phase: number, row: string, programs: readonly string[]): number {
+  const searches = programs.flatMap((program) => limitsOf(facts.program(row, program)));
+  return searches.filter(({ failedPhase }) => failedPhase === phase).length / searches.length;
+}
 const matches = (file: string, pattern: RegExp) =>
   pageData.source(file).match(pattern)?.length ?? 0;
 const largestShare = (side: "go" | "threads", all: string) =>
@@ -43,7 +48,7 @@ const FINDINGS: readonly (readonly [quote: string, values: number | number[], mi
   ["concurrency accounts for most of Python's extra time", 1 - extra("small", ["go-rules", "python-rules"]) / extra("small", LOCKS), 0.5, 1],
   ["much of Go's lead is gone", times("small", ["go-os-threads", "go-mutex"]), 0, 0.5],
   ["Python recovers only a small part of the gap", (times("small", ["python-asyncio", "python-queue"]) - 1) / (times("small", ["go", "python-queue"]) - 1), -0.1, 0.15],
-  ["Within a language, the lock is faster", each("small", STYLES), 0.75, LESS],
+  ["the lock is faster in each language", each("small", STYLES), 0.75, LESS],
   ["Channels add a few microseconds to each commit", STYLES.map((pair) => extra("small", pair)), 700, 3_300],
   ["the effect was largest in Go", each("small-latency", STYLES.slice(1)).map((other) => times("small-latency", GO) / other), MORE, ANY],
   ["In all three languages it waited longer with channels", each("small-latency", STYLES), MORE, ANY],
@@ -54,6 +59,8 @@ const FINDINGS: readonly (readonly [quote: string, values: number | number[], mi
   ["the cost should fade as the batches fill, and it does", gap("full-256") / gap("full-1"), 0, 0.6],
   ["look at the runtime and at batching before", TS.map((name) => facts.gain("full-256", "unbatched", name)), 3, ANY],
   ["the two also stay close [under other conditions]", [times("disk", TS), times("full-1ms", TS), times("51-nodes", TS), times("workers", ["csp-worker-threads", "threads-worker-threads"])], 0.85, 1.15],
+  ["What remains of the gap disappears", [times("workers", ["csp-worker-threads", "threads-worker-threads"]), times("deployed", ["csp-tcp", "threads-tcp"])], LESS, MORE],
+  ["small enough for another processor to reverse it", each("small", STYLES.slice(1)), 0.9, 1],
   ["in the same class as etcd's", [times("full-256", ETCD), times("tuned-gc", ETCD)], 0.6, 1.6],
   ["close to etcd at each of these loads", ["full-1", "full-16", "full-256"].map((row) => times(row, ETCD)), 0.8, 1.2],
   ["etcd pulls well ahead when clients allocate", times("allocating", ETCD) / times("full-256", ETCD), 0, 0.8],
@@ -67,14 +74,14 @@ const FINDINGS: readonly (readonly [quote: string, values: number | number[], mi
   ["The second core does help with work that divides", each("primes", [["go", "go-2"], ["workers", "workers-2"]]), 1.1, 2.1],
   ["Go holds several times as many small clusters", each("clusters", LANGUAGES), 3, 12],
   ["the languages come out in the same order", each("clusters", [["go", "csp"], ["csp", "python-queue"], ["go-mutex", "threads"], ["threads", "python"]]), MORE, ANY],
-  ["with channels it vanishes", times("nodes", ["go", "python-queue"]), 0.84, 1.19],
+  ["every program keeps most of the core busy", STYLES.flat().map((name) => medianLimit(facts.program("clusters", name))?.coreShare ?? 0), 0.7, ANY],
+  ["Python usually stopped there by missing the deadline", shareFailedAt(START_UP, "clusters", ["python", "python-queue"]), 0.6, 1],
   ["Go holds more clusters with channels", times("clusters", GO), MORE, ANY],
   ["it sends fewer messages per node", messages("go") / messages("go-mutex"), 0, 0.9],
-  ["the lock versions tip first", each("nodes", STYLES), 1.2, ANY],
-  ["the styles differ by less than the searches do", each("clusters", STYLES.slice(1)), 0.8, 1.25],
-  ["Go's lead shrinks", LANGUAGES.map((pair) => times("nodes", pair) / times("clusters", pair)), 0, 0.75],
-  ["Go's cluster grows only", times("nodes", LOCKS), 1, 3.5],
-  ["a figure near 2,000", Math.max(...STYLES.flat().map((name) => value("nodes", name))), 1_600, 2_300],
+  ["Five of them failed to elect a leader", shareFailedAt(ELECTION, "nodes", [...GO, ...TS, "python"]), 1, 1],
+  ["missed our deadline for start-up in every search", shareFailedAt(START_UP, "nodes", ["python-queue"]), 1, 1],
+  ["smaller than that between repeated searches", each("clusters", STYLES.slice(1)), 0.8, 1.25],
+  ["Go holds only", times("nodes", LOCKS) / times("clusters", LOCKS), 0, 0.75],
   ["the length of a program by less than a tenth", each("tokens", [GO, TS, ["full-csp", "full-threads"]]), 0.9, 1.1],
   ["about a tenth of each node's code", ["full-csp", "full-threads"].map((name) => 1 / (1 + times("lines", ["shared", name]))), 0.08, 0.13],
   ["the thread version spreads them more evenly", largestShare("threads", "full-threads") / largestShare("go", "full-csp"), 0, 0.7],

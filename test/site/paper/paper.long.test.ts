@@ -37,9 +37,8 @@ const FORMER_HEADINGS =
   `go-or-python-goroutines-or-threads motivation the-raft-cluster theory basics
   parallel-processing goroutines threads in-typescript several-cores the-raft-cluster-implemented in-go in-python
   differences results code-length-and-complexity the-largest-cluster speed-of-the-small-raft where-the-time-goes
-  a-second-core speed-of-the-full-raft latency-under-load election-timeouts conclusion how-it-was-measured`.split(
-    /\s+/,
-  );
+  a-second-core speed-of-the-full-raft latency-under-load election-timeouts conclusion how-it-was-measured
+  in-a-single-cluster-elections-set-the-limit`.split(/\s+/);
 
 describe("the published paper", () => {
   const [text, html] = [textOf(published), toHtml(published)];
