@@ -39,7 +39,7 @@ const SECTIONS = [
   { file: "examples/index.html", title: "Examples" },
   { file: "playground.html", title: "Playground" },
   { file: "paper.html", title: "Paper" },
-  { file: "guides/benchmarks.html", title: "Benchmarks" },
+  { file: "guides/results.html", title: "Benchmarks" },
   { file: "clusters.html", title: "Live Raft" },
   { file: "raft/index.html", title: "Raft source" },
 ] as const;

@@ -16,6 +16,8 @@ export interface Entry {
   readonly text: string;
   /** Other words for its subject, which count like those of the title. */
   readonly keywords?: string;
+  /** Whole queries that it answers, which count like its exact title. */
+  readonly names?: readonly string[];
 }
 
 export const AREAS = ["Guides", "Examples", "Paper", "API"] as const;

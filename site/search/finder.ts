@@ -25,7 +25,7 @@ function termsOf(word: string): string[] {
 function weightOf({ href, area, title }: Entry): number {
   if (href.startsWith("guides/changelog.")) return 0.2;
   if (href.startsWith("guides/tutorial.")) return 1.5;
-  if (href.startsWith("guides/results.html#")) return 0.6;
+  if (/^guides\/results[\w-]*\.html#/.test(href)) return 0.6;
   if (area !== "API") return 1;
   return title.includes(".") ? 0.3 : 0.6;
 }
@@ -43,6 +43,8 @@ const STOP_WORDS: ReadonlySet<string> = new Set([
   "is",
   "the",
   "to",
+  "versus",
+  "vs",
   "what",
   "which",
 ]);
@@ -81,7 +83,8 @@ export class Finder {
 
   #search(query: string, fuzzy: number | false): Found[] {
     const entryOf = (id: number): Entry => this.#entries[id] as Entry;
-    const isNamed = ({ title }: Entry): boolean => keyOf(title) === keyOf(query);
+    const isNamed = ({ title, names = [] }: Entry): boolean =>
+      [title, ...names].some((name) => keyOf(name) === keyOf(query));
     const results = this.#index.search(queryOf(query), {
       processTerm: (word) => word,
       prefix: (word) => word.length > 2,

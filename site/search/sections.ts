@@ -10,11 +10,18 @@ const NOT_SEARCHED =
 
 /** Words that readers search for, by the section that answers them under another name. */
 const KEYWORDS: Readonly<Record<string, string>> = {
-  "guides/tutorial.html#1-start-a-goroutine": "spawn goroutines",
+  "guides/tutorial.html#1-start-a-goroutine": "spawn goroutines go",
   "guides/tutorial.html#4-add-a-buffer": "buffered unbuffered channel",
   "guides/tutorial.html#12-collect-errors-with-an-errgroup": "error exception handling",
   "guides/raft.html": "start set up cluster",
-  "guides/results.html": "faster slower speed performance",
+  "guides/results.html": "faster slower speed performance goroutines threads channels locks",
+};
+
+/** Queries whose words occur on too many pages to lead anywhere, by the section that answers them. */
+const NAMES: Readonly<Record<string, readonly string[]>> = {
+  "guides/tutorial.html#1-start-a-goroutine": ["go"],
+  "guides/results.html": ["benchmark"],
+  "guides/benchmarks.html": ["benchmark"],
 };
 
 /** Returns the entries of a page, or none if it only lists other pages, or has no text to find. */
@@ -32,8 +39,8 @@ export function entriesOf(page: Page): Entry[] {
       id === undefined
         ? { href: page.file, title: page.title, parent: "", area, text }
         : { href: `${page.file}#${id}`, title: textOf(title), parent: page.title, area, text };
-    const keywords = KEYWORDS[entry.href];
-    return keywords === undefined ? entry : { ...entry, keywords };
+    const [keywords, names] = [KEYWORDS[entry.href], NAMES[entry.href]];
+    return { ...entry, ...(keywords && { keywords }), ...(names && { names }) };
   });
 }
 

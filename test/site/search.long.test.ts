@@ -54,12 +54,29 @@ describe.runIf(hasBrowser)("the site", { timeout: 120_000 }, () => {
     const { page } = await site.open("search.html", LAPTOP);
     for (const [query, address] of [
       ["buffered channel", "guides/tutorial.html#4-add-a-buffer"],
+      ["go()", "guides/tutorial.html#1-start-a-goroutine"],
       ["closing channels", "guides/tutorial.html#5-close-the-channel"],
       ["error handling", "guides/tutorial.html#12-collect-errors-with-an-errgroup"],
       ["start a cluster", "guides/raft.html"],
       ["which is faster", "guides/results.html"],
     ] as const)
       expect.soft((await search(page, query)).slice(0, 2), query).toContain(address);
+    await page.close();
+  });
+
+  it("leads a question about the comparison to the results", async () => {
+    const { page } = await site.open("search.html", LAPTOP);
+    for (const query of [
+      "benchmark",
+      "benchmarks",
+      "goroutines vs threads",
+      "threads versus goroutines",
+      "channels vs locks",
+    ])
+      expect.soft((await search(page, query)).slice(0, 2), query).toContain("guides/results.html");
+    expect((await search(page, "benchmark")).slice(0, 2)).toContain("guides/benchmarks.html");
+    await page.click("header.site nav >> text=Benchmarks");
+    await page.waitForURL(`${site.address}guides/results.html`);
     await page.close();
   });
 
@@ -128,17 +145,22 @@ describe.runIf(hasBrowser)("the site", { timeout: 120_000 }, () => {
   });
 
   it.each([LAPTOP, PHONE])("aligns the numbers of the results in %j", async (screen) => {
-    const { page } = await site.open("guides/results.html", screen);
-    const tables = await page.$$eval("table:has(.number)", (all) =>
-      all.map((table) => {
-        const rights = [...table.querySelectorAll("td:nth-child(2)")].map((cell) => {
-          const range = document.createRange();
-          range.selectNodeContents(cell);
-          return Math.round(range.getBoundingClientRect().right);
-        });
-        return { edges: new Set(rights).size, excess: table.scrollWidth - table.clientWidth };
-      }),
-    );
+    const { page } = await site.open("about:blank", screen);
+    const tables = [];
+    for (const file of site.pages.filter((each) => each.startsWith("guides/results"))) {
+      await page.goto(site.address + file);
+      const own = await page.$$eval("table:has(.number)", (all) =>
+        all.map((table) => {
+          const rights = [...table.querySelectorAll("td:nth-child(2)")].map((cell) => {
+            const range = document.createRange();
+            range.selectNodeContents(cell);
+            return Math.round(range.getBoundingClientRect().right);
+          });
+          return { edges: new Set(rights).size, excess: table.scrollWidth - table.clientWidth };
+        }),
+      );
+      tables.push(...own);
+    }
     expect(tables.length).toBeGreaterThan(15);
     expect(tables).toEqual(tables.map(() => ({ edges: 1, excess: 0 })));
   });
