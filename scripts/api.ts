@@ -1,6 +1,7 @@
 // `npm run api`: records the public API in test/api. API Extractor writes the signatures of each entry point into
 // report/, so that a review sees every change. names.txt only ever grows, so a removal fails the tests even after this
-// command has run. `-- --check` changes nothing, and fails if either is out of date.
+// command has run. required.txt lists the required members of each interface, and the command refuses to add one.
+// `-- --check` changes nothing, and fails if a file is out of date.
 
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
@@ -11,7 +12,7 @@ import {
   ExtractorLogLevel,
 } from "@microsoft/api-extractor";
 import { readArguments } from "../src/tools/cli/command-line.ts";
-import { entryPoints, mergeNames, parseNames, readSurface } from "./api/surface.ts";
+import { entryPoints, gainedMembers, mergeNames, parseNames, readSurface } from "./api/surface.ts";
 import { runCommand } from "./command.ts";
 
 const isCheck = await readArguments(
@@ -76,11 +77,20 @@ for (const config of configs) {
   isCurrent &&= succeeded;
 }
 
-const file = "test/api/names.txt";
-const recorded = readFileSync(file, "utf8");
-const names = mergeNames(parseNames(recorded), readSurface(root).exports);
-if (isCheck) isCurrent &&= names === recorded;
-else writeFileSync(file, names);
+const { exports, required } = readSurface(root);
+const listOf = (name: string): string => readFileSync(`test/api/${name}.txt`, "utf8");
+const gained = gainedMembers(parseNames(listOf("required")), required);
+if (gained.length > 0) {
+  console.error(
+    `A new required member breaks programs, so make it optional:\n${gained.join("\n")}`,
+  );
+  process.exit(1);
+}
+for (const [name, current] of Object.entries({ names: exports, required })) {
+  const merged = mergeNames(parseNames(listOf(name)), current);
+  if (isCheck) isCurrent &&= merged === listOf(name);
+  else writeFileSync(`test/api/${name}.txt`, merged);
+}
 
 if (!isCurrent)
   console.error(

@@ -8,6 +8,8 @@ import ts from "typescript-6";
 export interface Surface {
   /** The members of each export, by a key such as `goroutine-kit/sync Mutex`. Static members start with a dot. */
   readonly exports: ReadonlyMap<string, readonly string[]>;
+  /** The members that a program must write if it implements an exported interface or object type. */
+  readonly required: ReadonlyMap<string, readonly string[]>;
   /** Optional properties of `…Options` types that reject `undefined` under `exactOptionalPropertyTypes`. */
   readonly optionsRejectingUndefined: readonly string[];
 }
@@ -41,6 +43,7 @@ export function readSurface(root: string): Surface {
   );
   const checker = program.getTypeChecker();
   const exports = new Map<string, readonly string[]>();
+  const required = new Map<string, readonly string[]>();
   const optionsRejectingUndefined: string[] = [];
 
   const membersOf = (type: ts.Type): ts.Symbol[] => type.getProperties().filter(isPublic);
@@ -57,6 +60,12 @@ export function readSurface(root: string): Surface {
         ...statics.map(({ name }) => `.${name}`),
         ...members.map(({ name }) => name),
       ]);
+      const needed = members.filter(({ flags }) => !(flags & ts.SymbolFlags.Optional));
+      if (members.length > 0 && !(symbol.flags & ts.SymbolFlags.Class))
+        required.set(
+          key,
+          needed.map(({ name }) => name),
+        );
       if (!key.endsWith("Options")) continue;
       for (const { name, valueDeclaration: option } of members) {
         if (
@@ -83,7 +92,7 @@ export function readSurface(root: string): Surface {
     if (module === undefined) throw new Error(`${file}, the source of ${name}, is not a module`);
     visit(module, `${name} `);
   }
-  return { exports, optionsRejectingUndefined };
+  return { exports, required, optionsRejectingUndefined };
 }
 
 /** Reports whether the package declares this member, and a program can name it. */
@@ -117,4 +126,9 @@ export function missingNames(promised: Surface["exports"], offered: Surface["exp
     if (found === undefined) return [key];
     return members.filter((name) => !found.includes(name)).map((name) => `${key}: ${name}`);
   });
+}
+
+/** Returns the required members that types have gained since `recorded`. Each breaks the programs that implement its type. */
+export function gainedMembers(recorded: Surface["required"], now: Surface["required"]): string[] {
+  return missingNames(new Map([...now].filter(([key]) => recorded.has(key))), recorded);
 }

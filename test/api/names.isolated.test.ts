@@ -3,11 +3,17 @@
 
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
-import { mergeNames, missingNames, parseNames, readSurface } from "../../scripts/api/surface.ts";
+import {
+  gainedMembers,
+  mergeNames,
+  missingNames,
+  parseNames,
+  readSurface,
+} from "../../scripts/api/surface.ts";
 import { root } from "../repository/sources.ts";
 
 const promised = parseNames(readFileSync(new URL("names.txt", import.meta.url), "utf8"));
-const { exports, optionsRejectingUndefined } = readSurface(root);
+const { exports, required, optionsRejectingUndefined } = readSurface(root);
 
 describe("the public API", () => {
   it("has every name that it ever had", () => {
@@ -23,6 +29,16 @@ describe("the public API", () => {
     fewer.delete("goroutine-kit go");
     const recorded = parseNames(mergeNames(promised, fewer));
     expect(missingNames(recorded, fewer)).toEqual(["goroutine-kit go", `${mutex}: tryLock`]);
+  });
+
+  it("reports a new required member of an interface, but not a new interface or a member of a class", () => {
+    const recorded = parseNames(readFileSync(new URL("required.txt", import.meta.url), "utf8"));
+    expect(gainedMembers(recorded, required)).toEqual([]);
+    const key = "goroutine-kit/parallel ParallelFunction";
+    recorded.set(key, ["until"]).delete("goroutine-kit Context");
+    expect(gainedMembers(recorded, required)).toEqual([`${key}: warmUp`]);
+    expect(required.get("goroutine-kit/streams ReadableOptions")).toEqual([]);
+    expect(required.has("goroutine-kit/sync Mutex")).toBe(false);
   });
 
   it("accepts undefined for every option, so that a caller can pass on one that may be missing", () => {
