@@ -159,3 +159,16 @@ it.each<[string, () => unknown]>([
   await run();
   expect(warnings).toEqual([]);
 });
+
+it.each<[string, () => events.Source<unknown>]>([
+  ["an iterable", () => events.fromAsyncIterable(pages())],
+  ["a stream", () => streams.fromReadableStream(new ReadableStream())],
+  [
+    "an emitter",
+    () => events.fromEmitter(new EventEmitter(), "data", { capacity: 1, overflow: "fail" }),
+  ],
+])("the source of %s can be passed as the options of toReadableStream", async (_name, make) => {
+  using source = make();
+  await streams.toReadableStream(source.channel, source).cancel();
+  expect(warnings).toEqual([]);
+});

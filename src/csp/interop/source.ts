@@ -81,7 +81,7 @@ export class Feed<T, O extends Origin = Origin> implements Source<T> {
   readonly #channel: Channel<T>;
   readonly #outcome = new Outcome();
   readonly done: Promise<void> = this.#outcome.promise;
-  readonly origin: O;
+  readonly #origin: O;
   readonly #cancels: readonly CancelSignal[];
   readonly #onCancel = (): void => {
     const ended = this.#cancels.find((each) => each.aborted);
@@ -96,15 +96,20 @@ export class Feed<T, O extends Origin = Origin> implements Source<T> {
     this.#cancels = [cancel, signal ?? undefined]
       .filter((each) => each !== undefined)
       .map(signalOf);
-    this.origin = begin(this);
+    this.#origin = begin(this);
     // Some emitters emit while a listener is being added, which may have ended the source.
-    if (this.#ended) this.origin.leave?.();
+    if (this.#ended) this.#origin.leave?.();
     else if (this.#cancels.some((each) => each.aborted)) this.#onCancel();
     else for (const each of this.#cancels) each.addEventListener("abort", this.#onCancel);
   }
 
   get channel(): Chan<T> {
     return this.#channel;
+  }
+
+  // Not a field, since a source may be passed as the options of `toReadableStream`, which warns of unknown ones.
+  get origin(): O {
+    return this.#origin;
   }
 
   get ended(): boolean {
@@ -147,14 +152,14 @@ export class Feed<T, O extends Origin = Origin> implements Source<T> {
   }
 
   async #stopOrigin(reason: unknown): Promise<void> {
-    await this.origin.stop?.(reason);
+    await this.#origin.stop?.(reason);
   }
 
   #leave(): boolean {
     if (this.#ended) return false;
     this.#ended = true;
     for (const each of this.#cancels) each.removeEventListener("abort", this.#onCancel);
-    this.origin?.leave?.();
+    this.#origin?.leave?.();
     this.#channel.close();
     return true;
   }
