@@ -1,6 +1,7 @@
 /** The policies for a buffer whose producer does not wait, and their errors. For events and for `broadcast`. */
 
 import { mustBe } from "../runtime/arguments.ts";
+import { setting } from "../runtime/describe.ts";
 
 /**
  * The policy for a value that comes while the buffer is full: drop it (as Go's `signal.Notify` does), drop the
@@ -29,7 +30,7 @@ export class OverflowPolicyError extends TypeError {
       mustBe(
         `${caller === undefined ? "" : `${caller}: `}overflow`,
         '"dropNewest", "dropOldest" or "fail"',
-        overflow,
+        setting(overflow),
       ),
     );
   }

@@ -5,7 +5,7 @@
  */
 
 import { mustBe } from "./arguments.ts";
-import { withoutText } from "./describe.ts";
+import { setting } from "./describe.ts";
 import { warnOfAnyExtra, warnOfArgument, warnOfUnknown, warnUnlessType } from "./options.ts";
 
 /** Throws a TypeError unless `isValid`. */
@@ -51,7 +51,7 @@ export function warnOfTypes(
 /** Warns unless `value` is one of `choices`. */
 export function warnOfChoice(subject: string, value: unknown, choices: readonly string[]): void {
   if (!choices.includes(value as string))
-    warnOfArgument(subject, `"${choices.join('" or "')}"`, value);
+    warnOfArgument(subject, `"${choices.join('" or "')}"`, setting(value));
 }
 
 /** Warns if `extra` is a context or a signal. Any other value may come from a promise or an emitter. */
@@ -86,14 +86,14 @@ export function expectMethods<T extends object>(
   }
   if (missing.length === 0) return value;
   const advice = hint ?? `it lacks ${missing.join("(), ")}()`;
-  warnOfArgument(subject, expected, withoutText(value), advice);
+  warnOfArgument(subject, expected, value, advice);
   return new Proxy({} as T, {
     has: (_, name) => name in Object(value),
     get(_, name) {
       const member: unknown = Object(value)[name];
       if (typeof member === "function") return member.bind(value);
       return missing.includes(name)
-        ? () => requireThat(false, subject, expected, withoutText(value), advice)
+        ? () => requireThat(false, subject, expected, value, advice)
         : member;
     },
   });

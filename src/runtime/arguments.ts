@@ -4,12 +4,13 @@
  * Invariant: this file and its imports read no clock and no platform state, so Raft's rules may use it.
  */
 
-import { describe } from "./describe.ts";
+import { describe, setting } from "./describe.ts";
 
 /**
  * Builds the message `subject must be expected, but got value; hint`.
  *
  * @param subject the function and its argument, such as "map: limit".
+ * @param value is described by its kind. Pass `setting(value)` to quote a string that cannot be a user's data.
  */
 export function mustBe(subject: string, expected: string, value: unknown, hint?: string): string {
   return `${subject} must be ${expected}, but got ${describe(value)}${hint ? `; ${hint}` : ""}`;
@@ -38,7 +39,7 @@ export function mustBeInteger(
   else if (min === 0) expected = "a non-negative integer";
   else if (min === 1) expected = "a positive integer";
   else if (min > Number.MIN_SAFE_INTEGER) expected += ` of at least ${min}`;
-  return mustBe(subject, expected, value, hint);
+  return mustBe(subject, expected, setting(value), hint);
 }
 
 /** Throws an error of the class `Failure` unless `value` passes `isInteger`. */

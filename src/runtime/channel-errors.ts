@@ -4,6 +4,7 @@
  */
 
 import { mustBe } from "./arguments.ts";
+import { setting } from "./describe.ts";
 
 /** Send on a closed channel, or on one that was closed while the sender waited. */
 export class SendOnClosedError extends Error {
@@ -26,7 +27,11 @@ export class CapacityError extends RangeError {
   override readonly name = "CapacityError";
   constructor(capacity: unknown, most: number) {
     super(
-      mustBe("makechan: size out of range: capacity", `an integer from 0 to ${most}`, capacity),
+      mustBe(
+        "makechan: size out of range: capacity",
+        `an integer from 0 to ${most}`,
+        setting(capacity),
+      ),
     );
   }
 }

@@ -1,7 +1,10 @@
 /**
  * The description of a value in an error message, in terms that the user knows.
  *
- * Invariant: describing never throws, and the result is short. It shows the keys of an object, but never their values.
+ * Invariants:
+ * - Describing never throws, and the result is short.
+ * - A value may be a user's data, and messages end up in logs. So no text and no key is shown, unless the caller marks the
+ *   value as a setting.
  */
 
 import { incompatibleCopyNote } from "./copies.ts";
@@ -13,23 +16,30 @@ export function describeAs(type: { prototype: object }, kind: string): void {
   (type.prototype as Record<symbol, unknown>)[KIND] = kind;
 }
 
-/** Describes a value for an error message: `5`, `the string "5"`, `a promise`, `an object with keys a, b`. */
+/** Describes a value for an error message: `5`, `a string`, `a promise`, `an object of class Map`. */
 export function describe(value: unknown): string {
   try {
-    if (typeof value === "string") return `the string ${JSON.stringify(shortened(value))}`;
+    if (typeof value === "string") return "a string";
     if (typeof value === "function")
       return value.name ? `the function ${shortened(value.name)}` : "a function";
     if (typeof value === "object" && value !== null)
-      return shortened(kindOf(value as Record<PropertyKey, unknown>)) + incompatibleCopyNote(value);
+      return kindOf(value as Record<PropertyKey, unknown>) + incompatibleCopyNote(value);
     return shortened(typeof value === "bigint" ? `${value}n` : String(value));
   } catch {
     return "an object"; // a proxy or a getter has thrown
   }
 }
 
-/** Replaces a string by a value that is described as "a string". Use it where the text does not help and may be a secret. */
-export function withoutText(value: unknown): unknown {
-  return typeof value === "string" ? { [KIND]: "a string" } : value;
+/** Marks a value as a setting, such as a limit, a name or one of several choices. If it is a string, `describe` quotes it. */
+export function setting(value: unknown): unknown {
+  if (typeof value !== "string") return value;
+  return { [KIND]: `the string ${JSON.stringify(shortened(value))}` };
+}
+
+/** Marks a value as an object of options, whose keys `describe` then lists. */
+export function optionNames(options: unknown): unknown {
+  const keys = describe(options) === "an object" ? Object.keys(options as object).join(", ") : "";
+  return keys ? { [KIND]: `an object with keys ${shortened(keys)}` } : options;
 }
 
 function kindOf(value: Record<PropertyKey, unknown>): string {
@@ -39,9 +49,7 @@ function kindOf(value: Record<PropertyKey, unknown>): string {
   if (typeof value.deadline === "function") return "a context";
   // The class of a generator object has no name.
   const name = value.constructor?.name || (value[Symbol.toStringTag] as string | undefined);
-  if (name && name !== "Object") return `an object of class ${name}`;
-  const keys = Object.keys(value).join(", ");
-  return keys ? `an object with keys ${keys}` : "an object";
+  return name && name !== "Object" ? `an object of class ${shortened(name)}` : "an object";
 }
 
 function shortened(text: string): string {

@@ -8,7 +8,7 @@
  */
 
 import { mustBe } from "./arguments.ts";
-import { describe } from "./describe.ts";
+import { describe, setting } from "./describe.ts";
 import { node } from "./platform/host.ts";
 
 /** Limits the number of warnings, in case the names come from data. */
@@ -69,11 +69,11 @@ export function warnOfExtra(caller: string, extra: unknown, hint?: string): void
     warnOfAnyExtra(caller, extra, hint);
 }
 
-/** Like `warnOfExtra` for any value but undefined. It suits constructors, which cannot be callbacks. A string may be a secret. */
+/** Like `warnOfExtra` for any value but undefined. It suits constructors, which cannot be callbacks. */
 export function warnOfAnyExtra(caller: string, extra: unknown, hint?: string): void {
   if (extra !== undefined && !warned?.has(caller))
     warnOfIgnored(
-      `${caller}: an extra argument (${typeof extra === "string" ? "a string" : describe(extra)}) has no effect${hint ? `; ${hint}` : ""}`,
+      `${caller}: an extra argument (${describe(extra)}) has no effect${hint ? `; ${hint}` : ""}`,
       caller,
     );
 }
@@ -96,7 +96,7 @@ export function warnUnlessType(
   hint?: string,
 ): void {
   if (value !== undefined && typeof value !== type)
-    warnOfArgument(subject, `a ${type}`, value, hint);
+    warnOfArgument(subject, `a ${type}`, type === "function" ? value : setting(value), hint);
 }
 
 /** Warns of an argument in the wrong place. */
@@ -116,4 +116,9 @@ export function warnOnce(text: string, code: string, key: string = text): void {
   warned.add(key);
   if (node?.emitWarning === undefined) console.warn(text);
   else node.emitWarning(text, { code });
+}
+
+/** Lets each mistake cause its warning again. For tests. */
+export function forgetWarnings(): void {
+  warned = undefined;
 }

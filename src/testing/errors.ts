@@ -4,6 +4,7 @@
  */
 
 import { mustBe, mustBeInteger } from "../runtime/arguments.ts";
+import { setting } from "../runtime/describe.ts";
 import {
   asDeadlocked,
   deadlockMessage,
@@ -216,7 +217,7 @@ export class SeedsError extends RangeError {
       mustBe(
         "explore: seeds",
         "a positive integer, or a { from, to } range or an iterable with at least one seed",
-        seeds,
+        setting(seeds),
       ),
     );
   }
@@ -270,6 +271,6 @@ export class RandomLimitError extends RangeError {
 export class OptionError extends RangeError {
   override readonly name = "OptionError";
   constructor(option: string, value: unknown, allowed: string, caller = "simulate") {
-    super(mustBe(`${caller}: ${option}`, allowed, value));
+    super(mustBe(`${caller}: ${option}`, allowed, setting(value)));
   }
 }

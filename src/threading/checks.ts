@@ -2,7 +2,6 @@
 
 import { hasMethod, isMissing, requireOptions, warnOfCancel } from "../runtime/argument-kinds.ts";
 import { checkInteger } from "../runtime/arguments.ts";
-import { withoutText } from "../runtime/describe.ts";
 import { warnOfArgument } from "../runtime/options.ts";
 import { ValueError } from "./errors.ts";
 
@@ -22,7 +21,7 @@ export function checkCount(
 /** Warns unless `args` is a list of arguments. A string would be spread into its characters. */
 export function warnOfArgs(subject: string, args: unknown): void {
   if (isMissing(args) || (typeof args === "object" && hasMethod(args, Symbol.iterator))) return;
-  warnOfArgument(subject, "an array", withoutText(args), "write [value] for one argument");
+  warnOfArgument(subject, "an array", args, "write [value] for one argument");
 }
 
 /** Checks the options of a `shutdown`. As a listener, it may also get a signal's name, an exit code, an event or an error. */

@@ -10,7 +10,7 @@
 
 import { expectMethods } from "../runtime/argument-kinds.ts";
 import { timeOutWith } from "../runtime/cancellation/cancel.ts";
-import { describe } from "../runtime/describe.ts";
+import { describe, setting } from "../runtime/describe.ts";
 import { warnOfArgument } from "../runtime/options.ts";
 import { asyncWaiter, park, ready } from "../runtime/scheduler.ts";
 import {
@@ -148,7 +148,7 @@ export class Condition implements WaitedOn {
    * @throws {RuntimeError} if the lock is not held.
    */
   notify(n = 1): void {
-    if (typeof n !== "number") warnOfArgument("Condition.notify: n", "a number", n);
+    if (typeof n !== "number") warnOfArgument("Condition.notify: n", "a number", setting(n));
     if (!this.#lock[IS_OWNED]()) throw new RuntimeError("cannot notify on un-acquired lock");
     for (let left = n; left > 0; left--) {
       const w = this.#queue.shift();

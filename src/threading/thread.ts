@@ -10,6 +10,7 @@
  */
 
 import { requireOptions } from "../runtime/argument-kinds.ts";
+import { setting } from "../runtime/describe.ts";
 import { nextId, nextNumber, registerGoroutine } from "../runtime/live.ts";
 import { warnOfAnyExtra, warnOfArgument } from "../runtime/options.ts";
 import { callerStack, recordingStarts, recordStart } from "../runtime/panic.ts";
@@ -86,7 +87,7 @@ export class Thread<A extends readonly unknown[] = readonly unknown[]> implement
       throw new NotCallableError("Thread: target", target);
     }
     warnOfArgs("Thread: args", args);
-    if (daemon && daemon !== true) warnOfArgument("Thread: daemon", "a boolean", daemon);
+    if (daemon && daemon !== true) warnOfArgument("Thread: daemon", "a boolean", setting(daemon));
     if (arguments.length > 1 && new.target === Thread)
       warnOfAnyExtra("Thread", arguments[1], "write new Thread({ target, args })");
     this.#target = target;

@@ -4,6 +4,7 @@
 
 import { mustBe } from "../runtime/arguments.ts";
 import { now } from "../runtime/clock.ts";
+import { setting } from "../runtime/describe.ts";
 import { warnOfAnyExtra, warnOfArgument, warnOfExtra } from "../runtime/options.ts";
 import { completed } from "../runtime/scheduler.ts";
 import { WaitQueue } from "../runtime/waiter.ts";
@@ -26,13 +27,13 @@ export function sleep(durationMs: number): Promise<void> {
         mustBe(
           "sleep length",
           typeof durationMs === "number" ? "non-negative" : "a number of milliseconds",
-          durationMs,
+          setting(durationMs),
         ),
       ),
     );
   }
   if (typeof durationMs !== "number")
-    warnOfArgument("sleep: durationMs", "a number of milliseconds", durationMs);
+    warnOfArgument("sleep: durationMs", "a number of milliseconds", setting(durationMs));
   if (durationMs === 0) return completed();
   const sleeper = new WaitQueue("sleep", { describe: () => `${durationMs} ms` });
   return parkFor<void>(sleeper, undefined, durationMs, undefined);
@@ -65,7 +66,7 @@ export class Timer<A extends readonly unknown[] = readonly []> extends Thread {
     if (typeof fn !== "function") throw new NotCallableError("Timer: function", fn);
     super();
     if (typeof intervalMs !== "number")
-      warnOfArgument("Timer: intervalMs", "a number of milliseconds", intervalMs);
+      warnOfArgument("Timer: intervalMs", "a number of milliseconds", setting(intervalMs));
     warnOfArgs("Timer: args", args);
     if (arguments.length > 3 && new.target === Timer) warnOfAnyExtra("Timer", arguments[3]);
     this.intervalMs = intervalMs;

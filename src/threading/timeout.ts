@@ -8,6 +8,7 @@
 
 import { mustBe } from "../runtime/arguments.ts";
 import { timeOutWith } from "../runtime/cancellation/cancel.ts";
+import { setting } from "../runtime/describe.ts";
 import { warnOfArgument } from "../runtime/options.ts";
 import { asyncWaiter, fail, park } from "../runtime/scheduler.ts";
 import { CALL, VALUE, type Waiter, type WaitQueue } from "../runtime/waiter.ts";
@@ -29,7 +30,7 @@ let outerSubject: string | undefined;
 /** Warns of a timeout that is not a number, such as Python's `None` or `blocking`. `subject` is "function: argument". */
 export function warnOfTimeout(subject: string, timeoutMs: unknown): void {
   if (timeoutMs !== undefined && typeof timeoutMs !== "number")
-    warnOfArgument(outerSubject ?? subject, MILLISECONDS, timeoutMs, hintFor(timeoutMs));
+    warnOfArgument(outerSubject ?? subject, MILLISECONDS, setting(timeoutMs), hintFor(timeoutMs));
 }
 
 function hintFor(timeoutMs: unknown): string | undefined {
@@ -55,7 +56,9 @@ export function onBehalfOf<T>(subject: string, wait: () => T): T {
  */
 export function checkTimeout(subject: string, timeoutMs: number): void {
   if (!(timeoutMs >= 0))
-    throw new ValueError(mustBe("'timeout'", "a non-negative number of milliseconds", timeoutMs));
+    throw new ValueError(
+      mustBe("'timeout'", "a non-negative number of milliseconds", setting(timeoutMs)),
+    );
   warnOfTimeout(subject, timeoutMs);
 }
 
@@ -67,8 +70,8 @@ export function checkTimeout(subject: string, timeoutMs: number): void {
 export function checkLockTimeout(subject: string, timeoutMs: number): void {
   if (timeoutMs >= 0) warnOfTimeout(subject, timeoutMs);
   else if (typeof timeoutMs === "number")
-    throw new ValueError(mustBe("timeout value", "positive", timeoutMs));
-  else throw new ValueError(mustBe(subject, MILLISECONDS, timeoutMs));
+    throw new ValueError(mustBe("timeout value", "positive", setting(timeoutMs)));
+  else throw new ValueError(mustBe(subject, MILLISECONDS, setting(timeoutMs)));
 }
 
 /** Parks the caller. Returns `value`, or `timeoutValue` if nothing woke it in time. */

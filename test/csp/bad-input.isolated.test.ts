@@ -158,7 +158,7 @@ describe("close", () => {
 describe("recv, recvOk and send", () => {
   const invalid: readonly (readonly [unknown, string])[] = [
     [7, "7"],
-    ["ch", 'the string "ch"'],
+    ["ch", "a string"],
     [{}, "an object"],
     [Promise.resolve(1), "a promise"],
     [chan, "the function chan"],
@@ -262,7 +262,7 @@ describe("go and main", () => {
     [undefined, "undefined"],
     [null, "null"],
     [7, "7"],
-    ["fn", 'the string "fn"'],
+    ["fn", "a string"],
     [Promise.resolve(), "a promise"],
     [(function* () {})(), "an object of class Generator"],
     [{}, "an object"],

@@ -250,7 +250,7 @@ describe("a Thread", () => {
   it("rejects a target that is not a function", () => {
     expect(() => new Thread({ target: "run" as never })).toThrow(NotCallableError);
     expect(() => new Thread({ target: "run" as never })).toThrow(
-      'Thread: target must be callable, but got the string "run"',
+      "Thread: target must be callable, but got a string",
     );
   });
 

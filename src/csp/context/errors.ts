@@ -13,6 +13,7 @@ import { mustBe } from "../../runtime/arguments.ts";
 import { endingOf, someCause } from "../../runtime/cancellation/cancel-errors.ts";
 import { mustBeCancel, ownCancelSignal } from "../../runtime/cancellation/cancel-signal.ts";
 import { sharedByCopies } from "../../runtime/copies.ts";
+import { setting } from "../../runtime/describe.ts";
 import { warnOfArgument } from "../../runtime/options.ts";
 import { afterMicrotasks } from "../../runtime/platform/tasks.ts";
 import { Canceled, CanceledError } from "./canceled.ts";
@@ -168,7 +169,11 @@ export class DeadlineError extends RangeError {
     super(
       deadline instanceof Date
         ? `${subject} must be a valid Date, but got an invalid Date`
-        : mustBe(subject, "a Date or a number of milliseconds since the Unix epoch", deadline),
+        : mustBe(
+            subject,
+            "a Date or a number of milliseconds since the Unix epoch",
+            setting(deadline),
+          ),
     );
   }
 }

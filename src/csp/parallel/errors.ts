@@ -1,6 +1,7 @@
 /** The errors of parallel goroutines, their pool, and atomic integers. */
 
 import { mustBe } from "../../runtime/arguments.ts";
+import { setting } from "../../runtime/describe.ts";
 
 /** `shutdown` was called before a parallel goroutine had ended. */
 export class ShutdownError extends Error {
@@ -46,7 +47,7 @@ export class ProcessorsError extends RangeError {
       mustBe(
         "GOMAXPROCS: n",
         "an integer",
-        n,
+        setting(n),
         n === undefined ? "GOMAXPROCS(0) returns the current setting" : undefined,
       ),
     );

@@ -1,6 +1,6 @@
 /** `configureWorkers`, and the settings that it stores for the pool. */
 
-import { describe } from "../../runtime/describe.ts";
+import { describe, setting } from "../../runtime/describe.ts";
 import { warnOfUnknown } from "../../runtime/options.ts";
 import { isMainThread } from "../../runtime/threads.ts";
 import {
@@ -82,7 +82,7 @@ function checkedLimits(limits: ResourceLimits | undefined): ResourceLimits | und
     const megabytes = limits[name];
     if (megabytes === undefined) continue;
     if (!Number.isFinite(megabytes) || megabytes <= 0) {
-      const text = `configureWorkers: resourceLimits.${name} must be a positive finite number, but got ${describe(megabytes)}`;
+      const text = `configureWorkers: resourceLimits.${name} must be a positive finite number, but got ${describe(setting(megabytes))}`;
       throw typeof megabytes === "number" ? new RangeError(text) : new TypeError(text);
     }
     copy = { ...copy, [name]: megabytes };

@@ -1,7 +1,7 @@
 /** The errors of pipelines. All but MapError and IdleTimeoutError are thrown before anything has started. */
 
 import { mustBe, mustBeInteger } from "../../runtime/arguments.ts";
-import { describe } from "../../runtime/describe.ts";
+import { describe, optionNames, setting } from "../../runtime/describe.ts";
 import { registerErrors } from "../../runtime/error-classes.ts";
 import { textOf } from "../../runtime/panic.ts";
 
@@ -30,10 +30,10 @@ export class ConcurrencyError extends RangeError {
         ? mustBe(
             `${caller}: options`,
             "an object with a limit",
-            options,
+            optionNames(options),
             `write ${caller}(values, fn, { limit: 8 })`,
           )
-        : mustBe(`${caller}: limit`, "a positive integer or Infinity", limit),
+        : mustBe(`${caller}: limit`, "a positive integer or Infinity", setting(limit)),
     );
   }
 }
@@ -78,7 +78,7 @@ export class RateError extends RangeError {
       mustBe(
         `RateLimiter: ${what}`,
         allowed,
-        value,
+        setting(value),
         isMisplaced ? "write new RateLimiter(perSecond, burst)" : "",
       ),
     );
@@ -116,7 +116,7 @@ export class RateDeadlineError extends Error {
 export class RetryOptionError extends RangeError {
   override readonly name = "RetryOptionError";
   constructor(option: string, value: unknown, allowed = "a non-negative number of milliseconds") {
-    super(mustBe(`retry: ${option}`, allowed, value));
+    super(mustBe(`retry: ${option}`, allowed, setting(value)));
   }
 }
 

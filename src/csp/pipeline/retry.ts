@@ -10,6 +10,7 @@
 import { isInteger, refuseNull } from "../../runtime/arguments.ts";
 import type { Cancel } from "../../runtime/cancellation/cancel.ts";
 import { GIVEN_UP } from "../../runtime/cancellation/cancel-errors.ts";
+import { setting } from "../../runtime/describe.ts";
 import type { Operation, Parked } from "../../runtime/operation.ts";
 import { isKeyOfIteration, warnOfArgument, warnOfUnknown } from "../../runtime/options.ts";
 import { GOEXIT } from "../../runtime/panic.ts";
@@ -230,7 +231,7 @@ class Backoff {
 
 function checkDelay(name: string, delayMs: number): void {
   if (!(delayMs >= 0)) throw new RetryOptionError(name, delayMs);
-  if (typeof delayMs !== "number") warnOfArgument(`retry: ${name}`, "a number", delayMs);
+  if (typeof delayMs !== "number") warnOfArgument(`retry: ${name}`, "a number", setting(delayMs));
 }
 
 function checkHook(name: string, hook: unknown): void {

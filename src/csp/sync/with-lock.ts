@@ -7,6 +7,7 @@
 
 import { mustBe } from "../../runtime/arguments.ts";
 import type { Cancel } from "../../runtime/cancellation/cancel.ts";
+import { setting } from "../../runtime/describe.ts";
 import type { Operation, Parked } from "../../runtime/operation.ts";
 import { warnOfExtra, warnOfUnknown, warnOnce } from "../../runtime/options.ts";
 import { WaitQueue } from "../../runtime/waiter.ts";
@@ -126,7 +127,7 @@ function check(locker: unknown, fn: unknown, options: LockOptions | Cancel | und
   if (typeof priority !== "number" || Number.isNaN(priority)) {
     // Only a warning, because a caller may reuse the options of a `fetch`, whose `priority` is a string.
     warnOnce(
-      mustBe("withLock: priority", "a number", priority, "it has no effect"),
+      mustBe("withLock: priority", "a number", setting(priority), "it has no effect"),
       "GOROUTINE_KIT_UNKNOWN_OPTION",
       "withLock: priority",
     );

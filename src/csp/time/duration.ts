@@ -5,12 +5,13 @@
  */
 
 import { mustBe } from "../../runtime/arguments.ts";
+import { setting } from "../../runtime/describe.ts";
 
 /** A duration is not a number of milliseconds. Zero, negative and infinite durations are valid. */
 export class DurationError extends RangeError {
   override readonly name = "DurationError";
   constructor(caller: string, durationMs: unknown) {
-    super(mustBe(`${caller}: the duration`, "a number of milliseconds", durationMs));
+    super(mustBe(`${caller}: the duration`, "a number of milliseconds", setting(durationMs)));
   }
 }
 
@@ -24,7 +25,7 @@ export class IntervalError extends RangeError {
         : mustBe(
             `${OUR_NAMES[caller] ?? caller}: the interval`,
             "a number of milliseconds",
-            intervalMs,
+            setting(intervalMs),
           ),
     );
   }

@@ -2,6 +2,7 @@
 
 import { isBytes } from "../../raft/rules/index.ts";
 import { checkInteger, mustBe } from "../../runtime/arguments.ts";
+import { setting } from "../../runtime/describe.ts";
 import { KvInputError } from "./errors.ts";
 import { consistencies, type KvConsistency } from "./protocol.ts";
 import { byteLength, byteOrderMark, type Condition, type Operation } from "./store/commands.ts";
@@ -84,7 +85,7 @@ function checkCondition(condition: Condition, limits: KvLimits): void {
 
 function checkChoice(what: string, choice: unknown, choices: readonly unknown[]): void {
   if (!choices.includes(choice))
-    throw new KvInputError(mustBe(what, `one of ${choices.join(", ")}`, choice));
+    throw new KvInputError(mustBe(what, `one of ${choices.join(", ")}`, setting(choice)));
 }
 
 /** Throws KvInputError unless a key could start with this text. */

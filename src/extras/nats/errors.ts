@@ -1,13 +1,14 @@
 /** The errors of queues and leases on NATS. */
 
 import { mustBe } from "../../runtime/arguments.ts";
+import { setting } from "../../runtime/describe.ts";
 import { whyUnsafe } from "./versions.ts";
 
 /** The name of a queue, a bucket or a lease is not valid. */
 export class NameError extends RangeError {
   override readonly name = "NameError";
   constructor(what: string, value: unknown) {
-    super(mustBe(`${what}: the name`, '1 to 200 letters, digits, "-" and "_"', value));
+    super(mustBe(`${what}: the name`, '1 to 200 letters, digits, "-" and "_"', setting(value)));
   }
 }
 
@@ -15,7 +16,7 @@ export class NameError extends RangeError {
 export class OptionError extends RangeError {
   override readonly name = "OptionError";
   constructor(option: string, value: unknown, limits: string) {
-    super(mustBe(option, limits, value));
+    super(mustBe(option, limits, setting(value)));
   }
 }
 

@@ -8,7 +8,7 @@ import {
 } from "../../runtime/argument-kinds.ts";
 import { checkInteger, mustBe } from "../../runtime/arguments.ts";
 import { now } from "../../runtime/clock.ts";
-import { describe } from "../../runtime/describe.ts";
+import { setting } from "../../runtime/describe.ts";
 import { warnOfUnknown } from "../../runtime/options.ts";
 import { randomUnit } from "../../runtime/random.ts";
 import {
@@ -202,19 +202,21 @@ function checkTiming({ heartbeatMs, electionTimeoutMs }: NodeOptions<unknown>): 
   }
   for (const [name, value] of Object.entries({ heartbeatMs, electionTimeoutMs }))
     if (typeof value !== "number")
-      throw new OptionError(mustBe(`newNode: ${name}`, "a number", value));
+      throw new OptionError(mustBe(`newNode: ${name}`, "a number", setting(value)));
   throw new OptionError(
     mustBe(
       "newNode: heartbeatMs",
       `positive and less than electionTimeoutMs (${electionTimeoutMs})`,
-      heartbeatMs,
+      setting(heartbeatMs),
     ),
   );
 }
 
 function requireType(name: string, value: unknown, type: "boolean" | "function"): void {
   if (value !== undefined && typeof value !== type)
-    throw new OptionError(`newNode: ${name} must be a ${type}, but got ${describe(value)}`);
+    throw new OptionError(
+      mustBe(`newNode: ${name}`, `a ${type}`, type === "boolean" ? setting(value) : value),
+    );
 }
 
 /** Returns the time for which a node lets a request wait for a leader, or for progress. */

@@ -1,6 +1,7 @@
 /** The requests in progress other than proposals, each kind with the callers that wait for it. */
 
 import { hasMethod, requireThat } from "../../runtime/argument-kinds.ts";
+import { setting } from "../../runtime/describe.ts";
 import { warnOfArgument } from "../../runtime/options.ts";
 import {
   advanceCatchUp,
@@ -65,7 +66,7 @@ export function readRuleFor({ consistency }: Read): typeof requestRead {
     warnOfArgument(
       "read: consistency",
       '"quorum" or "lease"',
-      consistency,
+      setting(consistency),
       'to cancel, write read(query, "quorum", ctx)',
     );
   return requestRead;
@@ -215,7 +216,8 @@ class Change {
       (node) => !voters.includes(node),
     );
     for (const { node } of changes)
-      if (typeof node !== "number") warnOfArgument("changeMembership: node", "a number", node);
+      if (typeof node !== "number")
+        warnOfArgument("changeMembership: node", "a number", setting(node));
     const joining = newVoters.filter((node) => !learners.includes(node));
     if (joining.length > 0)
       changeSimply(
@@ -378,7 +380,8 @@ export class AppliedWaits {
   #waiting: AppliedWait[] = [];
 
   request(wait: AppliedWait): void {
-    if (typeof wait.index !== "number") warnOfArgument("applied: index", "a number", wait.index);
+    if (typeof wait.index !== "number")
+      warnOfArgument("applied: index", "a number", setting(wait.index));
     this.#waiting.push(wait);
   }
 

@@ -15,7 +15,7 @@
  */
 
 import { mustBe } from "../../runtime/arguments.ts";
-import { describe } from "../../runtime/describe.ts";
+import { describe, setting } from "../../runtime/describe.ts";
 import { isBytes } from "./bytes.ts";
 import { LimitError, MessageError } from "./errors.ts";
 import { type Configuration, checkConfiguration, type NodeId } from "./membership/configuration.ts";
@@ -263,14 +263,15 @@ export function checkMessage(value: unknown, from: NodeId, limits: MessageLimits
   const message = record(value, "message");
   const kind = message["kind"];
   const shape = Object.hasOwn(shapes, String(kind)) ? shapes[kind as Message["kind"]] : undefined;
-  if (shape === undefined) throw new MessageError(`${describe(kind)} is not a kind of message`);
+  if (shape === undefined)
+    throw new MessageError(`${describe(setting(kind))} is not a kind of message`);
   for (const field of ["from", "to", "term"]) {
     whole(message[field], field);
     if (message[field] === 0) throw new MessageError(`${field} of a message is 0`);
   }
   if (message["from"] !== from)
     throw new MessageError(
-      `node ${from} sent a message in the name of ${describe(message["from"])}`,
+      `node ${from} sent a message in the name of ${describe(setting(message["from"]))}`,
     );
   for (const [field, check] of Object.entries(shape)) check(message[field], field, limits);
   return value as Message;
@@ -319,7 +320,7 @@ function entries(value: unknown, field: string, limits: MessageLimits): void {
     whole(entry["index"], "index of an entry");
     whole(entry["term"], "term of an entry");
     if (!entryKinds.has(entry["kind"]))
-      throw new MessageError(`${describe(entry["kind"])} is not a kind of entry`);
+      throw new MessageError(`${describe(setting(entry["kind"]))} is not a kind of entry`);
     bytes(entry["data"], "data of an entry", limits);
     total += (entry["data"] as Uint8Array).length;
   }

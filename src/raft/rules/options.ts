@@ -4,6 +4,7 @@
  */
 
 import { checkInteger, mustBe } from "../../runtime/arguments.ts";
+import { setting } from "../../runtime/describe.ts";
 import { ConfigurationError, OptionError } from "./errors.ts";
 import { type Configuration, checkConfiguration, type NodeId } from "./membership/configuration.ts";
 
@@ -132,7 +133,7 @@ export function checkOptions(options: RaftOptions): CheckedOptions {
     checkInteger(`newNode: ${name}`, value, least, undefined, OptionError);
   }
   const wrong = (name: keyof RaftOptions, expected: string): OptionError =>
-    new OptionError(mustBe(`newNode: ${name}`, expected, checked[name]));
+    new OptionError(mustBe(`newNode: ${name}`, expected, setting(checked[name])));
   if (!Number.isFinite(checked.electionTimeoutMs) || checked.electionTimeoutMs <= 0)
     throw wrong("electionTimeoutMs", "a positive finite number");
   if (!Number.isFinite(checked.clockDriftBound) || checked.clockDriftBound < 1)

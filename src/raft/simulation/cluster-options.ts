@@ -1,6 +1,7 @@
 /** Options of a simulated cluster, including the faults of its network, disks and clocks. */
 
 import { requireOptions, warnOfChoice, warnOfTypes } from "../../runtime/argument-kinds.ts";
+import { setting } from "../../runtime/describe.ts";
 import { warnOfArgument } from "../../runtime/options.ts";
 import type { RaftNode } from "../node/node.ts";
 import type { NodeOptions } from "../node/options.ts";
@@ -83,7 +84,7 @@ export function checkClusterOptions(options: ClusterOptions): void {
     options;
   if (typeof makeNode !== "function")
     warnOfArgument("Cluster: makeNode", "a function such as newNode", makeNode);
-  if (typeof voters !== "number") warnOfArgument("Cluster: voters", "a number", voters);
+  if (typeof voters !== "number") warnOfArgument("Cluster: voters", "a number", setting(voters));
   warnOfTypes("Cluster", "number", { spares, clockDrift });
   warnOfTypes("Cluster", "function", { corruptDisk, transcript });
   warnOfChoice("Cluster: disk", disk ?? "wholeWrites", ["wholeWrites", "tornWrites"]);

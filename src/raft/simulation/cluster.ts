@@ -10,6 +10,7 @@
 import { hasMethod, requireThat } from "../../runtime/argument-kinds.ts";
 import { mustBeInteger } from "../../runtime/arguments.ts";
 import { now } from "../../runtime/clock.ts";
+import { setting } from "../../runtime/describe.ts";
 import { spawn } from "../../runtime/goroutine.ts";
 import { warnOfArgument } from "../../runtime/options.ts";
 import type { NodeStatus, RaftNode } from "../node/node.ts";
@@ -270,7 +271,7 @@ export class Cluster {
    */
   async leader(timeoutMs: number = WAIT_TIMEOUT_MS): Promise<NodeStatus> {
     if (typeof timeoutMs !== "number")
-      warnOfArgument("Cluster.leader: timeoutMs", "a number", timeoutMs);
+      warnOfArgument("Cluster.leader: timeoutMs", "a number", setting(timeoutMs));
     const endMs = now() + timeoutMs;
     for (;;) {
       const raft = this.#leading();
@@ -298,7 +299,7 @@ export class Cluster {
   async settle(ids: readonly NodeId[], timeoutMs: number = WAIT_TIMEOUT_MS): Promise<void> {
     requireThat(hasMethod(ids, "some"), "Cluster.settle: ids", "an array of node ids", ids);
     if (typeof timeoutMs !== "number")
-      warnOfArgument("Cluster.settle: timeoutMs", "a number", timeoutMs);
+      warnOfArgument("Cluster.settle: timeoutMs", "a number", setting(timeoutMs));
     const index = this.safety.committedIndex;
     const endMs = now() + timeoutMs;
     const lags = () => ids.some((id) => (this.member(id).life?.raft?.appliedIndex ?? 0) < index);

@@ -1,7 +1,6 @@
 /** Network addresses in text form: `host:port`, `[::1]:port`, or `:port` for the local machine. */
 
 import { hasMethod, requireThat } from "../../runtime/argument-kinds.ts";
-import { withoutText } from "../../runtime/describe.ts";
 import { warnOfArgument } from "../../runtime/options.ts";
 import { AddressError } from "./errors.ts";
 
@@ -33,13 +32,7 @@ export function parseAddress(text: string): Address {
 }
 
 export function describeAddress(address: Address): string {
-  requireThat(
-    typeof address?.host === "string",
-    "an address",
-    EXPECTED,
-    withoutText(address),
-    HINT,
-  );
+  requireThat(typeof address?.host === "string", "an address", EXPECTED, address, HINT);
   const { host, port } = address;
   return host.includes(":") ? `[${host}]:${port}` : `${host}:${port}`;
 }
@@ -50,5 +43,5 @@ const HINT = 'write parseAddress("host:port")';
 /** Warns of a string or a port in place of an address. */
 export function warnIfNotAnAddress(subject: string, address: unknown): void {
   if (typeof address !== "object" || address === null)
-    warnOfArgument(subject, EXPECTED, withoutText(address), HINT);
+    warnOfArgument(subject, EXPECTED, address, HINT);
 }

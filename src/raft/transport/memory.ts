@@ -12,6 +12,7 @@
 
 import { expectMethods, hasMethod } from "../../runtime/argument-kinds.ts";
 import { now, startTimer } from "../../runtime/clock.ts";
+import { setting } from "../../runtime/describe.ts";
 import { warnOfArgument, warnOfUnknown } from "../../runtime/options.ts";
 import { randomUnit } from "../../runtime/random.ts";
 import type { Message, NodeId } from "../rules/index.ts";
@@ -198,7 +199,7 @@ export class MemoryNetwork {
 function warnUnlessNumbers(method: string, ...values: unknown[]): void {
   for (const value of values)
     if (typeof value !== "number")
-      warnOfArgument(`MemoryNetwork.${method}: each argument`, "a number", value);
+      warnOfArgument(`MemoryNetwork.${method}: each argument`, "a number", setting(value));
 }
 
 /** The link from one node to another. */

@@ -9,7 +9,7 @@
  *   `checkMessage` and whose sender has been identified.
  */
 
-import { describe } from "../../runtime/describe.ts";
+import { describe, setting } from "../../runtime/describe.ts";
 import { warnOnce } from "../../runtime/options.ts";
 import type { Message, NodeId } from "../rules/index.ts";
 
@@ -56,7 +56,7 @@ export interface Transport {
 export function warnIfNotAnId(caller: string, node: unknown): void {
   if (typeof node === "number") return;
   warnOnce(
-    `${caller}: a node id must be a number, but got ${describe(node)}, so no message is sent there; convert it with Number()`,
+    `${caller}: a node id must be a number, but got ${describe(setting(node))}, so no message is sent there; convert it with Number()`,
     "GOROUTINE_KIT_ID_NOT_A_NUMBER",
   );
 }

@@ -11,7 +11,7 @@
 import { hasMethod, requireOptions, requireThat } from "../../runtime/argument-kinds.ts";
 import { mustBe } from "../../runtime/arguments.ts";
 import { SendOnClosedError } from "../../runtime/channel-errors.ts";
-import { describe } from "../../runtime/describe.ts";
+import { describe, setting } from "../../runtime/describe.ts";
 import { warnOfArgument } from "../../runtime/options.ts";
 import {
   recvBatch,
@@ -71,8 +71,8 @@ export class WorkerTransport implements Transport {
       throw new RangeError(
         mustBe(
           "WorkerTransport: id",
-          `a key of inboxes (${[...inboxes.keys()].map((key) => describe(key)).join(", ")})`,
-          id,
+          `a key of inboxes (${[...inboxes.keys()].map((key) => describe(setting(key))).join(", ")})`,
+          setting(id),
         ),
       );
     for (const [node, { cap }] of inboxes)

@@ -11,6 +11,7 @@
  */
 
 import { mustBe } from "../arguments.ts";
+import { setting } from "../describe.ts";
 import { onSignal } from "./event-loop.ts";
 import {
   attempt,
@@ -99,7 +100,7 @@ export function listenForSignals(
       mustBe(
         "notifyContext: each signal",
         'the name of a signal that a process can catch, such as "SIGTERM"',
-        name,
+        setting(name),
       ),
     );
   }

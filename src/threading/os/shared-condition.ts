@@ -9,7 +9,7 @@
 
 import { requireThat } from "../../runtime/argument-kinds.ts";
 import { now } from "../../runtime/clock.ts";
-import { describe } from "../../runtime/describe.ts";
+import { describe, setting } from "../../runtime/describe.ts";
 import { warnOfArgument } from "../../runtime/options.ts";
 import { WaitQueue } from "../../runtime/waiter.ts";
 import {
@@ -200,7 +200,7 @@ export class SharedCondition extends SharedObject {
    * @throws {RuntimeError} if the lock is not held.
    */
   notify(n = 1): void {
-    if (typeof n !== "number") warnOfArgument("SharedCondition.notify: n", "a number", n);
+    if (typeof n !== "number") warnOfArgument("SharedCondition.notify: n", "a number", setting(n));
     if (!this.#lock[IS_OWNED]()) throw new RuntimeError("cannot notify on un-acquired lock");
     if (n > 0) this.#notifying.take(0, Math.min(Math.ceil(n), condition.ALL));
   }

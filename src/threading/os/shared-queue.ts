@@ -8,6 +8,7 @@
 
 import { warnOfCancel } from "../../runtime/argument-kinds.ts";
 import { mustBe } from "../../runtime/arguments.ts";
+import { setting } from "../../runtime/describe.ts";
 import { WaitQueue } from "../../runtime/waiter.ts";
 import {
   type Agent,
@@ -54,7 +55,7 @@ export class SharedQueue<T> extends SharedObject {
   constructor(maxsize: number | SharedLocation = 0) {
     if (!(maxsize instanceof SharedLocation) && !(Number.isInteger(maxsize) && maxsize <= MOST)) {
       throw new ValueError(
-        mustBe("SharedQueue: maxsize", `an integer of at most ${MOST}`, maxsize),
+        mustBe("SharedQueue: maxsize", `an integer of at most ${MOST}`, setting(maxsize)),
       );
     }
     super(maxsize instanceof SharedLocation ? maxsize : undefined, {

@@ -86,7 +86,7 @@ export class PriorityQueue<T> extends Queue<T> {
         "PriorityQueue: the result of compare",
         "a number",
         order,
-        "write a - b for a < b",
+        "write a < b ? -1 : a > b ? 1 : 0",
       );
     return order < 0;
   }

@@ -11,6 +11,7 @@
  */
 
 import { warnOfCancel } from "../../runtime/argument-kinds.ts";
+import { setting } from "../../runtime/describe.ts";
 import { Fifo } from "../../runtime/fifo.ts";
 import { warnOfAnyExtra, warnOfArgument } from "../../runtime/options.ts";
 import { completed, completedWith, fail, parkAsync, ready } from "../../runtime/scheduler.ts";
@@ -37,7 +38,7 @@ export class Queue<T> implements WaitedOn {
   /** @param maxsize the largest number of values; no limit if it is 0 or less. */
   constructor(maxsize = 0) {
     if (typeof maxsize !== "number")
-      warnOfArgument(`${new.target.name}: maxsize`, "a number", maxsize);
+      warnOfArgument(`${new.target.name}: maxsize`, "a number", setting(maxsize));
     if (arguments.length > 1 && (new.target === Queue || new.target === LifoQueue))
       warnOfAnyExtra(new.target.name, arguments[1]);
     this.#maxsize = maxsize;
@@ -266,7 +267,7 @@ export class Queue<T> implements WaitedOn {
   /** Changing the limit keeps the values in the queue. Threads waiting to put resume if there is room now. */
   set maxsize(maxsize: number) {
     if (typeof maxsize !== "number")
-      warnOfArgument(`${this.constructor.name}: maxsize`, "a number", maxsize);
+      warnOfArgument(`${this.constructor.name}: maxsize`, "a number", setting(maxsize));
     this.#maxsize = maxsize;
     this.#admit();
   }

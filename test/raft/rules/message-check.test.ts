@@ -122,7 +122,7 @@ describe("a received message", () => {
     [
       "data of an entry",
       { entries: [{ ...command(8, 3), data: "x" }] },
-      'data of an entry must be a Uint8Array, but got the string "x"',
+      "data of an entry must be a Uint8Array, but got a string",
     ],
     [
       "index of an entry",

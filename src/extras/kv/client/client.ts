@@ -20,7 +20,7 @@ import {
 } from "../../../runtime/argument-kinds.ts";
 import { checkInteger, mustBe } from "../../../runtime/arguments.ts";
 import type { Cancel } from "../../../runtime/cancellation/cancel.ts";
-import { withoutText } from "../../../runtime/describe.ts";
+import { setting } from "../../../runtime/describe.ts";
 import { isKeyOfIteration, warnOfExtra } from "../../../runtime/options.ts";
 import { ClientClosedError, KvInputError, KvTimeoutError } from "../errors.ts";
 import {
@@ -124,10 +124,10 @@ export class KvClient {
       hasMethod(nodes, "map"),
       "KvClient: nodes",
       'an array such as ["host:7000"]',
-      withoutText(nodes),
+      nodes,
     );
     if (!(timeoutMs > 0))
-      throw new OptionError(mustBe("KvClient: timeoutMs", "a positive number", timeoutMs));
+      throw new OptionError(mustBe("KvClient: timeoutMs", "a positive number", setting(timeoutMs)));
     warnOfTypes("KvClient", "number", { timeoutMs });
     if (tls?.ca !== undefined) checkAuthority(tls.ca);
     const { maxResponses } = sessionLimits;

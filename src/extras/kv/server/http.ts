@@ -11,6 +11,7 @@
 import { NotRunningError } from "../../../raft/node/errors.ts";
 import type { NodeId } from "../../../raft/rules/index.ts";
 import { mustBe } from "../../../runtime/arguments.ts";
+import { setting } from "../../../runtime/describe.ts";
 import { KvBusyError, KvInputError } from "../errors.ts";
 import { consistencies, type KvConsistency, type Refusal, refusalOf } from "../protocol.ts";
 import type { ChangeFeed } from "../store/change-feed.ts";
@@ -404,7 +405,9 @@ function consistencyIn(query: Query): KvConsistency {
   const text = query.text("consistency") ?? "quorum";
   const found = consistencies.find((each) => each === text.toLowerCase());
   if (found === undefined)
-    throw new KvInputError(mustBe("consistency", `one of ${consistencies.join(", ")}`, text));
+    throw new KvInputError(
+      mustBe("consistency", `one of ${consistencies.join(", ")}`, setting(text)),
+    );
   return found;
 }
 

@@ -18,8 +18,12 @@ import {
 } from "../../../raft/rules/index.ts";
 import { wholeState } from "../../../raft/storage/memory.ts";
 import { clientWork, WorkQueue } from "../../../raft/storage/work-slice.ts";
-import { expectFunction, requireOptions, warnOfTypes } from "../../../runtime/argument-kinds.ts";
-import { warnOfArgument } from "../../../runtime/options.ts";
+import {
+  expectFunction,
+  requireOptions,
+  requireThat,
+  warnOfTypes,
+} from "../../../runtime/argument-kinds.ts";
 import { CommandError, HistoryGoneError } from "../errors.ts";
 import type { ChangeFeed, Keys } from "./change-feed.ts";
 import { Changes } from "./changes.ts";
@@ -203,8 +207,7 @@ export class KvStore implements StateMachine<KvAnswer> {
     after: number | null = null,
     clusterId: string | null = this.#clusterId,
   ): ChangeFeed {
-    if (typeof keys !== "object")
-      warnOfArgument("KvStore.watch: keys", "{ key } or { prefix }", keys);
+    requireThat(Object(keys) === keys, "KvStore.watch: keys", "{ key } or { prefix }", keys);
     if (after !== null && !this.#isInHistory(after, clusterId))
       throw new HistoryGoneError(after, "foreign");
     return this.#changes.follow(keys, after ?? this.#version);

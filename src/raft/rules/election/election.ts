@@ -12,6 +12,7 @@
  */
 
 import { mustBe } from "../../../runtime/arguments.ts";
+import { setting } from "../../../runtime/describe.ts";
 import { notLeader, withCauses } from "../clients/not-leader.ts";
 import { ConfigurationError, NoSuccessorError, TransferInProgressError } from "../errors.ts";
 import { isVoter, type NodeId, votersOf } from "../membership/configuration.ts";
@@ -183,7 +184,9 @@ export function transferLeadership(raft: Raft, to: NodeId | null, nowMs: number)
       raft.transfer.target,
     ]);
   if (typeof target !== "number")
-    throw new ConfigurationError(mustBe("transferLeadership: target", "a node id or null", target));
+    throw new ConfigurationError(
+      mustBe("transferLeadership: target", "a node id or null", setting(target)),
+    );
   if (target === id || !isVoter(currentConfiguration(raft), target))
     throw new ConfigurationError(
       `node ${target} ${target === id ? "is already the leader" : "is not a voter"}`,

@@ -12,6 +12,7 @@
  */
 
 import { checkInteger, mustBe } from "../../../runtime/arguments.ts";
+import { setting } from "../../../runtime/describe.ts";
 import { ConfigurationError } from "../errors.ts";
 
 /**
@@ -98,7 +99,9 @@ export function checkConfiguration(configuration: Configuration): Configuration 
   for (const [name, nodes] of Object.entries({ voters, outgoing, learners, learnersNext }))
     checkNodes(name, nodes);
   if (typeof configuration.autoLeave !== "boolean")
-    throw new ConfigurationError(mustBe("autoLeave", "a boolean", configuration.autoLeave));
+    throw new ConfigurationError(
+      mustBe("autoLeave", "a boolean", setting(configuration.autoLeave)),
+    );
   const learner = learners.find((node) => isVoter(configuration, node));
   if (learner !== undefined)
     throw new ConfigurationError(`node ${learner} is both voter and learner`);
@@ -279,7 +282,7 @@ function applyChanges(
     else if (kind === "addLearner") (outgoing.includes(node) ? learnersNext : learners).add(node);
     else if (kind !== "remove")
       throw new ConfigurationError(
-        mustBe("changeMembership: kind", '"addVoter", "addLearner" or "remove"', kind),
+        mustBe("changeMembership: kind", '"addVoter", "addLearner" or "remove"', setting(kind)),
       );
   }
   if (voters.size === 0) throw new ConfigurationError("the change would leave no voter");
@@ -296,7 +299,7 @@ function applyChanges(
 function refuseIfMember(id: unknown, members: readonly NodeId[]): void {
   const node = Number(String(id));
   if (members.includes(node))
-    throw new ConfigurationError(mustBe("changeMembership: node", "a number", id));
+    throw new ConfigurationError(mustBe("changeMembership: node", "a number", setting(id)));
 }
 
 /** Returns the nodes that are in only one of the lists. */
