@@ -73,6 +73,8 @@ const withBackups = [
   "c2d89dd2/restored-data",
   "06fec644/data",
   "d3181d9b/data",
+  "17be1f4e/data",
+  "17be1f4e/restored-data",
 ];
 
 it.each(["6f71040/data", "6f71040/marked-data", ...withBackups])(
