@@ -118,10 +118,12 @@ function joined(clauses: readonly Clause[]): string {
 
 /** Fits three lines of 80 columns. The page of the run has the rest. */
 function methodOf({ cores, canPin }: Machine): string {
-  const loop = canPin || cores === 1 ? "The event loop had one core" : "No program was pinned";
+  const used =
+    canPin && cores > 1
+      ? `The event loop had one core, and the other rows could use ${cores}.`
+      : `Every program could use ${cores === 1 ? "one core" : `${cores} cores`}.`;
   return (
     "A ratio is the goroutines' speed relative to the threads', with its 95% confidence interval. " +
-    `Throughput is commits per second, by CPU or wall time. ${loop}` +
-    (cores > 1 ? `, and the last two rows could use ${cores} cores.` : ".")
+    `Throughput is commits per second, by CPU or wall time. ${used}`
   );
 }

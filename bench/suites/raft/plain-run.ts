@@ -6,7 +6,7 @@
  */
 
 import { once } from "node:events";
-import { writeFileSync } from "node:fs";
+import { mkdtemp, writeFile } from "node:fs/promises";
 import { type AddressInfo, connect, createServer } from "node:net";
 import { join } from "node:path";
 import { productOf } from "../../../src/tools/benchmark/parameters.ts";
@@ -99,7 +99,7 @@ function measureDeployed(clusters: Clusters): MeasureRound {
   return async (row, programs, ...rest) => {
     if (row.name !== TCP_ROW) return measureClusters([], clusters)(row, programs, ...rest);
     const scratch = new Scratch();
-    const reason = (await lackOfSockets()) ?? lackOfFolder(scratch);
+    const reason = (await lackOfSockets()) ?? (await lackOfFolder(scratch));
     if (reason !== undefined) return programs.map(() => ({ kind: "cannot", reason }));
     const measure = measureClusters([], { ...clusters, scratch: scratch.folder });
     return measure(row, programs, ...rest).finally(scratch.remove);
@@ -122,12 +122,14 @@ async function lackOfSockets(): Promise<string | undefined> {
 }
 
 /** Creates the folder for the logs, or returns the reason why nothing can be written there. */
-function lackOfFolder(scratch: Scratch): string | undefined {
+async function lackOfFolder(scratch: Scratch): Promise<string | undefined> {
   let isCreated = false;
   try {
     scratch.create();
     isCreated = true;
-    writeFileSync(join(scratch.folder, "test"), "test");
+    await writeFile(join(await mkdtemp(join(scratch.folder, "test-")), "log"), "test", {
+      flush: true,
+    });
     return undefined;
   } catch (error) {
     if (isCreated) scratch.remove();

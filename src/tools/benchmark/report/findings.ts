@@ -115,7 +115,7 @@ export class Findings {
         `A size ratio is that of ${one} to ${other}: above 1x is larger.`,
       comparisons.length > 0 && `In parentheses is its ${rule}.`,
       this.hasUsualReport && this.advice,
-      compared.length > 0 && this.swept.length > 0 && SWEEP_CAVEAT,
+      this.hasUsualReport && this.swept.length > 0 && SWEEP_CAVEAT,
       ...this.metrics.map(({ legend, rows }) => legend?.(rows[0] as RowResult)),
     ]
       .filter(Boolean)
@@ -129,6 +129,14 @@ export class Findings {
       .some(({ verdict, isWithinFloor }) => verdict === "noisy" && !isWithinFloor)
       ? '"Undecided" needs more --rounds or a quieter machine.'
       : "";
+  }
+
+  /** The reasons why extra rows could not run, for a quick run. Other runs have them among their `notes`. */
+  get skipped(): readonly string[] {
+    return this.metrics.flatMap(({ title, rows: [row] }) => {
+      const outcome = row?.isExtra ? row.subjects[0]?.outcome : undefined;
+      return outcome?.kind === "cannot" ? `${title}: ${outcome.reason}.` : [];
+    });
   }
 
   /** The caveats about whole programs, which a chart must state too. */

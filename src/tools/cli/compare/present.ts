@@ -60,9 +60,7 @@ export async function present(report: readonly Findings[], outlets: Outlets): Pr
   if (isQuick) display.block(renderRight(results));
   else for (const findings of report) print(findings, outlets, findings === report[0]);
   display.lines([
-    ...(isQuick
-      ? report.flatMap((each) => (each.sideBySide ? each.notes : each.programNotes))
-      : []),
+    ...(isQuick ? report.flatMap((each) => [...each.programNotes, ...each.skipped]) : []),
     ...(due.length < exports.length
       ? ["No export was written, because nothing was measured."]
       : []),
@@ -118,10 +116,11 @@ function print(
   const { hasFigures, legend, cores, advice } = findings;
   if (hasFigures && sideBySide) display.paragraph(resultInWords(findings));
   const brief = hasFigures && presentation.summaryOf?.(rows, results.machine)?.method;
-  const method = brief
-    ? [brief, advice]
+  if (brief) display.paragraph(brief);
+  const details = brief
+    ? [advice]
     : [hasFigures ? legend : "", cores, ...derivedSettings(findings)];
-  display.lines([...method, ...(hasBlocks ? [] : findings.notes)].filter(Boolean));
+  display.lines([...details, ...(hasBlocks ? [] : findings.notes)].filter(Boolean));
 }
 
 /** Returns the path relative to the directory in which the user typed the command if it is below that, else in full. */
