@@ -141,14 +141,14 @@ main(async () => {
   }
   console.log("five nodes start");
 
-  const first = (await elected.recv()) as Leadership;
+  const first = await elected.recv();
+  if (!first) throw new Error("the channel is closed");
   console.log("a leader is elected");
   await first.leader.stop();
   console.log("the leader stops");
 
-  let next = first;
-  while (next.leader === first.leader || next.term <= first.term) {
-    next = (await elected.recv()) as Leadership;
+  for await (const next of elected) {
+    if (next.leader !== first.leader && next.term > first.term) break;
   }
   console.log("another is elected, in a later term");
 

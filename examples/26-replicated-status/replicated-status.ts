@@ -19,8 +19,8 @@ class Node {
         stop: recv(this.stop),
       });
       if (event.case === "stop") return;
-      if (event.case === "read") continue;
-      status = event.value as string;
+      if (event.case === "read" || !event.ok) continue;
+      status = event.value;
       if (event.case === "update") {
         for (const other of nodes) if (other !== this) await other.news.send(status);
       }

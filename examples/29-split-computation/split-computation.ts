@@ -36,7 +36,7 @@ main(async () => {
 
   let total = 0;
   for (let i = 0; i < PARTS; i++) {
-    total += (await counts.recv()) as number;
+    total += (await counts.recv()) ?? 0;
   }
   console.log(`${total} primes below ${LIMIT}`);
 });

@@ -15,10 +15,13 @@ import {
 const WORKERS = 2;
 const ROUNDS = 100_000;
 
+// A shared number that is read and written in two steps.
+type Counter = Pick<AtomicInt32, "load" | "store">;
+
 interface Shared {
   ready: SharedBarrier;
-  unprotected: AtomicInt32;
-  locked: AtomicInt32;
+  unprotected: Counter;
+  locked: Counter;
   lock: SharedLock;
   atomic: AtomicInt32;
   amounts: SharedQueue<number>;

@@ -15,10 +15,13 @@ import {
 const WORKERS = 2;
 const ROUNDS = 100_000;
 
+// A shared number that is read and written in two steps.
+type Counter = Pick<AtomicInt32, "load" | "store">;
+
 interface Shared {
   ready: SharedWaitGroup;
-  unprotected: AtomicInt32;
-  locked: AtomicInt32;
+  unprotected: Counter;
+  locked: Counter;
   mutex: SharedMutex;
   atomic: AtomicInt32;
   amounts: SharedChan<number>;
@@ -44,7 +47,7 @@ function askOwner({ amounts }: Shared) {
 async function own({ amounts }: Shared) {
   let counter = 0;
   for (let i = 0; i < WORKERS * ROUNDS; i++) {
-    counter += (await amounts.recv()) as number;
+    counter += (await amounts.recv()) ?? 0;
   }
   return counter;
 }

@@ -60,7 +60,8 @@ main(async () => {
 
   let tried = 0;
   for (let i = 0; i < WORKERS; i++) {
-    const result = (await results.recv()) as Result;
+    const result = await results.recv();
+    if (!result) throw new Error("the channel is closed");
     tried += result.tried;
     if (result.pin !== null) {
       cancel();

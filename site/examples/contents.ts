@@ -1,6 +1,13 @@
 /** The list of all examples, as a page of the site and as examples/README.md. */
 
 import type { Example } from "../../src/tools/cli/examples/catalogue.ts";
+import {
+  PATH,
+  PATH_INTRODUCTION,
+  PATH_SEQUEL,
+  PATH_TITLE,
+  SEQUEL,
+} from "../../src/tools/cli/examples/paper-path.ts";
 import { renderMarkdown } from "../guides/markdown.ts";
 import { escapeHtml, inline, type Page } from "../layout/layout.ts";
 import type { Citation } from "./citations.ts";
@@ -10,7 +17,29 @@ const LEAD =
 
 type Citations = ReadonlyMap<string, Citation>;
 
-/** The examples by section of the paper, in Markdown. A link to an example is its folder followed by `ending`. */
+/** The path through the student's paper, in Markdown. A link to an example is its folder followed by `ending`. */
+function pathTable(examples: readonly Example[], ending: string): string {
+  const linkTo = (name: string): string => {
+    const { title, folder } = examples.find((each) => each.name === name) as Example;
+    return `[${title}](${folder}${ending})`;
+  };
+  const rows = Object.entries(PATH).flatMap(([section, stops]) =>
+    stops.map(
+      ({ part, example }, i) => `| ${i === 0 ? section : ""} | ${part} | ${linkTo(example)} |`,
+    ),
+  );
+  return `## ${PATH_TITLE}
+
+${PATH_INTRODUCTION}
+
+| Section | Listing or topic | Our example |
+|---|---|---|
+${rows.join("\n")}
+
+${PATH_SEQUEL} ${SEQUEL.map(linkTo).join(" · ")}`;
+}
+
+/** The examples by section of our own paper, likewise. */
 function paperTable(
   examples: readonly Example[],
   citations: Citations,
@@ -24,7 +53,7 @@ function paperTable(
       .map((each) => `[${each.title}](${each.folder}${ending})`);
     return `| [${title}](${paper}#${anchor}) | ${links.join(" · ")} |`;
   });
-  return `## The examples in the paper
+  return `## The examples in our own paper
 
 [Our paper](${paper}) compares the two styles, from a first goroutine to a Raft cluster. These examples go with it:
 
@@ -58,6 +87,7 @@ export function contentsPage(examples: readonly Example[], citations: Citations)
     description: LEAD,
     kind: "contents",
     body: `<div class="intro"><h1>Learn by example</h1><p class="lead">${LEAD}</p></div>
+<div class="path">${renderMarkdown(pathTable(examples, ".html"), (href) => href)}</div>
 ${chapters.join("\n")}
 ${renderMarkdown(paperTable(examples, citations, "../paper.html", ".html"), (href) => href)}`,
   };
@@ -71,6 +101,10 @@ export function contentsReadme(examples: readonly Example[], citations: Citation
   return `# Examples
 
 ${LEAD}
+
+${pathTable(examples, "")}
+
+## Running an example
 
 | To | Run |
 |---|---|

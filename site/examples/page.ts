@@ -8,6 +8,7 @@ import {
   type Program,
   titleWithStyle,
 } from "../../src/tools/cli/examples/catalogue.ts";
+import { PAPER_URL } from "../../src/tools/cli/examples/paper-path.ts";
 import { introductionOf, type Step } from "../../src/tools/cli/examples/steps.ts";
 import type { Links } from "../guides/links.ts";
 import { escapeHtml, inline, type Page } from "../layout/layout.ts";
@@ -59,7 +60,7 @@ export interface ExampleRun extends Still {
 
 export function examplePage(options: ExamplePageOptions): Page {
   const { example, steps, run, previous, next, links } = options;
-  const { programs, title, shows, chapter, folder } = example;
+  const { programs, title, shows, chapter, folder, paper } = example;
   const notes = example.notes.map((note) =>
     mapLinks(note, (text, href) => {
       const target = href.startsWith("https:")
@@ -96,7 +97,7 @@ ${rows.map((step) => rowOf(step, programs)).join("\n")}
 <div class="row prints"><p>Output</p>${programs.map(outputOf).join("")}</div>
 </div>
 <section class="notes"><h2 id="notes">Notes on the four programs</h2>
-${others.map(remarkOf).join("\n")}
+${[...(paper ? [`Paper: [${paper}](${PAPER_URL})`] : []), ...others].map(remarkOf).join("\n")}
 <p class="remark">To run all four: <code>npm run examples -- ${example.name}</code></p>${playgroundRemarkOf(example)}</section>
 ${runOf(run)}
 ${pager("Examples", neighbourOf(previous), neighbourOf(next))}`,

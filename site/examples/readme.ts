@@ -7,7 +7,7 @@ import {
   type Program,
   titleWithStyle,
 } from "../../src/tools/cli/examples/catalogue.ts";
-import type { Step } from "../../src/tools/cli/examples/steps.ts";
+import { isLong, type Step } from "../../src/tools/cli/examples/steps.ts";
 import type { Citation } from "./citations.ts";
 
 const FENCES: Readonly<Record<LanguageName, string>> = {
@@ -17,7 +17,7 @@ const FENCES: Readonly<Record<LanguageName, string>> = {
   py: "python",
 };
 
-/** Returns `readme` with an up-to-date generated section, which is appended if there is none, and link to the paper. */
+/** Returns `readme` with an up-to-date generated section, which is appended if there is none, and link to our paper. */
 export function exampleReadme(
   readme: string,
   example: Example,
@@ -34,15 +34,18 @@ export function exampleReadme(
     "## Output",
     ...outputsOf(example.programs),
     "## Run it",
-    "This runs all four programs and prints them side by side, step by step. Add `--lang ts,go`, for example, to choose the columns.",
+    `This runs all four programs and prints ${isLong(steps) ? "the steps in which the styles differ, side by side. Add `--source` to see everything, or" : "them side by side, step by step. Add"} \`--lang ts,go\`, for example, to choose the columns.`,
     fenced("sh", `npm run examples -- ${example.name}`),
     "<!-- end of generated -->",
   ].join("\n\n");
-  const text = readme.replace(/^Paper: .*\n/m, "").trimEnd();
+  const text = readme.replace(/^Our paper discusses .*\n/m, "").trimEnd();
   const parts = GENERATED_SECTION.test(text)
     ? [text.replace(GENERATED_SECTION, () => section)]
     : [text, section];
-  if (citation) parts.push(`Paper: [${citation.title}](../../docs/paper.md#${citation.anchor})`);
+  if (citation)
+    parts.push(
+      `Our paper discusses this example in [${citation.title}](../../docs/paper.md#${citation.anchor}).`,
+    );
   return `${parts.join("\n\n")}\n`;
 }
 
@@ -81,18 +84,28 @@ function listingOf(program: Program, steps: readonly Step[]): string {
     : `<details>\n<summary>${titleWithStyle(language)}</summary>\n\nFrom [${file}](${file}):\n\n${code}\n\n</details>`;
 }
 
-/** The imports, then the source from the first key step to the last; without key steps, the whole program. */
-function excerptOf({ source, language }: Program, steps: readonly Step[]): string {
+/**
+ * The imports, then the source from the first key step to the last; without key steps, the whole program. A long example
+ * does not repeat the step that the README has already shown in TypeScript.
+ */
+function excerptOf(program: Program, steps: readonly Step[]): string {
+  const { source, language } = program;
   const own = steps.filter(({ code }) => code[language.name] !== undefined);
   const parts = own.map(({ code }) => code[language.name] ?? "");
   const first = own.findIndex(({ isKey }) => isKey);
   if (first === -1) return spanOf(source, parts);
   const end = own.findLastIndex(({ isKey }) => isKey) + 1;
   const gap = language.name === "py" ? "# ..." : "// ...";
+  const shown =
+    isLong(steps) && isTypeScript(program) ? own.findIndex(({ differsMost }) => differsMost) : -1;
+  const spans =
+    shown === -1
+      ? [parts.slice(first, end)]
+      : [parts.slice(first, shown), parts.slice(shown + 1, end)];
   return [
     parts[0],
     ...(first > 1 ? [gap] : []),
-    spanOf(source, parts.slice(first, end)),
+    spans.flatMap((span) => (span.length > 0 ? spanOf(source, span) : [])).join(`\n\n${gap}\n\n`),
     ...(end < parts.length ? [gap] : []),
   ].join("\n\n");
 }

@@ -9,8 +9,8 @@
 import { cellsOf, charactersOf } from "./cells.ts";
 
 /**
- * Splits `line` into pieces of at most `cells`: at the last space that fits, or else at the last character
- * that fits. Pieces after the first are indented by `indent`, but by no more than half of the width.
+ * Splits `line` into pieces of at most `cells`: at the last space that fits, or else after an opening bracket, or else
+ * at the last character that fits. Pieces after the first are indented by `indent`, but by no more than half of the width.
  */
 export function wrapLine(line: string, cells: number, indent: string): string[] {
   const margin = cellsOf(indent) * 2 <= cells ? indent : "";
@@ -34,8 +34,9 @@ function headOf(text: string, cells: number, from: number): string {
   }
   const begun = text.length - text.trimStart().length;
   const space = head.lastIndexOf(" ");
-  const breaksAtWord = text[head.length] === " " || space < Math.max(from, begun);
-  return breaksAtWord ? head : head.slice(0, space);
+  if (text[head.length] === " ") return head;
+  if (space >= Math.max(from, begun)) return head.slice(0, space);
+  return /^.*\w[([](?=\w)/.exec(head)?.[0] ?? head;
 }
 
 /** Wraps `text`, a single paragraph, to lines of at most `cells`. */

@@ -7,6 +7,7 @@ import {
   type Program,
   readExamples,
 } from "../../src/tools/cli/examples/catalogue.ts";
+import { PATH, SEQUEL } from "../../src/tools/cli/examples/paper-path.ts";
 import { Runner } from "../../src/tools/cli/examples/runner.ts";
 import { ROOT, readText } from "../../src/tools/root.ts";
 import { fromCompiled, testRecordedOutput } from "./recorded-output.ts";
@@ -43,11 +44,23 @@ describe("the examples", () => {
   it("print the same in all four languages, or have a note that says why not", () => {
     const unexplained = examples
       .filter(({ programs }) => new Set(programs.map(({ recorded }) => recorded)).size > 1)
-      .filter(
-        ({ notes }) => !notes.some((note) => note.startsWith("The outputs differ on purpose.")),
-      )
+      .filter(({ notes }) => !notes.some((note) => / differs? on purpose/.test(note)))
       .map(({ folder }) => folder);
     expect(unexplained).toEqual([]);
+  });
+
+  it("that the path through the paper names all say which section they mirror, and no others do", () => {
+    const mirroring = examples.filter(({ paper }) => paper !== undefined);
+    const stops = Object.entries(PATH).flatMap(([section, own]) =>
+      own.map(({ part, example }) => ({ example, headings: [section, part.split(":")[0]] })),
+    );
+    expect(new Set(mirroring.map(({ name }) => name))).toEqual(
+      new Set([...stops.map(({ example }) => example), ...SEQUEL]),
+    );
+    for (const { name, paper } of mirroring.filter((each) => !SEQUEL.includes(each.name)))
+      expect(stops.find(({ example }) => example === name)?.headings).toContain(
+        /"(.*)"/.exec(paper ?? "")?.[1],
+      );
   });
 
   it("have different numbers", () => {

@@ -5,13 +5,14 @@ import { join } from "node:path";
 import { parseHTML } from "linkedom";
 import { describe, expect, it } from "vitest";
 import { citationsIn } from "../../site/examples/citations.ts";
-import { contentsReadme } from "../../site/examples/contents.ts";
+import { contentsPage, contentsReadme } from "../../site/examples/contents.ts";
 import { examplePage } from "../../site/examples/page.ts";
 import { exampleReadme } from "../../site/examples/readme.ts";
 import { variantPages } from "../../site/examples/variants.ts";
 import { siteLinks } from "../../site/guides/links.ts";
 import { PAPER_SOURCE } from "../../site/paper/paper.ts";
 import { type Example, readExamples } from "../../src/tools/cli/examples/catalogue.ts";
+import { PATH_TITLE } from "../../src/tools/cli/examples/paper-path.ts";
 import { introductionOf, StepError, stepsOf } from "../../src/tools/cli/examples/steps.ts";
 import { ROOT, readText } from "../../src/tools/root.ts";
 import { folderWith } from "../temporary-folder.ts";
@@ -83,6 +84,11 @@ describe("the README of an example", () => {
     expect(example.notes.join()).not.toMatch(/```|<!--|## /);
   });
 
+  it.each(["07-election", "27-raft"])("shows the select loop of %s once", (folder) => {
+    const readme = readText(join(ROOT, "examples", folder, "README.md"));
+    expect(readme.match(/message: recv\(this\.#inbox\)/g)).toHaveLength(1);
+  });
+
   it.each(examples)("links its programs: $folder", ({ folder, programs }) => {
     const readme = readText(join(ROOT, "examples", folder, "README.md"));
     for (const { file } of programs) expect(readme).toContain(`[${file}](${file})`);
@@ -139,23 +145,32 @@ it("a README follows the paper when a section gets a new title", () => {
   const renamed = citationsIn(
     `# Paper\n\n## Intro\n\n### A new title\n\n${link}\n\n## Later\n\n${link}`,
   );
-  const old = "# One\n\nShows one.\n\nPaper: [Old](x)\n";
+  const old = "# One\n\nShows one.\n\nOur paper discusses this example in [Old](x).\n";
   const paperLines = (cited: typeof renamed) =>
     exampleReadme(old, example, stepsOf(ROOT, example), cited.get(example.folder)).match(
-      /^Paper: .*/gm,
+      /^Our paper .*/gm,
     );
-  expect(paperLines(renamed)).toEqual(["Paper: [A new title](../../docs/paper.md#a-new-title)"]);
+  expect(paperLines(renamed)).toEqual([
+    "Our paper discusses this example in [A new title](../../docs/paper.md#a-new-title).",
+  ]);
   expect(paperLines(new Map())).toBeNull();
 });
 
 describe("examples/README.md", () => {
   it("lists each example of the paper beside the section that its README links to", () => {
-    const rows = contentsReadme(examples, citations).match(/^\|.*/gm) ?? [];
+    const rows = contentsReadme(examples, citations).match(/^\| \[.*/gm) ?? [];
     for (const { folder } of examples) {
       const readme = readText(join(ROOT, "examples", folder, "README.md"));
       const row = rows.find((each) => each.includes(`(${folder})`));
-      expect(row?.match(/#[\w-]+/)?.[0], folder).toBe(/^Paper: .*(#[\w-]+)/m.exec(readme)?.[1]);
+      expect(row?.match(/#[\w-]+/)?.[0], folder).toBe(/^Our paper .*(#[\w-]+)/m.exec(readme)?.[1]);
     }
+  });
+
+  it("opens with the path through the student's paper, as the site's list does", () => {
+    expect(/^## (.*)/m.exec(contentsReadme(examples, citations))?.[1]).toBe(PATH_TITLE);
+    const { document } = parseHTML(`<main>${contentsPage(examples, citations).body}</main>`);
+    expect(document.querySelector("h2")?.textContent).toContain(PATH_TITLE);
+    expect(document.querySelector("td a")?.getAttribute("href")).toBe("26-replicated-status.html");
   });
 
   it("is up to date", () => {

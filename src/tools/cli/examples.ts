@@ -26,7 +26,7 @@ import {
   type Warn,
   withoutLinks,
 } from "./examples/catalogue.ts";
-import { type ProgramRun, renderExample, renderList } from "./examples/page.ts";
+import { type ProgramRun, renderExample, renderList, renderPath } from "./examples/page.ts";
 import {
   fromBuild,
   fromSources,
@@ -44,12 +44,13 @@ const HELP = `usage: goroutine-kit examples [--json] [WORD]
 
 Lists the paired examples, or those that match a word. Given the number or name
 of an example, runs it and prints the channel style beside the lock style, step
-by step: first in TypeScript, then Go beside Python. With fewer than 91 columns,
-it prints one program after another. In a pipe, COLUMNS sets the width.
+by step: first in TypeScript, then Go beside Python. Of a long example, it prints
+only the steps in which the styles differ. With fewer than 79 columns, it prints
+one program after another. In a pipe, COLUMNS sets the width.
 
   --lang    show these programs side by side instead:
 ${LANGUAGES.map((each) => `              ${each.name.padEnd(7)} ${titleWithStyle(each)}`).join("\n")}
-  --source  print only the sources, and run nothing
+  --source  print the whole sources, and run nothing
   --output  print only the output
   --json    print JSON
   --help    print this text
@@ -73,7 +74,8 @@ export function examples(args: readonly string[], output: Output): Promise<numbe
     const request = requestOf(values, positionals, all);
     if (request.kind === "show") return show(request, output, warn);
     const listed = request.examples;
-    output.out(request.json ? json(listed.map(summary)) : renderList(listed, output));
+    const path = listed === all ? renderPath(output) : "";
+    output.out(request.json ? json(listed.map(summary)) : path + renderList(listed, output));
     return 0;
   });
 }
@@ -144,14 +146,14 @@ async function show(request: Show, output: Output, warn: Warn): Promise<number> 
   const programs = example.programs.filter(
     ({ language }) => languages?.includes(language.name) ?? true,
   );
-  const onBuild = (): void => {
+  const onSlowBuild = (): void => {
     if (!request.json)
-      output.err("examples: building the Go program; the first build can take a minute\n");
+      output.err("examples: still building the Go program; the first build can take a minute\n");
   };
   const runs: readonly ProgramRun[] =
     part === "source"
       ? programs.map((program) => ({ program }))
-      : await runAll(example, programs, onBuild);
+      : await runAll(example, programs, onSlowBuild);
   if (request.json) {
     output.out(json({ ...summary(example), programs: runs.map((run) => detail(run, part)) }));
   } else {
@@ -164,21 +166,29 @@ async function show(request: Show, output: Output, warn: Warn): Promise<number> 
   return problems.length === 0 ? 0 : 1;
 }
 
+/** Once Go has compiled its standard library, a build takes less than this. */
+const SLOW_BUILD_MS = 5_000;
+
 /** A program that does not compile or does not end gets the outcome "failed", and the others still run. */
 async function runAll(
   example: Example,
   programs: readonly Program[],
-  onBuild: () => void,
+  onSlowBuild: () => void,
 ): Promise<ProgramRun[]> {
   const typescript = import.meta.url.endsWith(".ts") ? fromSources(ROOT) : fromBuild(ROOT);
   const languages = programs.map(({ language }) => language.name);
   let goFailure: Outcome | undefined;
+  let notice: NodeJS.Timeout | undefined;
+  const onBuild = (): void => {
+    notice = setTimeout(onSlowBuild, SLOW_BUILD_MS).unref();
+  };
   const runner = await Runner.open(ROOT, typescript, [example], languages, onBuild).catch(
     (error) => {
       goFailure = failureOf(error);
       return Runner.open(ROOT, typescript, [example], []);
     },
   );
+  clearTimeout(notice);
   const outcomeOf = async (program: Program): Promise<Outcome> =>
     goFailure !== undefined && program.language.name === "go"
       ? goFailure

@@ -58,7 +58,7 @@ export interface Example {
   readonly chapter: string;
   /** Its topic, in one sentence. */
   readonly shows: string;
-  /** The section of the paper it belongs to, if any. */
+  /** The section of the student's paper that it mirrors, if any. */
   readonly paper: string | undefined;
   /** Further notes in Markdown, one paragraph each. The first says how the styles differ. Links are relative to the folder. */
   readonly notes: readonly string[];

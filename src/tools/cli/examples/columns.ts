@@ -28,9 +28,10 @@ export interface Paint {
 export const PLAIN: Paint = { label: (text) => text, rule: (text) => text };
 
 /**
- * The minimum width. In narrower columns so many lines wrap that seeing them side by side no longer helps.
+ * The minimum width, of which two fit a terminal of 80 columns. In narrower ones so many lines wrap that seeing them
+ * side by side no longer helps.
  */
-const SMALLEST_COLUMN = 44;
+const SMALLEST_COLUMN = 38;
 const GAP = 3;
 const TAB_STOP = 4;
 
@@ -91,13 +92,25 @@ function rule(label: string, cells: number, paint: Paint): string {
 }
 
 function linesOf(text: string, cells: number): string[] {
-  return text
+  const lines = text
     .trimEnd()
     .split("\n")
-    .flatMap((line) => {
-      const expanded = expandTabs(line, TAB_STOP);
-      return wrapLine(expanded, cells, marginOf(expanded));
-    });
+    .map((line) => expandTabs(line, TAB_STOP));
+  return withCommentsJoined(lines.join("\n"), cells)
+    .split("\n")
+    .flatMap((line) => wrapLine(line, cells, marginOf(line)));
+}
+
+/** A comment of several lines, or a docstring. */
+const PARAGRAPH = /^( *(?:\/\/|#) ).*(?:\n\1.*)+|^ *"""[^"]*"""/gm;
+
+/** Joins the lines of each comment that is too wide, since wrapping them one by one would leave every other line short. */
+function withCommentsJoined(text: string, cells: number): string {
+  return text.replace(PARAGRAPH, (comment) =>
+    comment.split("\n").some((line) => cellsOf(line) > cells)
+      ? comment.replace(/\n *(?:\/\/ |# )?/g, " ")
+      : comment,
+  );
 }
 
 /**

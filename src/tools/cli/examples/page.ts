@@ -2,10 +2,18 @@
 
 import { posix } from "node:path";
 import { wrapLine, wrapText } from "../../wrap.ts";
-import { type Example, isRecorded, mapLinks, type Program, titleWithStyle } from "./catalogue.ts";
+import {
+  type Example,
+  isRecorded,
+  mapLinks,
+  type Program,
+  titleWithStyle,
+  withoutLinks,
+} from "./catalogue.ts";
 import { columnsFor, type Paint, type Panel, renderPanels, widthFor } from "./columns.ts";
+import { PATH, PATH_INTRODUCTION, PATH_SEQUEL, PATH_TITLE, SEQUEL } from "./paper-path.ts";
 import type { Outcome } from "./runner.ts";
-import { openingOf, type Step } from "./steps.ts";
+import { isLong, openingOf, type Step } from "./steps.ts";
 
 /** A program, and its outcome if it was run. */
 export interface ProgramRun {
@@ -17,6 +25,31 @@ export interface ProgramRun {
 interface Screen {
   readonly width: number;
   readonly paint: Paint;
+}
+
+/** The path through the student's paper. Beside each of its parts are the arguments that show the example. */
+export function renderPath({ width, paint }: Screen): string {
+  const plain = (part: string): string => part.replaceAll("`", "");
+  const cells = Math.max(
+    ...Object.values(PATH).flatMap((stops) => stops.map(({ part }) => plain(part).length)),
+  );
+  const lines = Object.entries(PATH).flatMap(([section, stops]) => [
+    paint.label(section),
+    ...stops.flatMap(({ part, example, lang }) => {
+      const args = lang === undefined ? example : `${example} --lang ${lang}`;
+      const isWide = width >= widthFor(2);
+      return indented(
+        isWide ? `${plain(part).padEnd(cells)}  ${args}` : `${plain(part)} → ${args}`,
+        width,
+      );
+    }),
+  ]);
+  const blocks = [
+    `${paint.rule(PATH_TITLE)}\n${wrapText(withoutLinks(PATH_INTRODUCTION), width)}`,
+    lines.join("\n"),
+    wrapText(`${PATH_SEQUEL} ${SEQUEL.join(", ")}.`, width),
+  ];
+  return `${blocks.join("\n\n")}\n\n`;
 }
 
 /**
@@ -60,16 +93,24 @@ export function renderExample(example: Example, view: View, screen: Screen): str
   const wrapped = (text: string): string => wrapText(text, screen.width);
   const [difference, ...notes] = example.notes.map((note) => wrapped(withPaths(note, folder)));
   const above = paper === undefined ? [shows] : [shows, `Paper: ${paper}`];
+  // Programs of one style have no differences to select.
+  const styles = new Set(view.runs.map(({ program }) => program.language.style));
+  const isExcerpt = view.part === "all" && styles.size > 1 && isLong(view.steps);
+  const steps = isExcerpt ? view.steps.filter(({ differs }) => differs) : view.steps;
   const blocks = [
     [screen.paint.label(`${number} ${title}`), ...above.map(wrapped)].join("\n"),
     ...(difference === undefined ? [] : [difference]),
-    ...(view.part === "output" ? [] : renderSources(view, screen)),
+    ...(view.part === "output" ? [] : renderSources({ ...view, steps }, isExcerpt, screen)),
     ...(view.part === "source" ? [] : renderOutputs(view.runs, screen)),
     ...notes,
+    ...(isExcerpt ? [wrapped(EXCERPT_HINT)] : []),
     ...(view.isChosen ? [] : [wrapped(LANG_HINT)]),
   ];
   return `${blocks.map((block) => block.trimEnd()).join("\n\n")}\n`;
 }
+
+const EXCERPT_HINT =
+  "The listings show only the parts in which the styles differ. To see the whole programs, add --source.";
 
 const LANG_HINT =
   "To choose the columns, add --lang with any of ts, threads, go and py. For example, --lang ts,go shows the channel style in TypeScript beside Go.";
@@ -91,16 +132,18 @@ function groupsOf({ runs, isChosen }: View, width: number): (readonly ProgramRun
 }
 
 /** Without room for columns, alternating steps would cut each program into fragments, so each is printed whole. */
-function renderSources(view: View, screen: Screen): string[] {
+function renderSources(view: View, isExcerpt: boolean, screen: Screen): string[] {
   const { width, paint } = screen;
   const groups = groupsOf(view, width).map((runs) => runs.map(({ program }) => program));
   const headingOf = (programs: readonly Program[]): string => {
     const titles = programs.map(({ language }) => titleWithStyle(language));
     return paint.label(wrapText(`== ${titles.join(" | ")}`, width));
   };
+  const textOf = ({ source, language }: Program): string =>
+    isExcerpt ? view.steps.flatMap(({ code }) => code[language.name] ?? []).join("\n\n") : source;
   const whole = (program: Program): string[] => [
     headingOf([program]),
-    renderPanels([[{ label: program.file, text: program.source }]], width, paint),
+    renderPanels([[{ label: program.file, text: textOf(program) }]], width, paint),
   ];
   const columns = Math.max(1, ...groups.map(({ length }) => length));
   if (columns === 1) return groups.flat().flatMap(whole);
@@ -122,10 +165,10 @@ function renderSteps(
   steps: readonly Step[],
   { width, paint }: Screen,
 ): string[] {
-  return steps.flatMap(({ text, title, code }, i) => {
+  return steps.flatMap(({ text, title, code }) => {
     const sections = programs.map(({ file, source, language }) => ({
       label: file,
-      text: (i === 0 ? openingOf(source) : "") + (code[language.name] ?? ""),
+      text: (text === "" ? openingOf(source) : "") + (code[language.name] ?? ""),
     }));
     if (sections.every((section) => section.text === "")) return [];
     const panels = sections.map((section): Panel => [section]);

@@ -11,7 +11,8 @@
  * A paragraph may have three more lines:
  * - `title: …` begins a section of a long example.
  * - `readme: yes` selects the step for the README's listings. If no step has it, they show the whole programs.
- * - `differs: most` marks the step in which the two styles differ most, which the README shows first.
+ * - `differs: most` marks the step in which the two styles differ most, which the README shows first. In a long
+ *   example, `differs: yes` marks the other steps in which they differ, and the terminal then leaves out the rest.
  *
  * Invariant: the imports and the lines of all steps, in order, are the whole program.
  */
@@ -30,6 +31,8 @@ export interface Step {
   readonly isKey: boolean;
   /** Whether it is the step in which the two styles differ most. */
   readonly differsMost: boolean;
+  /** Whether it is marked as one in which they differ. */
+  readonly differs: boolean;
   /** The lines by language; a step may have none in some languages. */
   readonly code: Readonly<Partial<Record<LanguageName, string>>>;
 }
@@ -59,6 +62,11 @@ export function stepsOf(root: string, example: Example, warn?: Warn): readonly S
   }
 }
 
+/** True for an example that marks all the steps in which its styles differ, so that those can stand for the whole. */
+export function isLong(steps: readonly Step[]): boolean {
+  return steps.some(({ differs, differsMost }) => differs && !differsMost);
+}
+
 function split(example: Example, written: readonly Written[]): readonly Step[] {
   const parts = example.programs.map((program) => ({
     name: program.language.name,
@@ -69,7 +77,8 @@ function split(example: Example, written: readonly Written[]): readonly Step[] {
       text,
       title: starts.get("title"),
       isKey: starts.has("readme"),
-      differsMost: starts.has("differs"),
+      differsMost: starts.get("differs") === "most",
+      differs: starts.has("differs"),
       code: Object.fromEntries(
         parts.flatMap(({ name, code }) => (code[i] ? [[name, code[i]] as const] : [])),
       ),

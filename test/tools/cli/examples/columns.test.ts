@@ -23,7 +23,7 @@ function shortened(panels: readonly Panel[], width: number): string[] {
 
 describe("panels", () => {
   it("are side by side if all fit", () => {
-    expect(shortened(four, 185)).toEqual([
+    expect(shortened(four, 161)).toEqual([
       "─ a.ts ──┬── b.ts ──┬── c.ts ──┬── d.ts ──",
       "a1 │ b1 │ c1 │ d1",
       "a2 │ b2 │ c2 │ d2",
@@ -33,7 +33,7 @@ describe("panels", () => {
   });
 
   it("are in two rows if half of them fit side by side", () => {
-    for (const width of [91, 184]) {
+    for (const width of [79, 160]) {
       expect(shortened(four, width)).toEqual([
         "─ a.ts ──┬── b.ts ──",
         "a1 │ b1",
@@ -51,7 +51,7 @@ describe("panels", () => {
   });
 
   it("are below each other if the terminal is narrow", () => {
-    expect(shortened(four.slice(0, 2), 90)).toEqual([
+    expect(shortened(four.slice(0, 2), 78)).toEqual([
       "─ a.ts ──",
       "a1",
       "a2",
@@ -67,8 +67,8 @@ describe("panels", () => {
   });
 
   it("are in one row or one column if there are three", () => {
-    expect(shortened(four.slice(0, 3), 138)[0]).toBe("─ a.ts ──┬── b.ts ──┬── c.ts ──");
-    expect(shortened(four.slice(0, 3), 137)[0]).toBe("─ a.ts ──");
+    expect(shortened(four.slice(0, 3), 120)[0]).toBe("─ a.ts ──┬── b.ts ──┬── c.ts ──");
+    expect(shortened(four.slice(0, 3), 119)[0]).toBe("─ a.ts ──");
   });
 
   it("align their outputs if the sources differ in length", () => {
@@ -94,6 +94,17 @@ describe("panels", () => {
     expect(lines.slice(1, 3)).toEqual([
       `  ${"go ".repeat(14)} │   # ${"why ".repeat(10)}`.trimEnd(),
       `      ${"go ".repeat(6)}`.padEnd(44) + ` │   # why why`,
+    ]);
+  });
+
+  it("reflow a comment that is too wide, and break a long call after its bracket", () => {
+    const comment = "// one two three four five six seven eight\n// nine ten\n// eleven\n";
+    const call = "// fits\n// too\nthis.someLongMethodName(someLongArgument);\n";
+    expect(shortened([panel("a", comment), panel("b", call)], 80).slice(1, 5)).toEqual([
+      "// one two three four five six seven │ // fits",
+      "// eight nine ten eleven │ // too",
+      " │ this.someLongMethodName(",
+      " │ someLongArgument);",
     ]);
   });
 

@@ -51,10 +51,50 @@ describe("examples", () => {
         "  operation-done (02)",
         "    The goroutine signals on a channel that it is done, and main waits for the",
         "    signal: only one outcome is left.",
-        "    Paper: Both styles carry over to TypeScript",
+        '    Paper: Kiederle, "Goroutines", second listing',
         "  server-thread (03)",
       ].join("\n"),
     );
+  });
+
+  it("opens the full list with the path through the student's paper", async () => {
+    expect((await run()).out).toMatch(
+      /^A path through .*\nMotivation\n.* replicated-status\n.*go func\(\) +goroutine\n.* operation-done\n.* server-thread\n.*\nConclusion\n.*\nBasics\n/s,
+    );
+    expect((await run("philosophers")).out).not.toContain("A path through");
+    expect((await runIn(40)).out).not.toMatch(/.{41}/);
+  });
+
+  it.each([70, 80, 120])(
+    "shows only the differences of a long example in %i columns, and says how to see the rest",
+    async (width) => {
+      const spy = vi
+        .spyOn(Runner.prototype, "run")
+        .mockImplementation(async (_, { recorded }) => ({ kind: "ended", text: recorded }));
+      onTestFinished(() => spy.mockRestore());
+      const { out } = await runIn(width, "raft", "--lang", "ts,threads");
+      for (const part of ["await select({", "thread.join()", "--source"])
+        expect(out).toContain(part);
+      expect(out).not.toContain("#onAppendEntries");
+      for (const args of [["--source"], ["--lang", "ts"]])
+        expect((await runIn(width, "raft", ...args)).out).toContain("#onAppendEntries");
+    },
+  );
+
+  it("mentions the Go build only if it is slow", async () => {
+    vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
+    onTestFinished(() => void vi.useRealTimers().restoreAllMocks());
+    const open = Runner.open.bind(Runner);
+    const errAfter = async (buildMs: number): Promise<string> => {
+      vi.spyOn(Runner, "open").mockImplementation((root, start, all, _languages, onBuild) => {
+        onBuild?.();
+        vi.advanceTimersByTime(buildMs);
+        return open(root, start, all, []);
+      });
+      return (await run("2", "--output", "--lang", "go")).err;
+    };
+    expect(await errAfter(1_000)).toBe("");
+    expect(await errAfter(10_000)).toContain("the first build can take a minute");
   });
 
   it("lists the examples that match a word, or shows the only one", async () => {
@@ -76,7 +116,7 @@ describe("examples", () => {
       number: "02",
       name: "operation-done",
       title: "Operation done",
-      paper: "Both styles carry over to TypeScript",
+      paper: 'Kiederle, "Goroutines", second listing',
     });
   });
 
@@ -97,7 +137,8 @@ describe("examples", () => {
     [120, ["--lang=ts,go"], ["ts|go"]],
     [120, ["--lang=py,go,threads,ts"], ["ts|threads.ts", "go|py"]],
     [200, ["--lang=py,go,threads,ts"], ["ts|go|threads.ts|py"]],
-    [80, [], ["ts", "threads.ts", "go", "py"]],
+    [80, [], ["ts|threads.ts", "go|py"]],
+    [78, [], ["ts", "threads.ts", "go", "py"]],
   ])("in %i columns with %j, has the rows %j", async (width, args, rows) => {
     const { out } = await runIn(width, "raft", "--source", ...args);
     expect(labelsIn(out).map((row) => row.replace(/(?<=^|\|)raft\./g, ""))).toEqual(rows);
@@ -130,9 +171,9 @@ describe("examples", () => {
   });
 
   it("prints each program in one piece if there is no room for two columns", async () => {
-    const { out } = await runIn(90, "2", "--source");
+    const { out } = await runIn(78, "2", "--source");
     expect(out.match(/^─ /gm)).toHaveLength(4);
-    expect(out).toContain("widen the terminal to 91 columns");
+    expect(out).toContain("widen the terminal to 79 columns");
   });
 
   it("keeps different outputs apart", async () => {
@@ -271,7 +312,7 @@ describe("examples, in its own process", () => {
     expect(status).toBe(1);
     expect(stdout).toMatch(/operation-done\.ts prints ─+\na = 4, b = 2\n/);
     expect(stdout).toContain("(operation-done.go failed; its recorded output is the same.)");
-    expect(stderr).toMatch(/^examples: building the Go program.*\nexamples: go build .*:\noops\n$/);
+    expect(stderr).toMatch(/^examples: go build .*:\noops\n$/m);
   });
 
   it("prints no colours unless it writes to a terminal", () => {
