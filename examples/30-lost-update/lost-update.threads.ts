@@ -15,8 +15,9 @@ import {
 const WORKERS = 2;
 const ROUNDS = 100_000;
 
-// A shared number that is read and written in two steps.
-type Counter = Pick<AtomicInt32, "load" | "store">;
+// Stands in for a plain variable, which workers cannot
+// share. Its load and its store are separate steps.
+type Counter = AtomicInt32;
 
 interface Shared {
   ready: SharedBarrier;

@@ -57,7 +57,10 @@ export function coresInWords(machine: Machine, suites: readonly Measurements[]):
       .map(({ program }) => program.title);
     const names = all
       .filter((each) => each.cores === cores)
-      .map(({ row, program }) => (elsewhere.includes(program.title) ? row.title : program.title));
+      .map(({ row, program }) => {
+        if (row.isExtra) return `the programs with ${program.substrate}`;
+        return elsewhere.includes(program.title) ? row.title : program.title;
+      });
     return ` These could use ${inWords(cores)}: ${[...new Set(names)].join("; ")}.`;
   });
   return [
