@@ -59,6 +59,8 @@ const NEVER_ENDS = 2;
 const BY_DEADLINE = 4;
 /** Set with the counter at 0 if the original was garbage-collected, so that it can no longer end. */
 const IS_ABANDONED = 8;
+/** Set if the cause is the context's error. That is usual, and sending an error would cost more than the rest of a call. */
+const CAUSE_IS_ERR = 16;
 
 /** Per thread, the addresses of contexts and signals that have no ADDRESS method. */
 const addresses = new WeakMap<Agent, WeakMap<object, number>>();
@@ -116,10 +118,12 @@ function share(agent: Agent, value: Context | AbortSignal): number {
 
 function publishEnd(agent: Agent, address: number, ended: CancelContext): void {
   const { words } = agent.heap;
-  putCause(agent, ended.endCause, address + CAUSE);
-  if (ended.err() === DeadlineExceeded) {
-    words[address + FLAGS] = (words[address + FLAGS] as number) | BY_DEADLINE;
-  }
+  const err = ended.err() === DeadlineExceeded ? DeadlineExceeded : Canceled;
+  let flags = words[address + FLAGS] as number;
+  if (err === DeadlineExceeded) flags |= BY_DEADLINE;
+  if (ended.endCause === err) flags |= CAUSE_IS_ERR;
+  else putCause(agent, ended.endCause, address + CAUSE);
+  words[address + FLAGS] = flags;
   attempt(agent.thread, address, counter.finish, 0);
 }
 
@@ -209,10 +213,12 @@ function revive(agent: Agent, address: number): object {
   const end = () => {
     const last = words[address + FLAGS] as number;
     if (source.hasEnded || (last & IS_ABANDONED) !== 0) return;
-    const cause = causeOf(agent, address);
-    const byDeadline = (last & BY_DEADLINE) !== 0;
-    source.cancelTree(byDeadline ? DeadlineExceeded : Canceled, cause);
-    controller?.abort(cause);
+    const err = (last & BY_DEADLINE) !== 0 ? DeadlineExceeded : Canceled;
+    const causeIsErr = (last & CAUSE_IS_ERR) !== 0;
+    const cause = causeIsErr ? err : causeOf(agent, address);
+    source.cancelTree(err, cause);
+    // Reading the error removes what earlier receivers have written on it.
+    controller?.abort(causeIsErr ? source.err() : cause);
   };
   const refresh = () => {
     if (Atomics.load(words, address + counter.COUNT) === 0) end();
@@ -270,7 +276,7 @@ function causeOf({ heap, slots }: Agent, address: number): unknown {
 
 registerKind<Agent>(KIND.context, {
   revive,
-  // The slot of the cause is empty if the context has not ended.
+  // The slot of the cause is empty if the context has not ended, or its cause is its error.
   dispose: ({ heap, handles, slots }, address) => {
     slots.discard(heap.words, address + CAUSE);
     handles.free(address, CONTEXT_WORDS);
