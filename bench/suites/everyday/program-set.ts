@@ -132,15 +132,18 @@ function batch(run: RunJob, iterations: number): Program {
   );
 }
 
-export function batches(run: RunJob, runWithContext: RunJob): ProgramSet {
-  // Small batches, because one of all the calls would leave a larger heap than the measured ones need.
-  const tiny = batch(runWithContext, 1);
-  const fastCalls: Program = (calls) =>
-    inLanes(1, async () => tiny(BATCH_SIZE))(calls / BATCH_SIZE);
-  return {
-    "jobs-short": batch(run, ITERATIONS.short),
-    "jobs-long": batch(run, ITERATIONS.long),
-    "jobs-short-context": warmed(batch(runWithContext, ITERATIONS.short), fastCalls),
-    "jobs-long-context": warmed(batch(runWithContext, ITERATIONS.long), fastCalls),
+export function batches(run: RunJob): ProgramSet {
+  return { "jobs-short": batch(run, ITERATIONS.short), "jobs-long": batch(run, ITERATIONS.long) };
+}
+
+/** Jobs of about a millisecond. They share one context, or each has its own, as a server has for each request. */
+export function batchesWithContext(runInShared: RunJob, runInOwn: RunJob): ProgramSet {
+  const warmBatch = (run: RunJob): Program => {
+    const tiny = batch(run, 1);
+    // Several batches, because a single one of all the calls would grow the heap.
+    const fastCalls: Program = (calls) =>
+      inLanes(1, async () => tiny(BATCH_SIZE))(calls / BATCH_SIZE);
+    return warmed(batch(run, ITERATIONS.medium), fastCalls);
   };
+  return { "jobs-context": warmBatch(runInShared), "jobs-context-each": warmBatch(runInOwn) };
 }

@@ -40,7 +40,7 @@ export const IN_FLIGHT = 4;
 /** The workers and the jobs of a batch, and the work of each job. */
 export const POOL_SIZE = 2;
 export const BATCH_SIZE = 200;
-export const ITERATIONS = { short: 400, long: 4_000 } as const;
+export const ITERATIONS = { short: 400, medium: 2_000, long: 4_000 } as const;
 
 export const ECHOES = {
   "echo-ascii": echo("100 kB of ASCII", 32),
@@ -107,21 +107,20 @@ export const PUBLISHED = {
   "jobs-long": jobs(ITERATIONS.long),
 } as const satisfies Readonly<Record<string, Workload>>;
 
-/** A server cancels its calls, so each has a context of its own, or for piscina an AbortSignal. */
-function withContext({ title, operation, note, ...rest }: Workload): Workload {
+function withContext({ title, operation, note, ...rest }: Workload, what: string): Workload {
   return {
     ...rest,
-    title: `${title}, with a context`,
-    operation: `${operation}, with a context`,
-    note: `${note} Each of piscina's calls has an AbortSignal.`,
+    title: `${title}, with ${what}`,
+    operation: `${operation}, with ${what}`,
+    note: `${note} In place of a context, piscina has an AbortSignal.`,
   };
 }
 
 export const WORKLOADS = {
   ...PUBLISHED,
-  "small-calls-context": withContext(PUBLISHED["small-calls"]),
-  "jobs-short-context": withContext(PUBLISHED["jobs-short"]),
-  "jobs-long-context": withContext(PUBLISHED["jobs-long"]),
+  "small-calls-context": withContext(PUBLISHED["small-calls"], "one context"),
+  "jobs-context": withContext(jobs(ITERATIONS.medium), "one context"),
+  "jobs-context-each": withContext(jobs(ITERATIONS.medium), "a context each"),
   "worker-generator": onWorkers(
     1,
     "a value from a generator on a worker",
@@ -135,7 +134,7 @@ export type EchoName = keyof typeof ECHOES;
 
 /** The programs of a row. */
 export function programsOf(name: WorkloadName): readonly [ours: string, ...others: string[]] {
-  if (/^jobs-.*-context$/.test(name)) return ["ours-pool", "piscina-pool", "ours-no-context"];
+  if (name.startsWith("jobs-context")) return ["ours-pool", "piscina-pool", "ours-no-context"];
   if (name.startsWith("jobs")) return ["ours-pool", "piscina-pool"];
   if (name in ECHOES || name.startsWith("small-calls") || name === "worker-generator")
     return ["ours-worker", "piscina-worker"];

@@ -2,9 +2,9 @@
 
 import { GOMAXPROCS } from "goroutine-kit/parallel";
 import { hash } from "../bodies/ours.ts";
-import { batches, type ProgramSet } from "../program-set.ts";
+import { batchesWithContext, type ProgramSet } from "../program-set.ts";
 import { POOL_SIZE } from "../workload.ts";
 
 GOMAXPROCS(POOL_SIZE);
 
-export const programSet: ProgramSet = batches(hash, hash);
+export const programSet: ProgramSet = batchesWithContext(hash, hash);

@@ -1,7 +1,8 @@
 /** piscina with a pool of workers that compute. */
 
+import { setMaxListeners } from "node:events";
 import { Piscina } from "piscina";
-import { batches, type ProgramSet } from "../program-set.ts";
+import { batches, batchesWithContext, type ProgramSet } from "../program-set.ts";
 import { POOL_SIZE, piscinaOptions } from "../workload.ts";
 
 const pool = new Piscina({
@@ -10,7 +11,13 @@ const pool = new Piscina({
   ...piscinaOptions(POOL_SIZE),
 });
 
-export const programSet: ProgramSet = batches(
-  (job) => pool.run(job),
-  (job) => pool.run(job, { signal: new AbortController().signal }),
-);
+const { signal } = new AbortController();
+setMaxListeners(0, signal);
+
+export const programSet: ProgramSet = {
+  ...batches((job) => pool.run(job)),
+  ...batchesWithContext(
+    (job) => pool.run(job, { signal }),
+    (job) => pool.run(job, { signal: new AbortController().signal }),
+  ),
+};
