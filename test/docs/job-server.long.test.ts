@@ -111,6 +111,22 @@ it("counts a timeout from the start of the job", async () => {
   for (const events of await Promise.all(short)) expect(events.at(-1)).toEqual(resultOf(1));
 });
 
+it.runIf(hasSignals)("reloads its jobs on SIGHUP, unless they are broken", async () => {
+  const deploy = (source: string) => writeProgram(join(folder, "jobs.mts"), source);
+  onTestFinished(() => void deploy(jobs + ANNOUNCE));
+  const { child, post } = await start();
+  const result = async () => (await eventsOf(await post(1))).at(-1);
+  const logged = once(child.stderr, "readable");
+  deploy(`${jobs}throw new Error("not deployed yet");`);
+  child.kill("SIGHUP");
+  await logged;
+  expect(await result()).toEqual(resultOf(1));
+
+  deploy(jobs.replace("yield { sha256:", "yield { reloaded: true, sha256:"));
+  child.kill("SIGHUP");
+  await expect.poll(result, { timeout: 60_000 }).toEqual({ reloaded: true, ...resultOf(1) });
+});
+
 it.runIf(hasSignals)("finishes its jobs after a signal, but accepts no more", async () => {
   const { child, ended, post, postMany } = await start();
   const [running, queued] = [await postMany(2, ENDLESS), await post(1)];
