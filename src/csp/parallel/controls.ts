@@ -89,8 +89,9 @@ export function recycleWorkers(): Promise<void>;
 export async function recycleWorkers(options: RecycleOptions = {}): Promise<void> {
   if (arguments.length === 1) warnOfCancel("recycleWorkers", options);
   if (!isMainThread) throw new OnMainThreadOnlyError("recycleWorkers");
-  // As a listener, it gets a signal's name or an event in place of the options.
-  if (options?.constructor === Object) warnOfUnknown("recycleWorkers", options, ["warmFirst"]);
+  // As a listener, it gets a signal's name, an event or a message in place of the options.
+  if (arguments.length === 1 && options?.constructor === Object)
+    warnOfUnknown("recycleWorkers", options, ["warmFirst"]);
   await thePool().recycle(flagOf("recycleWorkers: warmFirst", options?.warmFirst));
 }
 

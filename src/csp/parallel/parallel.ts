@@ -123,7 +123,8 @@ export interface ParallelFunction<A extends unknown[], R> {
  * that has no worker waits for the retry, or fails with the latest error if none is due. The first three retries are due at
  * once. The next is due 200 ms after the last has failed, and each further pause is 5% longer. So a pause lasts at most
  * 200 ms plus a twentieth of the outage, and a module that always fails is retried at most 60 times in the first minute
- * and 330 in a year, whatever the number of calls. Calls made with `until` have their own retries.
+ * and 330 in a year, whatever the number of calls. Calls made with `until` have their own retries. An import has no
+ * timeout, so a set-up that may hang needs one of its own.
  *
  * An async generator function streams its values to `for await`; see {@link ParallelGeneratorFunction}.
  *
