@@ -7,7 +7,7 @@ import { findingIn, NODES, raftsChart } from "./answer.ts";
 import { type Line, pairTable, type Sections } from "./tables.ts";
 import { plainRunIn } from "./two-rafts.ts";
 
-const TERMINAL_COLUMNS = 100;
+const TERMINAL_COLUMNS = 80;
 
 /** Prints the table of a plain `npm run bench` as that command does. */
 function benchOutput(results: ResultSet): string {

@@ -16,7 +16,7 @@ export interface Entry {
   readonly text: string;
   /** Other words for its subject, which count like those of the title. */
   readonly keywords?: string;
-  /** Whole queries that it answers, which count like its exact title. */
+  /** Whole queries that it answers best, with their words in any order. */
   readonly names?: readonly string[];
 }
 

@@ -49,6 +49,12 @@ const STOP_WORDS: ReadonlySet<string> = new Set([
   "which",
 ]);
 
+/** Lets "threads versus goroutines" name the topic "goroutines vs threads". */
+function topicOf(text: string): string {
+  const words = wordsOf(text.toLowerCase()).filter((word) => !STOP_WORDS.has(word));
+  return words.map(keyOf).sort().join();
+}
+
 /** Requires each word that carries meaning, or its stem, so that "closing channels" finds "Close the channel". */
 function queryOf(text: string): Query {
   const words = wordsOf(text.toLowerCase());
@@ -83,14 +89,17 @@ export class Finder {
 
   #search(query: string, fuzzy: number | false): Found[] {
     const entryOf = (id: number): Entry => this.#entries[id] as Entry;
-    const isNamed = ({ title, names = [] }: Entry): boolean =>
-      [title, ...names].some((name) => keyOf(name) === keyOf(query));
+    // A section that was chosen for the query beats one that merely has its title.
+    const boostOf = ({ title, names = [] }: Entry): number => {
+      if (names.some((name) => topicOf(name) === topicOf(query))) return 16;
+      return keyOf(title) === keyOf(query) ? 4 : 1;
+    };
     const results = this.#index.search(queryOf(query), {
       processTerm: (word) => word,
       prefix: (word) => word.length > 2,
       fuzzy,
       boost: { title: 4, keywords: 4, parent: 1.5 },
-      boostDocument: (id: number) => weightOf(entryOf(id)) * (isNamed(entryOf(id)) ? 4 : 1),
+      boostDocument: (id: number) => weightOf(entryOf(id)) * boostOf(entryOf(id)),
     });
     return results.map(({ id, terms }) => ({ entry: entryOf(id as number), terms }));
   }

@@ -20,7 +20,7 @@ const KEYWORDS: Readonly<Record<string, string>> = {
 /** Queries whose words occur on too many pages to lead anywhere, by the section that answers them. */
 const NAMES: Readonly<Record<string, readonly string[]>> = {
   "guides/tutorial.html#1-start-a-goroutine": ["go"],
-  "guides/results.html": ["benchmark"],
+  "guides/results.html": ["benchmark", "results", "goroutines vs threads", "channels vs locks"],
   "guides/benchmarks.html": ["benchmark"],
 };
 

@@ -42,7 +42,7 @@ it("the README and the guide show the same table, with a line for each deploymen
     (path) => /```text\n(.*?)```/s.exec(read(path))?.[1],
   );
   expect(readme).toBe(guide);
-  expect(readme?.match(/^Throughput/gm)).toHaveLength(3);
+  expect(readme?.match(/^ *Throughput/gm)).toHaveLength(3);
 });
 
 it("the chart of the two Rafts has both in all three settings", () => {

@@ -54,13 +54,13 @@ describe.runIf(hasBrowser)("the site", { timeout: 120_000 }, () => {
     const { page } = await site.open("search.html", LAPTOP);
     for (const [query, address] of [
       ["buffered channel", "guides/tutorial.html#4-add-a-buffer"],
-      ["go()", "guides/tutorial.html#1-start-a-goroutine"],
       ["closing channels", "guides/tutorial.html#5-close-the-channel"],
       ["error handling", "guides/tutorial.html#12-collect-errors-with-an-errgroup"],
       ["start a cluster", "guides/raft.html"],
       ["which is faster", "guides/results.html"],
     ] as const)
       expect.soft((await search(page, query)).slice(0, 2), query).toContain(address);
+    expect((await search(page, "go()"))[0]).toBe("guides/tutorial.html#1-start-a-goroutine");
     await page.close();
   });
 
