@@ -97,6 +97,8 @@ function byMetric(metrics: readonly Metric[], textOf: (metric: Metric) => string
   const texts = metrics.map(textOf);
   const [usual = "", ...others] = new Set(texts.filter(Boolean));
   const namesOf = (text: string): string =>
-    metrics.flatMap(({ title }, i) => (texts[i] === text ? `“${title}”` : [])).join(" and ");
+    new Intl.ListFormat("en-GB").format(
+      metrics.flatMap(({ title }, i) => (texts[i] === text ? `“${title}”` : [])),
+    );
   return [usual, ...others.map((text) => `for ${namesOf(text)}, ${text}`)].join("; ");
 }

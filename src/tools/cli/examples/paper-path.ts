@@ -12,7 +12,7 @@ export const PATH_INTRODUCTION: string = `The examples mirror [“Compare Go Par
 export const PATH_SEQUEL =
   "The draft only outlines its sections on Raft and its conclusion. For the latter, the command `metrics` measures our programs. The finished paper adds these topics:";
 
-export interface Stop {
+interface Stop {
   /** A subsection, a listing or the topic, in Markdown. */
   readonly part: string;
   /** The name of the example. */
