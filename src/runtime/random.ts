@@ -9,6 +9,8 @@
  * - The state is a 32-bit integer that is never 0 (xorshift32: Marsaglia, "Xorshift RNGs", 2003).
  */
 
+import { sched } from "./running.ts";
+
 let state = freshSeed();
 
 function freshSeed(): number {
@@ -77,6 +79,13 @@ export function replacesChoice(nth: number): boolean {
 export function randomBelow(limit: number): number {
   if (chooser !== null) return chooser(limit);
   return Math.floor(((randomBits() >>> 0) / 0x1_0000_0000) * limit);
+}
+
+/** 31 random bits. Only a simulation takes them from the stream, which repeats after a restart under `--random-seed`. */
+export function randomId(): number {
+  if (sched.simulated) return randomBelow(0x8000_0000);
+  const [bits = 0] = crypto.getRandomValues(new Uint32Array(1));
+  return bits >>> 1;
 }
 
 /** A random number in [0, 1), with 32 bits. */
