@@ -47,6 +47,7 @@ describe.each(bothRafts)("a cluster of nodes in %s", (_name, newNode) => {
   it.each(["follower", "leader"])("answers the callers of a %s that missed snapshots", (role) =>
     simulate(1, async () => {
       const { leader, followers, state, write } = await start(newNode);
+      await write(leader, 2 * SNAPSHOT_EVERY); // so that the logs no longer begin at index 1
       const away = role === "leader" ? leader : followers[1];
       state.away = away.id;
       const answer = away.propose(seven);

@@ -17,9 +17,7 @@ export function notLeader(
 /** Adds `unreachableVoters` to the message of a new error. */
 export function withCauses(error: Error, raft: Raft, voters?: readonly NodeId[]): Error {
   const causes = unreachableVoters(raft, voters);
-  if (causes === "") return error;
-  error.message += `; ${causes}`;
-  Error.captureStackTrace?.(error, withCauses); // the stack begins with a copy of the message
+  if (causes !== "") error.message += `; ${causes}`;
   return error;
 }
 
