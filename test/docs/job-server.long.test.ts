@@ -113,7 +113,7 @@ it("counts a timeout from the start of the job", async () => {
 
 it.runIf(hasSignals)("reloads its jobs on SIGHUP, unless they are broken", async () => {
   const deploy = (source: string) => writeProgram(join(folder, "jobs.mts"), source);
-  onTestFinished(() => void deploy(jobs + ANNOUNCE));
+  onTestFinished(() => deploy(jobs + ANNOUNCE));
   const { child, post } = await start();
   const result = async () => (await eventsOf(await post(1))).at(-1);
   const logged = once(child.stderr, "readable");

@@ -12,12 +12,9 @@
  *   background is in progress.
  */
 
-import { standInFor } from "../../workers/index.ts";
 import "./crossable.ts";
-import { warnOnce } from "../../runtime/options.ts";
 import { PanicError } from "../../runtime/panic.ts";
 import { throwUncaught } from "../../runtime/platform/exit.ts";
-import { writeReport } from "../../runtime/platform/output.ts";
 import {
   type Agent,
   CANCEL,
@@ -45,15 +42,21 @@ import {
   takeBody,
   unpackError,
   VACANT,
-  WorkerDiedError,
 } from "../../workers/index.ts";
 import { type Caller, Calls, type Dispatcher } from "./call.ts";
 import { ShutdownError } from "./errors.ts";
+import {
+  died,
+  diedImporting,
+  diedWarmingUp,
+  endImports,
+  reportEnd,
+  reportFailedImport,
+} from "./lost-workers.ts";
 import { PlainScheduler } from "./plain-scheduler.ts";
 import { Reloader } from "./reloader.ts";
 import type { Scheduler, SchedulerHost } from "./scheduler.ts";
 import type { Panic } from "./server.ts";
-import { workerSettings } from "./settings.ts";
 import { UntilScheduler } from "./until-scheduler.ts";
 import {
   type Call,
@@ -65,8 +68,6 @@ import {
 
 /** The interval between checks of the workers while any call has not begun. */
 const CHECK_MS = 10;
-const UNREPORTED_ADVICE =
-  "to keep the process running when no call reports a death, pass onError to configureWorkers";
 
 class Pool implements Dispatcher, WorkerListener, SchedulerHost {
   readonly agent: Agent = currentAgent();
@@ -324,8 +325,7 @@ class Pool implements Dispatcher, WorkerListener, SchedulerHost {
     const { outages } = this.#schedulerOf(worker);
     const fn = outages.retriedBy(worker);
     if (fn === undefined) return this.#reloader.fail(diedWarmingUp(worker, end));
-    const what = `worker ${worker.number} died while it imported the module of ${placeAt(this.agent.heap, fn).name || moduleOf(fn)}`;
-    const error = new WorkerDiedError(what, reasonOf(end), end.error);
+    const error = diedImporting(worker, placeAt(this.agent.heap, fn).name || moduleOf(fn), end);
     if (!outages.retryFailed(fn, error)) reportFailedImport(worker, moduleOf(fn), error);
   }
 
@@ -417,62 +417,6 @@ async function stayAliveFor(promise: Promise<unknown>): Promise<void> {
   } finally {
     keepAlive.set(false);
   }
-}
-
-/** Ends the waits of `warmUp` for a worker that has ended. Returns whether any of them has failed. */
-function endImports(worker: PoolWorker, end: HostEnd, wasExpected: boolean): boolean {
-  const waits = worker.imports.all().flatMap((each) => each.end ?? []);
-  for (const { returned, threw } of waits) {
-    if (wasExpected) returned(undefined);
-    else threw(diedWarmingUp(worker, end));
-  }
-  return !wasExpected && waits.length > 0;
-}
-
-/** Reports the end of a worker, if it is a death. No call has failed because of it. */
-function reportEnd(worker: PoolWorker, end: HostEnd, wasExpected: boolean): void {
-  if (wasExpected && end.error === undefined) return;
-  const death = (note = ""): WorkerDiedError =>
-    new WorkerDiedError(`worker ${worker.number} died`, reasonOf(end) + note, end.error);
-  const { onError } = workerSettings();
-  const { loading, seen } = worker.tickets;
-  // An error during startup or an import is not thrown, because it will happen again and fail the calls that need
-  // that module.
-  const wasPreparing = loading !== 0 || seen === 0;
-  if (onError !== undefined) Promise.resolve(death()).then(onError).catch(throwUncaught);
-  else if (end.error !== undefined && !wasPreparing)
-    throwUncaught(death(` (${UNREPORTED_ADVICE})`));
-  else if (!wasExpected && (worker.hasLiveGoroutines || (end.error !== undefined && seen !== 0)))
-    writeReport(String(death()));
-}
-
-/** Reports a failed import whose error no call has received. Unlike a death, it never ends the process. */
-function reportFailedImport(worker: PoolWorker, module: string, error: unknown): void {
-  const what = `worker ${worker.number} was retired because it could not import ${module}`;
-  const death = new WorkerDiedError(what, describeError(error), error);
-  const { onError } = workerSettings();
-  if (onError !== undefined) Promise.resolve(death).then(onError).catch(throwUncaught);
-  else warnOnce(death.message, "GOROUTINE_KIT_FAILED_IMPORT", module);
-}
-
-function diedWarmingUp(worker: PoolWorker, end: HostEnd): WorkerDiedError {
-  const what = `worker ${worker.number} died while it warmed up`;
-  return new WorkerDiedError(what, reasonOf(end), end.error);
-}
-
-/** @param loading the address of the function whose module the worker was importing, or 0. */
-function died(worker: PoolWorker, call: Call, end: HostEnd, loading: number): WorkerDiedError {
-  const doing = call.fn === loading ? "imported the module of" : "ran";
-  const what = `worker ${worker.number} died while it ${doing} ${call.caller.name}`;
-  return new WorkerDiedError(what, reasonOf(end), end.error);
-}
-
-function reasonOf({ error, status }: HostEnd): string {
-  return error === undefined ? `it ended with status ${status}` : describeError(error);
-}
-
-function describeError(error: unknown): string {
-  return error instanceof Error ? `${error.name}: ${error.message}` : standInFor(error);
 }
 
 let pool: Pool | undefined;

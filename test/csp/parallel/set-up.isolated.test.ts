@@ -79,37 +79,38 @@ describe("a failed import", () => {
     }).finally(() => versions.close());
   }
 
-  async function failsOnce(use: () => Promise<unknown>): Promise<void> {
-    const errors = watchErrors();
-    setDatabase("down");
-    await expect(use()).rejects.toMatchObject(DOWN);
-    setDatabase("up");
-    await use();
-    await eventually(() => ended).toBe(1);
-    expect([started, errors.len]).toEqual([2, 0]);
+  const uses = [
+    ["a call", {}, () => query()],
+    ["a call by until", SLOW, () => query.until(never)],
+    ["a generator", SLOW, () => rows().next()],
+    ["a goroutine", SLOW, inGoroutine],
+    ["a warm-up", SLOW, () => query.warmUp()],
+  ] as const;
+
+  for (const [name, options, use] of uses) {
+    it(`fails ${name} that met it, and the next runs on a fresh worker`, options, async () => {
+      const errors = watchErrors();
+      setDatabase("down");
+      await expect(use()).rejects.toMatchObject(DOWN);
+      setDatabase("up");
+      await use();
+      await eventually(() => ended).toBe(1);
+      expect([started, errors.len]).toEqual([2, 0]);
+    });
   }
-
-  it("fails the call that met it, and the next runs on a fresh worker", () => failsOnce(query));
-
-  it.each([
-    ["a call by until", () => query.until(never)],
-    ["a generator", () => rows().next()],
-    ["a goroutine", inGoroutine],
-    ["a warm-up", () => query.warmUp()],
-  ])("does the same for %s", SLOW, (_, use) => failsOnce(use));
 
   it("lets the worker finish its other work", SLOW, async () => {
     const gate = sharedChan<number>();
     setDatabase("down");
     const staying = stay(gate);
-    await gate.recv();
+    const old = await gate.recv();
     await expect(query()).rejects.toMatchObject(DOWN);
-    setDatabase("up");
-    await query();
-    expect(ended).toBe(0);
+    Atomics.store(released, 0, 1);
+    expect((await query()).threadId).not.toBe(old);
     gate.close();
-    await staying;
-    await eventually(() => ended).toBe(1);
+    await expect(staying).resolves.toBeUndefined();
+    await eventually(() => started - ended).toBe(1);
+    expect(await healthy()).not.toBe(old);
   });
 
   it.each([

@@ -1,0 +1,77 @@
+/** The errors and reports for a pool worker that has died, or was retired after a failed import. */
+
+import { warnOnce } from "../../runtime/options.ts";
+import { throwUncaught } from "../../runtime/platform/exit.ts";
+import { writeReport } from "../../runtime/platform/output.ts";
+import { type HostEnd, standInFor, WorkerDiedError } from "../../workers/index.ts";
+import { workerSettings } from "./settings.ts";
+import type { Call, PoolWorker } from "./worker.ts";
+
+const UNREPORTED_ADVICE =
+  "to keep the process running when no call reports a death, pass onError to configureWorkers";
+
+/** Ends the waits of `warmUp` for a worker that has ended. Returns whether any of them has failed. */
+export function endImports(worker: PoolWorker, end: HostEnd, wasExpected: boolean): boolean {
+  const waits = worker.imports.all().flatMap((each) => each.end ?? []);
+  for (const { returned, threw } of waits) {
+    if (wasExpected) returned(undefined);
+    else threw(diedWarmingUp(worker, end));
+  }
+  return !wasExpected && waits.length > 0;
+}
+
+/** Reports the end of a worker, if it is a death. No call has failed because of it. */
+export function reportEnd(worker: PoolWorker, end: HostEnd, wasExpected: boolean): void {
+  if (wasExpected && end.error === undefined) return;
+  const death = (note = ""): WorkerDiedError =>
+    new WorkerDiedError(`worker ${worker.number} died`, reasonOf(end) + note, end.error);
+  const { onError } = workerSettings();
+  const { loading, seen } = worker.tickets;
+  // An error during startup or an import is not thrown, because it will happen again and fail the calls that need
+  // that module.
+  const wasPreparing = loading !== 0 || seen === 0;
+  if (onError !== undefined) Promise.resolve(death()).then(onError).catch(throwUncaught);
+  else if (end.error !== undefined && !wasPreparing)
+    throwUncaught(death(` (${UNREPORTED_ADVICE})`));
+  else if (!wasExpected && (worker.hasLiveGoroutines || (end.error !== undefined && seen !== 0)))
+    writeReport(String(death()));
+}
+
+/** Reports a failed import whose error no call has received. Unlike a death, it never ends the process. */
+export function reportFailedImport(worker: PoolWorker, module: string, error: unknown): void {
+  const what = `worker ${worker.number} was retired because it could not import ${module}`;
+  const death = new WorkerDiedError(what, describeError(error), error);
+  const { onError } = workerSettings();
+  if (onError !== undefined) Promise.resolve(death).then(onError).catch(throwUncaught);
+  else warnOnce(death.message, "GOROUTINE_KIT_FAILED_IMPORT", module);
+}
+
+export function diedWarmingUp(worker: PoolWorker, end: HostEnd): WorkerDiedError {
+  const what = `worker ${worker.number} died while it warmed up`;
+  return new WorkerDiedError(what, reasonOf(end), end.error);
+}
+
+export function diedImporting(worker: PoolWorker, name: string, end: HostEnd): WorkerDiedError {
+  const what = `worker ${worker.number} died while it imported the module of ${name}`;
+  return new WorkerDiedError(what, reasonOf(end), end.error);
+}
+
+/** @param loading the address of the function whose module the worker was importing, or 0. */
+export function died(
+  worker: PoolWorker,
+  call: Call,
+  end: HostEnd,
+  loading: number,
+): WorkerDiedError {
+  if (call.fn === loading) return diedImporting(worker, call.caller.name, end);
+  const what = `worker ${worker.number} died while it ran ${call.caller.name}`;
+  return new WorkerDiedError(what, reasonOf(end), end.error);
+}
+
+function reasonOf({ error, status }: HostEnd): string {
+  return error === undefined ? `it ended with status ${status}` : describeError(error);
+}
+
+function describeError(error: unknown): string {
+  return error instanceof Error ? `${error.name}: ${error.message}` : standInFor(error);
+}
