@@ -18,7 +18,30 @@ export const SLOW_TAGS = [
  * The long tests that every change must pass, by the start of their paths in `test`. They guard users' programs and data.
  * The others cover the benchmark harness, the checker's tables, the site and the scripts, or take minutes.
  */
-export const GATE: readonly string[] = ["conformance/", "differential/"];
+export const GATE: readonly string[] = [
+  // Go's semantics
+  "conformance/",
+  "differential/",
+  "seeds/",
+  // Worker threads and their deaths
+  "csp/",
+  "threading/",
+  "workers/hosts/",
+  "workers/program-worker/",
+  "workers/soak/",
+  "workers/threads/",
+  // Raft's seeds, planted bugs and processes
+  "raft/",
+  // Stored data
+  "extras/kv/cluster.",
+  "extras/nats/refusals.",
+  "tools/cli/raft-backup.",
+  // The released names, the manual's programs, and the linters
+  "api/",
+  "docs/",
+  "repository/",
+  "scripts/releases.",
+];
 
 /** Vitest's options for each part. */
 export const PARTS = {

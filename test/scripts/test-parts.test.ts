@@ -2,7 +2,8 @@
 
 import { expect, it } from "vitest";
 import { judgePart, type TestResult } from "../../scripts/vitest.ts";
-import { hasTestsOf, type Part } from "../selection.ts";
+import { root, sourceFiles } from "../repository/sources.ts";
+import { GATE, hasTestsOf, type Part, partOf } from "../selection.ts";
 
 const [untagged, mixed] = ["test/runtime/fifo.test.ts", "test/csp/sync/error-rule.test.ts"];
 const pass: TestResult = { file: untagged, status: "passed", tags: [] };
@@ -10,15 +11,23 @@ const pass: TestResult = { file: untagged, status: "passed", tags: [] };
 it.each([
   [untagged, ["quick"]],
   ["test/examples/programs.test.ts", ["quick"]],
-  ["test/seeds/mixture.seeds.test.ts", ["long"]],
+  ["test/seeds/mixture.seeds.test.ts", ["gate"]],
   [mixed, ["quick", "slow", "slow-platform"]],
   ["test/api/names.isolated.test.ts", ["slow"]],
   ["test/csp/parallel/scheduling.isolated.test.ts", ["slow-platform"]],
-  ["test/csp/parallel/scheduling.long.test.ts", ["long"]],
+  ["test/csp/parallel/scheduling.long.test.ts", ["gate"]],
+  ["test/site/pages.long.test.ts", ["long"]],
   ["test/tools/checker/old-files.exhaustive.test.ts", ["exhaustive"]],
 ])("%s is loaded by the parts %j", (file, expected) => {
-  const parts: Part[] = ["quick", "slow", "slow-platform", "long", "exhaustive"];
+  const parts: Part[] = ["quick", "slow", "slow-platform", "gate", "long", "exhaustive"];
   expect(parts.filter((part) => hasTestsOf(part, file))).toEqual(expected);
+});
+
+it("every entry of GATE selects a long test, so that a rename cannot drop one from CI", () => {
+  const files = sourceFiles(root, ["test"], [".test.ts"]).map(({ path }) => path);
+  const selected = files.filter((file) => partOf(file, []) === "gate");
+  const isUsed = (start: string) => selected.some((file) => file.startsWith(`test/${start}`));
+  expect(GATE.filter((start) => !isUsed(start))).toEqual([]);
 });
 
 it.each<[string, TestResult[], number[]]>([
