@@ -66,6 +66,7 @@ export function guidePages(root: string, links: Links): Page[] {
   const guides = ["docs", "docs/extras"]
     .filter((folder) => existsSync(join(root, folder)))
     .flatMap((folder) => readdirSync(join(root, folder)).map((name) => `${folder}/${name}`))
+    .filter((path) => !path.includes("/.")) // such as the "._" files of macOS
     .filter((path) => path.endsWith(".md") && path !== "docs/paper.md") // the paper has a page of its own
     .concat(Object.keys(OTHERS).filter((path) => existsSync(join(root, path))))
     .map((path) => guideOf(path, readText(join(root, path))))

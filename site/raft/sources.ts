@@ -30,7 +30,7 @@ export function sourcePages(root: string): SourcePage[] {
     .filter((path) => path.startsWith("src/raft/"));
   const own = [CSP, THREADS].flatMap((folder) =>
     readdirSync(join(root, folder))
-      .filter((name) => name.endsWith(".ts"))
+      .filter((name) => name.endsWith(".ts") && !name.startsWith("."))
       .sort()
       .map((name) => join(folder, name)),
   );

@@ -1,6 +1,5 @@
 // The pages that publish the reference run: their tables, and the conclusions written beside them.
 
-import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { REFERENCE } from "../../bench/presets.ts";
@@ -16,6 +15,7 @@ import { RESULTS_PAGES } from "../../bench/report/results.ts";
 import { pairTable, withSections } from "../../bench/report/tables.ts";
 import { rowIn } from "../../src/tools/benchmark/report/comparisons.ts";
 import { ROOT, readText } from "../../src/tools/root.ts";
+import { namesIn } from "../repository/sources.ts";
 import { resultsOf } from "../tools/benchmark/results.ts";
 
 const read = (path: string) => readText(join(ROOT, path));
@@ -108,11 +108,11 @@ describe("the paper in docs", () => {
   it("leaves the charts of the library to the page of figures", () => {
     const [own, others] = [chartsIn(paper), chartsIn(published)];
     expect(own.filter((name) => /^(channels|parallel|weight)-/.test(name ?? ""))).toEqual([]);
-    expect(new Set([...own, ...others])).toEqual(new Set(readdirSync(join(ROOT, "docs/charts"))));
+    expect(new Set([...own, ...others])).toEqual(new Set(namesIn("docs/charts")));
   });
 
   it("has charts whose text keeps its size on a phone", () => {
-    for (const name of readdirSync(join(ROOT, "docs/charts")))
+    for (const name of namesIn("docs/charts"))
       expect(read(`docs/charts/${name}`), name).toMatch(/^<svg[^>]* viewBox="0 0 340 /);
   });
 });

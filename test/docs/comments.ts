@@ -121,7 +121,7 @@ export interface CommentExample {
 /** All examples in doc comments of `src`. */
 export function commentExamples(root: string): CommentExample[] {
   return readdirSync(join(root, "src"), { recursive: true, encoding: "utf8" })
-    .filter((name) => name.endsWith(".ts"))
+    .filter((name) => name.endsWith(".ts") && !name.includes("._"))
     .sort()
     .flatMap((name) => {
       const path = `src/${name.replaceAll("\\", "/")}`;

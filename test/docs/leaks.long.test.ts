@@ -3,13 +3,14 @@
  * programs into others that live on.
  */
 
-import { readdirSync, rmSync } from "node:fs";
+import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { readExamples } from "../../src/tools/cli/examples/catalogue.ts";
 import { readText } from "../../src/tools/root.ts";
 import { natsServer, Server } from "../extras/nats/server.ts";
+import { namesIn } from "../repository/sources.ts";
 import { type Ended, programFolder, root, runNode, writeProgram } from "./programs.ts";
 import { pagesIn, snippetsOf } from "./snippets.ts";
 
@@ -55,9 +56,7 @@ const ofGuides: Program[] = pagesIn(root).flatMap((page) =>
 
 const ofPages: Program[] = [
   "site/front/first.ts",
-  ...readdirSync(join(root, "site/playground/programs")).map(
-    (name) => `site/playground/programs/${name}`,
-  ),
+  ...namesIn("site/playground/programs").map((name) => `site/playground/programs/${name}`),
   ...readExamples(root).flatMap(({ folder, programs }) =>
     programs.map(({ file }) => `examples/${folder}/${file}`),
   ),

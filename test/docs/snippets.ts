@@ -43,7 +43,7 @@ function blocksOf(page: string): Block[] {
 export function pagesIn(root: string): string[] {
   const guides = ["docs", join("docs", "extras")].flatMap((folder) =>
     readdirSync(join(root, folder))
-      .filter((name) => name.endsWith(".md") && name !== "paper.md")
+      .filter((name) => /^[^.].*\.md$/.test(name) && name !== "paper.md")
       .map((name) => join(folder, name)),
   );
   return ["README.md", ...guides];

@@ -1,13 +1,12 @@
 // The pages of the Rafts' sources, and where the links of the repository's documents lead on the site.
 
-import { readdirSync } from "node:fs";
-import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { siteLinks } from "../../site/guides/links.ts";
 import { guidePages } from "../../site/guides/pages.ts";
 import { raftPages } from "../../site/raft/pages.ts";
 import { sourcePages } from "../../site/raft/sources.ts";
 import { ROOT } from "../../src/tools/root.ts";
+import { namesIn } from "../repository/sources.ts";
 import { folderWith } from "../temporary-folder.ts";
 
 const repository = () =>
@@ -75,7 +74,7 @@ it("the index of the guides has those of docs/extras as extras, and every other 
   const [core = "", extras = ""] = index?.body.split("<h2>Extras</h2>") ?? [];
   expect(core + extras).not.toContain("<h2>More</h2>");
   expect(extras.match(/(?<=href=")[\w-]+(?=\.html)/g)?.sort()).toEqual(
-    readdirSync(join(ROOT, "docs/extras"))
+    namesIn("docs/extras")
       .map((name) => name.replace(/\.md$/, ""))
       .sort(),
   );
