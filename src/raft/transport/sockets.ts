@@ -207,13 +207,14 @@ export function descriptors(): Descriptors {
 
 function limitAndOpenFiles(): [limit: number, open: number] {
   try {
-    // A report can take seconds, since it looks up the host of every socket.
+    // This throws on Windows, before a report that can take seconds, since it looks up the host of every socket.
+    const open = readdirSync("/dev/fd").length;
     const limit =
       platform === "linux"
         ? /^Max open files +(\d+)/m.exec(readFileSync("/proc/self/limits", "utf8"))?.[1]
         : (report.getReport() as { userLimits?: { open_files: { soft: unknown } } }).userLimits
             ?.open_files.soft;
-    return [Number(limit) || Number.POSITIVE_INFINITY, readdirSync("/dev/fd").length];
+    return [Number(limit) || Number.POSITIVE_INFINITY, open];
   } catch {
     // Windows has no such limit, and a sandbox may hide it.
     return [Number.POSITIVE_INFINITY, 0];
