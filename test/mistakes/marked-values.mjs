@@ -4,9 +4,11 @@
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { pathToFileURL } from "node:url";
 import * as kit from "goroutine-kit";
-import { forgetWarnings } from "./src/runtime/options.js";
 
+// The program runs in the folder of the compiled sources.
+const { forgetWarnings } = await import(pathToFileURL("src/runtime/options.js").href);
 const MARK = "alice@example.org";
 const { exports } = JSON.parse(readFileSync("package.json", "utf8"));
 const entries = Object.keys(exports).filter((path) => !path.endsWith(".json"));
@@ -107,4 +109,4 @@ await tryMethods(() => kit.chan(1));
 process.chdir(tmpdir());
 rmSync(folder, { recursive: true });
 // Some functions have printed a report or a trace, so the result gets a line of its own.
-process.stdout.write(`\n${JSON.stringify({ calls, leaks: [...leaks].sort() })}`, () => exit(0));
+process.stdout.write(`\n${JSON.stringify({ calls, leaks: [...leaks] })}`, () => exit(0));

@@ -15,7 +15,7 @@ export interface SourceFile {
 }
 
 /** Reports whether a file manager has left this file. macOS writes `._name` beside `name` on a foreign disk. */
-export function isLitter(name: string): boolean {
+function isLitter(name: string): boolean {
   return /^(\._.*|\.DS_Store|Thumbs\.db|desktop\.ini)$/.test(name);
 }
 

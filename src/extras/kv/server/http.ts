@@ -404,11 +404,9 @@ function etagOf(version: number): string {
 function consistencyIn(query: Query): KvConsistency {
   const text = query.text("consistency") ?? "quorum";
   const found = consistencies.find((each) => each === text.toLowerCase());
-  if (found === undefined)
-    throw new KvInputError(
-      mustBe("consistency", `one of ${consistencies.join(", ")}`, setting(text)),
-    );
-  return found;
+  if (found !== undefined) return found;
+  const expected = `one of ${consistencies.join(", ")}`;
+  throw new KvInputError(mustBe("consistency", expected, setting(text)));
 }
 
 function wholeIn(query: Query, name: string): number | null {
