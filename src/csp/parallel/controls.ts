@@ -1,7 +1,6 @@
 /** The functions by which a program sizes, warms up, recycles and ends the pool's workers. */
 
 import { requireThat, warnOfCancel } from "../../runtime/argument-kinds.ts";
-import { warnOfUnknown } from "../../runtime/options.ts";
 import { sched } from "../../runtime/running.ts";
 import { isMainThread } from "../../runtime/threads.ts";
 import { addressOf, cores, type PortableFunction, placeOf } from "../../workers/index.ts";
@@ -89,9 +88,7 @@ export function recycleWorkers(): Promise<void>;
 export async function recycleWorkers(options: RecycleOptions = {}): Promise<void> {
   if (arguments.length === 1) warnOfCancel("recycleWorkers", options);
   if (!isMainThread) throw new OnMainThreadOnlyError("recycleWorkers");
-  // As a listener, it gets a signal's name, an event or a message in place of the options.
-  if (arguments.length === 1 && options?.constructor === Object)
-    warnOfUnknown("recycleWorkers", options, ["warmFirst"]);
+  // As a listener, it gets a signal's name, an event or a message in place of the options, so unknown ones cause no warning.
   await thePool().recycle(flagOf("recycleWorkers: warmFirst", options?.warmFirst));
 }
 

@@ -126,6 +126,12 @@ export class Outages {
     return this.#refuse(outage);
   }
 
+  /** Makes retries due for the modules of a worker that has ended. It may have held a lock or a port that they need. */
+  endPauses(ended: PoolWorker): void {
+    for (const outage of this.#outages.values())
+      if (ended.canRun(outage.module)) outage.nextRetryMs = 0;
+  }
+
   /** Ends all outages. Their calls return to the scheduler's queue. */
   clear(): void {
     for (const outage of this.#outages.values()) {

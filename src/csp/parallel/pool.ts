@@ -261,14 +261,24 @@ class Pool implements Dispatcher, WorkerListener, SchedulerHost {
       });
       return;
     }
-    if (!worker.modules.has(moduleOf(fn))) worker.modules.set(moduleOf(fn), "imported");
+    const module = moduleOf(fn);
+    if (!worker.modules.has(module)) worker.modules.set(module, "imported");
     const scheduler = this.#schedulerOf(worker);
     if (scheduler.outages.retriedBy(worker) !== fn) return;
     scheduler.outages.retrySucceeded(fn);
-    for (const each of scheduler.inService) scheduler.warmer.warm(each);
+    // A worker that has other work cannot catch up on a warm module, since that module's goroutines would count as work.
+    const isWarm = scheduler.warmer.functions.some((each) => moduleOf(each) === module);
+    for (const each of scheduler.inService)
+      if (isWarm ? !each.canRun(module) : each.modules.get(module) === "failed")
+        scheduler.drain(each);
+    scheduler.warmer.warm(worker);
+    scheduler.warmer.fill();
   }
 
-  /** Retires a worker whose import has failed, and reports the error unless a call or a warm-up receives it. */
+  /**
+   * Retires a worker whose import has failed, and reports the error unless a call or a warm-up receives it. A worker that
+   * serves other modules stays until a retry succeeds, so that a module that never loads does not end their streams and timers.
+   */
   #importFailed(worker: PoolWorker, fn: number, error: unknown): void {
     const module = moduleOf(fn);
     if (worker.isLeaving || worker.modules.get(module) === "failed") return;
@@ -284,8 +294,10 @@ class Pool implements Dispatcher, WorkerListener, SchedulerHost {
       isReceived = scheduler.outages.retryFailed(fn, error);
     } else if (worker.isInService) {
       scheduler.outages.begin(fn, error);
-      scheduler.drain(worker);
-      scheduler.warmer.replace(worker, false);
+      if (![...worker.modules.values()].includes("imported")) {
+        scheduler.drain(worker);
+        scheduler.warmer.replace(worker, false);
+      }
     }
     if (!isReceived) reportFailedImport(worker, module, error);
   }
@@ -346,6 +358,7 @@ class Pool implements Dispatcher, WorkerListener, SchedulerHost {
     for (const call of suspects)
       if (call.worker === worker && !wasExpected && !worker.isDraining)
         scheduler.outages.begin(call.fn, died(worker, call, end, loading));
+    scheduler.outages.endPauses(worker);
     scheduler.remove(worker, retried);
     if (!wasExpected) scheduler.warmer.replace(worker, true);
     for (const call of lost) this.#withdraw(call, died(worker, call, end, loading));

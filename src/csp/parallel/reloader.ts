@@ -41,10 +41,6 @@ export class Reloader {
     if (this.#requests.length > 0) this.#advance();
   }
 
-  has(worker: PoolWorker): boolean {
-    return this.#standbys.has(worker);
-  }
-
   /** Fails the reload, if one is in progress. */
   fail(error: unknown): void {
     this.#dismissStandbys();
@@ -79,8 +75,8 @@ export class Reloader {
     for (let n = 0; n < Math.max(standbys.length, scheduler.host.processors); n++) {
       const standby = standbys[n] ?? scheduler.startStandby();
       const end: CallEnd = {
-        returned: () => this.has(standby) && this.#advance(),
-        threw: (error) => this.has(standby) && this.fail(error),
+        returned: () => this.#standbys.has(standby) && this.#advance(),
+        threw: (error) => this.#standbys.has(standby) && this.fail(error),
       };
       for (const fn of functions.slice(this.#standbys.get(standby)))
         standby.importModuleOf(fn, end);

@@ -113,6 +113,56 @@ describe("a failed import", () => {
     expect(await healthy()).not.toBe(old);
   });
 
+  it("keeps a worker that serves other modules until a retry succeeds", SLOW, async () => {
+    setDatabase("down");
+    const worker = await healthy();
+    for (let n = 0; n < 2; n++) await expect(query()).rejects.toMatchObject(DOWN);
+    expect(await healthy()).toBe(worker);
+    setDatabase("up");
+    await query();
+    await eventually(() => [started, ended]).toEqual([3, 2]);
+    expect(await healthy()).not.toBe(worker);
+  });
+
+  it(
+    "replaces a worker that lacks a warm module, since its goroutines would count as work",
+    SLOW,
+    async () => {
+      const errors = watchErrors();
+      await query.warmUp();
+      setDatabase("down");
+      await recycleWorkers();
+      await errors.recv();
+      const gate = sharedChan<number>();
+      const staying = stay(gate);
+      const busy = await gate.recv();
+      Atomics.store(released, 0, 1);
+      await query();
+      gate.close();
+      await staying;
+      await eventually(() => started - ended).toBe(1);
+      expect(await healthy()).not.toBe(busy);
+      // The first worker, the failed one and the retry.
+      expect(setUps[0]).toBe(3);
+    },
+  );
+
+  it("retries at once after the end of a worker that had the module", SLOW, async () => {
+    stopClock();
+    const errors = watchErrors();
+    await query.warmUp();
+    setDatabase("down");
+    GOMAXPROCS(2);
+    for (let failures = 0; failures < 4; failures++) {
+      await errors.recv();
+      await query();
+    }
+    setDatabase("up", 2);
+    await crashLater();
+    await errors.recv();
+    expect(await version()).toBe(2);
+  });
+
   it.each([
     ["plain calls", false, () => query()],
     ["calls by until", true, () => query.until(never)],
@@ -329,5 +379,8 @@ describe("recycleWorkers with warmFirst", () => {
     const listener: (signal: NodeJS.Signals, number: number) => Promise<void> = recycleWorkers;
     await expect(listener("SIGHUP", 1)).resolves.toBeUndefined();
     await expect(Promise.resolve(null).then(recycleWorkers)).resolves.toBeUndefined();
+    using warn = vi.spyOn(process, "emitWarning");
+    await Promise.resolve({ command: "reload" }).then(recycleWorkers as () => Promise<void>);
+    expect(warn).not.toHaveBeenCalled();
   });
 });
