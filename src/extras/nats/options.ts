@@ -15,9 +15,8 @@ export function checkName(what: string, name: unknown): void {
 /** @throws {TypeError} if `connection` is not a connection. A URL is not shown, since it may contain a password. */
 export function checkConnection(caller: string, connection: unknown): void {
   if (hasMethod(connection, "request")) return;
-  const found = typeof connection === "string" ? "a string" : describe(connection);
   throw new TypeError(
-    `${caller}: connection must be a NATS connection, but got ${found}; pass await connect(...)`,
+    `${caller}: connection must be a NATS connection, but got ${describe(connection)}; pass await connect(...)`,
   );
 }
 

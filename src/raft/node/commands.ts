@@ -143,8 +143,7 @@ export class Intake {
 function requireBytes(command: unknown): void {
   if (isBytes(command)) return;
   // The text of a command may be long or confidential.
-  const found = typeof command === "string" ? "a string" : describe(command);
   throw new TypeError(
-    `propose: the command must be a Uint8Array, but got ${found}; encode it first, for example with TextEncoder`,
+    `propose: the command must be a Uint8Array, but got ${describe(command)}; encode it first, for example with TextEncoder`,
   );
 }

@@ -279,24 +279,26 @@ export function checkMessage(value: unknown, from: NodeId, limits: MessageLimits
 
 function whole(value: unknown, field: string): void {
   if (!Number.isSafeInteger(value) || (value as number) < 0)
-    throw new MessageError(mustBe(field, "a non-negative integer", value));
+    throw new MessageError(mustBe(field, "a non-negative integer", setting(value)));
 }
 
 function integer(value: unknown, field: string): void {
-  if (!Number.isSafeInteger(value)) throw new MessageError(mustBe(field, "an integer", value));
+  if (!Number.isSafeInteger(value))
+    throw new MessageError(mustBe(field, "an integer", setting(value)));
 }
 
 function time(value: unknown, field: string): void {
-  if (!Number.isFinite(value)) throw new MessageError(mustBe(field, "a time", value));
+  if (!Number.isFinite(value)) throw new MessageError(mustBe(field, "a time", setting(value)));
 }
 
 function yesOrNo(value: unknown, field: string): void {
-  if (typeof value !== "boolean") throw new MessageError(mustBe(field, "true or false", value));
+  if (typeof value !== "boolean")
+    throw new MessageError(mustBe(field, "true or false", setting(value)));
 }
 
 function cause(value: unknown, field: string): void {
   if (value !== "timeout" && value !== "transfer")
-    throw new MessageError(mustBe(field, '"timeout" or "transfer"', value));
+    throw new MessageError(mustBe(field, '"timeout" or "transfer"', setting(value)));
 }
 
 function offer(value: unknown, field: string): void {

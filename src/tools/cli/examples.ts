@@ -44,9 +44,9 @@ const HELP = `usage: goroutine-kit examples [--json] [WORD]
 
 Lists the paired examples, or those that match a word. Given the number or name
 of an example, runs it and prints the channel style beside the lock style, step
-by step: first in TypeScript, then Go beside Python. Of a long example, it prints
-only the steps in which the styles differ. With fewer than 79 columns, it prints
-one program after another. In a pipe, COLUMNS sets the width.
+by step: first in TypeScript, then Go beside Python. Of a long example, it
+prints only the steps in which the styles differ. With fewer than 79 columns, it
+prints one program after another. In a pipe, COLUMNS sets the width.
 
   --lang    show these programs side by side instead:
 ${LANGUAGES.map((each) => `              ${each.name.padEnd(7)} ${titleWithStyle(each)}`).join("\n")}
