@@ -31,7 +31,7 @@ import { startOf } from "./program-list.ts";
 import { namedRows } from "./rows.ts";
 
 /** The time for building and measuring. With its start and its charts, the run should end within 90 seconds. */
-const BUDGET_MS = 82_000;
+const BUDGET_MS = 85_000;
 
 /**
  * Each row's claim on the budget; failover keeps its own. Between rounds, the ratio of the two Rafts varies by about 3%
@@ -41,7 +41,7 @@ const BUDGET_MS = 82_000;
 const COSTS: Readonly<Record<string, Cost>> = {
   "commit-throughput": { ms: 19_000, rounds: 24 },
   [WORKERS_ROW]: { ms: 26_000, rounds: 16 },
-  [TCP_ROW]: { ms: 34_000, rounds: 16 },
+  [TCP_ROW]: { ms: 38_000, rounds: 16 },
 };
 
 /**
