@@ -380,7 +380,7 @@ describe("recycleWorkers with warmFirst", () => {
     await expect(listener("SIGHUP", 1)).resolves.toBeUndefined();
     await expect(Promise.resolve(null).then(recycleWorkers)).resolves.toBeUndefined();
     using warn = vi.spyOn(process, "emitWarning");
-    await Promise.resolve({ command: "reload" }).then(recycleWorkers as () => Promise<void>);
+    await Promise.resolve({ command: "reload" }).then(recycleWorkers);
     expect(warn).not.toHaveBeenCalled();
   });
 });
