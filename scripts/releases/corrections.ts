@@ -25,6 +25,25 @@ export interface Correction {
 export const corrections: readonly Correction[] = [
   {
     wrongResult:
+      "A worker whose import had failed stayed in the pool, and failed every later call.",
+    tests: {
+      "17be1f4e": [
+        "test/csp/parallel/controls.isolated.test.ts: warmUp rejects if the import fails or crashes, and keeps nothing warm",
+      ],
+    },
+  },
+  {
+    wrongResult:
+      "In 80 columns, the programs of an example were not side by side, as the README said.",
+    tests: {
+      "17be1f4e": [
+        'test/tools/cli/examples/command.long.test.ts: examples in 80 columns with [], has the rows ["ts","threads.ts","go","py"]',
+        "test/tools/cli/examples/command.long.test.ts: examples prints each program in one piece if there is no room for two columns",
+      ],
+    },
+  },
+  {
+    wrongResult:
       "The text for readers printed the two styles of an example far apart, and under names that the manual does not use. The JSON keeps its keys and labels.",
     tests: {
       c2d89dd2: [
