@@ -7,23 +7,12 @@ import { existsSync } from "node:fs";
 import { mkdtemp, readFile, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join, relative, resolve, sep } from "node:path";
+import type { JsonTestResults } from "vitest/node";
 import { readArguments } from "../src/tools/cli/command-line.ts";
 import { sections } from "../test/conformance/manifest.ts";
 import { type Line, scoreSection, type TestResult } from "../test/conformance/score.ts";
 import { goVersion } from "../test/differential/toolchain.ts";
 import { runCommand } from "./command.ts";
-
-interface VitestReport {
-  readonly testResults: readonly {
-    readonly name: string;
-    readonly message: string;
-    readonly assertionResults: readonly {
-      readonly ancestorTitles: readonly string[];
-      readonly title: string;
-      readonly status: string;
-    }[];
-  }[];
-}
 
 /** Runs the tests and returns vitest's JSON report. */
 async function runTests(): Promise<string> {
@@ -42,7 +31,7 @@ async function runTests(): Promise<string> {
   }
 }
 
-function resultsOf({ testResults }: VitestReport): TestResult[] {
+function resultsOf({ testResults }: JsonTestResults): TestResult[] {
   return testResults.flatMap(({ name, assertionResults }) => {
     const file = relative(resolve("test"), name).split(sep).join("/");
     return assertionResults.map(({ ancestorTitles, title, status }) => ({
@@ -92,7 +81,7 @@ const { report } = await readArguments(
   (values) => values,
 );
 const text = report === undefined ? await runTests() : await readFile(report, "utf8");
-const results = resultsOf(JSON.parse(text) as VitestReport);
+const results = resultsOf(JSON.parse(text) as JsonTestResults);
 let [held, all, notApplicable] = [0, 0, 0];
 const wasLeftOut = (folder: string): boolean =>
   report !== undefined &&

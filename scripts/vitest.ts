@@ -10,6 +10,7 @@
 
 import { readFile } from "node:fs/promises";
 import { relative, sep } from "node:path";
+import type { JsonTestResults } from "vitest/node";
 import { hasTestsOf, isLongPart, PARTS, type Part, partOf } from "../test/selection.ts";
 import { isCi, runCommand } from "./command.ts";
 
@@ -32,13 +33,6 @@ export interface Run {
   readonly passed: boolean;
   readonly output: string;
   readonly tests: readonly TestResult[];
-}
-
-interface VitestReport {
-  readonly testResults: readonly {
-    readonly name: string;
-    readonly assertionResults: readonly Omit<TestResult, "file">[];
-  }[];
 }
 
 /** Enough time for all vitest tests on a slow, busy machine. */
@@ -100,7 +94,7 @@ async function runVitest(args: readonly string[], report: string): Promise<Run> 
     (text) => process.stdout.write(text),
   );
   const files = await readFile(report, "utf8").then(
-    (text) => (JSON.parse(text) as VitestReport).testResults,
+    (text) => (JSON.parse(text) as JsonTestResults).testResults,
     () => [],
   );
   const tests = files.flatMap(({ name, assertionResults }) => {

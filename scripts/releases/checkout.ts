@@ -11,6 +11,7 @@ import {
   writeFile,
 } from "node:fs/promises";
 import { join, relative, sep } from "node:path";
+import type { JsonTestResults } from "vitest/node";
 import { type Command, runCommand } from "../command.ts";
 import { hasChanged } from "./changed.ts";
 import { writeFacades } from "./facades.ts";
@@ -25,18 +26,6 @@ export default (env) => mergeConfig(own.test ? own : own(env), { test: { setupFi
 
 /** The results by name: null for a pass, otherwise the reason. A name starts with a file and ": ". */
 export type Results = ReadonlyMap<string, string | null>;
-
-interface VitestReport {
-  readonly testResults: readonly {
-    readonly name: string;
-    readonly message: string;
-    readonly assertionResults: readonly {
-      readonly fullName: string;
-      readonly status: string;
-      readonly failureMessages: readonly string[];
-    }[];
-  }[];
-}
 
 /** Packs the package in `folder` into a new folder `destination`, and returns the path of the tarball. */
 export async function pack(folder: string, destination: string): Promise<string> {
@@ -127,7 +116,7 @@ export class Checkout {
     const text = await readFile(report, "utf8").catch(() => {
       throw new Error(`vitest wrote no report:\n${output}`);
     });
-    for (const { name, message, assertionResults } of (JSON.parse(text) as VitestReport)
+    for (const { name, message, assertionResults } of (JSON.parse(text) as JsonTestResults)
       .testResults) {
       const file = relative(this.#root, name).replaceAll(sep, "/");
       if (message !== "") results.set(`${file}: `, message);
@@ -136,7 +125,7 @@ export class Checkout {
         const key = `${file}: ${fullName}`;
         results.set(
           key,
-          results.get(key) ?? (status === "passed" ? null : (failureMessages[0] ?? status)),
+          results.get(key) ?? (status === "passed" ? null : (failureMessages?.[0] ?? status)),
         );
       }
     }
