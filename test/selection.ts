@@ -31,7 +31,13 @@ export const GATE: readonly string[] = [
   "workers/soak/",
   "workers/threads/",
   // Raft's seeds, planted bugs and processes
-  "raft/",
+  "raft/mit/",
+  "raft/node/",
+  "raft/processes/exits.",
+  "raft/processes/faults.",
+  "raft/rules/",
+  "raft/simulation/faults.",
+  "raft/simulation/planted-bugs.",
   // Stored data
   "extras/kv/cluster.",
   "extras/nats/refusals.",
