@@ -1,7 +1,7 @@
 // Clusters that meet by mistake, also before one of them has its id.
 // @module-tag slow-platform
 
-import { beforeEach, expect, it, onTestFinished, vi } from "vitest";
+import { beforeAll, expect, it, onTestFinished, vi } from "vitest";
 import { KvServer, type KvServerOptions } from "../../../src/extras/kv/index.ts";
 import { newNode } from "../../../src/raft/csp/index.ts";
 import type { Message } from "../../../src/raft/rules/index.ts";
@@ -13,8 +13,8 @@ import { ServerCluster } from "./servers.ts";
 const at = (port = 0) => ({ host: "127.0.0.1", port });
 const eventually = <T>(check: () => T | Promise<T>) => vi.waitFor(check, 20_000);
 
-// A node that is refused before it knows a leader warns of that.
-beforeEach(() => {
+// A node that is refused before it knows a leader warns of that, also while the nodes of a finished test are stopping.
+beforeAll(() => {
   const warn = vi.spyOn(process, "emitWarning").mockImplementation(() => {});
   return () => warn.mockRestore();
 });
