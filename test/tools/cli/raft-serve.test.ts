@@ -4,7 +4,7 @@
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
 import { serve } from "../../../src/tools/cli/raft/serve.ts";
 import { freePorts } from "../../free-ports.ts";
 import { runCaptured } from "../../run-captured.ts";
@@ -117,6 +117,10 @@ describe.each(["csp", "threads"])("a node of %s", (style) => {
       err: () => {},
     };
     const running = serve(["--id", "1", "--data", data, ...peers], output, stop.signal);
+    onTestFinished(async () => {
+      stop.abort();
+      await running;
+    });
     await isReady;
     const locked = await run(["--id", "1", "--data", data, ...peers]);
     expect(locked).toMatchObject({ status: 1 });
