@@ -103,7 +103,6 @@ describe("the search", () => {
         expect(tried.filter((size) => size < 3 || size > 5000)).toEqual([]);
         expect(tried.length).toBeLessThanOrEqual(8);
       }),
-      { seed: 1 },
     ));
 
   it("claims no size that it did not see", async () => {

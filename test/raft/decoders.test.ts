@@ -115,7 +115,7 @@ it.each<[string, Uint8Array, (bytes: Uint8Array) => unknown, new (...args: never
       }
     },
   );
-  await fc.assert(property, { seed: 1, numRuns: 1_000 });
+  await fc.assert(property, { numRuns: 1_000 });
 });
 
 it("a truncated record is refused", () => {

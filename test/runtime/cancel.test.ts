@@ -95,7 +95,6 @@ it("an abort rejects exactly the waits that are left, whichever have ended befor
         channels.map((_, i) => (served.includes(i) ? "served" : "aborted")),
       );
     }),
-    { seed: 1 },
   );
 });
 

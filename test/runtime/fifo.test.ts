@@ -19,7 +19,7 @@ describe("a Fifo", () => {
       expect(fifo.takeAll()).toEqual(model);
       expect(fifo.length).toBe(0);
     });
-    fc.assert(agrees, { seed: 1 });
+    fc.assert(agrees);
   });
 
   it("does not keep a removed value alive", async () => {

@@ -43,7 +43,7 @@ describe("a complete search has the outcomes of all seeds and real runs", () => 
     const law = fc.asyncProperty(plans, async (plan) => {
       if (await checkLaw(plan, 400, 40)) complete++;
     });
-    await fc.assert(law, { seed: 1, numRuns: 40, endOnFailure: true });
+    await fc.assert(law, { numRuns: 40, endOnFailure: true });
     expect(complete).toBeGreaterThan(25);
   });
 

@@ -131,7 +131,7 @@ describe("the outcome of a real run", () => {
         expect([...outcomes.keys()]).toContain(real);
       }
     });
-    await fc.assert(law, { seed: 1, numRuns: 80 });
+    await fc.assert(law, { numRuns: 80 });
   });
 });
 

@@ -71,7 +71,7 @@ it("changed bytes give a value or a typed error, whatever follows them", () => {
         expect(outcome(bytes, 255)).toEqual(outcome(bytes, 0));
       },
     ),
-    { seed: 1, numRuns: 2000 },
+    { numRuns: 2000 },
   );
 });
 
@@ -81,7 +81,7 @@ it("a value that is cut short is refused", () => {
       expect(outcome(bytes)).not.toBe("damaged");
       expect(outcome(bytes.slice(0, cut % bytes.length))).toBe("damaged");
     }),
-    { seed: 1, numRuns: 300 },
+    { numRuns: 300 },
   );
 });
 

@@ -35,7 +35,7 @@ it("strings and byte arrays of any length arrive whole, at any position", () => 
           if (part instanceof Uint8Array) expect(part.buffer).toStrictEqual(part.slice().buffer);
       },
     ),
-    { seed: 1, numRuns: 150 },
+    { numRuns: 150 },
   );
 });
 
@@ -80,7 +80,7 @@ it.each([
       expect(described(received)).toEqual(described(cloned));
       expect(identities(received)).toEqual(identities(cloned));
     }),
-    { seed: 1, numRuns: 150 },
+    { numRuns: 150 },
   );
 });
 
@@ -109,6 +109,6 @@ it("each getter of many records runs once, in order", () => {
       ]);
       expect(reads).toBe(2 * count + 1);
     }),
-    { seed: 1, numRuns: 40 },
+    { numRuns: 40 },
   );
 });

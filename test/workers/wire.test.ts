@@ -85,7 +85,7 @@ describe("a value", () => {
           received[other]?.buffer ?? received[other],
         );
       }),
-      { numRuns: 200, seed: 1 },
+      { numRuns: 200 },
     );
   });
 

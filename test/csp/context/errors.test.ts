@@ -66,7 +66,6 @@ describe("errorIs", () => {
         expect(verdicts(wrapped)).toEqual(expected);
         expect(errorIs(wrapped, error)).toBe(true);
       }),
-      { seed: 1 },
     );
   });
 

@@ -91,7 +91,7 @@ describe("each reader", () => {
         expect(state.releases).toBe(1);
       }),
     );
-    await fc.assert(law, { seed: 1, numRuns: 200 });
+    await fc.assert(law, { numRuns: 200 });
   });
 
   it("gets the values from its subscription on", () =>
@@ -321,7 +321,7 @@ describe("with keepOpen", () => {
         for (const { got, expected } of all) expect(await got).toEqual(expected);
       }),
     );
-    await fc.assert(law, { seed: 1, numRuns: 100 });
+    await fc.assert(law, { numRuns: 100 });
   });
 
   it.each(["stop", "cancel"])("%s releases the source while nobody listens", (how) =>

@@ -48,7 +48,7 @@ it("gives up at the first gap above the limit, however slow the reader is", asyn
       await sleep(1);
     }),
   );
-  await fc.assert(law, { seed: 1, numRuns: 150 });
+  await fc.assert(law, { numRuns: 150 });
 });
 
 it.each(consumers)("passes on all values, and the timeout, if it is $name", async ({ all }) => {

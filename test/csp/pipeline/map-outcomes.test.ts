@@ -113,7 +113,7 @@ describe.each([map, mapUnordered])("%o", (start) => {
           { leaks: "fail" },
         ),
     );
-    await fc.assert(complete, { seed: 1, numRuns: 40 });
+    await fc.assert(complete, { numRuns: 40 });
   });
 
   it("fails with the reason of its option signal, beside a context", async () => {

@@ -240,7 +240,7 @@ describe("the waiters of a RateLimiter", () => {
         expect(limiter.reserve()?.delayMs).toBeCloseTo(100);
       }),
     );
-    await fc.assert(moveUp, { seed: 1, numRuns: 30 });
+    await fc.assert(moveUp, { numRuns: 30 });
   });
 
   it.each([

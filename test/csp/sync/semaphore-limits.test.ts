@@ -106,7 +106,7 @@ describe.each([withLock, generatorWithLock])("%o", (locked) => {
         await allBlocked();
       }),
     );
-    await fc.assert(law, { seed: 1, numRuns: 100 });
+    await fc.assert(law, { numRuns: 100 });
   });
 
   it("serves a higher priority first on every schedule", () =>

@@ -48,7 +48,6 @@ it("whatever the clock does, now() goes neither back nor behind it, and since() 
         expect(since(reading)).toBeLessThan(SLACK_MS);
       }
     }),
-    { seed: 1 },
   );
 });
 

@@ -64,7 +64,7 @@ it("a watch returns every kept change once, however its reads fall between write
       await next;
     },
   );
-  await fc.assert(property, { numRuns: 25, seed: 1 });
+  await fc.assert(property, { numRuns: 25 });
 });
 
 it("calls of next that wait get the changes of a snapshot in order", async () => {

@@ -49,7 +49,7 @@ it("an OrderedMap has the entries of a Map in order, and its captures remain unc
         );
       for (const { key } of steps) deepStrictEqual(map.get(key), model.get(key));
     }),
-    { numRuns: 10, seed: 1 },
+    { numRuns: 10 },
   );
 });
 

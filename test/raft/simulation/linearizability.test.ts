@@ -122,7 +122,7 @@ describe("a history of registers", () => {
         }
         expect(isLinearizable).toBe(someOrderExplains(history, null));
       }),
-      { numRuns: 3_000, seed: 1 },
+      { numRuns: 3_000 },
     );
   });
 });

@@ -70,7 +70,6 @@ it("the quotient of two figures is their ratio, so that a table and a sentence n
       const [one = 0, other = 0] = row.subjects.map(({ summary }) => summary?.mean);
       expect(one / other / (row.answers[0]?.ratio?.mean ?? 0)).toBeCloseTo(1, 9);
     }),
-    { seed: 1 },
   );
 });
 

@@ -56,7 +56,7 @@ it("achieves the offered rate whenever there are enough clients, however long a 
         expect(Math.max(...latenciesMs)).toBeCloseTo(ms);
       },
     ),
-    { seed: 1, numRuns: 20 },
+    { numRuns: 20 },
   );
 });
 

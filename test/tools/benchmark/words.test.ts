@@ -42,7 +42,7 @@ describe("comparisonInWords", () => {
         const [, low = "1", high = "1"] = /^no difference .*\((\S+) to (\S+)\)/.exec(words) ?? [];
         expect([0.9 <= +low && +low <= 1, 1 <= +high && +high <= 1.1]).toEqual([true, true]);
       }),
-      { seed: 1, numRuns: 1_000 },
+      { numRuns: 1_000 },
     );
   });
 });
