@@ -60,6 +60,7 @@ export function load(app) {
       delete reflection.comment;
     }
     for (const { comment } of all) if (comment !== undefined) moveExamplesUp(comment);
+    for (const { comment } of all) comment?.getTags("@throws").forEach(nameErrorClass);
     for (const reflection of all) {
       const text = SAME_EVERYWHERE.get(reflection.name);
       const told = reflection.signatures ?? [reflection];
@@ -95,6 +96,13 @@ function moveExamplesUp(comment) {
     comment.summary.push({ kind: "text", text: "\n\n" }, ...content);
   }
   comment.removeTags("@example");
+}
+
+/** Begins the text of `@throws {SomeError}` with the class. */
+function nameErrorClass(tag) {
+  const name = tag.typeAnnotation?.slice(1, -1).replaceAll(", ", "` or `");
+  if (name) tag.content.unshift({ kind: "text", text: `\`${name}\` ` });
+  delete tag.typeAnnotation;
 }
 
 /** Replaces the groups by kind. Exports without a topic are errors; `npm run docs:api` checks that. */

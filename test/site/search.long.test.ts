@@ -50,6 +50,11 @@ describe.runIf(hasBrowser)("the site", { timeout: 120_000 }, () => {
     expect(faults).toEqual([]);
   });
 
+  it("names the class of each error on a page of the API", async () => {
+    const { page } = await site.open("api/functions/goroutine-kit.chan.html", LAPTOP);
+    expect(await page.textContent(".tsd-tag-throws p")).toMatch(/^CapacityError if capacity /);
+  });
+
   it("leads a beginner's question to the tutorial or the guide", async () => {
     const { page } = await site.open("search.html", LAPTOP);
     for (const [query, address] of [
