@@ -65,6 +65,17 @@ describe.runIf(hasBrowser)("the playground", () => {
     await page.close();
   });
 
+  it("shows a short output whole on a phone, also beside a long remark", async () => {
+    const { page } = await site.open("playground.html", { viewport: { width: 320, height: 664 } });
+    await outcomes(page, /3 outcomes$/);
+    await page.waitForSelector('#outcomes small:has-text("a real run")');
+    const hidden = await page.$$eval("#outcomes code", (codes) =>
+      codes.map((code) => code.scrollWidth - code.clientWidth),
+    );
+    expect(hidden).toEqual([0, 0, 0]);
+    await page.close();
+  });
+
   it("scrolls to the results when Run is pressed on a phone", async () => {
     const { page } = await site.open("playground.html", { viewport: { width: 390, height: 664 } });
     await outcomes(page, /outcomes$/);
