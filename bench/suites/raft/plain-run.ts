@@ -30,8 +30,11 @@ import { TCP_ROW, WORKERS_ROW } from "../../report/two-rafts.ts";
 import { startOf } from "./program-list.ts";
 import { namedRows } from "./rows.ts";
 
-/** The time for building and measuring. With its start and its charts, the run should end within 90 seconds. */
-const BUDGET_MS = 85_000;
+/**
+ * The time for building and measuring. The run should end within 90 seconds, and in a fresh clone its start and its
+ * charts take another seven.
+ */
+const BUDGET_MS = 82_000;
 
 /**
  * Each row's claim on the budget; failover keeps its own. Between rounds, the ratio of the two Rafts varies by about 3%
