@@ -120,13 +120,13 @@ export interface ParallelFunction<A extends unknown[], R> {
  * If the import throws, the calls that waited for it fail with that error, and the worker is retired as by `recycleWorkers`.
  * If it has imported other modules, it serves those until a retry succeeds.
  *
- * After a failed import, or after those three deaths, the module's calls run only on workers that have imported it already. A call or
- * `warmUp` also retries the import on one extra worker, and a success ends this state, as does `recycleWorkers`. A call
- * that has no worker waits for the retry, or fails with the latest error if none is due. The first three retries are due at
- * once. The next is due 200 ms after the last has failed, and each further pause is 5% longer. So a pause lasts at most
- * 200 ms plus a twentieth of the outage, and a module that always fails is retried at most 60 times in the first minute
- * and 330 in a year, whatever the number of calls. The end of a worker that had the module also ends a pause. Calls made
- * with `until` have their own retries. An import has no timeout, so a set-up that may hang needs one of its own.
+ * After a failed import, or after those three deaths, the module's calls run only on workers that have imported it already.
+ * A call or `warmUp` also retries the import on one extra worker, and a success ends this state, as does `recycleWorkers`.
+ * A call that has no worker waits for the retry, or fails with the latest error if none is due. The first three retries are
+ * due at once. The next is due 200 ms after the last has failed, and each further pause is 5% longer. So a pause lasts at
+ * most 200 ms plus a twentieth of the outage, and a module that always fails is retried at most 60 times in the first
+ * minute and 330 in a year, whatever the number of calls. The end of a worker that had the module also ends a pause. Calls
+ * made with `until` have their own retries. An import has no timeout, so a set-up that may hang needs one of its own.
  *
  * An async generator function streams its values to `for await`; see {@link ParallelGeneratorFunction}.
  *
