@@ -5,7 +5,7 @@ import { describe } from "../runtime/describe.ts";
 
 /**
  * A worker thread has died, and what ran there is lost. `cause` is the error that ended the thread, if any. The `onError`
- * of `configureWorkers` also gets one for a worker that was retired after a failed import.
+ * of `configureWorkers` also gets one for a worker that has failed an import.
  */
 export class WorkerDiedError extends Error {
   override readonly name = "WorkerDiedError";

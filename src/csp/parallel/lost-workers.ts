@@ -1,4 +1,4 @@
-/** The errors and reports for a pool worker that has died, or was retired after a failed import. */
+/** The errors and reports for a pool worker that has died, or has failed an import. */
 
 import { warnOnce } from "../../runtime/options.ts";
 import { throwUncaught } from "../../runtime/platform/exit.ts";
@@ -39,7 +39,7 @@ export function reportEnd(worker: PoolWorker, end: HostEnd, wasExpected: boolean
 
 /** Reports a failed import whose error no call has received. Unlike a death, it never ends the process. */
 export function reportFailedImport(worker: PoolWorker, module: string, error: unknown): void {
-  const what = `worker ${worker.number} was retired because it could not import ${module}`;
+  const what = `worker ${worker.number} could not import ${module}`;
   const death = new WorkerDiedError(what, describeError(error), error);
   const { onError } = workerSettings();
   if (onError !== undefined) Promise.resolve(death).then(onError).catch(throwUncaught);

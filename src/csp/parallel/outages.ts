@@ -3,7 +3,7 @@
  * needs a new thread. Retries must therefore be limited, and must not cost the workers that run other functions.
  *
  * An *outage* of a module lasts from a failed import until a retry succeeds or the workers are recycled. A retry runs on
- * a standby, which enters service only if the import succeeds.
+ * a standby, which enters service only if the import succeeds and the pool has room for it.
  *
  * Invariants:
  * - During an outage, the module's calls go only to workers that have imported it. If there is none, they wait for the
@@ -40,7 +40,6 @@ interface Outage {
 interface Workers {
   readonly inService: readonly PoolWorker[];
   startStandby(): PoolWorker;
-  enlist(standby: PoolWorker): void;
   /** Offers calls to the workers that have imported `module`, for as long as these have room. */
   offerAll(calls: Fifo<Call>, module: string): void;
   refuseAll(calls: Fifo<Call>, errorOf: () => unknown): void;
@@ -108,11 +107,9 @@ export class Outages {
     return [...this.#outages.values()].find(({ standby }) => standby === worker)?.fn;
   }
 
-  /** Ends the outage whose retry has succeeded, and puts its worker into service. */
+  /** Ends the outage whose retry has succeeded. */
   retrySucceeded(fn: number): void {
-    const outage = this.#outageOf(fn) as Outage;
-    this.#end(outage);
-    this.#workers.enlist(outage.standby as PoolWorker);
+    this.#end(this.#outageOf(fn) as Outage);
   }
 
   /** Records the failure of a retry. Returns whether a call or a warm-up has received the error. */

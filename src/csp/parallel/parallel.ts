@@ -118,7 +118,8 @@ export interface ParallelFunction<A extends unknown[], R> {
  * workers die while they import the module of a call, that call fails too.
  *
  * If the import throws, the calls that waited for it fail with that error, and the worker is retired as by `recycleWorkers`.
- * If it has imported other modules, it serves those until a retry succeeds.
+ * If it runs other modules, it serves those until a retry succeeds. Their timers and streams then end with it, unless a
+ * goroutine or a generator keeps it at work.
  *
  * After a failed import, or after those three deaths, the module's calls run only on workers that have imported it already.
  * A call or `warmUp` also retries the import on one extra worker, and a success ends this state, as does `recycleWorkers`.

@@ -271,6 +271,9 @@ class Pool implements Dispatcher, WorkerListener, SchedulerHost {
     for (const each of scheduler.inService)
       if (isWarm ? !each.canRun(module) : each.modules.get(module) === "failed")
         scheduler.drain(each);
+    // A surplus could end a worker that had no part in the outage. Those workers can import the module themselves now.
+    if (scheduler.inService.length >= this.#processors) return worker.leave();
+    scheduler.enlist(worker);
     scheduler.warmer.warm(worker);
     scheduler.warmer.fill();
   }
@@ -294,7 +297,8 @@ class Pool implements Dispatcher, WorkerListener, SchedulerHost {
       isReceived = scheduler.outages.retryFailed(fn, error);
     } else if (worker.isInService) {
       scheduler.outages.begin(fn, error);
-      if (![...worker.modules.values()].includes("imported")) {
+      const used = [...worker.modules.keys(), ...waiting.map((each) => moduleOf(each.fn))];
+      if (used.every((each) => worker.modules.get(each) === "failed")) {
         scheduler.drain(worker);
         scheduler.warmer.replace(worker, false);
       }

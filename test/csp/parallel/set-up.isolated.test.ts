@@ -8,6 +8,7 @@ import {
   configureWorkers,
   GOMAXPROCS,
   recycleWorkers,
+  type SharedChan,
   ShutdownError,
   sharedChan,
   shutdown,
@@ -15,6 +16,7 @@ import {
 } from "../../../src/csp/parallel/index.ts";
 import { chan, go } from "../../../src/index.ts";
 import { swapPanicHandler } from "../../../src/runtime/panic.ts";
+import { late } from "./late-module.ts";
 import { act, stay } from "./scheduling-functions.ts";
 import { crashLater, type Database, query, report, rows } from "./set-up-module.ts";
 
@@ -124,6 +126,38 @@ describe("a failed import", () => {
     expect(await healthy()).not.toBe(worker);
   });
 
+  it("keeps a worker that is still importing another module", SLOW, async () => {
+    setDatabase("down");
+    const worker = late();
+    await expect(query()).rejects.toMatchObject(DOWN);
+    Atomics.store(released, 0, 1);
+    expect(await worker).toBe(await late());
+    expect([started, ended]).toEqual([1, 0]);
+  });
+
+  it.each([
+    ["plain calls", () => query(), stay],
+    ["until", () => query.until(never), (gate: SharedChan<number>) => stay.until(never, gate)],
+  ])("ends no other worker of %s when a retry succeeds", SLOW, async (_, call, occupy) => {
+    async function bothWorkers(): Promise<Set<unknown>> {
+      const gates = [sharedChan<number>(), sharedChan<number>()];
+      const staying = gates.map((gate) => occupy(gate));
+      const threads = new Set(await Promise.all(gates.map((gate) => gate.recv())));
+      for (const gate of gates) gate.close();
+      await Promise.all(staying);
+      // One worker may take both calls while the other is still starting.
+      return threads.size === 2 ? threads : bothWorkers();
+    }
+    GOMAXPROCS(2);
+    setDatabase("down");
+    await expect(call()).rejects.toMatchObject(DOWN);
+    const before = await bothWorkers();
+    Atomics.store(released, 0, 1);
+    await call();
+    await eventually(() => [started, ended]).toEqual([4, 2]);
+    expect(await bothWorkers()).toEqual(before);
+  });
+
   it(
     "replaces a worker that lacks a warm module, since its goroutines would count as work",
     SLOW,
@@ -192,7 +226,10 @@ describe("a failed import", () => {
       await eventually(() => ended).toBe(2 * failures);
     }
     expect(warn.mock.calls).toEqual([
-      [expect.stringContaining("the database is down"), { code: "GOROUTINE_KIT_FAILED_IMPORT" }],
+      [
+        expect.stringMatching(/^worker \d+ could not import .*the database is down/),
+        { code: "GOROUTINE_KIT_FAILED_IMPORT" },
+      ],
     ]);
     expect(started).toBe(5);
   });
