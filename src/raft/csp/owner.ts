@@ -207,7 +207,7 @@ export class Owner<Answer> {
         this.#pending.appliedWaits.request(request);
         break;
       case "status":
-        request.reply.resolve(statusOf(raft));
+        request.reply.resolve(statusOf(raft, nowMs));
     }
   }
 

@@ -160,10 +160,22 @@ export interface NodeStatus {
   readonly snapshotIndex: number;
   /** The latest configuration in its log. */
   readonly configuration: Configuration;
+  /** On a leader, the progress of each other member, learners included, in the order of their ids. Absent on other nodes. */
+  readonly followers?: readonly {
+    /** The id of the member. */
+    readonly id: NodeId;
+    /**
+     * The index up to which it has stored the leader's log; 0 until it has confirmed any to this leader. It keeps its
+     * value while the member is down, and says nothing about how much the member has applied.
+     */
+    readonly matchIndex: number;
+    /** The milliseconds since its last answer; null if it has not answered this leader. */
+    readonly sinceAnswerMs: number | null;
+  }[];
 }
 
 /** Returns the status of the node with this state. */
-export function statusOf(raft: Raft): NodeStatus {
+export function statusOf(raft: Raft, nowMs: number): NodeStatus {
   const { options, role, term, leader, log, commitIndex, appliedIndex, snapshot } = raft;
   return {
     id: options.id,
@@ -175,7 +187,16 @@ export function statusOf(raft: Raft): NodeStatus {
     appliedIndex,
     snapshotIndex: snapshot?.index ?? 0,
     configuration: currentConfiguration(raft),
+    ...(role === "leader" && { followers: followersOf(raft, nowMs) }),
   };
+}
+
+function followersOf({ progress }: Raft, nowMs: number): NonNullable<NodeStatus["followers"]> {
+  return Array.from(progress.values(), ({ node, matchIndex, hasAnswered, heardMs }) => ({
+    id: node,
+    matchIndex,
+    sinceAnswerMs: hasAnswered ? Math.max(0, nowMs - heardMs) : null,
+  })).sort((one, other) => one.id - other.id);
 }
 
 // ------------------------------------------------------------------------------- the state machine

@@ -185,7 +185,7 @@ class Node<Answer> implements RaftNode<Answer> {
     const monitor = this.#running(cancel);
     using _ = await monitor.acquire();
     this.#running(cancel);
-    return statusOf(monitor.raft);
+    return statusOf(monitor.raft, monitor.clock.now());
   }
 
   applied(index: number, cancel?: Cancel): Promise<void> {

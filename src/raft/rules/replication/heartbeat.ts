@@ -19,7 +19,7 @@ import { becomeFollower, hearLeader } from "../roles.ts";
 import { resumeSnapshot } from "../snapshots.ts";
 import { commitTo } from "./commit.ts";
 import { lastIndex } from "./log.ts";
-import type { Progress } from "./progress.ts";
+import { noteAnswer, type Progress } from "./progress.ts";
 
 /**
  * Handles the expiry of the heartbeat timer, several times per election timeout. Does nothing unless this
@@ -99,7 +99,7 @@ export function receiveHeartbeat(raft: Raft, message: Heartbeat): void {
 export function receiveHeartbeatReply(raft: Raft, message: HeartbeatReply): void {
   const follower = followerOf(raft, message.from);
   if (follower === undefined) return;
-  follower.heardMs = raft.nowMs;
+  noteAnswer(follower, raft.nowMs);
   follower.unansweredBeats = 0;
   follower.answeredRound = Math.max(follower.answeredRound, Math.min(message.round, raft.round));
   follower.answeredSentMs = Math.max(follower.answeredSentMs, Math.min(message.sentMs, raft.nowMs));
