@@ -216,6 +216,9 @@ async function batchOf(
  */
 const TRIES = 3;
 
+/** No program can really perform this many operations in a run that is too short to time. */
+const IMPOSSIBLE_SIZE = 1e9;
+
 /** Increases the size, at most tenfold per step, until the fastest of several runs is long enough. */
 async function calibrate(
   run: RunOnce,
@@ -229,6 +232,10 @@ async function calibrate(
       elapsedNs = Math.min(elapsedNs, (await run(size)).elapsedNs);
     }
     if (elapsedNs >= runNs / 2) return size;
+    if (size >= IMPOSSIBLE_SIZE)
+      throw new Error(
+        "the program's time does not grow with its size; it must repeat its operation `size` times, where `size` is its argument",
+      );
     const factor = Math.min(10, Math.max(1.5, runNs / Math.max(1, elapsedNs)));
     size = Math.ceil((size * factor) / SIZE_STEP) * SIZE_STEP;
   }

@@ -54,6 +54,29 @@ describe("a calibrated program", () => {
     expect(sizes.filter((ran) => ran % 80 !== 0)).toEqual([]);
   });
 
+  it.each([
+    ["ignores its size", () => 5_000],
+    ["stops at the end of its input", (size: number) => Math.min(size, 1_000)],
+    ["takes logarithmic time", Math.log2],
+  ])("is refused if it %s", async (_, nsFor: (size: number) => number) => {
+    let now = 0;
+    const program = async (size: number): Promise<number> => {
+      if (!Number.isSafeInteger(size)) throw new Error("the search does not end");
+      now += nsFor(size);
+      return 1;
+    };
+    const clocks = surroundings(() => now);
+    await expect(measureAnySpeed(program, pingPong, 80, FULL_PHASES, clocks)).rejects.toThrow(
+      "time does not grow with its size",
+    );
+  });
+
+  it("may take a fraction of a nanosecond for each operation", async () => {
+    const { program, clock } = programTaking(0.01);
+    const { value } = await measureSpeed(program, pingPong, 80, FULL_PHASES, surroundings(clock));
+    expect(value).toBeCloseTo(0.01, 5);
+  });
+
   it("does not stop at a small size because of one slow run", async () => {
     const { program, clock } = programTaking(100);
     let runs = 0;
