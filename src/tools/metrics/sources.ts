@@ -52,7 +52,7 @@ const UNMEASURED = new Set(["node_modules", "dist", "coverage"]);
 
 /**
  * The groups under `paths`: an `example` for each folder with a `.threads.ts` file, and a `folder` for each other
- * folder with sources and for each single file.
+ * folder with sources, for the helpers of an example and for each single file.
  *
  * @throws {SourceMissingError} if a path does not exist.
  * @throws {UnknownLanguageError} if a path is a file in an unsupported language.
@@ -101,7 +101,18 @@ function groupsInFolder(folder: string): SourceGroup[] {
     .flatMap((entry) => groupsInFolder(join(folder, entry.name)));
   if (own.length === 0) return below;
   const isExample = own.some((path) => path.endsWith(".threads.ts"));
-  return [isExample ? exampleGroup(folder, own) : folderGroup(folder, own), ...below];
+  if (!isExample) return [folderGroup(folder, own), ...below];
+  const helpers = helpersAmong(own);
+  const programs = own.filter((path) => !helpers.includes(path));
+  const rest = helpers.length === 0 ? [] : [folderGroup(folder, helpers)];
+  return [exampleGroup(folder, programs), ...rest, ...below];
+}
+
+/** Beside a pair `name.ts` and `name.threads.ts`, any other plain `.ts` file belongs to neither style. */
+function helpersAmong(paths: readonly string[]): readonly string[] {
+  const plain = paths.filter((path) => path.endsWith(".ts") && !path.endsWith(".threads.ts"));
+  const hasTwin = (path: string): boolean => paths.includes(path.replace(/\.ts$/, ".threads.ts"));
+  return plain.some(hasTwin) ? plain.filter((path) => !hasTwin(path)) : [];
 }
 
 function exampleGroup(folder: string, paths: readonly string[]): SourceGroup {

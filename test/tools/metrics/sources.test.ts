@@ -47,6 +47,18 @@ describe("an example", () => {
     expect(comparison?.rows[3]?.totals).toMatchObject({ tokens: 6 + 3, lines: { source: 2 } });
   });
 
+  it("lists a TypeScript file without a twin separately, since it belongs to neither style", () => {
+    root = folderWith({ ...example("01-one"), "01-one/helper.ts": "d()" });
+    const [programs, helpers] = groupsUnder([root]);
+    expect(programs?.rows[0]?.paths).toEqual([join(root, "01-one/01-one.ts")]);
+    expect(helpers).toMatchObject({ kind: "folder", rows: [{ label: "helper.ts" }] });
+  });
+
+  it("compares two TypeScript programs with different names", () => {
+    root = folderWith({ "channels.ts": "", "locks.threads.ts": "" });
+    expect(groupsUnder([root]).map(({ rows }) => rows.length)).toEqual([2]);
+  });
+
   it("has no row for an idiom it is not written in", () => {
     root = folderWith({ "01-one/one.ts": "", "01-one/one.threads.ts": "", "01-one/one.py": "" });
     const [group] = groupsUnder([root]);
