@@ -39,6 +39,11 @@ export class BeatRecorder implements Observer {
     return beats;
   }
 
+  /** Records that the running thread holds the lock. The scheduler has no event for a lock that is taken without an `await`. */
+  markLocked(): void {
+    if (this.#stepping !== null) this.#stepping.locked = true;
+  }
+
   parked({ goroutine, reason, on }: WaitInfo): void {
     const routine = this.#routineOf(goroutine);
     if (routine === null) return;

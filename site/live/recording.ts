@@ -63,7 +63,7 @@ export interface Beat {
   /** The cases of its waiting select. */
   cases: readonly string[] | null;
   /** True if it ran with the lock. */
-  readonly locked: boolean;
+  locked: boolean;
   /** False if only its state changed. */
   readonly ran: boolean;
 }

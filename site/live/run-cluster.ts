@@ -74,7 +74,11 @@ class ClusterRun {
   #landings: Landing[] = [];
   #flightCount = 0;
   readonly #recorder = new Recorder<Flight>({
-    turned: (raft) => this.#note(this.#momentOf(raft)),
+    turned: (raft) => {
+      // A thread can only end a turn while it holds the lock.
+      if (this.#options.style === "threads") this.beats.markLocked();
+      this.#note(this.#momentOf(raft));
+    },
     sent: (message) => this.#takeOff(message),
     arrived: (_, { id }) => this.#landings.push({ id, ms: now(), arrived: true }),
   });

@@ -46,9 +46,10 @@ export function messageInWords({ message }: Beat): string {
 }
 
 export function stepInWords(beat: Beat): string {
-  const { name, waited, fired, next } = beat;
+  const { name, waited, fired, next, locked } = beat;
   const message = messageInWords(beat);
   const first = fired === "" ? (GOES_ON[waited] ?? "resumes") : `selects the case ${fired}`;
   const what = message === "" ? "" : ` (${message})`;
-  return `${name} ${first}${what}, then ${WAITS[next] ?? "waits"}.`;
+  const lock = locked && waited === "Queue.get" ? ", takes the free lock" : "";
+  return `${name} ${first}${what}${lock}, then ${WAITS[next] ?? "waits"}.`;
 }

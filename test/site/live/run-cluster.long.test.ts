@@ -4,8 +4,9 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { type Action, fromHash, NODES, toHash } from "../../../site/live/actions.ts";
 import { eventLogOf, SCENARIOS } from "../../../site/live/event-log.ts";
-import type { Chunk, Style } from "../../../site/live/recording.ts";
+import type { Beat, Chunk, Style } from "../../../site/live/recording.ts";
 import { runCluster } from "../../../site/live/run-cluster.ts";
+import { stepInWords } from "../../../site/live/step-words.ts";
 
 const END_MS = 3_500;
 
@@ -37,6 +38,27 @@ async function storyText(hash: string): Promise<string> {
     .map(({ text }) => text)
     .join("\n");
 }
+
+describe("the lock", () => {
+  async function beatsOf(style: Style): Promise<readonly Beat[]> {
+    return (await chunksOf(style, "#11/800w", 1_500)).flatMap(({ beats }) => beats);
+  }
+
+  it("is held by the inbox thread whenever it handles a message", async () => {
+    const steps = (await beatsOf("threads")).filter(({ name, ran }) => name === "inbox" && ran);
+    const handled = steps.filter(({ message, next }) => message && next !== "Lock.acquire");
+    expect(handled.length).toBeGreaterThan(50);
+    expect(handled.filter(({ locked }) => !locked).length).toBe(0);
+    expect(stepInWords(handled[0] as Beat)).toMatch(
+      /^inbox gets a message .*, takes the free lock, then/,
+    );
+    expect(steps[0], "before its first message").toMatchObject({ locked: false });
+  });
+
+  it("is never held by a goroutine", async () => {
+    expect((await beatsOf("go")).some(({ locked }) => locked)).toBe(false);
+  });
+});
 
 describe("the two clusters", () => {
   it.each([
