@@ -29,6 +29,13 @@ export function countOf(pageData: PageData, metric: string, program: string): nu
   return (totals && METRICS[metric]?.(totals)) ?? Number.NaN;
 }
 
+/** Rounds a length of the full Rafts, so that a small change to them seldom changes the paper. Other counts stay exact. */
+export function roundedCount(count: number, metric: string, program: string): number {
+  if (program === "shared") return Number(count.toPrecision(1));
+  const isLength = program.startsWith("full-") && metric !== "complexity";
+  return isLength ? Number(count.toPrecision(2)) : count;
+}
+
 function totalsFor(pageData: PageData, program: string): Totals | undefined {
   if (program === "owner")
     return filePairs(pageData).find(({ label }) => label === STATE_FILES)?.go;

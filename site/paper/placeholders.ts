@@ -6,6 +6,7 @@ import { limitsOf, medianLimit, whole } from "../../bench/report/figures/scale.t
 import { isTie } from "../../bench/report/figures/tie.ts";
 import { amount, figureOf, ratioText } from "../../src/tools/benchmark/report/words.ts";
 import { type Ratio, verdictOf } from "../../src/tools/benchmark/statistics.ts";
+import { roundedCount } from "./code.ts";
 import type { Facts } from "./facts.ts";
 
 const PLACEHOLDER = /\{\{(.+?)\}\}/g;
@@ -18,7 +19,8 @@ const FORMATS: Readonly<Record<string, Format>> = {
     const row = facts.row(name);
     return (row && unbroken(figureOf(row, facts.program(name, program)))) || undefined;
   },
-  count: (facts, metric, program) => shown(facts.value(metric, program), whole),
+  count: (facts, metric, program) =>
+    shown(roundedCount(facts.value(metric, program), metric, program), whole),
   ratio(facts, row, one, other) {
     const ratio = facts.ratio(row, one, other);
     if (ratio === undefined) return undefined;

@@ -45,6 +45,19 @@ it.each([
   expect(filled(`{{${placeholder}}}`, await factsWith(go)).replace(/\s/g, " ")).toBe(text);
 });
 
+it.each([0, 2])("rounds the length of the full Rafts, with %i more lines", (more) => {
+  const totals = { lines: { source: 557 + more }, tokens: 4_410 + 10 * more, cognitive: 104 };
+  const comparisons = [{ kind: "twins", title: ": all files", rows: [{ label: "csp", totals }] }];
+  const facts = new Facts({ comparisons, sharedLines: 5_149 + more } as unknown as PageData);
+  const counts = ["lines full-csp", "tokens full-csp", "complexity full-csp", "lines shared"];
+  expect(counts.map((count) => filled(`{{count ${count}}}`, facts))).toEqual([
+    "560",
+    "4,400",
+    "104",
+    "5,000",
+  ]);
+});
+
 it("divides results, not speeds, where lower is better", async () => {
   expect(filled("{{change small go python}}", await factsWith([1_670], "lower"))).toBe("+67%");
 });
