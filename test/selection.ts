@@ -42,9 +42,10 @@ export const GATE: readonly string[] = [
   "extras/kv/cluster.",
   "extras/nats/refusals.",
   "tools/cli/raft-backup.",
-  // The released names, the manual's programs, and the linters
+  // The released names, the programs of the manual and the examples, and the linters
   "api/",
   "docs/",
+  "examples/go-and-python.",
   "repository/",
   "scripts/releases.",
 ];

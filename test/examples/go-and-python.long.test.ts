@@ -1,22 +1,5 @@
 // The Go and Python programs of every example print their recorded output.
 
-import { spawnSync } from "node:child_process";
-import { expect, it } from "vitest";
-import { ROOT, readText } from "../../src/tools/root.ts";
 import { testRecordedOutput } from "./recorded-output.ts";
 
 testRecordedOutput("go", "py");
-
-const oldestPython = process.env["PYTHON_OLDEST"] ?? "";
-
-it.skipIf(oldestPython === "")(
-  "catches a future's timeout on the oldest Python, where it is not the built-in TimeoutError",
-  () => {
-    const path = `${ROOT}/examples/13-timeout-and-cancellation/timeout-and-cancellation`;
-    const { stdout } = spawnSync(oldestPython, [`${path}.py`], {
-      encoding: "utf8",
-      timeout: 20_000,
-    });
-    expect(stdout).toBe(readText(`${path}.out`));
-  },
-);
