@@ -48,7 +48,7 @@ npx tsx site/front/first.ts</code></pre>
 </div>
 </section>
 <nav class="ways" aria-label="Where to go next">
-${way("guides/tutorial.html", "Tutorial", "Goroutines, channels and select in thirteen short programs. You need only async and await.")}
+${way("guides/tutorial.html", "Tutorial", "Goroutines, channels and select in fourteen short programs. You need only async and await.")}
 ${way("playground.html", "Playground", "Edit a program in your browser, and see its outcomes under many schedules.")}
 ${way("examples/index.html", "Learn by example", "From a first goroutine to a whole Raft cluster, in TypeScript, Go and Python side by side.")}
 ${way("paper.html", "Channels or locks?", "One Raft cluster in three languages and both styles, compared by length, complexity and speed.")}

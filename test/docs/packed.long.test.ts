@@ -95,9 +95,9 @@ afterAll(async () => {
   await rm(scratch, { recursive: true });
 });
 
-it("finds the tutorial's thirteen steps, of which one is a deadlock", () => {
+it("finds the tutorial's fourteen steps, of which one is a deadlock", () => {
   expect(snippetsOf(tutorial).map(({ status }) => status)).toEqual([
-    0, 0, 2, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0,
+    0, 0, 2, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0,
   ]);
 });
 

@@ -51,7 +51,7 @@ it.each(programs)("$id prints what the tutorial shows", async ({ source }) => {
 });
 
 it("offers every step of the tutorial except those with worker threads or a server", () => {
-  const steps = [1, 2, 3, 4, 5, 6, 7, 8, 9, 11, 12];
+  const steps = [1, 2, 3, 4, 5, 6, 7, 8, 9, 11, 12, 14];
   expect(programs.map(({ id }) => id)).toEqual(steps.map((step) => `tutorial-${step}`));
 });
 
