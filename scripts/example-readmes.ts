@@ -16,4 +16,4 @@ for (const example of readExamples()) {
   const steps = stepsOf(ROOT, example);
   writeFileSync(file, exampleReadme(readText(file), example, steps, citations.get(example.folder)));
 }
-writeFileSync(join(ROOT, "examples/README.md"), contentsReadme(readExamples(), citations));
+writeFileSync(join(ROOT, "examples/README.md"), contentsReadme(readExamples()));

@@ -1,24 +1,20 @@
-"""An Event is a flag that threads can wait for. Setting
-it wakes all waiting threads, and later waits return at
-once."""
+"""`join` waits until the thread has ended, so main
+continues only after the multiplication."""
 
-from threading import Event, Thread
+from threading import Thread
 
 
 def main():
     a, b = 1, 2
 
-    operation_done = Event()
-
     def multiply():
         nonlocal b
         b = a * b
 
-        operation_done.set()
+    thread = Thread(target=multiply)
+    thread.start()
 
-    Thread(target=multiply).start()
-
-    operation_done.wait()
+    thread.join()
 
     a = b * b
 

@@ -1,22 +1,19 @@
-// An Event is a flag that threads can wait for. Setting
-// it wakes all waiting threads, and later waits return at
-// once.
+// `join` waits until the thread has ended, so main
+// continues only after the multiplication.
 
-import { Event, main, Thread } from "goroutine-kit/threading";
+import { main, Thread } from "goroutine-kit/threading";
 
 main(async () => {
   let [a, b] = [1, 2];
 
-  const operationDone = new Event();
   function multiply() {
     b = a * b;
-
-    operationDone.set();
   }
 
-  new Thread({ target: multiply }).start();
+  const thread = new Thread({ target: multiply });
+  thread.start();
 
-  await operationDone.wait();
+  await thread.join();
 
   a = b * b;
 

@@ -11,7 +11,6 @@ import { readReferenceRun } from "../../bench/report/reference-run.ts";
 import { fonts } from "../../bench/report/style.ts";
 import { readExamples } from "../../src/tools/cli/examples/catalogue.ts";
 import { stepsOf } from "../../src/tools/cli/examples/steps.ts";
-import { type Citation, citationsIn } from "../examples/citations.ts";
 import { contentsPage } from "../examples/contents.ts";
 import { examplePage } from "../examples/page.ts";
 import { variantPages } from "../examples/variants.ts";
@@ -23,7 +22,7 @@ import { styleFiles } from "../layout/sheets.ts";
 import { clustersPage } from "../live/page.ts";
 import { gatherPageData } from "../page-data.ts";
 import { paperPage } from "../paper/page.ts";
-import { PAPER_SOURCE, paperOf } from "../paper/paper.ts";
+import { paperOf } from "../paper/paper.ts";
 import { withLessons } from "../playground/lessons.ts";
 import { playgroundPage } from "../playground/page.ts";
 import {
@@ -44,7 +43,7 @@ import { weightIn } from "./weight.ts";
 
 /** The scripts that need nothing from the build, by their names in `assets`. */
 const SCRIPTS = {
-  "examples.js": "site/examples/copying.ts",
+  "examples.js": "site/examples/script.ts",
   "guides.js": "site/guides/script.ts",
   "search-box.js": "site/search/box.ts",
   "search.js": "site/search/search.ts",
@@ -59,7 +58,7 @@ export async function buildSite(root: string, folder: string): Promise<readonly 
   const links = siteLinks(root);
   const pages = [
     homePage(source, weightIn(results), results),
-    ...(await examplePages(root, links, citationsIn(source(PAPER_SOURCE)))),
+    ...(await examplePages(root, links)),
     ...variantPages(root),
     paperPage(paperOf(pageData), links),
     clustersPage(),
@@ -100,13 +99,9 @@ function isPictureOrFolder(path: string): boolean {
   return statSync(path).isDirectory() ? basename(path) !== "api" : /\.(png|svg)$/.test(path);
 }
 
-async function examplePages(
-  root: string,
-  links: Links,
-  citations: ReadonlyMap<string, Citation>,
-): Promise<Page[]> {
+async function examplePages(root: string, links: Links): Promise<Page[]> {
   const examples = readExamples(root);
-  const pages = [contentsPage(examples, citations)];
+  const pages = [contentsPage(examples)];
   for (const [i, example] of examples.entries()) {
     const program = example.programs.flatMap((one) => playable(example, one) ?? [])[0];
     const run = program && { id: program.id, ...(await drawStill(program.source, program.seed)) };

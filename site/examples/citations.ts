@@ -1,7 +1,7 @@
 /**
  * Finds the section of the paper that each example belongs to: the first one that links to it.
  *
- * The READMEs and the list of examples take their section titles from here, so a title follows when the paper changes.
+ * The READMEs take their section titles from here, so a title follows when the paper changes.
  */
 
 import { anchorOf } from "../../bench/report/document/document.ts";

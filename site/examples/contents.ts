@@ -10,12 +10,9 @@ import {
 } from "../../src/tools/cli/examples/paper-path.ts";
 import { renderMarkdown } from "../guides/markdown.ts";
 import { escapeHtml, inline, type Page } from "../layout/layout.ts";
-import type { Citation } from "./citations.ts";
 
 const LEAD =
-  "Each example solves one problem four times: in the channel style, in TypeScript and Go, and in the lock style, in TypeScript and Python.";
-
-type Citations = ReadonlyMap<string, Citation>;
+  "Each example solves one problem four times: with goroutines in TypeScript and Go, and with threads in TypeScript and Python.";
 
 /** The path through the student's paper, in Markdown. A link to an example is its folder followed by `ending`. */
 function pathTable(examples: readonly Example[], ending: string): string {
@@ -39,29 +36,6 @@ ${rows.join("\n")}
 ${PATH_SEQUEL} ${SEQUEL.map(linkTo).join(" · ")}`;
 }
 
-/** The examples by section of our own paper, likewise. */
-function paperTable(
-  examples: readonly Example[],
-  citations: Citations,
-  paper: string,
-  ending: string,
-): string {
-  const sections = new Map([...citations.values()].map(({ anchor, title }) => [anchor, title]));
-  const rows = [...sections].map(([anchor, title]) => {
-    const links = examples
-      .filter(({ folder }) => citations.get(folder)?.anchor === anchor)
-      .map((each) => `[${each.title}](${each.folder}${ending})`);
-    return `| [${title}](${paper}#${anchor}) | ${links.join(" · ")} |`;
-  });
-  return `## The examples in our own paper
-
-[Our paper](${paper}) compares the two styles, from a first goroutine to a Raft cluster. These examples go with it:
-
-| Section | Examples |
-|---|---|
-${rows.join("\n")}`;
-}
-
 interface Chapter {
   readonly title: string;
   readonly examples: readonly Example[];
@@ -74,7 +48,7 @@ function chaptersOf(examples: readonly Example[]): Chapter[] {
   }));
 }
 
-export function contentsPage(examples: readonly Example[], citations: Citations): Page {
+export function contentsPage(examples: readonly Example[]): Page {
   const chapters = chaptersOf(examples).map(
     ({ title, examples: own }) => `<section>
 <h2>${escapeHtml(title)}</h2>
@@ -88,12 +62,11 @@ export function contentsPage(examples: readonly Example[], citations: Citations)
     kind: "contents",
     body: `<div class="intro"><h1>Learn by example</h1><p class="lead">${LEAD}</p></div>
 <div class="path">${renderMarkdown(pathTable(examples, ".html"), (href) => href)}</div>
-${chapters.join("\n")}
-${renderMarkdown(paperTable(examples, citations, "../paper.html", ".html"), (href) => href)}`,
+${chapters.join("\n")}`,
   };
 }
 
-export function contentsReadme(examples: readonly Example[], citations: Citations): string {
+export function contentsReadme(examples: readonly Example[]): string {
   const chapters = chaptersOf(examples).map(
     ({ title, examples: own }) =>
       `## ${title}\n\n${own.map((each) => `- [${each.title}](${each.folder}): ${each.shows}`).join("\n")}`,
@@ -110,14 +83,13 @@ ${pathTable(examples, "")}
 |---|---|
 | run an example, and print both styles side by side | \`npm run examples -- election\` |
 | choose the columns, from \`ts\`, \`threads\`, \`go\` and \`py\` | \`npm run examples -- election --lang ts,go\` |
+| compare the length and complexity of its programs | \`npm run metrics -- examples/27-raft\` |
 | search by keyword | \`npm run examples -- philosophers\` |
 
-In a project that has installed the package, use \`npx goroutine-kit examples\` instead. The chapters below are in reading
+In a project that has installed the package, \`npx goroutine-kit\` has the same commands. The chapters below are in reading
 order; the number of a folder only identifies it. There is also [a work queue on NATS](nats), in TypeScript and Go, which
 needs a server.
 
 ${chapters.join("\n\n")}
-
-${paperTable(examples, citations, "../docs/paper.md", "")}
 `;
 }

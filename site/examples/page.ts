@@ -28,18 +28,18 @@ const LANGUAGES: Readonly<Record<Program["language"]["name"], Language>> = {
 /** The choices of programs to show at once. */
 const VIEWS = [
   { id: "typescript", title: "Both styles in TypeScript" },
-  { id: "goroutines", title: "Channel style: TypeScript and Go" },
-  { id: "threads", title: "Lock style: TypeScript and Python" },
+  { id: "goroutines", title: "Goroutines: TypeScript and Go" },
+  { id: "threads", title: "Threads: TypeScript and Python" },
   { id: "originals", title: "Go and Python" },
   { id: "all", title: "All four" },
 ] as const;
 
 /** The choices on a phone, which shows one program at a time. */
 const SINGLES = [
-  { id: "ts", title: "TypeScript <small>channels</small>" },
-  { id: "threads", title: "TypeScript <small>locks</small>" },
-  { id: "go", title: "Go <small>channels</small>" },
-  { id: "py", title: "Python <small>locks</small>" },
+  { id: "ts", title: "TypeScript <small>goroutines</small>" },
+  { id: "threads", title: "TypeScript <small>threads</small>" },
+  { id: "go", title: "Go <small>goroutines</small>" },
+  { id: "py", title: "Python <small>threads</small>" },
 ] as const;
 
 export interface ExamplePageOptions {
@@ -93,7 +93,9 @@ ${choiceOf("single", SINGLES, "ts")}
 <p class="key">Tinted lines differ between the two TypeScript programs.</p>
 <div class="row heads"><div></div>${programs.map(headOf).join("")}</div>
 <div class="row intros"><div></div>${programs.map((program) => introOf(example, program)).join("")}</div>
-${rows.map((step) => rowOf(step, programs)).join("\n")}
+${inSections(rows)
+  .map((section) => sectionOf(section, programs))
+  .join("\n")}
 <div class="row prints"><p>Output</p>${programs.map(outputOf).join("")}</div>
 </div>
 <section class="notes"><h2 id="notes">Notes on the four programs</h2>
@@ -166,7 +168,22 @@ function introOf(example: Example, program: Program): string {
   return `<div class="${program.language.name}">${inline(introductionOf(program))}${link}</div>`;
 }
 
-function rowOf({ text, title: section, code }: Step, programs: readonly Program[]): string {
+/** Splits the steps before each title. */
+function inSections(steps: readonly Step[]): Step[][] {
+  const starts = steps.flatMap(({ title }, i) => (i === 0 || title !== undefined ? i : []));
+  return starts.map((start, i) => steps.slice(start, starts[i + 1]));
+}
+
+/** A section with a title starts out folded, unless the styles differ in it. */
+function sectionOf(steps: readonly Step[], programs: readonly Program[]): string {
+  const rows = steps.map((step) => rowOf(step, programs)).join("\n");
+  const title = steps[0]?.title;
+  if (title === undefined) return rows;
+  const open = steps.some(({ differs }) => differs) ? " open" : "";
+  return `<details${open}><summary><h3 id="${anchorOf(title)}">${inline(title)}</h3></summary>\n${rows}</details>`;
+}
+
+function rowOf({ text, code }: Step, programs: readonly Program[]): string {
   const cells = programs.map(({ language }) => {
     const { name } = language;
     const part = code[name];
@@ -177,9 +194,7 @@ function rowOf({ text, title: section, code }: Step, programs: readonly Program[
     return `<pre class="${name}" aria-label="${escapeHtml(label.replaceAll("`", ""))}"><code>${listing}</code></pre>`;
   });
   const kind = text === "" ? "row imports" : "row step";
-  const heading =
-    section === undefined ? "" : `<h3 id="${anchorOf(section)}">${inline(section)}</h3>\n`;
-  return `${heading}<div class="${kind}"><p>${inline(text)}</p>${cells.join("")}</div>`;
+  return `<div class="${kind}"><p>${inline(text)}</p>${cells.join("")}</div>`;
 }
 
 /** Returns the numbers, from 0, of the lines of `code` that `other` lacks. Indentation and lone brackets do not count. */

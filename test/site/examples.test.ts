@@ -13,7 +13,7 @@ import { siteLinks } from "../../site/guides/links.ts";
 import { PAPER_SOURCE } from "../../site/paper/paper.ts";
 import { type Example, readExamples } from "../../src/tools/cli/examples/catalogue.ts";
 import { PATH_TITLE } from "../../src/tools/cli/examples/paper-path.ts";
-import { introductionOf, StepError, stepsOf } from "../../src/tools/cli/examples/steps.ts";
+import { introductionOf, isLong, StepError, stepsOf } from "../../src/tools/cli/examples/steps.ts";
 import { ROOT, readText } from "../../src/tools/root.ts";
 import { folderWith } from "../temporary-folder.ts";
 
@@ -58,25 +58,45 @@ it("reads the same example and steps from a CRLF checkout", () => {
 });
 
 describe("the README of an example", () => {
+  function listingsIn(markdown: string): string[] {
+    return [...markdown.matchAll(/^```(?:ts|go|python)\n(.*?)\n```$/gms)].map(
+      ([, code = ""]) => code,
+    );
+  }
+
+  it.each([
+    ["02-operation-done", "operationDone.recv()", "thread.join()"],
+    ["04-lock", "mutex.lock()", "lock.acquire()"],
+    ["06-restartable-timer", "timer.reset(", "}\n\n// ...\n\nawait silent.wait()"],
+    ["28-request-votes", "waitForMajority", "waitForMajority"],
+    ["30-lost-update", "addUnprotected", "addUnprotected"],
+  ])("opens with the point of %s", (folder, goroutines, threads) => {
+    const [first, second] = listingsIn(readText(join(ROOT, "examples", folder, "README.md")));
+    expect(first).toContain(goroutines);
+    expect(second).toContain(threads);
+  });
+
+  it("shows the same parts of the small Raft in every language", () => {
+    for (const code of listingsIn(readText(join(ROOT, "examples/27-raft/README.md"))))
+      expect(code).toMatch(/\b(run|receive)\(.*\bpropose\(/s);
+  });
+
   it.each(examples)("shows its current code and output: $folder", (example) => {
     const file = join(ROOT, "examples", example.folder, "README.md");
     const steps = stepsOf(ROOT, example);
     const readme = exampleReadme(readText(file), example, steps, citations.get(example.folder));
     expect(readText(file), "run: npm run generate").toBe(readme);
-    const [channels, lock, ts, threads, go, py, ...more] = [
-      ...readme.matchAll(/^```(?:ts|go|python)\n(.*?)\n```$/gms),
-    ].map(([, code = ""]) => code);
+    const [opening = "", rest = ""] = readme.split("## The programs");
+    const [ts, threads, go, py, ...more] = listingsIn(rest);
     expect(more).toEqual([]);
-    const [most, ...others] = steps.filter(({ differsMost }) => differsMost);
-    expect(others).toEqual([]);
-    expect(readme.split("## The programs")[0]).toContain(`\n${most?.text}\n`);
-    expect(new Set([channels, lock, ""]).size).toBe(3);
+    for (const { text } of steps.filter(({ isPoint }) => isPoint)) expect(opening).toContain(text);
+    expect(new Set(listingsIn(opening)).size).toBe(isLong(steps) ? 0 : 2);
     const excerpts = [ts, go, threads, py].map((code = "") => code);
     for (const [i, { source }] of example.programs.entries()) {
       const imports = source.match(/^(import|from \S+ import|\} from) .*/gm);
       expect(excerpts[i]?.split("\n")).toEqual(expect.arrayContaining(imports as string[]));
     }
-    for (const code of excerpts) {
+    for (const code of [...listingsIn(opening), ...excerpts]) {
       expect(code).not.toBe("");
       expect(code.split("{").length, `balanced braces in\n${code}`).toBe(code.split("}").length);
     }
@@ -157,25 +177,16 @@ it("a README follows the paper when a section gets a new title", () => {
 });
 
 describe("examples/README.md", () => {
-  it("lists each example of the paper beside the section that its README links to", () => {
-    const rows = contentsReadme(examples, citations).match(/^\| \[.*/gm) ?? [];
-    for (const { folder } of examples) {
-      const readme = readText(join(ROOT, "examples", folder, "README.md"));
-      const row = rows.find((each) => each.includes(`(${folder})`));
-      expect(row?.match(/#[\w-]+/)?.[0], folder).toBe(/^Our paper .*(#[\w-]+)/m.exec(readme)?.[1]);
-    }
-  });
-
   it("opens with the path through the student's paper, as the site's list does", () => {
-    expect(/^## (.*)/m.exec(contentsReadme(examples, citations))?.[1]).toBe(PATH_TITLE);
-    const { document } = parseHTML(`<main>${contentsPage(examples, citations).body}</main>`);
+    expect(/^## (.*)/m.exec(contentsReadme(examples))?.[1]).toBe(PATH_TITLE);
+    const { document } = parseHTML(`<main>${contentsPage(examples).body}</main>`);
     expect(document.querySelector("h2")?.textContent).toContain(PATH_TITLE);
     expect(document.querySelector("td a")?.getAttribute("href")).toBe("26-replicated-status.html");
   });
 
   it("is up to date", () => {
     expect(readText(join(ROOT, "examples/README.md")), "run: npm run generate").toBe(
-      contentsReadme(examples, citations),
+      contentsReadme(examples),
     );
   });
 });

@@ -159,13 +159,16 @@ describe.runIf(hasBrowser)("the site", () => {
     });
     await page.click("text=Go and Python");
     expect(await page.locator(".heads h2:visible").allTextContents()).toEqual([
-      "Go channel style",
-      "Python lock style",
+      "Go goroutines",
+      "Python threads",
     ]);
     // These have the longest lines.
     for (const file of ["examples/25-crawler.html", "examples/27-raft.html"]) {
       await page.goto(site.address + file);
       await page.click("[for=view-all]");
+      await page.$$eval("details", (all) => {
+        for (const section of all) section.open = true;
+      });
       for (const width of [1366, 1920]) {
         await page.setViewportSize({ width, height: 768 });
         expect.soft(await page.$$eval(".row .line", unreadable), `${file}, ${width}`).toEqual([]);
@@ -178,11 +181,20 @@ describe.runIf(hasBrowser)("the site", () => {
     const { page } = await site.open("examples/27-raft.html#election", SCREENS[0]);
     const headings = page.locator(".heads h2:visible");
     expect(await headings.allTextContents()).toEqual([
-      "TypeScript channel style",
-      "TypeScript lock style",
+      "TypeScript goroutines",
+      "TypeScript threads",
     ]);
     await page.waitForFunction(() => scrollY > 2000);
     expect((await headings.first().boundingBox())?.y).toBeGreaterThanOrEqual(0);
+    await page.close();
+  });
+
+  it("folds the sections in which the small Rafts agree, until a link leads to one", async () => {
+    const { page } = await site.open("examples/27-raft.html#election", SCREENS[0]);
+    const unfolded = () => page.locator("details[open] h3").allTextContents();
+    expect(await unfolded()).toEqual(["Where the styles differ", "Election"]);
+    await page.click(".sections >> text=Replication");
+    await page.waitForSelector("details[open] #replication");
     await page.close();
   });
 

@@ -26,7 +26,7 @@ import {
   type Warn,
   withoutLinks,
 } from "./examples/catalogue.ts";
-import { type ProgramRun, renderExample, renderList, renderPath } from "./examples/page.ts";
+import { type ProgramRun, renderExample, renderList, renderOverview } from "./examples/page.ts";
 import {
   fromBuild,
   fromSources,
@@ -43,10 +43,11 @@ const HELP = `usage: goroutine-kit examples [--json] [WORD]
                               [--json] EXAMPLE
 
 Lists the paired examples, or those that match a word. Given the number or name
-of an example, runs it and prints the channel style beside the lock style, step
-by step: first in TypeScript, then Go beside Python. Of a long example, it
-prints only the steps in which the styles differ. With fewer than 79 columns, it
-prints one program after another. In a pipe, COLUMNS sets the width.
+of an example, runs it and prints the goroutines beside the threads, step by
+step: first in TypeScript, then Go beside Python. Of a long example, it prints
+only the steps in which the styles differ. With fewer than 79 columns, or 120
+for a long example, it prints one below the other. In a pipe, COLUMNS sets the
+width.
 
   --lang    show these programs side by side instead:
 ${LANGUAGES.map((each) => `              ${each.name.padEnd(7)} ${titleWithStyle(each)}`).join("\n")}
@@ -74,8 +75,8 @@ export function examples(args: readonly string[], output: Output): Promise<numbe
     const request = requestOf(values, positionals, all);
     if (request.kind === "show") return show(request, output, warn);
     const listed = request.examples;
-    const path = listed === all ? renderPath(output) : "";
-    output.out(request.json ? json(listed.map(summary)) : path + renderList(listed, output));
+    const render = listed === all ? renderOverview : renderList;
+    output.out(request.json ? json(listed.map(summary)) : render(listed, output));
     return 0;
   });
 }

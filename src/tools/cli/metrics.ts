@@ -80,8 +80,8 @@ function render(
 
 /** Programs find a row by its label, so the JSON keeps the labels of the first release. */
 const JSON_LABELS: ReadonlyMap<unknown, string> = new Map([
-  ["TypeScript, channel style", "TypeScript, Go idiom"],
-  ["TypeScript, lock style", "TypeScript, Thread idiom"],
+  ["TypeScript, goroutines", "TypeScript, Go idiom"],
+  ["TypeScript, threads", "TypeScript, Thread idiom"],
 ]);
 
 function withJsonLabels(key: string, value: unknown): unknown {

@@ -34,16 +34,16 @@ export interface SourceGroup {
 
 /** The languages and styles of an example by file extension, longer extensions first. */
 const STYLES: readonly { readonly ending: string; readonly label: string }[] = [
-  { ending: ".threads.ts", label: "TypeScript, lock style" },
-  { ending: ".ts", label: "TypeScript, channel style" },
+  { ending: ".threads.ts", label: "TypeScript, threads" },
+  { ending: ".ts", label: "TypeScript, goroutines" },
   { ending: ".go", label: "Go" },
   { ending: ".py", label: "Python" },
 ];
 
 /** The labels of a complete example, in the order of its rows. */
 export const STYLE_LABELS: readonly string[] = [
-  "TypeScript, channel style",
-  "TypeScript, lock style",
+  "TypeScript, goroutines",
+  "TypeScript, threads",
   "Go",
   "Python",
 ];

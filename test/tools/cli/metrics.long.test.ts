@@ -37,11 +37,11 @@ describe("metrics", () => {
     expect({ status, err }).toEqual({ status: 0, err: "" });
     expect(out.split("\n").slice(0, 6)).toEqual([
       join(root, "examples/01-one"),
-      "                             lines  source  tokens  functions  cyclomatic  max  cognitive  max  nesting",
-      "  TypeScript, channel style      3       3      16          1           2    2          1    1        1",
-      "  TypeScript, lock style         4       4      22          1           2    2          1    1        1",
-      "  Go                             9       8      23          2           3    2          2    2        2",
-      "  Python                         3       3      11          1           2    2          1    1        1",
+      "                          lines  source  tokens  functions  cyclomatic  max  cognitive  max  nesting",
+      "  TypeScript, goroutines      3       3      16          1           2    2          1    1        1",
+      "  TypeScript, threads         4       4      22          1           2    2          1    1        1",
+      "  Go                          9       8      23          2           3    2          2    2        2",
+      "  Python                      3       3      11          1           2    2          1    1        1",
     ]);
   });
 

@@ -31,8 +31,8 @@ describe("an example", () => {
         kind: "example",
         title: folder,
         rows: [
-          { label: "TypeScript, channel style", paths: [join(folder, "02-two.ts")] },
-          { label: "TypeScript, lock style", paths: [join(folder, "02-two.threads.ts")] },
+          { label: "TypeScript, goroutines", paths: [join(folder, "02-two.ts")] },
+          { label: "TypeScript, threads", paths: [join(folder, "02-two.threads.ts")] },
           { label: "Go", paths: [join(folder, "02-two.go")] },
           { label: "Python", paths: [join(folder, "02-two.py")] },
         ],
@@ -63,8 +63,8 @@ describe("an example", () => {
     root = folderWith({ "01-one/one.ts": "", "01-one/one.threads.ts": "", "01-one/one.py": "" });
     const [group] = groupsUnder([root]);
     expect(group?.rows.map(({ label }) => label)).toEqual([
-      "TypeScript, channel style",
-      "TypeScript, lock style",
+      "TypeScript, goroutines",
+      "TypeScript, threads",
       "Python",
     ]);
   });
@@ -81,8 +81,8 @@ describe("all examples", () => {
     expect(allExamples(comparisons)).toMatchObject({
       title: "all 2 complete examples",
       rows: [
-        { label: "TypeScript, channel style", totals: { tokens: 2 * 3 } },
-        { label: "TypeScript, lock style", totals: { tokens: 2 * 4 } },
+        { label: "TypeScript, goroutines", totals: { tokens: 2 * 3 } },
+        { label: "TypeScript, threads", totals: { tokens: 2 * 4 } },
         { label: "Go", totals: { tokens: 2 * 2 } },
         { label: "Python", totals: { tokens: 2 * 6 } },
       ],

@@ -21,18 +21,18 @@ export interface Language {
   /** The file extension of its sources. */
   readonly ending: string;
   readonly title: string;
-  readonly style: "channel style" | "lock style";
+  readonly style: "goroutines" | "threads";
 }
 
 /** Each TypeScript program is followed by the language that its style comes from. */
 export const LANGUAGES: readonly Language[] = [
-  { name: "ts", ending: ".ts", title: "TypeScript", style: "channel style" },
-  { name: "go", ending: ".go", title: "Go", style: "channel style" },
-  { name: "threads", ending: ".threads.ts", title: "TypeScript", style: "lock style" },
-  { name: "py", ending: ".py", title: "Python", style: "lock style" },
+  { name: "ts", ending: ".ts", title: "TypeScript", style: "goroutines" },
+  { name: "go", ending: ".go", title: "Go", style: "goroutines" },
+  { name: "threads", ending: ".threads.ts", title: "TypeScript", style: "threads" },
+  { name: "py", ending: ".py", title: "Python", style: "threads" },
 ];
 
-/** Names a language with its style: "Go, channel style". */
+/** Names a language with its style: "Go, goroutines". */
 export function titleWithStyle({ title, style }: Language): string {
   return `${title}, ${style}`;
 }

@@ -27,33 +27,43 @@ interface Screen {
   readonly paint: Paint;
 }
 
-/** The path through the student's paper. Beside each of its parts are the arguments that show the example. */
-export function renderPath({ width, paint }: Screen): string {
-  const plain = (part: string): string => part.replaceAll("`", "");
+/** The names of all examples, by chapter. The path through the paper comes last, so that it stays on the screen. */
+export function renderOverview(examples: readonly Example[], screen: Screen): string {
+  const { width, paint } = screen;
+  const chapters = [...new Set(examples.map(({ chapter }) => chapter))].flatMap((title) => {
+    const names = examples.filter(({ chapter }) => chapter === title).map(({ name }) => name);
+    return [paint.label(title), ...indented(names.join(", "), width)];
+  });
+  return `${[chapters.join("\n"), ...renderPath(screen), wrapText(OVERVIEW_HINT, width)].join("\n\n")}\n`;
+}
+
+const OVERVIEW_HINT =
+  'To run an example, add its name. To see descriptions, add a word to search for, such as "patterns".';
+
+/** The path through the student's paper. Beside each of its parts is the name of the example. */
+function renderPath({ width, paint }: Screen): string[] {
   const cells = Math.max(
     ...Object.values(PATH).flatMap((stops) => stops.map(({ part }) => plain(part).length)),
   );
+  const labelOf = (part: string): string =>
+    width >= widthFor(2) ? plain(part).padEnd(cells + 1) : `${plain(part)} →`;
   const lines = Object.entries(PATH).flatMap(([section, stops]) => [
     paint.label(section),
-    ...stops.flatMap(({ part, example, lang }) => {
-      const args = lang === undefined ? example : `${example} --lang ${lang}`;
-      const isWide = width >= widthFor(2);
-      return indented(
-        isWide ? `${plain(part).padEnd(cells)}  ${args}` : `${plain(part)} → ${args}`,
-        width,
-      );
-    }),
+    ...stops.flatMap(({ part, example }) => indented(`${labelOf(part)} ${example}`, width)),
   ]);
-  const blocks = [
-    `${paint.rule(PATH_TITLE)}\n${wrapText(withoutLinks(PATH_INTRODUCTION), width)}`,
+  return [
+    `${paint.rule(PATH_TITLE)}\n${wrapText(plain(PATH_INTRODUCTION), width)}`,
     lines.join("\n"),
-    wrapText(`${PATH_SEQUEL} ${SEQUEL.join(", ")}.`, width),
+    wrapText(`${plain(PATH_SEQUEL)} ${SEQUEL.join(", ")}.`, width),
   ];
-  return `${blocks.join("\n\n")}\n\n`;
+}
+
+function plain(markdown: string): string {
+  return withoutLinks(markdown).replaceAll("`", "");
 }
 
 /**
- * The list: by chapter, a block for each example with its name, number, description and section of the paper. The
+ * The results of a search: by chapter, each example with its name, number, description and section of the paper. The
  * name comes first, because the numbers do not follow the reading order.
  */
 export function renderList(examples: readonly Example[], { width, paint }: Screen): string {
@@ -63,8 +73,8 @@ export function renderList(examples: readonly Example[], { width, paint }: Scree
         ? []
         : [`${i === 0 ? "" : "\n"}${paint.rule(chapter)}`]),
       `  ${paint.label(name)} ${paint.rule(`(${number})`)}`,
-      ...indented(shows, width),
-      ...(paper === undefined ? [] : indented(`Paper: ${paper}`, width)),
+      ...indented(plain(shows), width),
+      ...(paper === undefined ? [] : indented(`Paper: ${plain(paper)}`, width)),
     ].join("\n"),
   );
   return `${blocks.join("\n")}\n\n${wrapText(LIST_HINT, width)}\n`;
@@ -113,7 +123,7 @@ const EXCERPT_HINT =
   "The listings show only the parts in which the styles differ. To see the whole programs, add --source.";
 
 const LANG_HINT =
-  "To choose the columns, add --lang with any of ts, threads, go and py. For example, --lang ts,go shows the channel style in TypeScript beside Go.";
+  "To choose the columns, add --lang with any of ts, threads, go and py. For example, --lang ts,go shows the goroutines in TypeScript beside Go.";
 
 /** A terminal cannot follow a link, so its text is followed by the path of its target. */
 function withPaths(note: string, folder: string): string {
@@ -131,7 +141,13 @@ function groupsOf({ runs, isChosen }: View, width: number): (readonly ProgramRun
   return groups.filter((group) => group.length > 0);
 }
 
-/** Without room for columns, alternating steps would cut each program into fragments, so each is printed whole. */
+/** The long examples have long, deeply indented lines, too many of which would wrap in a narrower terminal. */
+const LONG_EXAMPLE_WIDTH = 120;
+
+/**
+ * Without room for columns, alternating steps would cut each program into fragments, so each is printed whole. An
+ * excerpt consists of fragments anyway, so its steps do alternate.
+ */
 function renderSources(view: View, isExcerpt: boolean, screen: Screen): string[] {
   const { width, paint } = screen;
   const groups = groupsOf(view, width).map((runs) => runs.map(({ program }) => program));
@@ -147,22 +163,25 @@ function renderSources(view: View, isExcerpt: boolean, screen: Screen): string[]
   ];
   const columns = Math.max(1, ...groups.map(({ length }) => length));
   if (columns === 1) return groups.flat().flatMap(whole);
-  if (width >= widthFor(columns))
-    return groups.flatMap((programs) => [
-      headingOf(programs),
-      ...renderSteps(programs, view.steps, screen),
-    ]);
-  const hint = `To see the programs side by side, widen the terminal to ${widthFor(columns)} columns.`;
-  return [
-    ...renderOutline(view.steps, screen),
-    ...groups.flat().flatMap(whole),
-    wrapText(hint, width),
-  ];
+  const needed = Math.max(widthFor(columns), isLong(view.steps) ? LONG_EXAMPLE_WIDTH : 0);
+  const isStacked = width < needed;
+  const hint = wrapText(
+    `To see the programs side by side, widen the terminal to ${needed} columns.`,
+    width,
+  );
+  if (isStacked && !isExcerpt)
+    return [...renderOutline(view.steps, screen), ...groups.flat().flatMap(whole), hint];
+  const listings = groups.flatMap((programs) => [
+    headingOf(programs),
+    ...renderSteps(programs, view.steps, isStacked, screen),
+  ]);
+  return isStacked ? [...listings, hint] : listings;
 }
 
 function renderSteps(
   programs: readonly Program[],
   steps: readonly Step[],
+  isStacked: boolean,
   { width, paint }: Screen,
 ): string[] {
   return steps.flatMap(({ text, title, code }) => {
@@ -171,7 +190,7 @@ function renderSteps(
       text: (text === "" ? openingOf(source) : "") + (code[language.name] ?? ""),
     }));
     if (sections.every((section) => section.text === "")) return [];
-    const panels = sections.map((section): Panel => [section]);
+    const panels = isStacked ? [sections] : sections.map((section): Panel => [section]);
     const note = text === "" ? "" : `${paint.label(wrapText(text, width))}\n`;
     const listing = renderPanels(panels, width, paint);
     return [...(title === undefined ? [] : [paint.label(`-- ${title}`)]), note + listing];

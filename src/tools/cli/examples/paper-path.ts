@@ -1,5 +1,5 @@
 /**
- * The path that opens every list of the examples: the sections and listings of the student's paper, in its order, each
+ * The path in every full list of the examples: the sections and listings of the student's paper, in its order, each
  * with the example that mirrors it.
  */
 
@@ -10,15 +10,13 @@ export const PATH_TITLE = "A path through the student's paper";
 /** The texts before and after the path, in Markdown. */
 export const PATH_INTRODUCTION: string = `The examples mirror [“Compare Go Parallel Programming with Python”](${PAPER_URL}), a seminar paper by Lukas Kiederle. These are the sections and listings of its draft:`;
 export const PATH_SEQUEL =
-  "The draft only outlines its sections on Raft and its conclusion. For the latter, the command `metrics` measures our programs. The finished paper adds these topics:";
+  "The draft's conclusion asks about code length and complexity, which the `metrics` command measures for our programs. The finished paper adds these topics:";
 
 interface Stop {
   /** A subsection, a listing or the topic, in Markdown. */
   readonly part: string;
   /** The name of the example. */
   readonly example: string;
-  /** The value of `--lang` that shows the relevant programs. */
-  readonly lang?: string;
 }
 
 /** By the heading of their section. */
@@ -28,15 +26,11 @@ export const PATH: Readonly<Record<string, readonly Stop[]>> = {
   "Parallel processing": [
     { part: "Goroutines: `go func()`", example: "goroutine" },
     { part: "Goroutines: the channel `operationDone`", example: "operation-done" },
-    { part: "Python parallel programming: `ServerThread`", example: "server-thread" },
-    { part: "Python parallel programming: `start` and `join`", example: "server-thread" },
+    { part: "Python parallel programming: `ServerThread` and `join`", example: "server-thread" },
   ],
   "The raft cluster implemented": [
-    { part: "In Go", example: "raft", lang: "ts,go" },
-    { part: "In Python", example: "raft", lang: "threads,py" },
-    { part: "Differences", example: "raft" },
+    { part: "In Go, in Python, and their differences", example: "raft" },
   ],
-  Conclusion: [{ part: "Code length and complexity", example: "raft" }],
 };
 
 export const SEQUEL: readonly string[] = [

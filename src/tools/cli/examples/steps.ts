@@ -8,11 +8,12 @@
  *     ts: await operationDone.recv
  *     go: <-operationDone
  *
- * A paragraph may have three more lines:
+ * A paragraph may have four more lines:
  * - `title: …` begins a section of a long example.
  * - `readme: yes` selects the step for the README's listings. If no step has it, they show the whole programs.
- * - `differs: most` marks the step in which the two styles differ most, which the README shows first. In a long
- *   example, `differs: yes` marks the other steps in which they differ, and the terminal then leaves out the rest.
+ * - `point: yes` marks the steps that make the example's point, which the README shows first.
+ * - `differs: yes` takes its place in a long example, and marks every step in which the styles differ. The terminal
+ *   leaves out the other steps, and the site folds the sections that have no such step.
  *
  * Invariant: the imports and the lines of all steps, in order, are the whole program.
  */
@@ -29,9 +30,9 @@ export interface Step {
   readonly title: string | undefined;
   /** Whether it belongs to the excerpt in the README. */
   readonly isKey: boolean;
-  /** Whether it is the step in which the two styles differ most. */
-  readonly differsMost: boolean;
-  /** Whether it is marked as one in which they differ. */
+  /** Whether it makes the example's point. */
+  readonly isPoint: boolean;
+  /** Whether it is marked as one in which the styles differ. */
   readonly differs: boolean;
   /** The lines by language; a step may have none in some languages. */
   readonly code: Readonly<Partial<Record<LanguageName, string>>>;
@@ -64,7 +65,7 @@ export function stepsOf(root: string, example: Example, warn?: Warn): readonly S
 
 /** True for an example that marks all the steps in which its styles differ, so that those can stand for the whole. */
 export function isLong(steps: readonly Step[]): boolean {
-  return steps.some(({ differs, differsMost }) => differs && !differsMost);
+  return steps.some(({ differs }) => differs);
 }
 
 function split(example: Example, written: readonly Written[]): readonly Step[] {
@@ -77,7 +78,7 @@ function split(example: Example, written: readonly Written[]): readonly Step[] {
       text,
       title: starts.get("title"),
       isKey: starts.has("readme"),
-      differsMost: starts.get("differs") === "most",
+      isPoint: starts.has("point"),
       differs: starts.has("differs"),
       code: Object.fromEntries(
         parts.flatMap(({ name, code }) => (code[i] ? [[name, code[i]] as const] : [])),

@@ -40,26 +40,34 @@ function runProgram(path: string, ...args: string[]) {
 const outputOf02 = "a = 4, b = 2\n";
 
 describe("examples", () => {
-  it("lists all examples with number, name, description and section of the paper", async () => {
+  it("lists the names of all examples in reading order, without Markdown", async () => {
     const { status, out, err } = await run();
     expect({ status, err }).toEqual({ status: 0, err: "" });
-    expect(out.split("\n").filter((line) => /^ {2}\w/.test(line))).toEqual(
-      readExamples().map(({ number, name }) => `  ${name} (${number})`),
-    );
+    const names = out
+      .split("\n\n")[0]
+      ?.replace(/^\S.*/gm, "")
+      .match(/[\w-]+/g);
+    expect(names).toEqual(readExamples().map(({ name }) => name));
+    expect(out).not.toContain("`");
+  });
+
+  it("lists a chapter's examples with number, description and section of the paper", async () => {
+    const { out } = await run("basics");
+    expect(out).not.toContain("`");
     expect(out).toContain(
       [
         "  operation-done (02)",
-        "    The goroutine signals on a channel that it is done, and main waits for the",
-        "    signal: only one outcome is left.",
+        "    Main waits for the multiplication, by receiving from a channel or by joining",
+        "    the thread, so only one outcome is left.",
         '    Paper: Kiederle, "Goroutines", second listing',
         "  server-thread (03)",
       ].join("\n"),
     );
   });
 
-  it("opens the full list with the path through the student's paper", async () => {
-    expect((await run()).out).toMatch(
-      /^A path through .*\nMotivation\n.* replicated-status\n.*go func\(\) +goroutine\n.* operation-done\n.* server-thread\n.*\nConclusion\n.*\nBasics\n/s,
+  it("leaves the path through the student's paper on a screen of 24 lines", async () => {
+    expect((await run()).out.split("\n").slice(-24).join("\n")).toMatch(
+      /^A path through .*\nMotivation\n.* replicated-status\n.*go func\(\) +goroutine\n.* operation-done\n.* server-thread\n.* raft\n.*conclusion/ms,
     );
     expect((await run("philosophers")).out).not.toContain("A path through");
     expect((await runIn(40)).out).not.toMatch(/.{41}/);
@@ -76,6 +84,9 @@ describe("examples", () => {
       for (const part of ["await select({", "thread.join()", "--source"])
         expect(out).toContain(part);
       expect(out).not.toContain("#onAppendEntries");
+      expect(out.includes("│")).toBe(width >= 120);
+      expect(out.includes("widen the terminal to 120 columns")).toBe(width < 120);
+      expect(out, "step by step").toMatch(/thread\.join\(\).*await select\(/s);
       for (const args of [["--source"], ["--lang", "ts"]])
         expect((await runIn(width, "raft", ...args)).out).toContain("#onAppendEntries");
     },
@@ -137,12 +148,18 @@ describe("examples", () => {
     [120, ["--lang=ts,go"], ["ts|go"]],
     [120, ["--lang=py,go,threads,ts"], ["ts|threads.ts", "go|py"]],
     [200, ["--lang=py,go,threads,ts"], ["ts|go|threads.ts|py"]],
-    [80, [], ["ts|threads.ts", "go|py"]],
+    [119, [], ["ts", "threads.ts", "go", "py"]],
     [78, [], ["ts", "threads.ts", "go", "py"]],
   ])("in %i columns with %j, has the rows %j", async (width, args, rows) => {
     const { out } = await runIn(width, "raft", "--source", ...args);
     expect(labelsIn(out).map((row) => row.replace(/(?<=^|\|)raft\./g, ""))).toEqual(rows);
     expect(out.includes("--lang")).toBe(args.length === 0);
+  });
+
+  it("puts the receive beside the join in 80 columns", async () => {
+    const { out } = await run("operation-done", "--source");
+    expect(out).toMatch(/operationDone\.recv\(\).*│.*thread\.join\(\)/);
+    expect(out).toMatch(/<-operationDone.*│.*thread\.join\(\)/);
   });
 
   it("puts the select loop beside the lock's loop, below their note", async () => {
@@ -183,7 +200,7 @@ describe("examples", () => {
     onTestFinished(() => spy.mockRestore());
     const { out } = await runIn(120, "2", "--output", "--lang", "ts,threads,py");
     expect(labelsIn(out)).toEqual(["operation-done.ts prints|threads and py print"]);
-    expect(out).toMatch(/^channel style +│ lock style$/m);
+    expect(out).toMatch(/^goroutines +│ threads$/m);
   });
 
   it.skipIf(process.platform === "win32")("names the timeout of a Go build", async () => {

@@ -1,4 +1,4 @@
-/** Adds a copy button to each program of an example. */
+/** The script of an example's page: adds a copy button to each program, and unfolds the section that a link leads to. */
 
 import { copy, html } from "../browser/dom.ts";
 
@@ -12,3 +12,10 @@ for (const head of document.querySelectorAll<HTMLElement>(".heads > [class]")) {
   });
   head.querySelector("h2")?.after(button);
 }
+
+function unfoldTarget(): void {
+  document.getElementById(location.hash.slice(1))?.closest("details")?.setAttribute("open", "");
+}
+
+unfoldTarget();
+addEventListener("hashchange", unfoldTarget);
