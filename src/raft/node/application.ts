@@ -27,6 +27,7 @@ import type { StateMachine } from "./node.ts";
 import type { CheckedNodeOptions } from "./options.ts";
 import { ReplyQueue } from "./reply-queue.ts";
 import type { ConfirmedRead, Read } from "./requests.ts";
+import { TurnSlice } from "./turn-slice.ts";
 
 /** A batch of work for the applier. The restore comes before the entries. */
 export interface Work<Answer> {
@@ -66,6 +67,7 @@ export class Application<Answer> {
   readonly #storage: Storage;
   readonly #options: SnapshotOptions;
   readonly #copiesCommands: boolean;
+  readonly #slice: TurnSlice = new TurnSlice();
   #index = 0;
   #capturedIndex = 0;
   #bytesSinceCapture = 0;
@@ -105,16 +107,16 @@ export class Application<Answer> {
   carryOutNow(work: Work<Answer>): Applied {
     work.entries = this.#applyForOneSlice(work.entries, work.replies);
     if (this.#reads.length + work.reads.length > 0)
-      work.reads = answerForOneSlice(this.#dueReads(work.reads));
+      work.reads = answerForOneSlice(this.#dueReads(work.reads), this.#slice);
     return { index: this.#index, capture: this.#captureIfDue() };
   }
 
   /** Applies entries until the time slice is over. Returns those that are left. */
   #applyForOneSlice(entries: readonly Entry[], replies: ReplyQueue<Answer>): readonly Entry[] {
-    const slice = sliceFor(entries);
+    const slice = this.#slice.begin(entries);
     for (let at = 0; at < entries.length; at++) {
       this.#apply(entries[at] as Entry, replies);
-      if (isOverAfter(at, slice)) return entries.slice(at + 1);
+      if (slice?.endsAfterStep(at)) return entries.slice(at + 1);
     }
     return noEntries;
   }
@@ -182,23 +184,13 @@ export class Application<Answer> {
 }
 
 /** Answers reads until the time slice is over. Returns those that are left. */
-function answerForOneSlice(reads: readonly ConfirmedRead[]): ConfirmedRead[] {
-  const slice = sliceFor(reads);
+function answerForOneSlice(reads: readonly ConfirmedRead[], turn: TurnSlice): ConfirmedRead[] {
+  const slice = turn.begin(reads);
   for (const [at, { read }] of reads.entries()) {
     answerRead(read);
-    if (isOverAfter(at, slice)) return reads.slice(at + 1);
+    if (slice?.endsAfterStep(at)) return reads.slice(at + 1);
   }
   return [];
-}
-
-// Reading the clock costs as much as a quick entry or read. So it is not read for a single one, and otherwise only
-// after every eighth.
-function sliceFor(steps: readonly unknown[]): WorkSlice | null {
-  return steps.length > 1 ? new WorkSlice() : null;
-}
-
-function isOverAfter(step: number, slice: WorkSlice | null): boolean {
-  return step % 8 === 0 && slice !== null && slice.isOver;
 }
 
 // The query belongs to the caller, so an error it throws goes to the caller.

@@ -8,7 +8,7 @@ import { Fifo } from "../../runtime/fifo.ts";
 import { macrotask } from "../../runtime/platform/tasks.ts";
 import { sched } from "../../runtime/running.ts";
 
-const MAX_SLICE_MS = 5;
+export const MAX_SLICE_MS = 5;
 
 export class WorkSlice {
   #beganMs = now();

@@ -1,6 +1,6 @@
 // The work that results from a turn of a node, which is done within the turn or left to the workers.
 
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { Application } from "../../../src/raft/node/application.ts";
 import { checkNodeOptions } from "../../../src/raft/node/options.ts";
 import { PendingWork } from "../../../src/raft/node/pending-work.ts";
@@ -79,6 +79,9 @@ const noBytes = new Uint8Array();
 
 describe("the pending work of a node", () => {
   it("writes, acknowledges and applies entries within the turn if the storage does not block", () => {
+    // On a busy machine, the turn's time slice could end first.
+    const clock = vi.spyOn(performance, "now").mockReturnValue(performance.now());
+    onTestFinished(() => clock.mockRestore());
     const follower = new Follower(null);
     follower.get(3);
     expect(follower.sent).toMatchObject([{ kind: "appendAccepted", matchIndex: 3 }]);
