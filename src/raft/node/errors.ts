@@ -33,7 +33,7 @@ export class OutcomeUnknownError extends Error {
   }
 }
 
-/** A new voter did not catch up with the log: it is down, too slow, or was removed. */
+/** A new voter did not catch up with the log: it is down or too slow, stores nothing, or was removed. */
 export class CatchUpError extends RefusedError {
   override readonly name = "CatchUpError";
 

@@ -90,15 +90,18 @@ export interface RaftNode<Answer> {
    * the leader. Uses joint consensus if more than one voter changes. A new voter first joins as a learner and
    * gets its vote once it has caught up with the log, so it must be running.
    *
+   * It waits for a slow node as long as that advances. A node that answers but stores nothing for 100 election timeouts,
+   * as with a hung disk, has stalled.
+   *
    * @throws {NotLeaderError} if this node is not the leader. Nothing has changed.
    * @throws {TransferInProgressError} during a leadership transfer. Nothing has changed.
    * @throws {ChangePendingError} if another change is in progress. Nothing has changed.
    * @throws {ConfigurationError} if the new configuration is invalid, or a member's id is not given as a number.
    *   Nothing has changed.
-   * @throws {NoLiveMajorityError} if no majority of the new voters is alive. New voters may have become
+   * @throws {NoLiveMajorityError} if half or more of the new voters are down or have stalled. New voters may have become
    *   learners.
-   * @throws {CatchUpError} if a new voter did not catch up with the log. It stays a learner.
-   * @throws {OutcomeUnknownError} if the node lost its leadership or stopped.
+   * @throws {CatchUpError} if a new voter did not catch up with the log, or has stalled. It stays a learner.
+   * @throws {OutcomeUnknownError} if the node lost its leadership or stopped, or if stalled voters prevent the commit.
    * @throws {NotRunningError} if the node is not running.
    */
   changeMembership(changes: readonly MembershipChange[], cancel?: Cancel): Promise<Configuration>;

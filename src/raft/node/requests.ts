@@ -1,42 +1,18 @@
-/** The requests in progress other than proposals, each kind with the callers that wait for it. */
+/** The requests in progress other than proposals and membership changes, each kind with the callers that wait for it. */
 
-import { hasMethod, requireThat } from "../../runtime/argument-kinds.ts";
 import { setting } from "../../runtime/describe.ts";
 import { warnOfArgument } from "../../runtime/options.ts";
 import {
-  advanceCatchUp,
-  beginCatchUp,
-  type CatchUp,
-  type Configuration,
-  changeJointly,
-  changeSimply,
-  currentConfiguration,
   type Effects,
   forgetRead,
-  hasLiveMajority,
-  isJoint,
-  lastIndex,
-  leaveJoint,
-  type MembershipChange,
   type NodeId,
-  NoLiveMajorityError,
-  needsJoint,
   type Raft,
-  RefusedError,
   requestLeaseRead,
   requestRead,
-  requireReady,
-  termAt,
   transferLeadership,
-  votersAfter,
   withCauses,
 } from "../rules/index.ts";
-import {
-  CatchUpError,
-  OutcomeUnknownError,
-  ReadAbandonedError,
-  TransferFailedError,
-} from "./errors.ts";
+import { ReadAbandonedError, TransferFailedError } from "./errors.ts";
 import type { ReadConsistency } from "./node.ts";
 import { maxLeaderWaitMs } from "./options.ts";
 import type { Reply } from "./replies.ts";
@@ -135,177 +111,6 @@ export class Reads {
 
 function abandon(raft: Raft, read: Read | undefined): void {
   read?.reply.reject(withCauses(new ReadAbandonedError(raft.options.id), raft));
-}
-
-// ------------------------------------------------------------------------------ membership changes
-
-// Membership changes in progress (Raft paper 6, thesis 4). A new voter joins as a learner and gets its vote
-// once it has caught up with the log (thesis 4.2.1), so a node that is down cannot block the cluster.
-//
-// Invariants:
-// - A change is identified by the index and term of its log entry, because another leader may replace that
-//   entry.
-// - Voters change only if a majority of the new voters is alive.
-// - The caller gets the resulting configuration once that is committed.
-
-/** A request to change the membership. */
-export interface ChangeRequest {
-  readonly changes: readonly MembershipChange[];
-  readonly reply: Reply<Configuration>;
-}
-
-/** The changes in progress. */
-export class MembershipChanges {
-  #waiting: Change[] = [];
-
-  /** Starts a change, unless the caller has cancelled. Errors of the rules go to the caller. */
-  request(raft: Raft, { changes, reply }: ChangeRequest, nowMs: number): void {
-    if (reply.settled) return;
-    try {
-      this.#waiting.push(new Change(raft, changes, reply, nowMs));
-    } catch (error) {
-      reply.reject(error);
-    }
-    // Advance it now, so that a second change in the same turn finds this one in progress.
-    this.advance(raft);
-  }
-
-  /** Advances each change as far as possible, and answers the callers of those that have ended. */
-  advance(raft: Raft): void {
-    if (this.#waiting.length > 0)
-      this.#waiting = this.#waiting.filter((change) => !change.advance(raft));
-  }
-}
-
-/** A change that has been appended to the log. */
-interface Entered {
-  readonly index: number;
-  readonly isJoint: boolean;
-  /** The resulting configuration. */
-  readonly configuration: Configuration;
-}
-
-const STUCK =
-  "did not catch up with the log and is still a learner; retry once it is running, or remove it";
-
-class Change {
-  readonly #changes: readonly MembershipChange[];
-  readonly #reply: Reply<Configuration>;
-  readonly #term: number;
-  readonly #sinceMs: number;
-  /** The new voters that have not caught up with the log yet. */
-  readonly #learning: Map<NodeId, CatchUp> = new Map();
-  #entered: Entered | null = null;
-
-  /** Adds new members as learners. Throws errors of the rules. */
-  constructor(
-    raft: Raft,
-    changes: readonly MembershipChange[],
-    reply: Reply<Configuration>,
-    nowMs: number,
-  ) {
-    requireReady(raft);
-    requireThat(
-      hasMethod(changes, Symbol.iterator),
-      "changeMembership: changes",
-      "an array of { kind, node }",
-      changes,
-    );
-    const { voters, learners } = currentConfiguration(raft);
-    const newVoters = votersAfter(currentConfiguration(raft), changes).filter(
-      (node) => !voters.includes(node),
-    );
-    for (const { node } of changes)
-      if (typeof node !== "number")
-        warnOfArgument("changeMembership: node", "a number", setting(node));
-    const joining = newVoters.filter((node) => !learners.includes(node));
-    if (joining.length > 0)
-      changeSimply(
-        raft,
-        joining.map((node) => ({ kind: "addLearner", node })),
-        nowMs,
-      );
-    for (const node of newVoters)
-      this.#learning.set(node, beginCatchUp(lastIndex(raft.log), nowMs));
-    this.#changes = changes;
-    this.#reply = reply;
-    this.#term = raft.term;
-    this.#sinceMs = nowMs;
-  }
-
-  /**
-   * Advances the change. Returns true if it has ended: the caller was answered, or cancelled before the
-   * change was in the log.
-   */
-  advance(raft: Raft): boolean {
-    if (this.#entered === null && this.#reply.settled) return true;
-    try {
-      if (this.#entered === null && this.#mayEnter(raft)) this.#entered = this.#enter(raft);
-      const configuration = this.#entered === null ? null : this.#outcome(raft, this.#entered);
-      if (configuration === null) return false;
-      this.#reply.resolve(configuration);
-    } catch (error) {
-      this.#reply.reject(error);
-    }
-    return true;
-  }
-
-  #leads({ role, term }: Raft): boolean {
-    return role === "leader" && term === this.#term;
-  }
-
-  #mayEnter(raft: Raft): boolean {
-    if (!this.#leads(raft)) throw withCauses(new OutcomeUnknownError("lost its leadership"), raft);
-    if (!this.#haveCaughtUp(raft)) return false;
-    const voters = votersAfter(currentConfiguration(raft), this.#changes);
-    if (hasLiveMajority(raft, voters)) return true;
-    // A new leader may not have heard from all live nodes yet.
-    if (raft.nowMs - this.#sinceMs < raft.options.electionTimeoutMs) return false;
-    const why = `no majority of the new voters ${voters.join(" ")} is alive, so nothing could be committed`;
-    throw withCauses(new NoLiveMajorityError(why), raft, voters);
-  }
-
-  #haveCaughtUp(raft: Raft): boolean {
-    for (const [node, catchUp] of this.#learning) {
-      const follower = raft.progress.get(node);
-      if (follower === undefined)
-        throw new CatchUpError(node, "was removed before it caught up with the log");
-      const { electionTimeoutMs } = raft.options;
-      const last = lastIndex(raft.log);
-      const next = advanceCatchUp(catchUp, follower, last, raft.nowMs, electionTimeoutMs);
-      if (next === "stuck") throw withCauses(new CatchUpError(node, STUCK), raft, [node]);
-      if (next === "ready") this.#learning.delete(node);
-      else this.#learning.set(node, next);
-    }
-    return this.#learning.size === 0;
-  }
-
-  /** Appends the change to the log. Returns null while another change is in progress. */
-  #enter(raft: Raft): Entered | null {
-    const { nowMs } = raft;
-    try {
-      const index = needsJoint(currentConfiguration(raft), this.#changes)
-        ? changeJointly(raft, this.#changes, "automatic", nowMs)
-        : changeSimply(raft, this.#changes, nowMs);
-      const now = currentConfiguration(raft);
-      return isJoint(now)
-        ? { index, isJoint: true, configuration: leaveJoint(now) }
-        : { index, isJoint: false, configuration: now };
-    } catch (error) {
-      if (error instanceof RefusedError) return null;
-      throw error;
-    }
-  }
-
-  /** Returns the resulting configuration once it is committed, or null until then. */
-  #outcome(raft: Raft, { index, isJoint, configuration }: Entered): Configuration | null {
-    const isKept = this.#leads(raft) || termAt(raft.log, index) === this.#term;
-    // A joint configuration is always followed by the new one.
-    const last = isJoint ? raft.history.find((since) => since.index > index)?.index : index;
-    if (isKept && last !== undefined && last <= raft.commitIndex) return configuration;
-    if (this.#leads(raft)) return null;
-    throw withCauses(new OutcomeUnknownError("lost its leadership"), raft);
-  }
 }
 
 // --------------------------------------------------------------------------- transfers and entries

@@ -83,6 +83,9 @@ export function startRaft(
     // Just before a restart, this node may have answered a leader's heartbeat and so extended its lease. It
     // must respect that lease (6.4.1).
     leaderHeardMs: hardState.term > 0 ? nowMs : Number.NEGATIVE_INFINITY,
+    deferredMs: Number.NEGATIVE_INFINITY,
+    advancedMs: nowMs,
+    installedMs: nowMs,
     installing: null,
     forwardedReads: new Set(),
     forwarding: null,

@@ -88,12 +88,17 @@ export function receivePreVote(raft: Raft, message: PreVote): void {
  * A node that grants a pre-vote gives the other a head start: it restarts its own election timer. If both are
  * pre-candidates, the one with the larger id gives up. Otherwise many nodes of a large cluster would compete
  * and split the vote.
+ *
+ * It restarts the timer only once in a row. The other may never reach a majority, and would then keep this node from
+ * campaigning for ever.
  */
 function deferTo(raft: Raft, candidate: NodeId): void {
   if (!isVoter(currentConfiguration(raft), candidate)) return;
   if (raft.role === "preCandidate" && candidate < raft.options.id)
     becomeFollower(raft, raft.term, null);
-  if (raft.role === "follower") raft.timerMs = raft.nowMs;
+  if (raft.role !== "follower" || raft.timerMs === raft.deferredMs) return;
+  raft.timerMs = raft.nowMs;
+  raft.deferredMs = raft.nowMs;
 }
 
 export function receivePreVoteReply(raft: Raft, message: PreVoteReply): void {
@@ -250,9 +255,13 @@ export function receiveTimeoutNow(raft: Raft, message: TimeoutNow): void {
 
 // Tracks which members are alive, by the time of their last response to the leader (thesis 6.2).
 
-/** Reports whether a majority of `voters` is alive. */
-export function hasLiveMajority(raft: Raft, voters: readonly NodeId[]): boolean {
-  return majorityTally(voters, (node) => isLive(raft, node)) === "won";
+/** Reports whether a majority of `voters` is alive, without counting those that `isExcluded` names. */
+export function hasLiveMajority(
+  raft: Raft,
+  voters: readonly NodeId[],
+  isExcluded?: (node: NodeId) => boolean,
+): boolean {
+  return majorityTally(voters, (node) => isLive(raft, node) && !isExcluded?.(node)) === "won";
 }
 
 /**

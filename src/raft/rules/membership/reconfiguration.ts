@@ -14,6 +14,7 @@ import { currentConfiguration, observeTime, type Raft } from "../raft.ts";
 import { advanceCommit, hasCommittedInTerm } from "../replication/commit.ts";
 import { termAt } from "../replication/log.ts";
 import type { Progress } from "../replication/progress.ts";
+import { MAX_SILENT_TIMEOUTS } from "../stalls.ts";
 import {
   type Configuration,
   enterJoint,
@@ -105,9 +106,6 @@ export interface CatchUp {
 
 /** The number of rounds before giving up, as the thesis suggests. */
 const MAX_ROUNDS = 10;
-
-/** The number of election timeouts without a response after which the learner is considered down. */
-const MAX_SILENT_TIMEOUTS = 5;
 
 export function beginCatchUp(lastIndex: number, nowMs: number): CatchUp {
   return { goalIndex: lastIndex, sinceMs: nowMs, roundsLeft: MAX_ROUNDS };

@@ -14,9 +14,10 @@ import { expireTransfer, handOver, isHeard } from "../election/election.ts";
 import { BrokenSafetyError } from "../errors.ts";
 import { followerOf, markDue } from "../membership/members.ts";
 import type { Heartbeat, HeartbeatReply } from "../messages.ts";
-import { currentConfiguration, observeTime, type Raft, send } from "../raft.ts";
+import { observeTime, type Raft, send } from "../raft.ts";
 import { becomeFollower, hearLeader } from "../roles.ts";
 import { resumeSnapshot } from "../snapshots.ts";
+import { blocksOthers, excuseIdle, isQuorum } from "../stalls.ts";
 import { commitTo } from "./commit.ts";
 import { lastIndex } from "./log.ts";
 import { noteAnswer, type Progress } from "./progress.ts";
@@ -29,6 +30,7 @@ export function heartbeatTimeout(raft: Raft, nowMs: number): void {
   observeTime(raft, nowMs);
   if (raft.role !== "leader") return;
   expireTransfer(raft);
+  excuseIdle(raft);
   // The appends in flight were sent before this heartbeat, so they should be acknowledged before it is answered. If
   // not, they may be lost (`resumeAppends`). Entries that the leader is still writing do not count, since the
   // follower's disk is likely to take as long.
@@ -40,16 +42,14 @@ export function heartbeatTimeout(raft: Raft, nowMs: number): void {
 }
 
 /**
- * Steps down if this node is the leader and has not heard from a majority for an election timeout. Call it
- * about once per election timeout.
+ * Steps down if this node is the leader and has not heard from a majority for an election timeout, or holds up
+ * the others (stalls.ts). Call it about once per election timeout.
  */
 export function checkQuorum(raft: Raft, nowMs: number): void {
   observeTime(raft, nowMs);
   if (raft.role !== "leader") return;
-  const tally = raft.decisions.electionTally(currentConfiguration(raft), (node) =>
-    isHeard(raft, node),
-  );
-  if (tally !== "won") becomeFollower(raft, raft.term, null);
+  const isConnected = isQuorum(raft, (node) => isHeard(raft, node));
+  if (!isConnected || blocksOthers(raft)) becomeFollower(raft, raft.term, null);
 }
 
 /** Starts a round of heartbeats to all followers. Returns its number. */
