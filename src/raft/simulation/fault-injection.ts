@@ -17,6 +17,7 @@ import {
 } from "../rules/index.ts";
 import { reliableNetwork } from "../transport/memory.ts";
 import type { Cluster } from "./cluster.ts";
+import { pick, shuffled } from "./draws.ts";
 import type { RegisterAnswer } from "./registers.ts";
 import { drawMs, pause, WaitTimeoutError, within } from "./waiting.ts";
 
@@ -209,15 +210,19 @@ async function heal(cluster: Cluster): Promise<void> {
 
 // ---------------------------------------------------------------------------------------- requests
 
-/** Adds, removes or demotes up to three nodes. */
-async function changeMembers(cluster: Cluster): Promise<void> {
-  const changes = Array.from(
+/** Returns changes that add, remove or demote up to three nodes. */
+export function drawChanges(cluster: Cluster): readonly MembershipChange[] {
+  return Array.from(
     { length: 1 + randomBelow(3) },
     (): MembershipChange => ({
       kind: (["addVoter", "addVoter", "addLearner", "remove"] as const)[randomBelow(4)] as "remove",
       node: pick(cluster.members).id,
     }),
   );
+}
+
+async function changeMembers(cluster: Cluster): Promise<void> {
+  const changes = drawChanges(cluster);
   const what = changes.map(({ kind, node }) => `${kind} ${node}`).join(", ");
   // If the leader cannot send messages, the change stays in its log only, until another leader overwrites it.
   const leader = cluster.leaderNow();
@@ -279,7 +284,7 @@ async function perform(node: RaftNode<RegisterAnswer>, request: AdminRequest): P
 }
 
 /** Reports whether a request can fail with this error because of the injected faults. */
-function isExpected(error: unknown): boolean {
+export function isExpected(error: unknown): boolean {
   return (
     error instanceof RefusedError ||
     error instanceof ConfigurationError ||
@@ -296,13 +301,4 @@ function idsOf(cluster: Cluster): readonly NodeId[] {
 
 function othersThan(cluster: Cluster, id: NodeId): readonly NodeId[] {
   return idsOf(cluster).filter((other) => other !== id);
-}
-
-export function shuffled<T>(values: readonly T[]): readonly T[] {
-  const left = [...values];
-  return values.map(() => left.splice(randomBelow(left.length), 1)[0] as T);
-}
-
-function pick<T>(values: readonly T[]): T {
-  return values[randomBelow(values.length)] as T;
 }

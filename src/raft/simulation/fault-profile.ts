@@ -10,6 +10,7 @@ import { randomBelow, randomUnit } from "../../runtime/random.ts";
 import type { NetworkFaults } from "../transport/memory.ts";
 import type { ClientLoad } from "./clients.ts";
 import type { ClusterOptions } from "./cluster.ts";
+import { pick } from "./draws.ts";
 import type { FaultSchedule, Weights } from "./fault-injection.ts";
 
 export interface FaultProfile extends FaultSchedule {
@@ -112,8 +113,4 @@ function drawClients(): FaultProfile["clients"] {
     timeoutMs: 1_500,
     idleMs: 50 + randomUnit() * 250,
   };
-}
-
-function pick<T>(values: readonly T[]): T {
-  return values[randomBelow(values.length)] as T;
 }

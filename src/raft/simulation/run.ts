@@ -1,6 +1,7 @@
 /**
  * A complete run of a simulated cluster. First, clients use the cluster while faults are injected. Then the faults end
- * and the cluster must recover, at first with a bare majority of its nodes, then with all.
+ * and the cluster must recover: with a bare majority of its nodes alone, then with a majority beside nodes and links that
+ * stay faulty, and at last with all nodes.
  *
  * Invariants:
  * - The safety properties are checked at every step.
@@ -14,11 +15,14 @@ import type { RaftNode } from "../node/node.ts";
 import { jointTally, type NodeId, RefusedError } from "../rules/index.ts";
 import { type ClientReport, runClient } from "./clients.ts";
 import { Cluster, type ClusterOptions, type ClusterTally } from "./cluster.ts";
-import { injectFaults, shuffled } from "./fault-injection.ts";
+import { pick, shuffled } from "./draws.ts";
+import { injectFaults } from "./fault-injection.ts";
 import type { FaultProfile } from "./fault-profile.ts";
 import { SafetyViolation } from "./invariants.ts";
+import { LastingFaults } from "./lasting-faults.ts";
+import { checkLiveness, lastCommand } from "./liveness.ts";
 import type { Reached } from "./rare-states.ts";
-import { encodeCommand, type RegisterAnswer } from "./registers.ts";
+import type { RegisterAnswer } from "./registers.ts";
 import { pause, together, within } from "./waiting.ts";
 
 /** The options of a run that are not part of its fault profile: the implementation, a planted bug, a transcript. */
@@ -53,10 +57,13 @@ const RECOVERY_MS = 60_000;
  * @throws {StateDifferenceError} if the state machines differ after the recovery.
  */
 export async function runCluster(profile: FaultProfile, options: RunOptions): Promise<RunReport> {
-  const cluster = new Cluster({ ...profile.cluster, ...options });
+  const faults = new LastingFaults();
+  const makeNode: RunOptions["makeNode"] = (parts) => options.makeNode(faults.equip(parts));
+  const cluster = new Cluster({ ...profile.cluster, ...options, makeNode });
   await cluster.startAll();
   const counts = await runClientsWithFaults(cluster, profile);
   await recoverMajority(cluster);
+  await outlastFaults(cluster, faults);
   const term = await recoverAll(cluster);
   checkAtMostOnce(cluster);
   cluster.check();
@@ -85,10 +92,31 @@ async function recoverMajority(cluster: Cluster): Promise<void> {
   cluster.log(`only nodes ${majority.join(" ")} can recover`);
   for (const id of others) if (randomBelow(2) === 0) await cluster.crash(id);
   cluster.network.partition(majority, others);
+  // After many commands, the others will need a snapshot.
+  const commands = pick([1, 20]);
   await withNodesUp(cluster, majority, () =>
-    askLeader(cluster, (node) => node.propose(lastCommand)),
+    askLeader(cluster, (node) =>
+      Promise.all(Array.from({ length: commands }, () => node.propose(lastCommand))),
+    ),
   );
+}
+
+/** Checks that another bare majority makes progress while the other nodes and links stay faulty. */
+async function outlastFaults(cluster: Cluster, faults: LastingFaults): Promise<void> {
+  await cluster.startAll();
   cluster.network.heal();
+  // Without pre-votes, a node that can send but not receive disrupts every election (thesis 9.6).
+  if (cluster.members.some(({ raft }) => raft?.options.preVote === false)) return;
+  // Some stalls need a node that is behind, and others need equal logs.
+  await pause(pick([0, 500]));
+  const majority = bareMajority(cluster);
+  cluster.log(`only nodes ${majority.join(" ")} stay healthy`);
+  await faults.begin(cluster, majority);
+  const leader = cluster.leaderNow();
+  if (leader !== null && majority.includes(leader) && randomBelow(2) === 0)
+    await cluster.crash(leader);
+  await withNodesUp(cluster, majority, () => checkLiveness(cluster, majority));
+  await faults.end(cluster);
 }
 
 /**
@@ -166,8 +194,6 @@ async function recoverAll(cluster: Cluster): Promise<number> {
   cluster.checkStates();
   return term;
 }
-
-const lastCommand = encodeCommand({ kind: "set", key: "last", value: "one" });
 
 /** Sends a request to the leader. Retries it if it is refused or its outcome is unknown: the leader may still change. */
 async function askLeader(
