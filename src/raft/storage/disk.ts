@@ -135,8 +135,7 @@ export class DiskStorage implements Storage, ClusterMemory {
       return remembered === null ? state : { ...state, founders: remembered };
     } catch (error) {
       this.#state = "closed";
-      await this.#tail?.close();
-      await this.#unlock();
+      await this.#release();
       throw error;
     }
   }
@@ -170,9 +169,7 @@ export class DiskStorage implements Storage, ClusterMemory {
     const writer = await this.#outsideQueue(() => this.#writeState(description, state));
     await this.#ask("saveSnapshot", 0, async () => {
       const number = await this.#adopt(writer, description);
-      return number === null
-        ? []
-        : [{ hardState: null, snapshot: number, log: "kept", entries: [] }];
+      return number === null ? [] : [{ ...emptyRecord, snapshot: number }];
     });
   }
 
@@ -272,9 +269,14 @@ export class DiskStorage implements Storage, ClusterMemory {
     await Promise.allSettled(this.#unqueued);
     await this.#queue.idle();
     if (!this.#sealed) await this.#seal();
-    await this.#tail?.close();
-    if (this.#incoming !== null) await this.#discard(this.#incoming);
-    await this.#unlock();
+    await this.#release();
+  }
+
+  /** Closes the files and unlocks the directory. Each step runs even if an earlier one fails. */
+  #release(): Promise<void> {
+    return Promise.resolve(this.#tail?.close())
+      .finally(() => this.#incoming && this.#discard(this.#incoming))
+      .finally(this.#unlock);
   }
 
   #requireOpen(operation: string): void {
@@ -363,13 +365,8 @@ export class DiskStorage implements Storage, ClusterMemory {
     const number = (this.#segments.at(-1)?.number ?? 0) + 1;
     const temporary = `segment-${number}.tmp`;
     const file = await this.#directory.create(temporary);
-    const state = {
-      hardState: this.#hardState,
-      snapshot: this.#snapshot?.number ?? null,
-      log: "kept" as const,
-      entries: [],
-    };
-    const frame = frameOf(number, [state]);
+    const snapshot = this.#snapshot?.number ?? null;
+    const frame = frameOf(number, [{ ...emptyRecord, hardState: this.#hardState, snapshot }]);
     const header = segmentHeader(number);
     try {
       await file.append(header);
@@ -381,10 +378,11 @@ export class DiskStorage implements Storage, ClusterMemory {
       await file.close();
       throw error;
     }
-    await this.#tail?.close();
+    const former = this.#tail;
     this.#tail = file;
     this.#tailBytes = header.length + frame.length;
     this.#segments.push({ number, lastIndex: 0 });
+    await former?.close();
   }
 
   async #recordOf({ hardState, chunks, entries }: Write): Promise<LogRecord> {

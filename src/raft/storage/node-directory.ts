@@ -176,7 +176,13 @@ async function onceUnused(change: () => Promise<void>): Promise<void> {
 
 async function lock(base: string): Promise<() => Promise<void>> {
   await makeDurably(base);
-  return isWindows() ? lockByPipe(base) : lockDirectory(base);
+  const server = createServer((socket) => socket.destroy());
+  try {
+    return await (isWindows() ? lockByPipe(base, server) : lockDirectory(base, server));
+  } catch (error) {
+    await closed(server);
+    throw error;
+  }
 }
 
 /** Creates the directory and its missing parents, and syncs the parent of each. */
@@ -201,12 +207,12 @@ async function syncDirectory(path: string): Promise<void> {
 // ------------------------------------------------------------------------------------------ the lock
 
 /** Locks by a pipe that is named after the directory. Only one server on a machine can listen on a pipe. */
-async function lockByPipe(base: string): Promise<() => Promise<void>> {
+async function lockByPipe(base: string, server: Server): Promise<() => Promise<void>> {
   const name = createHash("sha256")
     .update(await realpath(base))
     .digest("hex");
   try {
-    const server = await listenAt(`\\\\.\\pipe\\goroutine-kit-${name}`);
+    await listenAt(server, `\\\\.\\pipe\\goroutine-kit-${name}`);
     return () => closed(server);
   } catch (error) {
     throw codeOf(error) === "EADDRINUSE" ? new DirectoryLockedError(base) : error;
@@ -221,13 +227,13 @@ const lockName = (number: number) => `lock-${number}`;
  *
  * @throws {DirectoryLockedError} if it is already locked.
  */
-async function lockDirectory(base: string): Promise<() => Promise<void>> {
+async function lockDirectory(base: string, server: Server): Promise<() => Promise<void>> {
   const own = `lock-${randomBytes(8).toString("hex")}.tmp`;
   const former = await lockNumbers(base);
   const highest = Math.max(0, ...former);
   if (highest > 0 && (await isHeld(base, lockName(highest)))) throw new DirectoryLockedError(base);
   const name = lockName(highest + 1);
-  const server = await atShortPath(base, own, listenAt);
+  await atShortPath(base, own, (path) => listenAt(server, path));
   try {
     await link(join(base, own), join(base, name));
     if (Math.max(...(await lockNumbers(base))) > highest + 1) {
@@ -236,7 +242,6 @@ async function lockDirectory(base: string): Promise<() => Promise<void>> {
     }
     for (const each of former) await unlink(join(base, lockName(each)));
   } catch (error) {
-    await closed(server);
     const code = codeOf(error);
     throw code === "EEXIST" || code === "ENOENT" ? new DirectoryLockedError(base) : error;
   } finally {
@@ -299,13 +304,13 @@ function isHeldByOlderVersion(text: string): boolean {
   }
 }
 
-async function listenAt(path: string): Promise<Server> {
-  const server = createServer((socket) => socket.destroy());
+async function listenAt(server: Server, path: string): Promise<void> {
   await new Promise<void>((resolve, reject) => {
-    server.once("error", reject);
+    // Later errors are failures to accept a connection, which do not affect the lock.
+    server.on("error", reject);
     server.listen({ path, exclusive: true }, resolve);
   });
-  return server.unref();
+  server.unref();
 }
 
 /** The path of a socket has at most 103 bytes on macOS, and 107 on Linux. Node cuts a longer one silently. */

@@ -153,9 +153,12 @@ async function tidy(
 ): Promise<void> {
   if (tornTail !== null) {
     const file = await directory.open(tornTail.file);
-    await file.truncate(tornTail.offset);
-    await file.sync();
-    await file.close();
+    try {
+      await file.truncate(tornTail.offset);
+      await file.sync();
+    } finally {
+      await file.close();
+    }
   }
   for (const name of names) if (temporaries.test(name)) await directory.remove(name);
   for (const number of numbersOf(names, "snapshot"))
