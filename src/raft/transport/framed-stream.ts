@@ -125,6 +125,7 @@ export class FramedStream {
   #received(bytes: Uint8Array): void {
     this.receivedBytes += bytes.length;
     this.#hasBacklog = false;
+    if (this.#isEnding) return;
     try {
       for (const value of this.#reader.read(bytes)) {
         if (this.#closed || this.#isEnding) return;

@@ -4,7 +4,7 @@
  * Invariants:
  * - Only valid messages from the node that sent the hello are delivered. An invalid message closes the
  *   stream, with the reason.
- * - A stream that sends no hello in time, or falls silent while it is read, is closed.
+ * - A stream that sends no hello in time, is refused, or falls silent while it is read, is closed.
  */
 
 import { type ClockTimer, startTimer } from "../../runtime/clock.ts";
@@ -186,6 +186,8 @@ export class Incoming {
   #refuse(reason: string): void {
     this.stream.send(valueOfHelloReply({ kind: "refused", reason }));
     this.stream.end(reason);
+    // `end` waits for as long as the other end keeps sending.
+    this.#silence = startTimer(this.#options.silenceMs, () => this.stream.destroy(reason));
   }
 
   #ended(reason: string): void {

@@ -187,10 +187,11 @@ export class PeerLink {
     this.#hasNamedCluster = true;
     this.report = null;
     if (this.#closed) return;
-    this.#options.observer?.disconnected?.(this.node, reason);
-    this.#unreachable();
     const waitMs = this.#backoffMs * (0.5 + randomUnit() / 2);
     this.#backoffMs = Math.min(2 * this.#backoffMs, this.#options.maxBackoffMs);
     this.#timer = startTimer(waitMs, () => this.#call());
+    // These come last, since they may close this link or make it call again, which must stop the timer.
+    this.#options.observer?.disconnected?.(this.node, reason);
+    this.#unreachable();
   }
 }

@@ -8,6 +8,7 @@
  */
 
 import { createPrivateKey, X509Certificate } from "node:crypto";
+import { once } from "node:events";
 import { readdirSync, readFileSync } from "node:fs";
 import { createServer, connect as dial, isIP, type Server, type Socket } from "node:net";
 import { nextTick, platform, report } from "node:process";
@@ -66,6 +67,8 @@ export interface StreamHandler {
   closed(reason: string): void;
 }
 
+const UNKNOWN_ADDRESS = "an unknown address";
+
 export class ByteStream {
   readonly #socket: Socket;
   #corked = false;
@@ -105,7 +108,7 @@ export class ByteStream {
   /** The address of the other end, for log messages. */
   get remote(): string {
     const { remoteAddress, remotePort } = this.#socket;
-    if (remoteAddress === undefined) return "an unknown address";
+    if (remoteAddress === undefined) return UNKNOWN_ADDRESS;
     return describeAddress({ host: remoteAddress, port: remotePort ?? 0 });
   }
 
@@ -228,12 +231,16 @@ export interface Listener {
   close(): Promise<void>;
 }
 
-/** Makes a server close each new connection at once while this user may have no more descriptors. */
-export function admitConnections(
+/**
+ * Starts a server, and returns its address with the actual port. Calls `refused` if the system fails to accept a
+ * connection, or if one is closed at once because this user may have no more descriptors.
+ */
+export async function startServer(
   server: Server,
+  { host, port }: Address,
   user: "client" | "node",
   refused: (remote: string, reason: string) => void,
-): void {
+): Promise<Address> {
   const files = descriptors();
   server.on("connection", (socket: Socket) => {
     const reason = files.refusalFor(user);
@@ -247,13 +254,16 @@ export function admitConnections(
     );
     socket.destroy();
   });
+  await once(server.listen({ host, port }), "listening");
+  server.on("error", (error) => refused(UNKNOWN_ADDRESS, error.message));
+  return { host, port: (server.address() as { port: number }).port };
 }
 
 const HANDSHAKE_MS = 10_000;
 
 /**
- * Listens at an address. Calls `accept` with each stream, and `failed` if a TLS handshake fails or descriptors
- * run out. Throws an error of the system, for example if the address is in use.
+ * Listens at an address. Calls `accept` with each stream, and `failed` if a TLS handshake fails or a connection
+ * cannot be accepted. Throws an error of the system, for example if the address is in use.
  */
 export async function listen(
   address: Address,
@@ -280,20 +290,16 @@ export async function listen(
       describeAddress({ host: socket.remoteAddress ?? "?", port: socket.remotePort ?? 0 }),
       error.message,
     );
+    // Node leaves the socket open after a handshake has timed out.
+    socket.destroy();
   });
   const taken = new Set<Socket>();
-  admitConnections(server, "node", failed);
   server.on("connection", (socket: Socket) => {
     taken.add(socket);
     socket.once("close", () => taken.delete(socket));
   });
-  await new Promise<void>((resolve, reject) => {
-    server.once("error", reject);
-    server.listen({ host: address.host, port: address.port }, resolve);
-  });
-  const { port } = server.address() as { port: number };
   return {
-    address: { host: address.host, port },
+    address: await startServer(server, address, "node", failed),
     close: () =>
       new Promise<void>((resolve) => {
         server.close(() => resolve());

@@ -59,6 +59,8 @@ export class TcpTransport implements Transport {
   /** The members of the cluster; null while they are unknown. */
   #members: ReadonlySet<NodeId> | null = null;
   readonly #services: Map<NodeId, string> = new Map();
+  /** Lets `close` wait for an `open` that is in progress. */
+  #opening: Promise<Listener> | null = null;
   #listener: Listener | null = null;
   #receiver: Receiver | null = null;
 
@@ -87,13 +89,19 @@ export class TcpTransport implements Transport {
   async open(receiver: Receiver): Promise<void> {
     const { listen: at, tls, observer, peers } = this.#options;
     const accept = (stream: ByteStream) => this.#accept(stream);
-    this.#listener = await listen(at, tls, accept, (remote, reason) =>
+    this.#opening = listen(at, tls, accept, (remote, reason) =>
       observer?.left?.(remote, null, reason),
     );
-    this.#receiver = receiver;
-    for (const node of new Set([...(peers?.keys() ?? []), ...this.#advertised.keys()]))
-      if (node !== this.#options.id && this.#isWanted(node))
-        this.#link(node, this.#addressesOf(node));
+    this.#listener = await this.#opening;
+    try {
+      this.#receiver = receiver;
+      for (const node of new Set([...(peers?.keys() ?? []), ...this.#advertised.keys()]))
+        if (node !== this.#options.id && this.#isWanted(node))
+          this.#link(node, this.#addressesOf(node));
+    } catch (error) {
+      await this.close();
+      throw error;
+    }
   }
 
   #accept(stream: ByteStream): void {
@@ -231,6 +239,8 @@ export class TcpTransport implements Transport {
   }
 
   async close(): Promise<void> {
+    if (this.#opening !== null && this.#listener === null)
+      await Promise.allSettled([this.#opening]);
     this.#receiver = null;
     for (const link of this.#links.values()) link.close();
     const closed = this.#listener?.close();

@@ -32,7 +32,7 @@ import { type Socket, Server as TcpServer } from "node:net";
 import { finished, pipeline } from "node:stream/promises";
 import { checkServerIdentity, type PeerCertificate } from "node:tls";
 import { type Address, describeAddress, parseAddress } from "../../../raft/transport/address.ts";
-import { admitConnections, descriptors, drained } from "../../../raft/transport/sockets.ts";
+import { descriptors, drained, startServer } from "../../../raft/transport/sockets.ts";
 import type { TlsCertificates } from "../../../raft/transport/tcp-options.ts";
 import { refusalOf } from "../protocol.ts";
 import { ChangeFeed } from "../store/change-feed.ts";
@@ -121,13 +121,8 @@ export class HttpServer {
    * Starts listening, and returns the address with the actual port. Throws an error of the system, e.g.
    * EADDRINUSE.
    */
-  async listen({ host, port }: Address): Promise<Address> {
-    admitConnections(this.#server, "client", this.#refused);
-    await new Promise<void>((resolve, reject) => {
-      this.#server.once("error", reject);
-      this.#server.listen({ host, port }, resolve);
-    });
-    return { host, port: (this.#server.address() as { port: number }).port };
+  listen(address: Address): Promise<Address> {
+    return startServer(this.#server, address, "client", this.#refused);
   }
 
   /**
