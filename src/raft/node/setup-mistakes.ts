@@ -1,15 +1,72 @@
 /** Warnings about parts of a node that do not fit together. None of them changes what the node does. */
 
 import { warnOnce } from "../../runtime/options.ts";
-import { type Entry, isBytes, type Message, type NodeId, type Raft } from "../rules/index.ts";
+import {
+  type Configuration,
+  type Entry,
+  isBytes,
+  type Message,
+  type NodeId,
+  type Raft,
+  type Recovered,
+} from "../rules/index.ts";
 import { describeConfiguration, inForce } from "../rules/membership/configuration.ts";
 import type { Transport } from "../transport/transport.ts";
 import { type CommandRoute, declaresLimit, serializes } from "./commands.ts";
 
-/** Warns if `bootstrap` is ignored because the storage has recorded other founders, that is, other initial voters. */
-export function warnIfBootstrapIgnored({ options, history, snapshot }: Raft): void {
-  const { index, configuration } = inForce(history);
-  if (snapshot !== null || index > 0 || options.bootstrap.voters.length === 0) return;
+/**
+ * Bootstraps made from a list of addresses, such as the key-value store's `peers`. Once the members have changed, such a
+ * list may name any nodes.
+ */
+export const addressLists: WeakSet<Configuration> = new WeakSet();
+
+/** Warns if a node that has just started ignores the founders, that is, the initial voters, that it was given. */
+export function warnIfFoundersIgnored(
+  raft: Raft,
+  { founders, givenFounders = [] }: Recovered,
+): void {
+  const { bootstrap } = raft.options;
+  const { index, configuration } = inForce(raft.history);
+  if (raft.snapshot === null && index === 0) {
+    warnIfBootstrapIgnored(raft);
+    return;
+  }
+  if (index > 0 && addressLists.has(bootstrap)) return;
+  const edited = [bootstrap.voters, givenFounders].find((list) => isEdited(list, raft, founders));
+  if (edited === undefined) return;
+  warnOnce(
+    `Raft: a node ignores its list of founders (${edited.join(" ")}) and keeps the members that it has stored ` +
+      `(${describeConfiguration(configuration)}). Editing the list adds or removes no node. ` +
+      "Restore the original list, and change the membership while the cluster is running.",
+    "GOROUTINE_KIT_FOUNDERS_DIFFER",
+  );
+}
+
+/** Reports whether a list is known to name neither the founders nor the current voters. */
+function isEdited(
+  list: readonly NodeId[],
+  { options, history }: Raft,
+  recorded: Recovered["founders"],
+): boolean {
+  if (list.length === 0) return false;
+  const isListed = (nodes: readonly NodeId[]) =>
+    nodes.every((node) => list.includes(node)) && list.every((node) => nodes.includes(node));
+  // The latest configuration may be uncommitted, in which case the one before it can return.
+  const current = history
+    .slice(-2)
+    .flatMap(({ configuration }) => [configuration.voters, configuration.outgoing]);
+  if (current.some(isListed)) return false;
+  // A snapshot from before the first change of members names the founders, even if the storage does not record them.
+  const founders = history.find(({ index }) => index === 0)?.configuration.voters ?? recorded;
+  if (founders === undefined) return false;
+  // All that a node that has joined knows about the founders is that it is not one of them.
+  return founders.length === 0 ? list.includes(options.id) : !isListed(founders);
+}
+
+/** Warns if `bootstrap` is ignored because the storage has recorded other founders. */
+function warnIfBootstrapIgnored({ options, history }: Raft): void {
+  const { configuration } = inForce(history);
+  if (options.bootstrap.voters.length === 0) return;
   // A joining node has no founders, and may share the bootstrap of the nodes that founded the cluster.
   if (configuration.voters.length === 0 && !options.bootstrap.voters.includes(options.id)) return;
   const [given, used] = [options.bootstrap, configuration].map(describeConfiguration);

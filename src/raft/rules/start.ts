@@ -32,6 +32,8 @@ export interface Recovered {
    * other nodes after a change of members. That change may still be uncommitted, and be cut from the log.
    */
   readonly founders?: readonly NodeId[];
+  /** @internal The `founders` option of a DiskStorage, which may differ from the ones that it remembers. */
+  readonly givenFounders?: readonly NodeId[] | undefined;
 }
 
 /** The empty disk of a new node. */

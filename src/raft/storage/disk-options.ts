@@ -12,7 +12,8 @@ export interface DiskOptions {
   readonly node?: NodeId | undefined;
   /**
    * The founders of the cluster: its initial voters; empty on a node that joins an existing cluster. If they
-   * are given, they must be the same at each start until the log has a configuration. Needs `node`.
+   * are given, they must be the same at each start until there is a snapshot or a change of members. After that, the
+   * node warns if they are neither the founders nor its current voters. Needs `node`.
    */
   readonly founders?: readonly NodeId[] | undefined;
   /** The size at which a new segment is started, in bytes. Default: 64 MiB; at most 1 GiB. */

@@ -132,7 +132,10 @@ export class DiskStorage implements Storage, ClusterMemory {
       if (!sealed) this.#sealLater();
       const state = { hardState, snapshot: snapshot?.description ?? null, entries };
       const remembered = this.#identity.founders;
-      return remembered === null ? state : { ...state, founders: remembered };
+      if (remembered === null) return state;
+      // Not enumerable, since it is no part of the stored state.
+      const given = { givenFounders: { value: founders } };
+      return Object.defineProperties({ ...state, founders: remembered }, given);
     } catch (error) {
       this.#state = "closed";
       await this.#release();
@@ -272,11 +275,13 @@ export class DiskStorage implements Storage, ClusterMemory {
     await this.#release();
   }
 
-  /** Closes the files and unlocks the directory. Each step runs even if an earlier one fails. */
-  #release(): Promise<void> {
-    return Promise.resolve(this.#tail?.close())
-      .finally(() => this.#incoming && this.#discard(this.#incoming))
-      .finally(this.#unlock);
+  /** Closes the files, and unlocks the directory even if that fails. */
+  async #release(): Promise<void> {
+    const closing = [this.#tail?.close() ?? doNothing()];
+    if (this.#incoming !== null) closing.push(this.#discard(this.#incoming));
+    await Promise.allSettled(closing);
+    await this.#unlock();
+    await Promise.all(closing);
   }
 
   #requireOpen(operation: string): void {

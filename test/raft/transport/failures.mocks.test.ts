@@ -33,6 +33,8 @@ const caller = { cluster: "test", from: 2, address: null, service: null, cluster
 const helloTo = (to: number) => frameOf(valueOfHello({ ...caller, role: "node", to }));
 const clientHello = frameOf(valueOfHello({ role: "client", cluster: "test", token: null }));
 const welcome = frameOf(valueOfHelloReply({ kind: "welcome" }));
+/** On a busy machine, the limit of an earlier stage may expire first. */
+const timedOut = /handshake timeout|no hello in time|silent for|called node 9/;
 const partOfFrame = welcome.subarray(0, 6);
 
 /** Begins to open node 1, and returns it with its listener. */
@@ -63,14 +65,15 @@ const closed = (socket: Socket) =>
     socket.once("close", resolve);
   });
 
-/** Calls a node without ever hanging up, and waits until the node has closed its own socket. */
-async function expectDropped(tls: TcpOptions["tls"], act: (socket: Socket) => void): Promise<void> {
-  const left = vi.fn();
+/** Calls a node without ever hanging up, and returns its reason once it has closed its own socket. */
+async function whyDropped(tls: TcpOptions["tls"], act: (socket: Socket) => void) {
+  const left = vi.fn<(...values: unknown[]) => void>();
   const { transport, opened, listener } = opening({ tls, observer: { left } });
   await opened;
   act(kept(connect({ ...transport.address, allowHalfOpen: true })));
   await closed((await once(listener, "connection"))[0]);
   await expect.poll(() => left).toHaveBeenCalledOnce();
+  return left.mock.lastCall?.[2];
 }
 
 /** Returns the peers of node 1: a node 2 that never hangs up. */
@@ -81,13 +84,13 @@ async function peersWith(accept: (socket: Socket) => void) {
   return new Map([[2, { host, port: (server.address() as AddressInfo).port }]]);
 }
 
-/** Has node 1 call a peer, and waits until it has closed that socket. */
-async function expectHangUp(tls: TcpOptions["tls"], act: (socket: Socket) => void): Promise<void> {
+/** Has node 1 call a peer, and returns its reason once it has closed that socket. */
+async function whyHungUp(tls: TcpOptions["tls"], act: (socket: Socket) => void) {
   using dial = vi.spyOn(Socket.prototype, "connect");
   const { transport, opened } = opening({ tls, peers: await peersWith(act) });
   await opened;
   await closed(dial.mock.contexts[0] as Socket);
-  expect(transport.whyUnreachable(2)).toContain("silent for 50 ms");
+  return transport.whyUnreachable(2);
 }
 
 describe.each([
@@ -95,8 +98,10 @@ describe.each([
   ["during", [22, 3, 3, 0, 100]],
 ])("a peer that falls silent %s the TLS handshake", (_stage, bytes) => {
   const act = (socket: Socket) => socket.write(Uint8Array.from(bytes));
-  it("is dropped if it called", () => expectDropped(certificates, act));
-  it("is dropped if it was called", () => expectHangUp(certificates, act));
+  it("is dropped if it called", () =>
+    expect(whyDropped(certificates, act)).resolves.toBe("TLS handshake timeout"));
+  it("is dropped if it was called", () =>
+    expect(whyHungUp(certificates, act)).resolves.toContain("silent for 50 ms"));
 });
 
 describe.each([
@@ -113,16 +118,20 @@ describe.each([
     ["during a client's request", [clientHello, partOfFrame]],
     ["after a refusal", [helloTo(9)]],
   ])("drops a caller that falls silent %s", (_stage, frames) =>
-    expectDropped(tls, (socket) => secured(socket).write(Buffer.concat(frames))),
+    expect(
+      whyDropped(tls, (socket) => secured(socket).write(Buffer.concat(frames))),
+    ).resolves.toMatch(timedOut),
   );
 
   it("drops a refused caller that keeps sending", () =>
-    expectDropped(tls, (socket) => {
-      const stream = secured(socket);
-      stream.write(helloTo(9));
-      const timer = setInterval(() => stream.write(frameOf(null)), 5);
-      onTestFinished(() => clearInterval(timer));
-    }));
+    expect(
+      whyDropped(tls, (socket) => {
+        const stream = secured(socket);
+        stream.write(helloTo(9));
+        const timer = setInterval(() => stream.write(frameOf(null)), 5);
+        onTestFinished(() => clearInterval(timer));
+      }),
+    ).resolves.toMatch(timedOut));
 
   it.each([
     ["before its welcome", []],
@@ -130,14 +139,16 @@ describe.each([
     ["after its welcome", [welcome]],
     ["during a report", [welcome, partOfFrame]],
   ])("hangs up on a peer that falls silent %s", (_stage, frames) =>
-    expectHangUp(tls, (socket) => {
-      const stream = tls ? kept(new TLSSocket(socket, { isServer: true, ...tls })) : socket;
-      stream.once("data", () => stream.write(Buffer.concat(frames)));
-    }),
+    expect(
+      whyHungUp(tls, (socket) => {
+        const stream = tls ? kept(new TLSSocket(socket, { isServer: true, ...tls })) : socket;
+        stream.once("data", () => stream.write(Buffer.concat(frames)));
+      }),
+    ).resolves.toContain("silent for 50 ms"),
   );
 
   it("reports each error of its listener, and keeps listening", async () => {
-    const left = vi.fn();
+    const left = vi.fn<(...values: unknown[]) => void>();
     const { opened, listener } = opening({ tls, observer: { left } });
     await opened;
     for (let count = 0; count < 3; count++) listener.emit("error", new Error("accept ENFILE"));
@@ -176,9 +187,10 @@ it.each([
     using dial = vi.spyOn(Socket.prototype, "connect");
     const events = new EventLog();
     const peers = await peersWith((socket) => events.lines.length === 0 && socket.destroy());
+    let answered: unknown;
     function disconnected(): void {
       events.add("disconnected");
-      void transport[verb](2, peers.get(2) as never);
+      answered = transport[verb](2, peers.get(2) as never);
     }
     const { transport } = opening({
       peers,
@@ -187,6 +199,7 @@ it.each([
       observer: { disconnected },
     });
     await events.waitFor("disconnected");
+    await answered;
     // Timers fire in order, so the backoff has ended by then.
     await sleep(5);
     expect(dial).toHaveBeenCalledTimes(calls);

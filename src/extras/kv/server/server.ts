@@ -10,6 +10,7 @@
 import { NotRunningError, TransferFailedError } from "../../../raft/node/errors.ts";
 import type { RaftNode, StateMachine } from "../../../raft/node/node.ts";
 import type { NodeOptions } from "../../../raft/node/options.ts";
+import { addressLists } from "../../../raft/node/setup-mistakes.ts";
 import {
   type Configuration,
   configurationOf,
@@ -222,6 +223,7 @@ export class KvServer {
     });
     const scheme = tls === undefined ? "http" : "https";
     const founders = configurationOf([...peers.keys()]);
+    addressLists.add(founders);
     this.#electionTimeoutMs = options.electionTimeoutMs ?? 1_000;
     const limits = withDefaults(defaultLimits, options.limits ?? {});
     this.node = options.makeNode({
