@@ -105,6 +105,23 @@ it("drains its requests and hands over before it stops, and stops with all other
     expect(exit).toEqual([0, null]);
 });
 
+it("says when a rolling restart may go on, and not while a node with a full log is down", async () => {
+  const nodes = await Promise.all([1, 2, 3].map(start));
+  const caughtUp = async () => ask((await leaderOf(nodes)).id, "GET", "", "/caught-up");
+  await expect.poll(caughtUp, patiently).toBe("ok");
+  const leader = await leaderOf(nodes);
+  const order = [...nodes.filter((node) => node !== leader), leader];
+  const whileDown: string[] = [];
+  for (const [done, { id, kill }] of order.entries()) {
+    await kill("SIGTERM");
+    if (done === 0) whileDown.push(await caughtUp());
+    expect(await ask((id % 3) + 1, "POST")).toBe(String(done + 1));
+    nodes[id - 1] = await start(id);
+    await expect.poll(caughtUp, patiently).toBe("ok");
+  }
+  expect(whileDown).toEqual([expect.stringContaining("Error")]);
+});
+
 it("replaces its leader, and ends without an error if it is removed while it runs", async () => {
   const nodes = await Promise.all([1, 2, 3, 4].map(start));
   const change = async (method: string, id: number) =>
@@ -122,4 +139,9 @@ it("replaces its leader, and ends without an error if it is removed while it run
   await change("DELETE", running.id);
   expect(await running.exited).toEqual([0, null]);
   expect(await ask((await leaderOf(others)).id, "POST")).toBe("3");
+
+  const last = await leaderOf(others);
+  const second = others.find((node) => node !== running && node !== last) as Started;
+  expect(await change("DELETE", second.id)).toBe(String(last.id));
+  expect(await ask(last.id, "POST")).toBe("4");
 });
