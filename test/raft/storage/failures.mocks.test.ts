@@ -113,7 +113,10 @@ it("releases everything if the disk fails for good during load or close", async 
   expect(await leaksOf("load", load, true)).toEqual([]);
 });
 
-it("releases everything if any call fails, once or for good", { tags: "slow" }, async () => {
+it("releases everything if any call fails, once or for good", {
+  tags: "slow",
+  timeout: 300_000,
+}, async () => {
   expect(await leaksOf("once", useEverything, false)).toEqual([]);
   expect(await leaksOf("lasting", useEverything, true)).toEqual([]);
 });
