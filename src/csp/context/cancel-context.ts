@@ -295,6 +295,7 @@ export class CancelContext extends DerivedContext {
     this.#err = err;
     this.#cause = cause;
     this.#children = null;
+    this.#poll = null;
     const ref = this.#ref;
     if (ref !== null) {
       for (const parent of this.#cancelParents) {

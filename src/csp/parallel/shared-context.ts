@@ -15,6 +15,8 @@
  * - A context ends on other threads only once its own thread has ended it, which is late if that thread is blocked. A
  *   goroutine that never pauses gets no wake-up, so every query of the received context, or of one derived from it,
  *   reads the counter.
+ * - An ended context refers to as little as possible. It is the target of a weak reference, so V8 keeps it, and all that
+ *   it refers to, until a full garbage collection.
  */
 
 import {
@@ -34,7 +36,9 @@ import {
   withdraw,
 } from "../../workers/index.ts";
 import { CancelContext, nearestCancellable, polledSignal } from "../context/cancel-context.ts";
+import type { ChildRef } from "../context/children.ts";
 import { NEVER } from "../context/context.ts";
+import { restore } from "../context/errors.ts";
 import {
   background,
   Canceled,
@@ -101,11 +105,12 @@ function share(agent: Agent, value: Context | AbortSignal): number {
   const { words } = heap;
   const address = handles.allocate(KIND.context, CONTEXT_WORDS);
   const ctx = value instanceof AbortSignal ? contextFromSignal(value) : value;
-  const neverEnds = ctx.done() === NEVER;
+  // Asking a cancellable context for its done channel would make one, which is several times its own size.
+  const neverEnds = !(ctx instanceof CancelContext) && ctx.done() === NEVER;
   words[address + FLAGS] = (ctx === value ? 0 : IS_SIGNAL) | (neverEnds ? NEVER_ENDS : 0);
   words[address + counter.COUNT] = 1;
   putDeadline(words, address, ctx.deadline() ?? Number.POSITIVE_INFINITY);
-  handles.hold(value, address, makeAbandon(agent, address));
+  handles.hold(value, address, abandon);
   if (neverEnds) return address;
   // The shared memory lives as long as `value`. `holdAlive` makes the parents of `ctx` keep it alive until it ends.
   const follower = new CancelContext(ctx);
@@ -127,15 +132,13 @@ function publishEnd(agent: Agent, address: number, ended: CancelContext): void {
   attempt(agent.thread, address, counter.finish, 0);
 }
 
-// Returns the function to call when the original has been garbage-collected. It ends the watches of other threads,
-// which would otherwise keep their signals alive forever. (Made here, so that it does not refer to the original.)
-function makeAbandon({ heap, thread }: Agent, address: number): () => void {
-  const { words } = heap;
-  return () => {
-    if (words[address + counter.COUNT] === 0) return;
-    words[address + FLAGS] = (words[address + FLAGS] as number) | IS_ABANDONED;
-    attempt(thread, address, counter.finish, 0);
-  };
+// Called when the original has been garbage-collected. It ends the watches of other threads, which would otherwise keep
+// their signals alive forever.
+function abandon({ thread }: Agent, address: number): void {
+  const { words } = thread;
+  if (words[address + counter.COUNT] === 0) return;
+  words[address + FLAGS] = (words[address + FLAGS] as number) | IS_ABANDONED;
+  attempt(thread, address, counter.finish, 0);
 }
 
 // Writes the cause, or a description of it if it cannot cross. If shared memory has no room for either, the
@@ -174,8 +177,9 @@ class ReceivedContext extends CancelContext {
   readonly #address: number;
   readonly #deadlineMs: number | undefined;
 
-  constructor(parent: Context, address: number, deadlineMs: number | undefined) {
-    super(parent);
+  constructor(address: number, deadlineMs: number | undefined) {
+    super(background());
+    this.countHolds();
     this.#address = address;
     this.#deadlineMs = deadlineMs;
   }
@@ -193,7 +197,7 @@ class ReceivedContext extends CancelContext {
   }
 
   protected override kindName(): string {
-    return "FromThread";
+    return "WithCancel.FromThread";
   }
 }
 
@@ -201,39 +205,57 @@ class ReceivedContext extends CancelContext {
 let collectedContexts: FinalizationRegistry<() => void> | undefined;
 
 function revive(agent: Agent, address: number): object {
-  const { words } = agent.heap;
-  const flags = words[address + FLAGS] as number;
-  const isSignal = (flags & IS_SIGNAL) !== 0;
-  const neverEnds = (flags & NEVER_ENDS) !== 0;
-  if (neverEnds && !isSignal) return background();
-  // `source` represents the original on this thread, and cancelling it ends everything derived from the original
-  // here. Like any parent, it refers to its children weakly.
-  const source = new CancelContext(background());
-  const controller = isSignal ? new AbortController() : null;
+  const canEnd = !hasFlag(agent, address, NEVER_ENDS);
+  if (hasFlag(agent, address, IS_SIGNAL)) return reviveSignal(agent, address, canEnd);
+  return canEnd ? reviveContext(agent, address) : background();
+}
+
+function reviveContext(agent: Agent, address: number): ReceivedContext {
+  const ctx = new ReceivedContext(address, deadlineOf(agent.heap.words, address));
+  // The watch refers to the context as a parent would: weakly, unless something depends on its end.
+  const ref = ctx.childRef as ChildRef<CancelContext>;
   const end = () => {
-    const last = words[address + FLAGS] as number;
-    if (source.hasEnded || (last & IS_ABANDONED) !== 0) return;
-    const err = (last & BY_DEADLINE) !== 0 ? DeadlineExceeded : Canceled;
-    const causeIsErr = (last & CAUSE_IS_ERR) !== 0;
-    const cause = causeIsErr ? err : causeOf(agent, address);
-    source.cancelTree(err, cause);
-    // Reading the error removes what earlier receivers have written on it.
-    controller?.abort(causeIsErr ? source.err() : cause);
+    const { child } = ref;
+    if (child === undefined || child.hasEnded || hasFlag(agent, address, IS_ABANDONED)) return;
+    collectedContexts?.unregister(child);
+    child.cancelTree(errorOf(agent, address), causeOf(agent, address));
   };
-  const refresh = () => {
-    if (Atomics.load(words, address + counter.COUNT) === 0) end();
+  ctx.addPoll(pollOf(agent, address, end));
+  const stop = watch(agent, address, end);
+  collectedContexts ??= new FinalizationRegistry((stopWatching) => stopWatching());
+  if (!ctx.hasEnded) collectedContexts.register(ctx, stop, ctx);
+  return ctx;
+}
+
+function reviveSignal(agent: Agent, address: number, canEnd: boolean): AbortSignal {
+  const controller = new AbortController();
+  let hasEnded = false;
+  const end = () => {
+    if (hasEnded || hasFlag(agent, address, IS_ABANDONED)) return;
+    hasEnded = true;
+    const [err, cause] = [errorOf(agent, address), causeOf(agent, address)];
+    // The error is shared, and earlier receivers may have written on it.
+    if (cause === err) restore(err);
+    controller.abort(cause);
   };
-  source.addPoll(refresh);
-  const ctx = new ReceivedContext(source, address, deadlineOf(words, address));
-  ctx.endWith(source);
-  const stop = neverEnds ? () => {} : watch(agent, address, end);
-  if (controller === null) {
-    collectedContexts ??= new FinalizationRegistry((stopWatching) => stopWatching());
-    collectedContexts.register(ctx, stop);
-    return ctx;
-  }
+  if (canEnd) watch(agent, address, end);
   addressesOf(agent).set(controller.signal, address);
-  return polledSignal(controller.signal, refresh);
+  return polledSignal(controller.signal, pollOf(agent, address, end));
+}
+
+/** Returns a function that calls `end` if the original has ended. */
+function pollOf({ heap }: Agent, address: number, end: () => void): () => void {
+  return () => {
+    if (Atomics.load(heap.words, address + counter.COUNT) === 0) end();
+  };
+}
+
+function hasFlag({ heap }: Agent, address: number, flag: number): boolean {
+  return ((heap.words[address + FLAGS] as number) & flag) !== 0;
+}
+
+function errorOf(agent: Agent, address: number): Error {
+  return hasFlag(agent, address, BY_DEADLINE) ? DeadlineExceeded : Canceled;
 }
 
 /**
@@ -267,10 +289,12 @@ function watch(agent: Agent, address: number, onEnd: () => void): () => void {
   };
 }
 
-function causeOf({ heap, slots }: Agent, address: number): unknown {
-  const { words } = heap;
+function causeOf(agent: Agent, address: number): unknown {
+  if (hasFlag(agent, address, CAUSE_IS_ERR)) return errorOf(agent, address);
+  const { words } = agent.heap;
   // No cause was written if the wait was ended by the death of a thread.
-  const packed = words[address + CAUSE] === 0 ? undefined : slots.peek(words, address + CAUSE);
+  const packed =
+    words[address + CAUSE] === 0 ? undefined : agent.slots.peek(words, address + CAUSE);
   return packed && unpackError(packed as PackedError, "    at another thread");
 }
 

@@ -79,21 +79,31 @@ export function registerConversion<A extends Joined>(
   conversions.push(conversion as Conversion);
 }
 
+/** Called when the handle of the object at `address` has been garbage-collected, before its reference is dropped. */
+type OnCollected<A> = (agent: A, address: number) => void;
+
 /**
- * What the FinalizationRegistry remembers of a handle, to release its reference once it has been garbage-collected.
+ * A weak reference to a handle, with all that is needed to release it. Keep it small: it outlives the handle by a full
+ * garbage collection, and V8 grows its heap in proportion to what survives one.
  */
-interface CollectedHandle {
+class HandleRef extends WeakRef<object> {
   readonly address: number;
   readonly place: number;
-  readonly handle: WeakRef<object>;
-  readonly onCollected: (() => void) | undefined;
+  readonly onCollected: OnCollected<Joined> | undefined;
+
+  constructor(handle: object, address: number, place: number, onCollected?: OnCollected<Joined>) {
+    super(handle);
+    this.address = address;
+    this.place = place;
+    this.onCollected = onCollected;
+  }
 }
 
 /** The handles of one thread. */
 export class Handles implements SharedObjects {
   readonly #agent: Joined;
-  readonly #handles: Map<number, WeakRef<object>> = new Map();
-  readonly #registry: FinalizationRegistry<CollectedHandle>;
+  readonly #handles: Map<number, HandleRef> = new Map();
+  readonly #registry: FinalizationRegistry<HandleRef>;
   // Free places in the shared list of this thread's handles.
   readonly #places: number[] = [];
   // Objects without references that remain to be disposed of.
@@ -124,17 +134,17 @@ export class Handles implements SharedObjects {
     this.#agent.heap.free(address - HEAD_WORDS, HEAD_WORDS + words);
   }
 
-  /**
-   * Makes `handle` this thread's handle of the object at `address`. It takes over one reference.
-   *
-   * @param onCollected called when `handle` has been garbage-collected, before the reference is dropped.
-   */
-  hold<H extends object>(handle: H, address: number, onCollected?: () => void): H {
-    const weak = new WeakRef(handle);
+  /** Makes `handle` this thread's handle of the object at `address`. It takes over one reference. */
+  hold<H extends object, A extends Joined>(
+    handle: H,
+    address: number,
+    onCollected?: OnCollected<A>,
+  ): H {
     const place = this.#places.pop() ?? this.#newPlace();
+    const ref = new HandleRef(handle, address, place, onCollected as OnCollected<Joined>);
     this.#agent.heap.words[place] = address;
-    this.#handles.set(address, weak);
-    this.#registry.register(handle, { address, place, handle: weak, onCollected });
+    this.#handles.set(address, ref);
+    this.#registry.register(handle, ref);
     return handle;
   }
 
@@ -211,10 +221,11 @@ export class Handles implements SharedObjects {
     return null;
   }
 
-  #release({ address, place, handle, onCollected }: CollectedHandle): void {
-    onCollected?.();
+  #release(ref: HandleRef): void {
+    const { address, place, onCollected } = ref;
+    onCollected?.(this.#agent, address);
     // A new handle may have taken the place of the collected one.
-    if (this.#handles.get(address) === handle) this.#handles.delete(address);
+    if (this.#handles.get(address) === ref) this.#handles.delete(address);
     this.#agent.heap.words[place] = 0;
     this.#places.push(place);
     this.drop(address);
