@@ -14,8 +14,8 @@ const RAFT_PARAMETERS = parameterHelp(SUITES[0]?.parameters ?? []);
 export const HELP = `usage: npm run bench -- [SUITE|FILE...] [parameters] [options]
 
 Without arguments, compares the two Rafts, with goroutines and with threads: on
-one event loop, on worker threads, and over TCP and disk. That takes 90 seconds
-at most. Saves each run and its charts in "report".
+one event loop, on worker threads, and over TCP and disk. That takes about two
+minutes. Saves each run and its charts in "report".
 
 ${helpLine("SUITE", `${SUITES.map(({ name }) => name).join(", ")}; see --list and SUITE --help`)}
   SUITE/ROW        one row of the published results

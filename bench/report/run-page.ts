@@ -1,7 +1,7 @@
 /** The page of one `npm run bench`: its result, its tables and its charts, each of which is also saved as an SVG file. */
 
 import { existsSync, mkdirSync, mkdtempSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { join, relative, sep } from "node:path";
 import { settingText } from "../../src/tools/benchmark/parameters.ts";
 import { sweepCharts } from "../../src/tools/benchmark/report/charts.ts";
 import {
@@ -23,6 +23,7 @@ import {
   withClock,
 } from "../../src/tools/benchmark/report/words.ts";
 import type { RowResult } from "../../src/tools/benchmark/results.ts";
+import { ROOT } from "../../src/tools/root.ts";
 import { barsChart } from "./charts/bars.ts";
 import { type Chart, standalone } from "./charts/draw.ts";
 import { colour } from "./charts/palette.ts";
@@ -47,9 +48,9 @@ import { reportSheet, wholeStyle } from "./style.ts";
 
 /** Writes the page and its charts into a new folder named after the run's file, and returns the path of the page. */
 export async function writeRunPage(report: readonly Findings[], runFile: string): Promise<string> {
-  const document = runDocument(report);
   const stem = runFile.replace(/\.json$/, "");
   const folder = existsSync(stem) ? mkdtempSync(`${stem}-`) : stem;
+  const document = runDocument(report, folder);
   mkdirSync(folder, { recursive: true });
   for (const { name, svg, footnote } of chartsOf(document))
     writeFileSync(join(folder, `${name}.svg`), standalone({ svg }, footnote));
@@ -63,7 +64,8 @@ export async function writeRunPage(report: readonly Findings[], runFile: string)
   return page;
 }
 
-export function runDocument(report: readonly Findings[]): Document {
+/** @param folder the place of the page, from which it links to the manual. */
+export function runDocument(report: readonly Findings[], folder: string = ROOT): Document {
   const { suite, results } = report[0] as Findings;
   const warnings = [
     ...renderWarnings(results, (_suite, { title }) => `“${title}”`),
@@ -71,7 +73,9 @@ export function runDocument(report: readonly Findings[]): Document {
   ].map((text) => notice(escaped(text)));
   if (report.length === 1) {
     const [result, ...rest] = suiteBlocks(report[0] as Findings, 2);
-    return { title: capitalized(suite.title), byline: "", blocks: [result, ...warnings, ...rest] };
+    const about = suite.rows.some(({ isExtra }) => isExtra) ? [aboutThreads(folder)] : [];
+    const blocks = [result, ...about, ...warnings, ...rest];
+    return { title: capitalized(suite.title), byline: "", blocks };
   }
   return {
     title: "Benchmark results",
@@ -85,6 +89,15 @@ export function runDocument(report: readonly Findings[]): Document {
       ]),
     ],
   };
+}
+
+/** Without this, a reader of a plain run would take its finding to be about OS threads. */
+function aboutThreads(folder: string): Block {
+  const page = encodeURI(relative(folder, join(ROOT, "docs", "results.md")).replaceAll(sep, "/"));
+  return paragraph(
+    "These threads are async functions, like the goroutines, and not OS threads. " +
+      `[Our results](${page}#on-one-event-loop) explain where the difference comes from.`,
+  );
 }
 
 /** Returns the sentence that states the result, followed by the tables, the charts and the details of the run. */

@@ -93,6 +93,16 @@ function clauseOf(row: RowResult | undefined, where: string): Clause {
     return { start: `the ${winner} are`, end: `${lead} ${where}`, conjunction: "and" };
   }
   if (verdict === "same") return { start: "there is no difference", end: where, conjunction: "or" };
+  if (verdict === "noisy" && ratio !== undefined) {
+    // Rounded up, since it is a bound. Beyond a factor of 2, it says nothing.
+    const percent = Math.ceil(100 * Math.max(ratio.high, 1 / ratio.low) - 100);
+    if (percent < 100)
+      return {
+        start: "neither is",
+        end: `more than ${percent}% faster ${where}`,
+        conjunction: "or",
+      };
+  }
   if (verdict === "noisy")
     return { start: "the result is undecided", end: where, conjunction: "and" };
   // Figures have no verdict after a single round, or if comparing them would mislead.

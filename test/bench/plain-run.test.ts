@@ -1,15 +1,19 @@
 // A plain `npm run bench`: its rows, its ending, and the rows that a machine cannot run.
 
 import { Server, Socket } from "node:net";
+import { join } from "node:path";
 import { afterEach, describe, expect, it, vi } from "vitest";
 import { Scratch } from "../../bench/build.ts";
 import { sessionOf } from "../../bench/cli/options.ts";
 import { readSavedRun } from "../../bench/cli/saved-run.ts";
+import { runDocument } from "../../bench/report/run-page.ts";
 import { findingOf, plainRunIn, TCP_ROW, WORKERS_ROW } from "../../bench/report/two-rafts.ts";
+import { roundsFor } from "../../src/tools/benchmark/measure-suites.ts";
 import { toCsv } from "../../src/tools/benchmark/report/csv.ts";
 import { resultInWords } from "../../src/tools/benchmark/report/result.ts";
 import type { RowResult } from "../../src/tools/benchmark/results.ts";
 import { runSession } from "../../src/tools/cli/compare/session.ts";
+import { ROOT } from "../../src/tools/root.ts";
 import { runCaptured } from "../run-captured.ts";
 import { costing, GOROUTINES, parseCsv, syntheticRun } from "./synthetic-run.ts";
 
@@ -53,6 +57,25 @@ it("ends with its table, the finding and three lines of method", async () => {
   expect(method.split("\n")).toHaveLength(3);
 });
 
+it("gives every ratio six rounds, even if the time is up", async () => {
+  const { suite, rows, time } = await sessionOf(undefined, {});
+  const request = {
+    runLength: "brief",
+    rounds: null,
+    signal: AbortSignal.abort(),
+    ...time,
+  } as const;
+  const compared = rows.filter(({ pairs, sameAs }) => pairs.length > 0 && sameAs === undefined);
+  expect(compared.map((row) => roundsFor(request, suite, row).least)).toEqual([6, 6, 6]);
+});
+
+it("says what its threads are directly after the finding of its page", async () => {
+  const { findings } = await syntheticRun(await sessionOf(undefined, {}));
+  expect(runDocument([findings], join(ROOT, "report", "run")).blocks[1]).toMatchObject({
+    text: expect.stringMatching(/async functions.*\(\.\.\/\.\.\/docs\/results\.md#/),
+  });
+});
+
 it("exports its further rows after the others, each with its own setting", async () => {
   const csvOf = async (options: Record<string, string>) =>
     parseCsv(toCsv([(await syntheticRun(await sessionOf("raft", options))).findings])).map(
@@ -69,16 +92,18 @@ it("exports its further rows after the others, each with its own setting", async
 
 describe("the finding", () => {
   const measured = { name: GOROUTINES, summary: {} };
-  const compared = (verdict: string, mean: number) => ({
+  const compared = (verdict: string, mean: number, low = mean, high = mean) => ({
     subjects: [measured],
-    answers: [{ one: GOROUTINES, verdict, ratio: { mean } }],
+    answers: [{ one: GOROUTINES, verdict, ratio: { mean, low, high } }],
   });
   const OUTCOMES = {
     wins: compared("better", 1.1),
     "barely wins": compared("better", 1.004),
     loses: compared("worse", 0.4),
     ties: compared("same", 1.02),
-    noisy: compared("noisy", 1.5),
+    noisy: compared("noisy", 1.5, 0.9, 2.5),
+    "may lose": compared("noisy", 0.95, 0.84, 1.07),
+    "may win": compared("noisy", 1.05, 0.98, 1.121),
     "one round": { subjects: [measured], answers: [] },
     skipped: { subjects: [{ name: GOROUTINES }], answers: [] },
   };
@@ -97,6 +122,10 @@ describe("the finding", () => {
     [
       ["noisy", "noisy", "barely wins", "skipped"],
       "the result is undecided with 256 clients and with one client. The goroutines are less than 1% faster on worker threads, and nothing was measured over TCP and disk.",
+    ],
+    [
+      ["may lose", "wins", "may lose", "may win"],
+      "neither is more than 20% faster with 256 clients, and the goroutines are 10% faster with one client. Neither is more than 20% faster on worker threads or more than 13% faster over TCP and disk.",
     ],
     [
       ["ties", "one round", "skipped", "skipped"],

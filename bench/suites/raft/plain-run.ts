@@ -31,10 +31,10 @@ import { startOf } from "./program-list.ts";
 import { namedRows } from "./rows.ts";
 
 /**
- * The time for building and measuring. The run should end within 90 seconds, and in a fresh clone its start and its
+ * The time for building and measuring. The run should end within two minutes, and in a fresh clone its start and its
  * charts take another seven.
  */
-const BUDGET_MS = 82_000;
+const BUDGET_MS = 108_000;
 
 /**
  * Each row's claim on the budget; failover keeps its own. Between rounds, the ratio of the two Rafts varies by about 3%
@@ -42,9 +42,9 @@ const BUDGET_MS = 82_000;
  * and six to eight here, which need the whole machine.
  */
 const COSTS: Readonly<Record<string, Cost>> = {
-  "commit-throughput": { ms: 19_000, rounds: 24 },
-  [WORKERS_ROW]: { ms: 26_000, rounds: 16 },
-  [TCP_ROW]: { ms: 38_000, rounds: 16 },
+  "commit-throughput": { ms: 30_000, rounds: 24, least: 6 },
+  [WORKERS_ROW]: { ms: 33_000, rounds: 16, least: 6 },
+  [TCP_ROW]: { ms: 45_000, rounds: 16, least: 6 },
 };
 
 /**

@@ -103,7 +103,8 @@ export function roundsFor(
   if (fixed !== undefined) return { least: fixed, all: fixed, most: fixed };
   if (runLength === "full" || isThorough)
     return { least: 6, all: 6, most: Math.max(6, cost.rounds) };
-  if (budgetMs !== undefined) return { least: MIN_ROUNDS, all: 4, most: cost.rounds };
+  const { least = MIN_ROUNDS } = cost;
+  if (budgetMs !== undefined) return { least, all: Math.max(least, 4), most: cost.rounds };
   // All programs get every round, so that the quotient of two figures is their ratio.
   return { least: MIN_ROUNDS, all: rounds, most: rounds };
 }

@@ -239,6 +239,8 @@ export interface Cost {
   readonly ms: number;
   /** The number of rounds after which it ends, even if it has time left. */
   readonly rounds: number;
+  /** The rounds that it gets even if its time is up. Default: MIN_ROUNDS. */
+  readonly least?: number;
 }
 
 /** Returns a row, followed by those of `rows` that its processes measure too. */

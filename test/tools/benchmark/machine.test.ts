@@ -2,8 +2,7 @@
 
 import { expect, it } from "vitest";
 import { machineNotices } from "../../../src/tools/benchmark/report/notices.ts";
-import { machine } from "../../../src/tools/benchmark/results.ts";
-import type { Row } from "../../../src/tools/benchmark/row.ts";
+import { machine, type RowResult } from "../../../src/tools/benchmark/results.ts";
 import type { Suite } from "../../../src/tools/benchmark/suite.ts";
 import { resultsOf } from "./results.ts";
 import { runSuites, suitesOf } from "./suites.ts";
@@ -30,10 +29,21 @@ it.each([
     ({
       title,
       clock,
+      answers: [],
       subjects: [{ outcome: { kind: "measured", samples: [1], coreShares: [share] } }],
-    }) as unknown as Row;
+    }) as unknown as RowResult;
   const rows = [rowOf("fast", 1), rowOf("slow", 0.25), rowOf("fast", 1)];
   expect(machineNotices({ ...machine(), canPin: true }, rows)).toEqual(notices);
+});
+
+it.each([
+  ["noisy", 1.5, [expect.stringMatching(/^The speed drifted.* a factor of 1.5 /)]],
+  ["noisy", 1.1, []],
+  ["worse", 1.5, []],
+])("mentions a drift only beside an undecided row: %s, factor %d", (verdict, last, notices) => {
+  const subjects = [{ outcome: { kind: "measured", samples: [1, last], coreShares: [1] } }];
+  const row = { subjects, answers: [{ verdict }] } as unknown as RowResult;
+  expect(machineNotices({ ...machine(), canPin: true }, [row])).toEqual(notices);
 });
 
 it.each([

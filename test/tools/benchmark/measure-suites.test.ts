@@ -169,13 +169,13 @@ describe("a comparison", () => {
 });
 
 describe("a notice", () => {
-  it("warns of a busy machine if all programs slowed down between the first and the last round", async () => {
+  it("reports a drift if a row is undecided and all programs slowed down between the first and the last round", async () => {
     const busy = await resultsOf({
-      "channels/ping-pong": { ours: [10, 11, 20], other: [5, 5, 8] },
+      "channels/ping-pong": { ours: [10, 11, 20], other: [10, 12, 16] },
     });
     expect(busy.notices).toEqual([expect.stringContaining("by a factor of 1.8")]);
     const quiet = await resultsOf({
-      "channels/ping-pong": { ours: [10, 30, 11], other: [5, 5, 5] },
+      "channels/ping-pong": { ours: [10, 30, 11], other: [12, 12, 12] },
     });
     expect(quiet.notices).toEqual([]);
   });

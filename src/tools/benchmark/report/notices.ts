@@ -1,11 +1,11 @@
 /** Warnings about the machine of a run, for the top of its report. */
 
-import type { Machine } from "../results.ts";
+import type { Machine, RowResult } from "../results.ts";
 import type { Measured, Row } from "../row.ts";
 import { median } from "../statistics.ts";
 
-/** On an idle machine, the samples of a program differ by less than this factor between rounds. */
-const MAX_IDLE_DRIFT = 1.25;
+/** The factor between the first and last samples of a program that counts as a drift. Idle machines drift too. */
+const MIN_DRIFT = 1.25;
 /** On an idle machine, a program that computes has at least this share of its core. */
 const MIN_IDLE_SHARE = 0.8;
 
@@ -14,7 +14,7 @@ const NOT_PINNED =
   "programs with OS threads, such as Python's, are slower than on one core.";
 
 /** Returns the warnings. There are none for an idle machine that can pin a process. */
-export function machineNotices({ canPin }: Machine, rows: readonly Row[]): readonly string[] {
+export function machineNotices({ canPin }: Machine, rows: readonly RowResult[]): readonly string[] {
   const measured = measuredIn(rows);
   if (measured.length === 0) return [];
   // Lost messages, random timeouts and tail latencies make rounds differ on an idle machine too.
@@ -27,12 +27,17 @@ export function machineNotices({ canPin }: Machine, rows: readonly Row[]): reado
   const disturbed = rows.find(
     (row) => row.clock !== "processor" && sharingInWords(measuredIn([row]), "") !== null,
   );
-  const sign =
+  const sharing =
     sharingInWords(measured, "a typical program") ??
-    (disturbed && sharingInWords(measuredIn([disturbed]), `in “${disturbed.title}”, a program`)) ??
-    driftInWords(steady);
-  const busy = `The machine was busy during the run: ${sign}. A quiet machine decides more comparisons.`;
-  return [...(canPin ? [] : [NOT_PINNED]), ...(sign === null ? [] : [busy])];
+    (disturbed && sharingInWords(measuredIn([disturbed]), `in “${disturbed.title}”, a program`));
+  // A drift affects both programs of a round alike, so it matters only if it has left a ratio open.
+  const isUndecided = rows.some(({ answers }) =>
+    answers.some(({ verdict }) => verdict === "noisy"),
+  );
+  const notice = sharing
+    ? `The machine was busy during the run: ${sharing}. A quiet machine decides more comparisons.`
+    : isUndecided && driftInWords(steady);
+  return [...(canPin ? [] : [NOT_PINNED]), ...(notice ? [notice] : [])];
 }
 
 function measuredIn(rows: readonly Row[]): readonly Measured[] {
@@ -52,6 +57,6 @@ function driftInWords(measured: readonly Measured[]): string | null {
     const [first = 0, last = 0] = [samples[0], samples.slice(1).at(-1)];
     return first > 0 && last > 0 ? [Math.max(first, last) / Math.min(first, last)] : [];
   });
-  if (drifts.length === 0 || median(drifts) < MAX_IDLE_DRIFT) return null;
-  return `a typical program differs by a factor of ${median(drifts).toFixed(1)} between its first and last rounds`;
+  if (drifts.length === 0 || median(drifts) < MIN_DRIFT) return null;
+  return `The speed drifted during the run: a typical program differs by a factor of ${median(drifts).toFixed(1)} between its first and last rounds.`;
 }
