@@ -25,6 +25,15 @@ export interface Correction {
 export const corrections: readonly Correction[] = [
   {
     wrongResult:
+      'The table labelled programs without a lock as "lock style". The JSON keeps its labels.',
+    tests: {
+      "17be1f4e": [
+        "test/tools/cli/metrics.long.test.ts: metrics prints a table with a line for each program of an example",
+      ],
+    },
+  },
+  {
+    wrongResult:
       "A worker whose import had failed stayed in the pool, and failed every later call.",
     tests: {
       "17be1f4e": [
@@ -37,7 +46,6 @@ export const corrections: readonly Correction[] = [
       "In 80 columns, the programs of an example were not side by side, as the README said.",
     tests: {
       "17be1f4e": [
-        'test/tools/cli/examples/command.long.test.ts: examples in 80 columns with [], has the rows ["ts","threads.ts","go","py"]',
         "test/tools/cli/examples/command.long.test.ts: examples prints each program in one piece if there is no room for two columns",
       ],
     },
