@@ -56,11 +56,12 @@ function isEdited(
     .slice(-2)
     .flatMap(({ configuration }) => [configuration.voters, configuration.outgoing]);
   if (current.some(isListed)) return false;
+  // All that a node without founders knows about them is that it is not one of them.
+  if (recorded?.length === 0) return list.includes(options.id);
   // A snapshot from before the first change of members names the founders, even if the storage does not record them.
   const founders = history.find(({ index }) => index === 0)?.configuration.voters ?? recorded;
-  if (founders === undefined) return false;
-  // All that a node that has joined knows about the founders is that it is not one of them.
-  return founders.length === 0 ? list.includes(options.id) : !isListed(founders);
+  // A node that has joined may have been given the members of that time.
+  return founders?.includes(options.id) === true && !isListed(founders);
 }
 
 /** Warns if `bootstrap` is ignored because the storage has recorded other founders. */

@@ -102,6 +102,12 @@ describe.each(bothRafts)("a node in %s", (_name, newNode) => {
     expect(await restart(4, past, "12345", "12345")).toBe(1);
   });
 
+  it("that has joined may name the members of that time", async () => {
+    const past = { snapshot: "123", log: ["1234", "12345", "123456", "1234567"] };
+    expect(await restart(5, { ...past, recorded: "" }, "1234", "")).toBe(0);
+    for (const list of ["1234", "12345"]) expect(await restart(5, past, list)).toBe(0);
+  });
+
   it("names the list, the voters and the remedy", async () => {
     await restart(1, { snapshot: "123" }, "12345");
     expect([...warnings].join()).toMatch(/FOUNDERS_DIFFER.*1 2 3 4 5.*voters 1 2 3\).*membership/);
