@@ -15,6 +15,7 @@ import { setting } from "../../runtime/describe.ts";
 import { warnOfArgument } from "../../runtime/options.ts";
 import {
   advanceCatchUp,
+  awaitsChunk,
   beginCatchUp,
   type CatchUp,
   type Configuration,
@@ -164,11 +165,12 @@ class Change {
     if (!this.#leads(raft)) throw withCauses(new OutcomeUnknownError("lost its leadership"), raft);
     if (!this.#haveCaughtUp(raft)) return false;
     const voters = votersAfter(currentConfiguration(raft), this.#changes);
-    // A voter that has just begun to stall may only be slow, so the change waits for it.
-    if (hasLiveMajority(raft, voters, (node) => hasStalled(raft, node, 1))) return true;
+    // A voter that has just begun to stall may only be slow, so the change waits until it has advanced once.
+    const timeouts = Math.max(1, this.#age(raft));
+    if (hasLiveMajority(raft, voters, (node) => hasStalled(raft, node, timeouts))) return true;
     if (hasLiveMajority(raft, voters, (node) => this.#isOverdue(raft, node))) return false;
     // A new leader may not have heard from all live nodes yet.
-    if (raft.nowMs - this.#sinceMs < raft.options.electionTimeoutMs) return false;
+    if (this.#age(raft) < 1) return false;
     const why = `no majority of the new voters ${voters.join(" ")} is alive, so nothing could be committed`;
     const causes = this.#stallsAmong(raft, voters);
     throw withCauses(new NoLiveMajorityError([why, ...causes].join("; ")), raft, voters);
@@ -188,8 +190,12 @@ class Change {
 
   /** Reports whether the node has stalled for too long. A repeated request gives it the full time again. */
   #isOverdue(raft: Raft, node: NodeId): boolean {
-    const timeouts = (raft.nowMs - this.#sinceMs) / raft.options.electionTimeoutMs;
-    return timeouts >= MAX_STALLED_TIMEOUTS && hasStalled(raft, node, MAX_STALLED_TIMEOUTS);
+    return this.#age(raft) >= MAX_STALLED_TIMEOUTS && hasStalled(raft, node, MAX_STALLED_TIMEOUTS);
+  }
+
+  /** Returns the number of election timeouts since the request. */
+  #age({ nowMs, options }: Raft): number {
+    return (nowMs - this.#sinceMs) / options.electionTimeoutMs;
   }
 
   #haveCaughtUp(raft: Raft): boolean {
@@ -204,7 +210,7 @@ class Change {
       if (this.#isOverdue(raft, node))
         throw new CatchUpError(
           node,
-          `${stallOf(raft)}, and is still a learner; check its disk, or remove it`,
+          `${stallOf(raft)}, and is still a learner; check ${awaitsChunk(raft, node) ? "the leader's" : "its"} disk`,
         );
       if (next === "ready") this.#learning.delete(node);
       else this.#learning.set(node, next);

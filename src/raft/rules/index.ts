@@ -153,5 +153,5 @@ export {
   maySaveSnapshot,
   snapshotTaken,
 } from "./snapshots.ts";
-export { canCommit, hasStalled } from "./stalls.ts";
+export { awaitsChunk, canCommit, hasStalled } from "./stalls.ts";
 export { nothingRecovered, type Recovered, startRaft } from "./start.ts";

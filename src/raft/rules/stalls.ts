@@ -2,15 +2,22 @@
  * Nodes that answer but do not advance, as with a hung disk. A reply to a heartbeat does not wait for the disk, so
  * check-quorum takes such a node for healthy. The paper has no rule for this, since its nodes fail only by stopping.
  *
+ * Suppose that the disk of leader A hangs, and that A reaches B but not C. It cannot commit, and its heartbeats keep B from
+ * electing anyone else (thesis 4.2.3). If C is alive, A should make way; if C is down, A should wait for its disk. Only B
+ * can tell which. So A starts a *roll call*, by sending pre-votes although it leads. Each follower that gets one sends
+ * pre-votes too. Once it has heard from a majority without A, it enters the next term, which deposes A.
+ *
  * Invariants:
  * - A node stalls only while it lacks entries of the leader's log. Each entry or chunk that it stores ends the stall.
- * - A slow disk looks like a hung one, so a leader gives up its place only if the others might do better without it.
+ * - A slow disk looks like a hung one, so a leader gives up its place only to a majority that is alive without it.
+ * - A roll call casts no vote and ends no lease, so safety does not depend on it.
  */
 
-import { isHeard } from "./election/election.ts";
-import type { NodeId } from "./membership/configuration.ts";
+import { askForPreVotes, isHeard } from "./election/election.ts";
+import { isVoter, type NodeId } from "./membership/configuration.ts";
 import { currentConfiguration, type Raft } from "./raft.ts";
 import { lastIndex } from "./replication/log.ts";
+import { becomeFollower } from "./roles.ts";
 
 /** The number of election timeouts without a response after which a node counts as down rather than stalled. */
 export const MAX_SILENT_TIMEOUTS = 5;
@@ -41,17 +48,35 @@ export function canCommit(raft: Raft, timeouts: number): boolean {
   return isQuorum(raft, (node) => isHeard(raft, node) && !hasStalled(raft, node, timeouts));
 }
 
-/**
- * Reports whether the leader has long been unable to answer commands, although the other voters might be able to.
- * Its heartbeats keep those that it reaches from electing anyone else (thesis 4.2.3).
- */
-export function blocksOthers(raft: Raft): boolean {
-  if (canCommit(raft, MAX_BLOCKING_TIMEOUTS) && !isRestoreOverdue(raft)) return false;
-  // A follower is not at fault while it waits for a chunk from the leader's disk.
-  const isAtFault = (node: NodeId) =>
-    hasStalled(raft, node, MAX_BLOCKING_TIMEOUTS) &&
-    raft.progress.get(node)?.sending?.readingOffset == null;
-  return isQuorum(raft, (node) => node !== raft.options.id && !isAtFault(node));
+/** Reports whether a follower waits for a chunk from the leader's disk, so that a stall is not its own fault. */
+export function awaitsChunk(raft: Raft, node: NodeId): boolean {
+  return raft.progress.get(node)?.sending?.readingOffset != null;
+}
+
+/** Makes way for the other voters if the leader has long been unable to answer commands. */
+export function makeWayIfBlocked(raft: Raft): void {
+  if (canCommit(raft, MAX_BLOCKING_TIMEOUTS) && !isRestoreOverdue(raft)) return;
+  const mayBeHealthy = (node: NodeId) =>
+    node !== raft.options.id &&
+    (!hasStalled(raft, node, MAX_BLOCKING_TIMEOUTS) || awaitsChunk(raft, node));
+  if (isQuorum(raft, (node) => mayBeHealthy(node) && isHeard(raft, node)))
+    becomeFollower(raft, raft.term, null);
+  else if (isQuorum(raft, mayBeHealthy)) askForPreVotes(raft);
+}
+
+/** Notes a pre-vote, or the reply to one, as a sign that its sender is alive and would accept a new leader. */
+export function noteCaller(raft: Raft, node: NodeId): void {
+  if (isVoter(currentConfiguration(raft), node)) raft.callersMs.set(node, raft.nowMs);
+}
+
+/** Handles the leader's roll call on a follower. */
+export function joinRollCall(raft: Raft): void {
+  const { options, callersMs, leader } = raft;
+  const sinceMs = raft.nowMs - MAX_SILENT_TIMEOUTS * options.electionTimeoutMs;
+  const isPresent = (node: NodeId) =>
+    node === options.id || (node !== leader && (callersMs.get(node) ?? sinceMs) > sinceMs);
+  if (isQuorum(raft, isPresent)) becomeFollower(raft, raft.term + 1, null);
+  else askForPreVotes(raft);
 }
 
 /** Reports whether the voters that pass `test` are a majority. */

@@ -88,6 +88,7 @@ export function startRaft(
     deferredMs: Number.NEGATIVE_INFINITY,
     advancedMs: nowMs,
     installedMs: nowMs,
+    callersMs: new Map(),
     installing: null,
     forwardedReads: new Set(),
     forwarding: null,

@@ -76,9 +76,12 @@ describe.each(bothRafts)("in %s", (_, newNode) => {
       ["the log", { limits: { maxAppendEntries: 1, maxInflightAppends: 1 } }],
     ])("adds a learner that takes over 200 election timeouts to store %s", (_, options) =>
       withCluster(options, async (cluster) => {
-        cluster.member(4).slowDiskMs = 30 * TIMEOUT_MS;
-        expect((await change(cluster, "addVoter", 4)).voters).toContain(4);
-        expect(now()).toBeGreaterThan(200 * TIMEOUT_MS);
+        cluster.member(4).slowDiskMs = 60 * TIMEOUT_MS;
+        const added = change(cluster, "addVoter", 4);
+        await sleep(200 * TIMEOUT_MS);
+        cluster.member(4).slowDiskMs = 0;
+        expect((await added).voters).toContain(4);
+        expect(now()).toBeGreaterThan(240 * TIMEOUT_MS);
       }),
     );
 
@@ -98,6 +101,34 @@ describe.each(bothRafts)("in %s", (_, newNode) => {
         expect((await change(cluster, "remove", 3)).voters).toEqual([1, 2]);
       }));
 
+    it("does not wait for slow voters to advance at the same moment", () =>
+      withCluster({}, async (cluster) => {
+        let isChanged = false;
+        const load = async () => {
+          for (; !isChanged; await sleep(100))
+            cluster
+              .node(1)
+              .propose(command)
+              .catch(() => {});
+        };
+        const loaded = load();
+        for (const id of [1, 2]) {
+          cluster.member(id).slowDiskMs = 6 * TIMEOUT_MS;
+          await sleep(3 * TIMEOUT_MS);
+        }
+        const sinceMs = now();
+        await change(cluster, "remove", 3);
+        isChanged = true;
+        await loaded;
+        expect((now() - sinceMs) / TIMEOUT_MS).toBeLessThan(20);
+      }));
+
+    it("names the leader's disk if that cannot read the snapshot", () =>
+      withCluster(snapshots, async (cluster, faults) => {
+        faults.hang(1, "disk");
+        await expect(change(cluster, "addVoter", 4)).rejects.toThrow("check the leader's disk");
+      }));
+
     it("ends if a disk hangs on the change itself", () =>
       withCluster({}, async (cluster, faults) => {
         faults.hang(2, "disk");
@@ -106,17 +137,36 @@ describe.each(bothRafts)("in %s", (_, newNode) => {
       }));
   });
 
+  it("a candidate whose disk hangs does not keep raising the term", () =>
+    withCluster({}, async (cluster, faults) => {
+      const { term } = await cluster.leader();
+      // Only node 2 can win a pre-vote, since the log of node 3 is behind.
+      cluster.network.cut(1, 3);
+      await write(cluster);
+      faults.hang(2, "disk");
+      await cluster.stop(1);
+      await sleep(20 * TIMEOUT_MS);
+      expect((await cluster.node(2).status()).term).toBe(term + 1);
+      await faults.end(cluster);
+      await write(cluster);
+    }));
+
   describe("a leader", () => {
-    it("makes way if its disk hangs and it reaches only one of two healthy followers", () =>
+    it.each([
+      ["cut", 1, 3],
+      ["cutOneWay", 1, 3],
+      ["cutOneWay", 3, 1],
+    ] as const)("makes way if its disk hangs after %s(%i, %i)", (cut, from, to) =>
       withCluster({}, async (cluster, faults) => {
         faults.hang(1, "disk");
-        cluster.network.cut(1, 3);
+        cluster.network[cut](from, to);
         const sinceMs = now();
         await expect(cluster.node(1).propose(command)).rejects.toThrow("lost its leadership");
         expect((now() - sinceMs) / TIMEOUT_MS).toBeGreaterThan(19);
-        expect((now() - sinceMs) / TIMEOUT_MS).toBeLessThan(22);
+        expect((now() - sinceMs) / TIMEOUT_MS).toBeLessThan(25);
         await write(cluster);
-      }));
+      }),
+    );
 
     it("makes way if its disk hangs while a follower needs its snapshot", () =>
       withCluster(snapshots, async (cluster, faults) => {
@@ -143,13 +193,17 @@ describe.each(bothRafts)("in %s", (_, newNode) => {
       { hung: [1, 2], down: [] },
       { hung: [1, 2, 3], down: [] },
       { hung: [2], down: [3] },
+      { hung: [1], down: [3] },
     ])("stays if no other could do better: disks $hung hang, and $down is down", ({ hung, down }) =>
       withCluster({}, async (cluster, faults) => {
         const { term } = await cluster.leader();
         for (const id of down) await cluster.stop(id);
         for (const id of hung) faults.hang(id, "disk");
         const proposed = cluster.node(1).propose(command);
-        await sleep(50 * TIMEOUT_MS);
+        for (let n = 0; n < 50; n++) {
+          await sleep(TIMEOUT_MS);
+          await cluster.node(2).read(() => null);
+        }
         await faults.end(cluster);
         await proposed;
         expect(await cluster.leader()).toMatchObject({ id: 1, term });

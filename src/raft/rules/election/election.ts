@@ -6,7 +6,7 @@
  * Invariants:
  * - A node votes once per term, and its vote is on disk before the reply leaves (3.8).
  * - A node increments its term only after a majority has granted its pre-vote, or when the leader tells it to
- *   take over, unless the option `preVote` is false.
+ *   take over or to hold a roll call (stalls.ts), unless the option `preVote` is false.
  * - A vote is granted to any candidate, whether or not it is a member: only the candidate's configuration
  *   counts (thesis 4.1).
  */
@@ -29,6 +29,7 @@ import {
   becomePreCandidate,
   castVote,
 } from "../roles.ts";
+import { joinRollCall, noteCaller } from "../stalls.ts";
 import { majorityTally } from "./quorum.ts";
 
 /**
@@ -41,13 +42,16 @@ export function electionTimeout(raft: Raft, nowMs: number): void {
   observeTime(raft, nowMs);
   raft.timerMs = raft.nowMs;
   if (raft.role === "leader" || hasRecentLeader(raft)) return;
+  // The requests of its last election still wait for the disk. If that hangs, further elections would only raise the
+  // term, and so spoil those of healthy nodes.
+  if (raft.durability.held.some(({ message }) => message.kind === "vote")) return;
   const isCandidate = isPromotable(raft);
   if (isCandidate && !raft.options.preVote) {
     startElection(raft, "timeout");
     return;
   }
   if (isCandidate) becomePreCandidate(raft);
-  askForVotes(raft, (to) => ({ kind: "preVote", term: raft.term + 1, to, ...candidacy(raft) }));
+  askForPreVotes(raft);
   if (isCandidate && isVoter(currentConfiguration(raft), raft.options.id))
     countVote(raft, raft.options.id, true);
 }
@@ -69,7 +73,11 @@ export function hasRecentLeader(raft: Raft): boolean {
 
 export function receivePreVote(raft: Raft, message: PreVote): void {
   notifyIfRemoved(raft, message.from);
-  if (hasRecentLeader(raft)) return;
+  noteCaller(raft, message.from);
+  if (hasRecentLeader(raft)) {
+    if (message.from === raft.leader && message.term > raft.term) joinRollCall(raft);
+    return;
+  }
   const granted =
     message.term > raft.term &&
     raft.decisions.wouldVote(
@@ -102,6 +110,7 @@ function deferTo(raft: Raft, candidate: NodeId): void {
 }
 
 export function receivePreVoteReply(raft: Raft, message: PreVoteReply): void {
+  noteCaller(raft, message.from);
   if (raft.role !== "preCandidate") return;
   if (message.granted && message.term !== raft.term + 1) return;
   countVote(raft, message.from, message.granted);
@@ -143,6 +152,10 @@ function countVote(raft: Raft, voter: NodeId, granted: boolean): void {
   if (tally === "lost") becomeFollower(raft, raft.term, null);
   else if (raft.role === "preCandidate") startElection(raft, "timeout");
   else becomeLeader(raft);
+}
+
+export function askForPreVotes(raft: Raft): void {
+  askForVotes(raft, (to) => ({ kind: "preVote", term: raft.term + 1, to, ...candidacy(raft) }));
 }
 
 function askForVotes(raft: Raft, request: (to: NodeId) => PreVote | Vote): void {

@@ -17,7 +17,7 @@ import type { Heartbeat, HeartbeatReply } from "../messages.ts";
 import { observeTime, type Raft, send } from "../raft.ts";
 import { becomeFollower, hearLeader } from "../roles.ts";
 import { resumeSnapshot } from "../snapshots.ts";
-import { blocksOthers, excuseIdle, isQuorum } from "../stalls.ts";
+import { excuseIdle, isQuorum, makeWayIfBlocked } from "../stalls.ts";
 import { commitTo } from "./commit.ts";
 import { lastIndex } from "./log.ts";
 import { noteAnswer, type Progress } from "./progress.ts";
@@ -48,8 +48,8 @@ export function heartbeatTimeout(raft: Raft, nowMs: number): void {
 export function checkQuorum(raft: Raft, nowMs: number): void {
   observeTime(raft, nowMs);
   if (raft.role !== "leader") return;
-  const isConnected = isQuorum(raft, (node) => isHeard(raft, node));
-  if (!isConnected || blocksOthers(raft)) becomeFollower(raft, raft.term, null);
+  if (isQuorum(raft, (node) => isHeard(raft, node))) makeWayIfBlocked(raft);
+  else becomeFollower(raft, raft.term, null);
 }
 
 /** Starts a round of heartbeats to all followers. Returns its number. */
