@@ -3,7 +3,13 @@
 import { warnOnce } from "../../runtime/options.ts";
 import { throwUncaught } from "../../runtime/platform/exit.ts";
 import { writeReport } from "../../runtime/platform/output.ts";
-import { type HostEnd, standInFor, WorkerDiedError } from "../../workers/index.ts";
+import {
+  currentAgent,
+  type HostEnd,
+  placeAt,
+  standInFor,
+  WorkerDiedError,
+} from "../../workers/index.ts";
 import { workerSettings } from "./settings.ts";
 import type { Call, PoolWorker } from "./worker.ts";
 
@@ -51,7 +57,12 @@ export function diedWarmingUp(worker: PoolWorker, end: HostEnd): WorkerDiedError
   return new WorkerDiedError(what, reasonOf(end), end.error);
 }
 
-export function diedImporting(worker: PoolWorker, name: string, end: HostEnd): WorkerDiedError {
+export function diedRetrying(worker: PoolWorker, fn: number, end: HostEnd): WorkerDiedError {
+  const { name, module } = placeAt(currentAgent().heap, fn);
+  return diedImporting(worker, name || module, end);
+}
+
+function diedImporting(worker: PoolWorker, name: string, end: HostEnd): WorkerDiedError {
   const what = `worker ${worker.number} died while it imported the module of ${name}`;
   return new WorkerDiedError(what, reasonOf(end), end.error);
 }

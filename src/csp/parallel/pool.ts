@@ -33,7 +33,6 @@ import {
   PANICKED,
   type PackedError,
   packThrown,
-  placeAt,
   READY,
   RUN_DEDICATED,
   RUN_NO_RESULT,
@@ -45,26 +44,13 @@ import {
 } from "../../workers/index.ts";
 import { type Caller, Calls, type Dispatcher } from "./call.ts";
 import { ShutdownError } from "./errors.ts";
-import {
-  died,
-  diedImporting,
-  diedWarmingUp,
-  endImports,
-  reportEnd,
-  reportFailedImport,
-} from "./lost-workers.ts";
+import { died, diedWarmingUp, endImports, reportEnd } from "./lost-workers.ts";
 import { PlainScheduler } from "./plain-scheduler.ts";
 import { Reloader } from "./reloader.ts";
 import type { Scheduler, SchedulerHost } from "./scheduler.ts";
 import type { Panic } from "./server.ts";
 import { UntilScheduler } from "./until-scheduler.ts";
-import {
-  type Call,
-  MAX_FALSE_STARTS,
-  moduleOf,
-  PoolWorker,
-  type WorkerListener,
-} from "./worker.ts";
+import { type Call, PoolWorker, type WorkerListener } from "./worker.ts";
 
 /** The interval between checks of the workers while any call has not begun. */
 const CHECK_MS = 10;
@@ -192,6 +178,10 @@ class Pool implements Dispatcher, WorkerListener, SchedulerHost {
     return this.#calls.get(call.number) === call;
   }
 
+  callsOn(worker: PoolWorker): Call[] {
+    return worker.load === 0 ? [] : this.#calls.all().filter((call) => call.worker === worker);
+  }
+
   hasRoom(): void {
     this.#plain.schedule();
     this.#until.schedule();
@@ -253,57 +243,13 @@ class Pool implements Dispatcher, WorkerListener, SchedulerHost {
   }
 
   #loaded(worker: PoolWorker, { call: fn, body }: Message): void {
-    if (body !== null) {
-      const failed = (error: unknown): void => this.#importFailed(worker, fn, error);
-      takeAnswer(this.agent, message(THREW, 0, body), worker.where, {
-        returned: failed,
-        threw: failed,
-      });
-      return;
-    }
-    const module = moduleOf(fn);
-    if (!worker.modules.has(module)) worker.modules.set(module, "imported");
-    const scheduler = this.#schedulerOf(worker);
-    if (scheduler.outages.retriedBy(worker) !== fn) return;
-    scheduler.outages.retrySucceeded(fn);
-    // A worker that has other work cannot catch up on a warm module, since that module's goroutines would count as work.
-    const isWarm = scheduler.warmer.functions.some((each) => moduleOf(each) === module);
-    for (const each of scheduler.inService)
-      if (isWarm ? !each.canRun(module) : each.modules.get(module) === "failed")
-        scheduler.drain(each);
-    // A surplus could end a worker that had no part in the outage. Those workers can import the module themselves now.
-    if (scheduler.inService.length >= this.#processors) return worker.leave();
-    scheduler.enlist(worker);
-    scheduler.warmer.warm(worker);
-    scheduler.warmer.fill();
-  }
-
-  /**
-   * Retires a worker whose import has failed, and reports the error unless a call or a warm-up receives it. A worker that
-   * serves other modules stays until a retry succeeds, so that a module that never loads does not end their streams and timers.
-   */
-  #importFailed(worker: PoolWorker, fn: number, error: unknown): void {
-    const module = moduleOf(fn);
-    if (worker.isLeaving || worker.modules.get(module) === "failed") return;
-    worker.modules.set(module, "failed");
-    const scheduler = this.#schedulerOf(worker);
-    const waiting = [
-      ...this.#calls.all().filter((call) => call.worker === worker),
-      ...worker.imports.all().filter(({ end }) => end !== undefined),
-    ];
-    let isReceived = waiting.some((each) => moduleOf(each.fn) === module);
-    if (scheduler.outages.retriedBy(worker) === fn) {
-      worker.leave();
-      isReceived = scheduler.outages.retryFailed(fn, error);
-    } else if (worker.isInService) {
-      scheduler.outages.begin(fn, error);
-      const used = [...worker.modules.keys(), ...waiting.map((each) => moduleOf(each.fn))];
-      if (used.every((each) => worker.modules.get(each) === "failed")) {
-        scheduler.drain(worker);
-        scheduler.warmer.replace(worker, false);
-      }
-    }
-    if (!isReceived) reportFailedImport(worker, module, error);
+    const { recovery } = this.#schedulerOf(worker);
+    if (body === null) return recovery.importSucceeded(worker, fn);
+    const failed = (error: unknown): void => recovery.importFailed(worker, fn, error);
+    takeAnswer(this.agent, message(THREW, 0, body), worker.where, {
+      returned: failed,
+      threw: failed,
+    });
   }
 
   // Dispatches a call that a goroutine on `worker` has made. The answer is passed back to that worker.
@@ -334,36 +280,15 @@ class Pool implements Dispatcher, WorkerListener, SchedulerHost {
   ended(worker: PoolWorker, end: HostEnd, wasExpected: boolean): void {
     this.#workers.delete(worker);
     if (!worker.isStandby) this.#workerEnded(worker, end, wasExpected);
-    else if (!wasExpected) this.#standbyDied(worker, end);
-  }
-
-  #standbyDied(worker: PoolWorker, end: HostEnd): void {
-    const { outages } = this.#schedulerOf(worker);
-    const fn = outages.retriedBy(worker);
-    if (fn === undefined) return this.#reloader.fail(diedWarmingUp(worker, end));
-    const error = diedImporting(worker, placeAt(this.agent.heap, fn).name || moduleOf(fn), end);
-    if (!outages.retryFailed(fn, error)) reportFailedImport(worker, moduleOf(fn), error);
+    else if (this.#reloader.has(worker)) this.#reloader.fail(diedWarmingUp(worker, end));
+    else this.#schedulerOf(worker).recovery.standbyEnded(worker, end);
   }
 
   #workerEnded(worker: PoolWorker, end: HostEnd, wasExpected: boolean): void {
     const scheduler = this.#schedulerOf(worker);
-    const { loading, seen } = worker.tickets;
-    const notStarted = worker.notStarted();
-    const suspects = notStarted.filter(({ fn }) => (loading === 0 ? seen === 0 : fn === loading));
-    for (const call of suspects) call.falseStarts++;
-    // Retry the calls that had not begun, unless the worker never got as far as sending a message: then a new worker
-    // would fail in the same way.
-    const retried = notStarted.filter(
-      (call) => worker.isReady && call.falseStarts < MAX_FALSE_STARTS && worker.takeBack(call),
-    );
-    const lost =
-      worker.load === 0 ? [] : this.#calls.all().filter((call) => call.worker === worker);
-    // A module that kills workers would otherwise cost several threads for each call.
-    for (const call of suspects)
-      if (call.worker === worker && !wasExpected && !worker.isDraining)
-        scheduler.outages.begin(call.fn, died(worker, call, end, loading));
-    scheduler.outages.endPauses(worker);
-    scheduler.remove(worker, retried);
+    const { loading } = worker.tickets;
+    scheduler.remove(worker, scheduler.recovery.workerEnded(worker, end, wasExpected));
+    const lost = this.callsOn(worker);
     if (!wasExpected) scheduler.warmer.replace(worker, true);
     for (const call of lost) this.#withdraw(call, died(worker, call, end, loading));
     // Cancel the `until` calls that the dead worker had made, since nobody else can.

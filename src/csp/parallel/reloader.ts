@@ -35,6 +35,10 @@ export class Reloader {
     });
   }
 
+  has(standby: PoolWorker): boolean {
+    return this.#standbys.has(standby);
+  }
+
   /** Starts the reload anew, if one is in progress. */
   restart(): void {
     this.#dismissStandbys();

@@ -2,7 +2,7 @@
  * The common part of the pool's two schedulers: a queue of calls, and the workers that run them.
  *
  * Invariants:
- * - A call that has not begun is in the queue, held by an outage (outages.ts), or on offer to one worker, from which it can
+ * - A call that has not begun is in the queue, held by an outage (recovery.ts), or on offer to one worker, from which it can
  *   be taken back.
  * - Calls leave the queue in order.
  * - A worker is retired only if it has no call and no goroutine.
@@ -11,7 +11,7 @@
 
 import { Fifo } from "../../runtime/fifo.ts";
 import { macrotask } from "../../runtime/platform/tasks.ts";
-import { Outages } from "./outages.ts";
+import { Recovery } from "./recovery.ts";
 import { Warmer } from "./warmer.ts";
 import { type Call, moduleOf, type PoolWorker } from "./worker.ts";
 
@@ -27,6 +27,8 @@ export interface SchedulerHost {
   startWorker(isDedicated: boolean): PoolWorker;
   /** Reports whether the call is still in flight, that is, it has not been answered, failed or cancelled. */
   isWanted(call: Call): boolean;
+  /** The calls that are running on `worker`, or on offer to it. */
+  callsOn(worker: PoolWorker): Call[];
   /** Fails a call that has not begun and is on offer to no worker. */
   refuse(call: Call, error: unknown): void;
 }
@@ -34,7 +36,7 @@ export interface SchedulerHost {
 export abstract class Scheduler {
   protected abstract readonly isDedicated: boolean;
   readonly host: SchedulerHost;
-  readonly outages: Outages = new Outages(this);
+  readonly recovery: Recovery = new Recovery(this);
   readonly warmer: Warmer = new Warmer(this);
   protected workers: PoolWorker[] = [];
   readonly #queue = new Fifo<Call>();
@@ -68,7 +70,7 @@ export abstract class Scheduler {
   }
 
   get #queues(): Fifo<Call>[] {
-    return [this.#queue, ...this.outages.queues];
+    return [this.#queue, ...this.recovery.queues];
   }
 
   get #isAtLimit(): boolean {
@@ -121,7 +123,7 @@ export abstract class Scheduler {
    * workers are recycled faster than they start.
    */
   recycle(standbys: readonly PoolWorker[]): void {
-    this.outages.clear();
+    this.recovery.clear();
     const waiting = this.workers
       .filter((worker) => worker.load > worker.tickets.open)
       .flatMap((worker) => worker.notStarted().filter((call) => worker.takeBack(call)));
@@ -134,7 +136,7 @@ export abstract class Scheduler {
 
   /** @throws the platform's error if there is no worker and none can be started. */
   add(call: Call): void {
-    const hasOutage = this.outages.has(call.fn);
+    const hasOutage = this.recovery.has(call.fn);
     const worker = this.#queue.length === 0 && !hasOutage ? this.choose() : undefined;
     if (worker === undefined) this.#queue.push(call);
     else worker.offer(call);
@@ -155,7 +157,7 @@ export abstract class Scheduler {
 
   /** Forgets all calls and workers. */
   clear(): void {
-    this.outages.clear();
+    this.recovery.clear();
     this.#queue.clear();
     this.#cancelled = 0;
     this.workers = [];
@@ -190,7 +192,7 @@ export abstract class Scheduler {
   }
 
   protected offerQueued(): void {
-    this.outages.schedule();
+    this.recovery.schedule();
     this.offerAll(this.#queue);
   }
 
@@ -212,7 +214,7 @@ export abstract class Scheduler {
 
   /** Offers the call, fails it, or leaves it to an outage. Returns false if it must wait. */
   #place(call: Call, module: string | undefined): boolean {
-    if (module === undefined && this.outages.hold(call)) return true;
+    if (module === undefined && this.recovery.hold(call)) return true;
     let worker: PoolWorker | undefined;
     try {
       worker = this.choose(module);
@@ -228,7 +230,7 @@ export abstract class Scheduler {
 
   /** Moves a call to another worker, unless it has begun. */
   protected move(call: Call, to: PoolWorker): void {
-    if (this.outages.has(call.fn) && !to.canRun(moduleOf(call.fn))) return;
+    if (this.recovery.has(call.fn) && !to.canRun(moduleOf(call.fn))) return;
     if (!to.hasRoom || call.worker?.takeBack(call) !== true) return;
     to.offer(call);
     this.offers++;

@@ -7,18 +7,17 @@
  *   none, and only a call, `warmUp`, `recycleWorkers` or `GOMAXPROCS` fills its place. So restarts cannot form a loop.
  * - Nobody waits for a replacement, so it does not keep the process alive. If it cannot start, the next call meets the
  *   same error and reports it.
- * - A module that has an outage (outages.ts) is left out until that ends, so a failed import does not recur in a replacement.
+ * - A module that has an outage (recovery.ts) is left out until that ends, so a failed import does not recur in a replacement.
  */
 
 import { attempt } from "../../runtime/platform/host.ts";
 import { ShutdownError } from "./errors.ts";
-import type { Outages } from "./outages.ts";
 import { MAX_FALSE_STARTS, moduleOf, type PoolWorker } from "./worker.ts";
 
 /** A scheduler, as its warmer sees it. */
 interface Workers {
   readonly inService: readonly PoolWorker[];
-  readonly outages: Outages;
+  readonly recovery: { has(fn: number): boolean; waitForEnd(fn: number): Promise<unknown> };
   startAhead(): PoolWorker | undefined;
 }
 
@@ -39,16 +38,21 @@ export class Warmer {
     return [...this.#functions];
   }
 
+  /** Returns a function that keeps `module` warm, if there is one. */
+  functionOf(module: string): number | undefined {
+    return this.functions.find((fn) => moduleOf(fn) === module);
+  }
+
   /** Starts all workers, waits until they have imported the module of `fn`, and keeps it warm. */
   async warmUp(fn: number, name: string): Promise<void> {
     const shutdowns = this.#shutdowns;
-    const { outages } = this.#workers;
+    const { recovery } = this.#workers;
     const throwIfShutDown = (): void => {
       if (this.#shutdowns !== shutdowns) throw new ShutdownError(`the warm-up of ${name}`);
     };
     let asked: readonly PoolWorker[];
     do {
-      while (outages.has(fn)) await outages.waitForEnd(fn);
+      while (recovery.has(fn)) await recovery.waitForEnd(fn);
       throwIfShutDown();
       while (this.#startWorker());
       asked = this.#workers.inService;
@@ -86,7 +90,8 @@ export class Warmer {
   /** Has a worker import the warm modules that it lacks. */
   warm(worker: PoolWorker): void {
     for (const fn of this.#functions)
-      if (!worker.canRun(moduleOf(fn)) && !this.#workers.outages.has(fn)) worker.importModuleOf(fn);
+      if (!worker.canRun(moduleOf(fn)) && !this.#workers.recovery.has(fn))
+        worker.importModuleOf(fn);
   }
 
   #startWorker(): PoolWorker | undefined {

@@ -106,7 +106,7 @@ export class PoolWorker {
   isOverdue = false;
   /** True once it has been recycled or has failed an import. It leaves when its calls and goroutines have ended. */
   isDraining = false;
-  /** True if it must complete certain imports before it enters service; see outages.ts and reloader.ts. */
+  /** True if it must complete certain imports before it enters service; see recovery.ts and reloader.ts. */
   isStandby = false;
   /** The outcome of each module's import. */
   readonly modules: Map<string, "imported" | "failed"> = new Map();

@@ -14,14 +14,20 @@
 
 import { Fifo } from "../../runtime/fifo.ts";
 import { macrotask } from "../../runtime/platform/tasks.ts";
-import { type CallEnd, copyOfThrown } from "../../workers/index.ts";
-import { type Call, moduleOf, type PoolWorker } from "./worker.ts";
+import { type CallEnd, copyOfThrown, type HostEnd } from "../../workers/index.ts";
+import { died, diedRetrying, reportFailedImport } from "./lost-workers.ts";
+import type { Warmer } from "./warmer.ts";
+import { type Call, MAX_FALSE_STARTS, moduleOf, type PoolWorker } from "./worker.ts";
 
 /** The number of retries that need no pause, so that a brief fault fails no later call. */
 const PROMPT_RETRIES = 3;
 const FIRST_PAUSE_MS = 200;
 /** The pause has no upper limit, because any fixed rate of retries would use up the threads of a process in the end. */
 const PAUSE_GROWTH = 1.05;
+
+type State =
+  | { readonly name: "paused"; readonly worker?: undefined }
+  | { readonly name: "retrying"; readonly worker: PoolWorker };
 
 interface Outage {
   readonly module: string;
@@ -30,23 +36,26 @@ interface Outage {
   readonly calls: Fifo<Call>;
   readonly warmUps: CallEnd[];
   error: unknown;
-  /** The worker of the retry that is running. */
-  standby: PoolWorker | undefined;
+  state: State;
   failedRetries: number;
   nextRetryMs: number;
 }
 
-/** A scheduler, as its outages see it. */
+/** A scheduler, as its recovery sees it. */
 interface Workers {
   readonly inService: readonly PoolWorker[];
+  readonly host: { readonly processors: number; callsOn(worker: PoolWorker): Call[] };
+  readonly warmer: Warmer;
   startStandby(): PoolWorker;
+  enlist(standby: PoolWorker): void;
+  drain(worker: PoolWorker): void;
   /** Offers calls to the workers that have imported `module`, for as long as these have room. */
   offerAll(calls: Fifo<Call>, module: string): void;
   refuseAll(calls: Fifo<Call>, errorOf: () => unknown): void;
   requeue(calls: readonly Call[]): void;
 }
 
-export class Outages {
+export class Recovery {
   readonly #workers: Workers;
   readonly #outages: Map<string, Outage> = new Map();
 
@@ -86,8 +95,85 @@ export class Outages {
     if (this.#outages.size > 0) for (const outage of this.#outages.values()) this.#serve(outage);
   }
 
+  importSucceeded(worker: PoolWorker, fn: number): void {
+    const module = moduleOf(fn);
+    if (!worker.modules.has(module)) worker.modules.set(module, "imported");
+    const outage = this.#retryOn(worker);
+    if (outage === undefined) return;
+    this.#end(outage);
+    const workers = this.#workers;
+    // A worker that has other work cannot catch up on a warm module, since that module's goroutines would count as work.
+    const isWarm = workers.warmer.functionOf(module) !== undefined;
+    for (const each of workers.inService)
+      if (isWarm ? !each.canRun(module) : each.modules.get(module) === "failed")
+        workers.drain(each);
+    // A surplus could end a worker that had no part in the outage. Those workers can import the module themselves now.
+    if (workers.inService.length >= workers.host.processors) return worker.leave();
+    workers.enlist(worker);
+    workers.warmer.warm(worker);
+    workers.warmer.fill();
+  }
+
+  /** Reports the error too, unless a call or a warm-up receives it. */
+  importFailed(worker: PoolWorker, fn: number, error: unknown): void {
+    const module = moduleOf(fn);
+    if (worker.isLeaving || worker.modules.get(module) === "failed") return;
+    worker.modules.set(module, "failed");
+    const awaited = this.#awaitedOn(worker);
+    let isReceived = awaited.includes(module);
+    const outage = this.#retryOn(worker);
+    if (outage !== undefined) {
+      worker.leave();
+      isReceived = this.#retryFailed(outage, error);
+    } else if (worker.isInService) {
+      this.#begin(fn, error);
+      if (
+        [...worker.modules.keys(), ...awaited].every(
+          (each) => worker.modules.get(each) === "failed",
+        )
+      ) {
+        this.#workers.drain(worker);
+        this.#workers.warmer.replace(worker, false);
+      }
+    }
+    if (!isReceived) reportFailedImport(worker, module, error);
+  }
+
+  standbyEnded(worker: PoolWorker, end: HostEnd): void {
+    const outage = this.#retryOn(worker);
+    if (outage === undefined) return;
+    const error = diedRetrying(worker, outage.fn, end);
+    if (!this.#retryFailed(outage, error)) reportFailedImport(worker, outage.module, error);
+  }
+
+  /** Takes back and returns the calls that another worker can run. The rest are lost. */
+  workerEnded(worker: PoolWorker, end: HostEnd, wasExpected: boolean): Call[] {
+    const { loading, seen } = worker.tickets;
+    const notStarted = worker.notStarted();
+    const suspects = notStarted.filter(({ fn }) => (loading === 0 ? seen === 0 : fn === loading));
+    for (const call of suspects) call.falseStarts++;
+    // If the worker never got as far as sending a message, a new one would fail in the same way.
+    const retried = notStarted.filter(
+      (call) => worker.isReady && call.falseStarts < MAX_FALSE_STARTS && worker.takeBack(call),
+    );
+    // A module that kills workers would otherwise cost several threads for each call.
+    for (const call of suspects)
+      if (call.worker === worker && !wasExpected && !worker.isDraining)
+        this.#begin(call.fn, died(worker, call, end, loading));
+    // The worker may have held a lock or a port that a retry needs.
+    for (const outage of this.#outages.values())
+      if (worker.canRun(outage.module)) outage.nextRetryMs = 0;
+    return retried;
+  }
+
+  /** The modules of the calls and warm-ups on a worker. */
+  #awaitedOn(worker: PoolWorker): string[] {
+    const warmUps = worker.imports.all().filter(({ end }) => end !== undefined);
+    return [...this.#workers.host.callsOn(worker), ...warmUps].map(({ fn }) => moduleOf(fn));
+  }
+
   /** Begins an outage of the module of `fn`, unless it has one. */
-  begin(fn: number, error: unknown): void {
+  #begin(fn: number, error: unknown): void {
     if (this.has(fn)) return;
     const module = moduleOf(fn);
     this.#outages.set(module, {
@@ -96,26 +182,21 @@ export class Outages {
       calls: new Fifo(),
       warmUps: [],
       error,
-      standby: undefined,
+      state: { name: "paused" },
       failedRetries: 0,
       nextRetryMs: 0,
     });
   }
 
-  /** Returns the function whose module `worker` is retrying; undefined if it runs no retry. */
-  retriedBy(worker: PoolWorker): number | undefined {
-    return [...this.#outages.values()].find(({ standby }) => standby === worker)?.fn;
-  }
-
-  /** Ends the outage whose retry has succeeded. */
-  retrySucceeded(fn: number): void {
-    this.#end(this.#outageOf(fn) as Outage);
+  #retryOn(worker: PoolWorker): Outage | undefined {
+    return [...this.#outages.values()].find(
+      ({ state }) => state.name === "retrying" && state.worker === worker,
+    );
   }
 
   /** Records the failure of a retry. Returns whether a call or a warm-up has received the error. */
-  retryFailed(fn: number, error: unknown): boolean {
-    const outage = this.#outageOf(fn) as Outage;
-    outage.standby = undefined;
+  #retryFailed(outage: Outage, error: unknown): boolean {
+    outage.state = { name: "paused" };
     outage.error = error;
     const pauses = ++outage.failedRetries - PROMPT_RETRIES;
     if (pauses >= 0)
@@ -123,16 +204,10 @@ export class Outages {
     return this.#refuse(outage);
   }
 
-  /** Makes retries due for the modules of a worker that has ended. It may have held a lock or a port that they need. */
-  endPauses(ended: PoolWorker): void {
-    for (const outage of this.#outages.values())
-      if (ended.canRun(outage.module)) outage.nextRetryMs = 0;
-  }
-
   /** Ends all outages. Their calls return to the scheduler's queue. */
   clear(): void {
     for (const outage of this.#outages.values()) {
-      outage.standby?.terminate();
+      outage.state.worker?.terminate();
       this.#end(outage);
     }
   }
@@ -143,20 +218,20 @@ export class Outages {
 
   #serve(outage: Outage): void {
     if (outage.calls.length === 0 && outage.warmUps.length === 0) return;
-    if (outage.standby === undefined && performance.now() >= outage.nextRetryMs)
+    if (outage.state.name === "paused" && performance.now() >= outage.nextRetryMs)
       this.#retry(outage);
     this.#workers.offerAll(outage.calls, outage.module);
-    if (outage.standby === undefined) this.#refuse(outage);
+    if (outage.state.name === "paused") this.#refuse(outage);
   }
 
   #retry(outage: Outage): void {
     try {
-      outage.standby = this.#workers.startStandby();
+      outage.state = { name: "retrying", worker: this.#workers.startStandby() };
     } catch (error) {
-      this.retryFailed(outage.fn, error);
+      this.#retryFailed(outage, error);
       return;
     }
-    outage.standby.importModuleOf(outage.fn);
+    outage.state.worker.importModuleOf(outage.fn);
   }
 
   /** Fails the warm-ups, and the calls unless a worker can run them. Returns whether any has failed. */
