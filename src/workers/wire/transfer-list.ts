@@ -30,6 +30,11 @@ let isTransferUsed = false;
  * them. It must leave them alone while the send waits: if the platform then refuses to move one, the send throws a
  * CannotCrossError and the receive a TransferLostError. The same happens with a FileHandle that is being read, or an
  * OffscreenCanvas that has a context, which cannot be detected in advance.
+ *
+ * A stream's source or sink stays on the sender's thread, and does not keep a worker from ending. If that thread ends first,
+ * the stream fails with a TransferLostError, or on another worker with an Error of the same message. For a TransformStream,
+ * that holds only on the main thread, which cannot pass it on after getting its `readable` or `writable`; transfer those two
+ * instead. A sender is not told when the receiver's thread ends.
  */
 export function transfer<T extends object>(value: T, list: readonly object[]): T {
   requireThat(Object(value) === value, "transfer: value", "an object", value);
@@ -92,8 +97,6 @@ function refusal(object: unknown, why: string): CannotCrossError {
 /** The states in which the platform refuses an object, but only after it has moved the rest of the list. */
 interface State {
   readonly locked?: unknown;
-  readonly readable?: State;
-  readonly writable?: State;
   readonly fd?: unknown;
 }
 
@@ -104,8 +107,11 @@ function objectionTo(object: object): string | null {
   // Deno's dry run accepts these.
   if (Array.isArray(object) || Object.getPrototypeOf(object) === Object.prototype)
     return NOT_TRANSFERABLE;
-  const { locked, readable, writable, fd } = object as State;
-  if (locked === true || readable?.locked === true || writable?.locked === true)
+  const { locked, fd } = object as State;
+  // Bypass the getters of threads/remote-streams.ts, which would lock the side.
+  const isLocked = (side: string): boolean =>
+    Reflect.get(Object.getPrototypeOf(object) ?? object, side, object)?.locked === true;
+  if (locked === true || isLocked("readable") || isLocked("writable"))
     return "it is locked, because it has a reader or a writer, or was transferred earlier";
   return fd === -1 ? "it is closed, or was transferred earlier" : null;
 }

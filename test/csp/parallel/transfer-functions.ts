@@ -84,3 +84,26 @@ export const receiveUnpolled = parallel(
     return waits;
   },
 );
+
+/** Returns streams whose other ends stay on the worker. */
+export const openStreams = parallel(import.meta.url, function openStreams() {
+  const pipe = new TransformStream<number, number>();
+  const streams = {
+    silent: new ReadableStream<number>(),
+    passedOn: new ReadableStream<number>(),
+    empty: new ReadableStream<number>({ start: (out) => out.close() }),
+    broken: new ReadableStream<number>({ start: (out) => out.error("broken") }),
+    stuck: new WritableStream<number>({ write: () => new Promise(() => {}) }),
+    input: pipe.writable,
+    output: pipe.readable,
+    transform: new TransformStream<number, number>(),
+  };
+  return transfer(streams, Object.values(streams));
+});
+
+export const readOne = parallel(
+  import.meta.url,
+  async function readOne(stream: ReadableStream<number>) {
+    return (await stream.getReader().read()).value;
+  },
+);

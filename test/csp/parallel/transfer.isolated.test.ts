@@ -9,7 +9,9 @@ import {
   greet,
   increment,
   measure,
+  openStreams,
   produce,
+  readOne,
   receiveUnpolled,
   write,
 } from "./transfer-functions.ts";
@@ -149,4 +151,37 @@ it.each([
 ])("%s of one thread cannot be sent, and the error names its path", async (_name, local, named) => {
   const channel = sharedChan<unknown>(1);
   await expect(channel.send({ a: [local] })).rejects.toThrow(`value.a[0] is ${named}`);
+});
+
+describe("a stream that a worker has returned", () => {
+  it("passes on chunks, errors and cancellation", async () => {
+    const { input, output, broken } = await openStreams();
+    const [writer, reader] = [input.getWriter(), output.getReader()];
+    await writer.write(7);
+    expect((await reader.read()).value).toBe(7);
+    await reader.cancel("enough");
+    await expect(writer.closed).rejects.toBe("enough");
+    await expect(broken.getReader().closed).rejects.toBe("broken");
+  });
+
+  it("fails when the worker ends, unless it was complete", async () => {
+    const { silent, passedOn, empty, stuck, input, output, transform } = await openStreams();
+    const endless = new ReadableStream({ pull: (out) => out.enqueue(1) });
+    const pending = Promise.allSettled([silent.getReader().read(), endless.pipeTo(stuck)]);
+    const complete = empty.getReader();
+    await complete.closed;
+    await shutdown();
+    const later = await Promise.allSettled([
+      output.getReader().read(),
+      input.getWriter().write(1),
+      transform.readable.getReader().read(),
+      transform.writable.getWriter().write(1),
+    ]);
+    for (const outcome of [...(await pending), ...later])
+      expect(outcome).toMatchObject({ reason: { name: "TransferLostError" } });
+    expect((await complete.read()).done).toBe(true);
+    await expect(readOne(transfer(passedOn, [passedOn]))).rejects.toThrow(
+      "ended before the stream",
+    );
+  });
 });
