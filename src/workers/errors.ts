@@ -178,6 +178,9 @@ export class NotPortableError extends TypeError {
 const TWO_COPIES =
   '. If it does, the thread has loaded two copies of goroutine-kit: in a bundle, give the function an id, "#name"; with Yarn Plug\'n\'Play, set "type": "module" in package.json';
 
+const CHANGED =
+  ". If the file has changed, restore it or restart the process. To reload it in future, give each function a name of its own, as in `function resize() {}`, and add new ones at the end";
+
 /** A thread has imported a module and not found the expected function there. */
 export class NotDeclaredError extends Error {
   override readonly name = "NotDeclaredError";
@@ -187,8 +190,11 @@ export class NotDeclaredError extends Error {
     found: string | undefined,
   ) {
     const wanted = `number ${place.index + 1}${place.name === "" ? "" : `, ${place.name}`}`;
-    const there = found === undefined ? `only ${declared}` : `${found || "another"} in its place`;
-    const advice = declared === 0 ? TWO_COPIES : "";
+    const there =
+      found === undefined
+        ? `only ${declared}`
+        : `${found === place.name ? "what may be another" : found} in its place`;
+    const advice = declared === 0 ? TWO_COPIES : CHANGED;
     super(
       `another thread imported ${place.module} for its parallel function ${wanted}, but found ${there}: a module must declare the same functions in the same order on every thread, while it is evaluated${advice}`,
     );
@@ -203,7 +209,10 @@ export class BatchSizeError extends RangeError {
   }
 }
 
-/** A transferred part of a value was lost: its sender has died, or the platform has refused to move it. */
+/**
+ * A transferred part of a value was lost: its sender has died, or the platform has refused to move it. A transferred stream
+ * also fails with this error if the thread that sent it ends first.
+ */
 export class TransferLostError extends Error {
   override readonly name = "TransferLostError";
   constructor(why = "the thread that sent it has died") {

@@ -36,10 +36,10 @@ export {
 } from "./platform/host.ts";
 export { KeepAlive, laterIfAlive, onLoopEmpty } from "./platform/keep-alive.ts";
 export {
+  addressesIn,
   addressOf,
   declare,
   find,
-  foundAlready,
   type Place,
   type PortableFunction,
   placeAt,

@@ -4,12 +4,14 @@
  * declarations.
  *
  * A position needs neither a name, which arrow functions lack and bundlers shorten, nor an export. In a
- * bundle, the "module" is the bundle, with the declarations of all its modules in order.
+ * bundle, the "module" is the bundle, with the declarations of all its modules in order. Whether a position still
+ * means the same function after the file has changed is decided in outline.ts.
  *
  * Invariants:
  * - A module declares the same functions in the same order on every thread: while it is evaluated, and under
  *   no condition that differs between threads.
  * - A thread imports a module once. Others that look for its functions meanwhile wait for that import.
+ * - A function is found only once its module has been evaluated, including any top-level `await`.
  */
 
 import { requireThat, warnOfTypes } from "../runtime/argument-kinds.ts";
@@ -22,7 +24,15 @@ import {
 } from "./errors.ts";
 import type { SharedHeap } from "./memory/heap.ts";
 import { publish, published } from "./memory/heap.ts";
-import { asImport, importModule, urlOf } from "./platform/modules.ts";
+import {
+  extend,
+  hashOf,
+  isSameFunction,
+  type Outline,
+  outlineAt,
+  publishOutline,
+} from "./outline.ts";
+import { asImport, importModule, urlOf, versionOf } from "./platform/modules.ts";
 import { startData, workerScriptValue } from "./platform/start-data.ts";
 import { isError } from "./wire/built-ins.ts";
 import { setPart, withMessage } from "./wire/error-parts.ts";
@@ -38,12 +48,19 @@ export interface Place {
    * their position.
    */
   readonly name: string;
+  /** The module as the thread that declared the function knows it. */
+  readonly outline: Outline;
 }
 
 export type PortableFunction = (...args: never[]) => unknown;
 
+interface Module {
+  readonly functions: PortableFunction[];
+  readonly outline: Outline;
+}
+
 const places: WeakMap<PortableFunction, Place> = new WeakMap();
-const modules: Map<string, PortableFunction[]> = new Map();
+const modules: Map<string, Module> = new Map();
 const imports: Map<string, Promise<unknown>> = new Map();
 
 /**
@@ -52,10 +69,16 @@ const imports: Map<string, Promise<unknown>> = new Map();
  * @param module the calling module, as `import.meta.url` or `__filename`; or an id, `#...`, that no other
  *   function has. In a CommonJS bundle `import.meta.url` is undefined. This is accepted here and rejected by
  *   `placeOf`, so that a module can be imported as long as nobody uses the function.
+ * @param source the program's own function, if `fn` only wraps it.
  * @throws {ModuleUrlError} if it is none of these.
  * @throws {DuplicateIdError} on a worker thread if another function has that id.
  */
-export function declare(module: string, fn: PortableFunction, caller = "parallel"): Place {
+export function declare(
+  module: string,
+  fn: PortableFunction,
+  caller = "parallel",
+  source: PortableFunction = fn,
+): Place {
   const isId = typeof module === "string" && module.startsWith("#");
   const url = isId ? module : module === undefined ? "" : urlOf(module);
   if (url === undefined) throw new ModuleUrlError(module, caller);
@@ -63,14 +86,17 @@ export function declare(module: string, fn: PortableFunction, caller = "parallel
   warnOfTypes(caller, "function", { fn });
   // A development server evaluates a changed module again, which declares the same ids again. Workers do not.
   if (isId && startData() !== undefined && modules.has(url)) throw new DuplicateIdError(url);
-  const declared = isId ? [] : (modules.get(url) ?? []);
-  if (declared.length === 0) modules.set(url, declared);
-  const index = declared.length;
+  if (isId || !modules.has(url))
+    modules.set(url, { functions: [], outline: { version: versionOf(url), declarations: [] } });
+  const { functions, outline } = modules.get(url) as Module;
+  const index = functions.length;
+  // The name of a function that was declared before may be one of ours.
+  extend(outline, [places.has(fn) ? "" : fn.name, hashOf(source)]);
   // Gives reports and errors a name that is the same on every thread.
   if (fn.name === "") Object.defineProperty(fn, "name", { value: nameByPlace(url, index) });
   // Bundlers change names. An id identifies the function without one.
-  const place = { module: url, index, name: isId ? "" : fn.name };
-  declared.push(fn);
+  const place = { module: url, index, name: isId ? "" : fn.name, outline };
+  functions.push(fn);
   places.set(fn, place);
   return place;
 }
@@ -93,11 +119,6 @@ export function placeOf(fn: PortableFunction): Place {
   return place;
 }
 
-/** Returns the function at `place` if this thread has imported its module. */
-export function foundAlready({ module, index }: Place): PortableFunction | undefined {
-  return modules.get(module)?.[index];
-}
-
 /**
  * Finds the function at `place`, importing its module if necessary.
  *
@@ -105,10 +126,23 @@ export function foundAlready({ module, index }: Place): PortableFunction | undef
  * @throws what the import throws, with a message that says so.
  */
 export async function find(place: Place): Promise<PortableFunction> {
-  const { module, name } = place;
-  if (module.startsWith("#")) return findById(place);
-  const known = foundAlready(place);
-  if (known?.name === name) return known;
+  const { module, index, name } = place;
+  const isId = module.startsWith("#");
+  // The program's worker script may have bundled the module, and then its URL cannot be imported.
+  const isInScript =
+    workerScriptValue("loaded") !== undefined && modules.has(module) && !imports.has(module);
+  await (isId || isInScript ? workerScriptLoaded() : importOnce(module));
+  const here = modules.get(module);
+  const fn = here?.functions[index];
+  if (here === undefined || fn === undefined)
+    throw isId
+      ? new NotLoadedError(module)
+      : new NotDeclaredError(place, here?.functions.length ?? 0, undefined);
+  if (isId || (fn.name === name && isSameFunction(place.outline, here.outline, index))) return fn;
+  throw new NotDeclaredError(place, here.functions.length, fn.name);
+}
+
+function importOnce(module: string): Promise<unknown> {
   let imported = imports.get(module);
   if (imported === undefined) {
     imported = importModule(module).catch((error: unknown) => {
@@ -116,10 +150,7 @@ export async function find(place: Place): Promise<PortableFunction> {
     });
     imports.set(module, imported);
   }
-  await imported;
-  const fn = foundAlready(place);
-  if (fn?.name === name) return fn;
-  throw new NotDeclaredError(place, modules.get(module)?.length ?? 0, fn?.name);
+  return imported;
 }
 
 /**
@@ -140,14 +171,11 @@ function duringImport(thrown: unknown, module: string): unknown {
   return copy;
 }
 
-async function findById(place: Place): Promise<PortableFunction> {
+function workerScriptLoaded(): Promise<void> {
   const loaded = workerScriptValue("loaded") as Promise<unknown> | undefined;
   // If loading fails, `serve` ends this thread with the error, which fails all waiting calls. So this need never
   // settle.
-  await asImport(() => loaded?.catch(() => new Promise(() => {})));
-  const fn = foundAlready(place);
-  if (fn === undefined) throw new NotLoadedError(place.module);
-  return fn;
+  return asImport(() => loaded?.catch(() => new Promise(() => {})));
 }
 
 // ------------------------------------------------------------------------------- names in messages
@@ -163,12 +191,21 @@ const addresses: WeakMap<Place, number> = new WeakMap();
 export function addressOf(heap: SharedHeap, place: Place): number {
   const known = addresses.get(place);
   if (known !== undefined) return known;
-  const address = publish(heap, JSON.stringify(place));
+  const outline = publishOutline(heap, place.outline);
+  const address = publish(heap, JSON.stringify({ ...place, outline }));
   addresses.set(place, address);
   return address;
 }
 
+/** Returns the addresses of all functions that `module` has declared on this thread. */
+export function addressesIn(heap: SharedHeap, module: string): number[] {
+  return modules.get(module)?.functions.map((fn) => addressOf(heap, placeOf(fn))) ?? [];
+}
+
 /** Returns the location published at `address`. */
 export function placeAt(heap: SharedHeap, address: number): Place {
-  return JSON.parse(published(heap, address)) as Place;
+  const place = JSON.parse(published(heap, address)) as Omit<Place, "outline"> & {
+    outline: number;
+  };
+  return { ...place, outline: outlineAt(heap, place.outline) };
 }

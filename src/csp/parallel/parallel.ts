@@ -25,6 +25,7 @@ import {
   bodyOf,
   declare,
   newSlot,
+  type PortableFunction,
   placeOf,
   putArguments,
 } from "../../workers/index.ts";
@@ -79,7 +80,7 @@ export interface ParallelFunction<A extends unknown[], R> {
    * From then until `shutdown`, a worker that is terminated, is recycled or dies is replaced at once, by one that imports
    * the module too. If a worker and two replacements in a row die during that import or before their first call, the
    * next one starts only on demand. A new worker finishes its imports before its first call, so one that hangs holds up
-   * the other functions too. Warm workers do not keep the process alive.
+   * the other functions too, until its time limit; see {@link parallel}. Warm workers do not keep the process alive.
    *
    * @throws (as a rejection) the error of the import, a WorkerDiedError if a worker dies first, or a ShutdownError. A
    *   warm-up that fails does not keep workers warm.
@@ -98,7 +99,10 @@ export interface ParallelFunction<A extends unknown[], R> {
  * behind `if (isMainThread)`.
  *
  * Workers see the program's `process.argv`. Only `process.argv[1]` differs while they import modules, so a script that
- * compares it with its own path does not start again there.
+ * compares it with its own path does not start again there. Their console output passes through the main thread, so it may be late.
+ *
+ * Sending a `subarray` can copy its whole buffer, so send a `slice` instead. Of Node's Buffer, only its own bytes are copied. A
+ * view of a resizable buffer arrives with a fixed length.
  *
  * An error arrives with its name, message, stack, code, cause and own properties, and keeps a standard class.
  * `Canceled` and `DeadlineExceeded` are the same on every thread. Properties that cannot be copied are left out. If the
@@ -117,9 +121,16 @@ export interface ParallelFunction<A extends unknown[], R> {
  * and promises outside goroutines do not. When a worker dies, calls that had not begun run on another one. If three
  * workers die while they import the module of a call, that call fails too.
  *
- * If the import throws, the calls that waited for it fail with that error, and the worker is retired as by `recycleWorkers`.
- * If it runs other modules, it serves those until a retry succeeds. Their timers and streams then end with it, unless a
- * goroutine or a generator keeps it at work.
+ * A worker finds the function by its position in the module, whose file may have changed since the process started. If the
+ * function has moved, the call fails with a NotDeclaredError. A function with a name of its own is always recognised. An
+ * anonymous one, or one that shares its name, is recognised by its text. If that was edited or is not unique, it is accepted
+ * only if no function is seen to have moved, and either their number is the same or a later one is still in place. So a change
+ * goes unnoticed if it looks like an edit: replacing an anonymous function, or reordering those that are all edited too, that
+ * come from one wrapper, or that the workers compile differently. On Deno and in browsers, that also holds if their number changes.
+ *
+ * If the import throws, the calls that waited for it fail with that error. If the worker has other modules, it goes on serving
+ * them, and an extra worker runs this module in its place until the next recycling. So each module that has failed can add up
+ * to GOMAXPROCS workers, and one for a retry.
  *
  * After a failed import, or after those three deaths, the module's calls run only on workers that have imported it already.
  * A call or `warmUp` also retries the import on one extra worker, and a success ends this state, as does `recycleWorkers`.
@@ -127,7 +138,13 @@ export interface ParallelFunction<A extends unknown[], R> {
  * due at once. The next is due 200 ms after the last has failed, and each further pause is 5% longer. So a pause lasts at
  * most 200 ms plus a twentieth of the outage, and a module that always fails is retried at most 60 times in the first
  * minute and 330 in a year, whatever the number of calls. The end of a worker that had the module also ends a pause. Calls
- * made with `until` have their own retries. An import has no timeout, so a set-up that may hang needs one of its own.
+ * made with `until` have their own retries.
+ *
+ * A retry has a time limit, as has the import of a module that another worker has loaded since the last recycling. It is ten
+ * seconds, or four times the slowest successful import if that is longer, and pauses while other work computes on that worker.
+ * At the limit, the import starts anew on another worker, with twice the time. From the third timeout on, the waiting calls fail
+ * with a WorkerDiedError instead, and the next call retries. A module's first import has no limit, since it may rightly take
+ * minutes. If it hangs, `recycleWorkers` moves its calls to a fresh worker.
  *
  * An async generator function streams its values to `for await`; see {@link ParallelGeneratorFunction}.
  *
@@ -168,16 +185,17 @@ export function parallel(module: string, fn: (...args: unknown[]) => unknown): u
   if (arguments.length === 3)
     warnOfExtra("parallel", arguments[2], "see GOMAXPROCS and configureWorkers");
   if (!isAsyncGeneratorFunction(fn)) return onWorkers(module, fn);
-  return streaming(fn, (serve) => onWorkers(module, serve, true));
+  return streaming(fn, (serve) => onWorkers(module, serve, fn));
 }
 
-/** Returns the parallel form of `fn`. If `isBackground`, its calls do not keep the process alive. */
+/** Returns the parallel form of `fn`. If it serves a `generator`, its calls do not keep the process alive. */
 function onWorkers<A extends unknown[], R>(
   module: string,
   fn: (...args: A) => R,
-  isBackground = false,
+  generator?: PortableFunction,
 ): ParallelFunction<A, ParallelResult<R>> {
-  declare(module, fn);
+  declare(module, fn, "parallel", generator);
+  const isBackground = generator !== undefined;
   const { name } = fn; // slow to read for each call
   let address = 0;
 

@@ -7,9 +7,9 @@
  *   hang. All waiting requests share the outcome of the latest set.
  */
 
-import type { CallEnd } from "../../workers/index.ts";
+import { addressesIn, type CallEnd, currentAgent } from "../../workers/index.ts";
 import type { Scheduler } from "./scheduler.ts";
-import type { PoolWorker } from "./worker.ts";
+import { moduleOf, type PoolWorker } from "./worker.ts";
 
 export class Reloader {
   readonly #schedulers: readonly Scheduler[];
@@ -82,8 +82,9 @@ export class Reloader {
         returned: () => this.#standbys.has(standby) && this.#advance(),
         threw: (error) => this.#standbys.has(standby) && this.fail(error),
       };
-      for (const fn of functions.slice(this.#standbys.get(standby)))
-        standby.importModuleOf(fn, end);
+      // Ask for every function of a warm module, since the new code may have displaced any of them.
+      for (const module of new Set(functions.slice(this.#standbys.get(standby)).map(moduleOf)))
+        for (const fn of addressesIn(currentAgent().heap, module)) standby.importModuleOf(fn, end);
       this.#standbys.set(standby, functions.length);
     }
   }

@@ -1,0 +1,100 @@
+/**
+ * A thread that starts after a deploy may load another version of a module than its caller has. A position in the module
+ * could then mean another function. So each thread keeps an *outline* of the module's declarations, and the two are compared.
+ *
+ * Equal texts cannot be required, because a reload is meant to take up edited bodies, and because a test runner compiles
+ * the main thread's copy differently. The doc comment of `parallel` states what the comparison cannot detect.
+ */
+
+import { publish, published, type SharedHeap } from "./memory/heap.ts";
+
+/** A function's own name, which may be empty, and the hash of its text. */
+export type Declaration = readonly [name: string, hash: number];
+
+export interface Outline {
+  /** Changes whenever the module's file does. It is empty if the platform cannot tell. */
+  readonly version: string;
+  readonly declarations: Declaration[];
+}
+
+/** Returns the 32-bit FNV-1a hash of a function's text. */
+export function hashOf(fn: object): number {
+  const text = typeof fn === "function" ? Function.prototype.toString.call(fn) : "";
+  let hash = 0x811c9dc5;
+  for (let at = 0; at < text.length; at++) hash = Math.imul(hash ^ text.charCodeAt(at), 0x01000193);
+  return hash;
+}
+
+/** Reports whether the position `index` means the same function in both outlines. */
+export function isSameFunction(theirs: Outline, ours: Outline, index: number): boolean {
+  const lists = [theirs.declarations, ours.declarations];
+  // A function's mark is its name or, if that does not identify it, its hash.
+  const sharedNames = repeatedIn(lists.map((list) => list.map(([name]) => name))).add("");
+  const [before = [], after = []] = lists.map((list) =>
+    list.map(([name, hash]) => (sharedNames.has(name) ? hash : name)),
+  );
+  const sharedMarks = repeatedIn([before, after]);
+  const isInPlace = before.map((mark, at) => mark === after[at] && !sharedMarks.has(mark));
+  if (isInPlace[index]) return true;
+
+  // The function was edited, or looks like another. Its position counts only if nothing suggests a shift.
+  const displaced = new Set(before.filter((mark, at) => mark !== after[at]));
+  if (after.some((mark, at) => mark !== before[at] && displaced.has(mark))) return false;
+  if (before.length === after.length || isInPlace.includes(true, index)) return true;
+  // A caller that is still evaluating the module has declared only some of its functions.
+  return theirs.version === ours.version;
+}
+
+/** Returns the values that occur more than once within any of the lists. */
+function repeatedIn<T>(lists: readonly (readonly T[])[]): Set<T> {
+  const repeated = new Set<T>();
+  for (const list of lists) {
+    const seen = new Set<T>();
+    for (const value of list) (seen.has(value) ? repeated : seen).add(value);
+  }
+  return repeated;
+}
+
+// An outline can grow after it was published, since a module may call one function before it declares the next. So its
+// address is that of a word, which points to the latest part. Each part points to the one before it.
+type Part = readonly [previous: number, outline: Outline];
+
+const publications: WeakMap<Outline, { heap: SharedHeap; address: number }> = new WeakMap();
+
+/** Adds a declaration to an outline, and to its published form if it has one. */
+export function extend(outline: Outline, declaration: Declaration): void {
+  const at = publications.get(outline);
+  if (at !== undefined)
+    publishPart(at.heap, at.address, { ...outline, declarations: [declaration] });
+  outline.declarations.push(declaration);
+}
+
+/**
+ * Publishes an outline for all threads, once, and returns its address.
+ *
+ * @throws {SharedMemoryError} if shared memory is full.
+ */
+export function publishOutline(heap: SharedHeap, outline: Outline): number {
+  const known = publications.get(outline);
+  if (known !== undefined) return known.address;
+  const address = heap.allocate(1);
+  heap.words[address] = 0;
+  publishPart(heap, address, outline);
+  publications.set(outline, { heap, address });
+  return address;
+}
+
+function publishPart(heap: SharedHeap, address: number, outline: Outline): void {
+  const part: Part = [Atomics.load(heap.words, address), outline];
+  Atomics.store(heap.words, address, publish(heap, JSON.stringify(part)));
+}
+
+export function outlineAt(heap: SharedHeap, address: number): Outline {
+  const parts: Outline[] = [];
+  for (let at = Atomics.load(heap.words, address); at !== 0; ) {
+    const [previous, part] = JSON.parse(published(heap, at)) as Part;
+    parts.unshift(part);
+    at = previous;
+  }
+  return { ...(parts[0] as Outline), declarations: parts.flatMap((part) => part.declarations) };
+}
