@@ -24,6 +24,16 @@ export interface Correction {
 
 export const corrections: readonly Correction[] = [
   {
+    wrongResult: "One module's failed import ended the worker of other modules, with their state.",
+    tests: {
+      dd82770a: [
+        "lets the worker finish its other work",
+        "keeps a worker that serves other modules until a retry succeeds",
+        "replaces a worker that lacks a warm module, since its goroutines would count as work",
+      ].map((title) => `test/csp/parallel/set-up.isolated.test.ts: a failed import ${title}`),
+    },
+  },
+  {
     wrongResult:
       'The table labelled programs without a lock as "lock style". The JSON keeps its labels.',
     tests: {

@@ -11,7 +11,8 @@ import { checkOptions } from "./settings.ts";
 /**
  * Sets the maximum number of workers that run parallel goroutines and returns the previous setting, which is NumCPU()
  * at first. If `n` is less than 1, the setting does not change. Workers are started on demand; surplus workers end
- * once nothing runs on them. Calls made with `until` have a separate set of workers, with the same limit.
+ * once nothing runs on them. Calls made with `until` have a separate set of workers, with the same limit. Blocked workers
+ * do not count, nor do those that stand in after a failed import; see `parallel`.
  *
  * @throws {ProcessorsError} if `n` is not an integer.
  * @throws {OnMainThreadOnlyError} on a worker.
@@ -60,21 +61,24 @@ export interface RecycleOptions {
  * There is no timeout: if an import hangs, the old workers go on serving, and the promise keeps the process alive. A later
  * recycling of either kind starts the imports anew on other workers, and this promise then shares their outcome.
  *
- * @throws (as a rejection) the error of an import, a WorkerDiedError if a new worker dies, or the reason why one could not
- *   start. The old workers then stay in service. But a worker that starts later, such as after a death, loads the new code.
+ * @throws (as a rejection) the error of an import, a NotDeclaredError if any function of those modules has moved or gone, a
+ *   WorkerDiedError if a new worker dies, or the reason why one could not start. The old workers then stay in service. But a
+ *   worker that starts later, such as after a death, loads the new code.
  * @throws {ShutdownError} (as a rejection) if `shutdown` is called before the new workers have taken over.
  * @throws {TypeError} (as a rejection) if `warmFirst` is not a boolean.
  */
 export function recycleWorkers(options: RecycleOptions | undefined): Promise<void>;
 /**
  * Replaces all workers without disturbing their work, and resolves when the old ones have ended. Use it to release leaked
- * memory, to reload code, or after Node's `setEnvironmentData`. Reloaded modules must declare the same parallel functions
- * in the same order. It does not check that they load; for that, pass `{ warmFirst: true }`.
+ * memory, to reload code, or after Node's `setEnvironmentData`. Reloaded modules must keep their parallel functions
+ * in the same positions; see `parallel`. It does not check that they load; for that, pass `{ warmFirst: true }`.
  *
  * Every later call runs on a fresh worker, even before the promise resolves. A call that has not begun may run on either
- * kind. An old worker ends once its calls, generators and goroutines have, so one that never ends keeps the promise
+ * kind. If it waits a second for an import on an old worker, it moves to a fresh one, and that time doubles with each move.
+ *
+ * An old worker ends once its calls, generators and goroutines have, so one that never ends keeps the promise
  * pending, and the process alive, until `shutdown`. Timers, sockets and streams outside goroutines end with their worker, so
- * a ReadableStream that it has returned never ends, and a context that it has returned never reaches its deadline.
+ * an unfinished stream that it has returned fails, and a context that it has returned never reaches its deadline.
  * Goroutines that a module started at its top level end too, provided that the worker ran nothing else when it imported the
  * module. To ensure that, call `warmUp` before the first call.
  *

@@ -22,7 +22,8 @@
  * - Stolen calls move from worker to worker, never back to the queue, where they would depend on the main thread.
  */
 
-import { Scheduler } from "./scheduler.ts";
+import { attempt } from "../../runtime/platform/host.ts";
+import { isRegular, Scheduler } from "./scheduler.ts";
 import type { PoolWorker } from "./worker.ts";
 
 /** A stalled worker is stuck once the pool has received this many answers per worker since it fell behind. */
@@ -74,20 +75,20 @@ export class PlainScheduler extends Scheduler {
     return lag?.isStall && lag.seen === worker.tickets.seen ? lag : undefined;
   }
 
-  protected choose(module?: string): PoolWorker | undefined {
+  protected choose(fn: number, hasOutage: boolean): PoolWorker | undefined {
     let best: PoolWorker | undefined;
     let least = Number.POSITIVE_INFINITY;
     let usable = 0;
     for (const worker of this.workers) {
-      if (!worker.isInService || worker.isBlocked) continue;
+      if (!worker.isInService || worker.isBlocked || !worker.accepts(fn, hasOutage)) continue;
       usable++;
       const cost = this.#costOf(worker);
-      if (cost >= least || !worker.hasRoom || !worker.canRun(module)) continue;
+      if (cost >= least || !worker.hasRoom) continue;
       if (cost === 0) return worker;
       best = worker;
       least = cost;
     }
-    return module === undefined && usable < this.host.processors ? (this.start() ?? best) : best;
+    return !hasOutage && usable < this.host.processors ? (this.start(fn) ?? best) : best;
   }
 
   #costOf(worker: PoolWorker): number {
@@ -111,12 +112,20 @@ export class PlainScheduler extends Scheduler {
     const { length } = this.workers;
     const isOvertaken = stall !== undefined && this.#answers - stall.answers >= OVERTAKEN * length;
     const mayStart =
-      stall !== undefined && this.workers.filter(isUsable).length < this.host.processors;
+      stall !== undefined &&
+      this.workers.filter((each) => isUsable(each) && isRegular(each)).length <
+        this.host.processors;
     if (worker.tickets.open === 0 || !(isOvertaken || mayStart || worker.isBlocked)) return;
     const takers = new Set<PoolWorker>();
+    // The last function that found no better worker. A function of another module still may.
+    let unplaced = 0;
     for (const call of worker.notStarted()) {
-      const to = this.choose();
-      if (to === undefined || to === worker || this.#stallOf(to) !== undefined) break;
+      if (call.fn === unplaced) continue;
+      const to = attempt(() => this.choose(call.fn, this.recovery.has(call.fn)));
+      if (to === undefined || to === worker || this.#stallOf(to) !== undefined) {
+        unplaced = call.fn;
+        continue;
+      }
       this.move(call, to);
       takers.add(to);
     }
@@ -128,9 +137,11 @@ export class PlainScheduler extends Scheduler {
     let victim: PoolWorker | undefined;
     for (const worker of this.workers) {
       if (thief.load > 0 && this.#stallOf(worker) === undefined) continue;
-      if (worker.tickets.open > (victim?.tickets.open ?? 0)) victim = worker;
+      if (worker.tickets.open <= (victim?.tickets.open ?? 0)) continue;
+      if (!thief.isRestricted || this.movable(worker, thief).length > 0) victim = worker;
     }
-    const calls = victim?.notStarted() ?? [];
+    if (victim === undefined) return;
+    const calls = this.movable(victim, thief);
     for (const call of calls.slice(0, Math.ceil(calls.length / 2))) this.move(call, thief);
   }
 }

@@ -29,6 +29,7 @@ import {
   laterIfAlive,
   type Message,
   message,
+  NOT_LOADED,
   newSlot,
   PANICKED,
   type PackedError,
@@ -52,8 +53,10 @@ import type { Panic } from "./server.ts";
 import { UntilScheduler } from "./until-scheduler.ts";
 import { type Call, PoolWorker, type WorkerListener } from "./worker.ts";
 
-/** The interval between checks of the workers while any call has not begun. */
+/** The interval between checks of the workers while any call has not begun, or an import is running. */
 const CHECK_MS = 10;
+/** The most that one interval counts towards a time limit. In a longer one, the workers may have been suspended too. */
+const LONGEST_TICK_MS = 1000;
 
 class Pool implements Dispatcher, WorkerListener, SchedulerHost {
   readonly agent: Agent = currentAgent();
@@ -69,6 +72,7 @@ class Pool implements Dispatcher, WorkerListener, SchedulerHost {
   /** The number of calls that keep the process alive. */
   #awaited = 0;
   #isCheckDue = false;
+  #waitBeganMs = 0;
   #started = 0;
   #added = 0;
   #processors = cores();
@@ -162,6 +166,7 @@ class Pool implements Dispatcher, WorkerListener, SchedulerHost {
   }
 
   warmUp(fn: number, name: string, isDedicated: boolean): Promise<void> {
+    this.#checkLater();
     return stayAliveFor((isDedicated ? this.#until : this.#plain).warmer.warmUp(fn, name));
   }
 
@@ -171,6 +176,7 @@ class Pool implements Dispatcher, WorkerListener, SchedulerHost {
     const worker = new PoolWorker(this.agent, this.#started + 1, isDedicated, this);
     this.#started++;
     this.#workers.add(worker);
+    this.#checkLater();
     return worker;
   }
 
@@ -194,10 +200,14 @@ class Pool implements Dispatcher, WorkerListener, SchedulerHost {
   #checkLater(): void {
     if (this.#isCheckDue) return;
     this.#isCheckDue = true;
+    this.#waitBeganMs = performance.now();
     laterIfAlive(CHECK_MS, () => {
       this.#isCheckDue = false;
+      const ms = Math.min(Math.max(performance.now() - this.#waitBeganMs, 0), LONGEST_TICK_MS);
+      this.#plain.recovery.tick(ms);
+      this.#until.recovery.tick(ms);
       this.#check();
-      if (this.#plain.hasNotStarted || this.#until.hasNotStarted) this.#checkLater();
+      if (this.#plain.needsChecks || this.#until.needsChecks) this.#checkLater();
     });
   }
 
@@ -219,7 +229,7 @@ class Pool implements Dispatcher, WorkerListener, SchedulerHost {
     else if (kind === HAS_LIVE_GOROUTINES || kind === VACANT)
       worker.hasLiveGoroutines = kind === HAS_LIVE_GOROUTINES;
     else if (kind === IMPORTED) this.#imported(worker, received);
-    else if (kind === LOADED) this.#loaded(worker, received);
+    else if (kind === LOADED || kind === NOT_LOADED) this.#loaded(worker, received);
     else if (kind !== READY) this.#answer(worker, received);
     if (kind !== CANCEL) this.#schedulerOf(worker).schedule();
   }
@@ -242,10 +252,11 @@ class Pool implements Dispatcher, WorkerListener, SchedulerHost {
     else takeAnswer(this.agent, message(THREW, call, body), worker.where, end);
   }
 
-  #loaded(worker: PoolWorker, { call: fn, body }: Message): void {
+  #loaded(worker: PoolWorker, { kind, call, fn, body }: Message): void {
+    this.#checkLater();
     const { recovery } = this.#schedulerOf(worker);
-    if (body === null) return recovery.importSucceeded(worker, fn);
-    const failed = (error: unknown): void => recovery.importFailed(worker, fn, error);
+    if (kind === LOADED) return recovery.importSucceeded(worker, fn, call);
+    const failed = (error: unknown): void => recovery.importFailed(worker, call, error);
     takeAnswer(this.agent, message(THREW, 0, body), worker.where, {
       returned: failed,
       threw: failed,
@@ -279,9 +290,10 @@ class Pool implements Dispatcher, WorkerListener, SchedulerHost {
 
   ended(worker: PoolWorker, end: HostEnd, wasExpected: boolean): void {
     this.#workers.delete(worker);
-    if (!worker.isStandby) this.#workerEnded(worker, end, wasExpected);
-    else if (this.#reloader.has(worker)) this.#reloader.fail(diedWarmingUp(worker, end));
+    if (!worker.isStandby) return this.#workerEnded(worker, end, wasExpected);
+    if (this.#reloader.has(worker)) this.#reloader.fail(diedWarmingUp(worker, end));
     else this.#schedulerOf(worker).recovery.standbyEnded(worker, end);
+    this.hasRoom();
   }
 
   #workerEnded(worker: PoolWorker, end: HostEnd, wasExpected: boolean): void {

@@ -6,6 +6,8 @@
  *   be taken back.
  * - Calls leave the queue in order.
  * - A worker is retired only if it has no call and no goroutine.
+ * - A *deputy* runs one module in place of a worker that is barred from it. It counts towards GOMAXPROCS only for that
+ *   module, so it never makes another module's worker a surplus.
  * - Recycling replaces the workers but not the queue, so the order of calls and the limit on `until` hold across it.
  */
 
@@ -13,12 +15,14 @@ import { Fifo } from "../../runtime/fifo.ts";
 import { macrotask } from "../../runtime/platform/tasks.ts";
 import { Recovery } from "./recovery.ts";
 import { Warmer } from "./warmer.ts";
-import { type Call, moduleOf, type PoolWorker } from "./worker.ts";
+import type { Call, PoolWorker } from "./worker.ts";
 
 /** The maximum number of workers beyond GOMAXPROCS, which a scheduler starts to replace those that it cannot use. */
 const MAX_SPARE_WORKERS = 256;
 
 const isUnused = (worker: PoolWorker): boolean => worker.load === 0 && !worker.hasLiveGoroutines;
+
+export const isRegular = (worker: PoolWorker): boolean => worker.deputyFor === undefined;
 
 /** The pool, as its schedulers see it. */
 export interface SchedulerHost {
@@ -38,7 +42,7 @@ export abstract class Scheduler {
   readonly host: SchedulerHost;
   readonly recovery: Recovery = new Recovery(this);
   readonly warmer: Warmer = new Warmer(this);
-  protected workers: PoolWorker[] = [];
+  workers: PoolWorker[] = [];
   readonly #queue = new Fifo<Call>();
   /** The number of calls that were cancelled in the queue or in that of an outage. */
   #cancelled = 0;
@@ -52,20 +56,21 @@ export abstract class Scheduler {
   }
 
   /**
-   * Returns the worker for the next call, starting one if necessary. Returns undefined if the call must wait.
+   * Returns the worker for a call of `fn`, starting one if necessary. Returns undefined if the call must wait.
    *
-   * @param module limits the choice to the workers that have imported it.
+   * @param hasOutage limits the choice to the workers that have imported its module.
    */
-  protected abstract choose(module?: string): PoolWorker | undefined;
+  protected abstract choose(fn: number, hasOutage: boolean): PoolWorker | undefined;
 
   /** Gives waiting calls to the workers that can take them, and retires those that are not needed. */
   abstract schedule(): void;
 
-  /** True if any call has not begun. */
-  get hasNotStarted(): boolean {
+  /** True if any call has not begun, or an import has to be timed. */
+  get needsChecks(): boolean {
     return (
       this.#queues.some(({ length }) => length > 0) ||
-      this.workers.some(({ tickets }) => tickets.open > 0)
+      this.workers.some(({ tickets }) => tickets.open > 0) ||
+      this.recovery.isTiming
     );
   }
 
@@ -74,7 +79,10 @@ export abstract class Scheduler {
   }
 
   get #isAtLimit(): boolean {
-    return this.workers.length >= this.host.processors + MAX_SPARE_WORKERS;
+    const counted = this.workers.filter(
+      (worker) => isRegular(worker) || !worker.isInService || worker.isBlocked,
+    );
+    return counted.length >= this.host.processors + MAX_SPARE_WORKERS;
   }
 
   owns(worker: PoolWorker): boolean {
@@ -85,9 +93,24 @@ export abstract class Scheduler {
     return this.workers.filter((worker) => worker.isInService);
   }
 
-  /** Starts a worker that no call needs yet, as by `start`, unless GOMAXPROCS are in service. */
-  startAhead(): PoolWorker | undefined {
-    return this.inService.length < this.host.processors ? this.start() : undefined;
+  /** Reports whether fewer than GOMAXPROCS workers in service accept `fn` or, if none is given, are regular. */
+  lacksWorkers(fn?: number): boolean {
+    const fit = this.inService.filter(
+      fn === undefined ? isRegular : (worker) => worker.accepts(fn),
+    );
+    return fit.length < this.host.processors;
+  }
+
+  /** Starts a worker that no call needs yet, as by `start`, if one is lacking. */
+  startAhead(fn?: number): PoolWorker | undefined {
+    return this.lacksWorkers(fn) ? this.start(fn) : undefined;
+  }
+
+  /** Decides what a worker that enters service for the sake of `fn` may run. */
+  #assign(worker: PoolWorker, fn: number | undefined): void {
+    const isBarred = (each: PoolWorker) => fn !== undefined && isRegular(each) && !each.accepts(fn);
+    if (!this.lacksWorkers() && this.inService.some(isBarred)) worker.deputyFor = fn;
+    else this.recovery.admit(worker, fn);
   }
 
   /**
@@ -106,7 +129,8 @@ export abstract class Scheduler {
   }
 
   /** Puts a standby into service. It comes first, because calls prefer the first worker and a surplus ends from the last. */
-  enlist(standby: PoolWorker): void {
+  enlist(standby: PoolWorker, fn?: number): void {
+    this.#assign(standby, fn);
     standby.isStandby = false;
     this.workers = [standby, ...this.workers];
   }
@@ -120,16 +144,15 @@ export abstract class Scheduler {
   /**
    * Takes all workers out of service, and enlists `standbys`. Calls that wait behind a running call return to the queue, or
    * else each recycling would leave more threads with a backlog. Other workers keep theirs, so that calls run even if
-   * workers are recycled faster than they start.
+   * workers are recycled faster than they start. If an import holds them up, the recovery moves them later.
    */
   recycle(standbys: readonly PoolWorker[]): void {
-    this.recovery.clear();
-    const waiting = this.workers
-      .filter((worker) => worker.load > worker.tickets.open)
-      .flatMap((worker) => worker.notStarted().filter((call) => worker.takeBack(call)));
-    this.requeue(waiting.sort((a, b) => a.order - b.order));
+    const successors = standbys.filter((standby) => this.owns(standby));
+    this.recovery.clear(successors);
+    const busy = this.workers.filter((worker) => worker.load > worker.tickets.open);
+    this.takeBack(busy.flatMap((worker) => worker.notStarted()));
     for (const worker of this.workers) this.drain(worker);
-    for (const standby of standbys) if (this.owns(standby)) this.enlist(standby);
+    for (const standby of successors) this.enlist(standby);
     this.warmer.fill();
     this.schedule();
   }
@@ -137,7 +160,7 @@ export abstract class Scheduler {
   /** @throws the platform's error if there is no worker and none can be started. */
   add(call: Call): void {
     const hasOutage = this.recovery.has(call.fn);
-    const worker = this.#queue.length === 0 && !hasOutage ? this.choose() : undefined;
+    const worker = this.#queue.length === 0 && !hasOutage ? this.choose(call.fn, false) : undefined;
     if (worker === undefined) this.#queue.push(call);
     else worker.offer(call);
     // Such a call may fail at once, so a caller that retries in a loop would otherwise block the event loop.
@@ -147,6 +170,12 @@ export abstract class Scheduler {
   /** Makes `calls` the next to run. */
   requeue(calls: readonly Call[]): void {
     for (const call of calls.toReversed()) this.#queue.unshift(call);
+  }
+
+  /** Returns calls that are on offer to the queue, unless they have begun. */
+  takeBack(calls: readonly Call[]): void {
+    const taken = calls.filter((call) => call.worker?.takeBack(call));
+    this.requeue(taken.sort((a, b) => a.order - b.order));
   }
 
   /** Forgets a worker that has ended. Its `notStarted` calls are the next to run. */
@@ -178,29 +207,32 @@ export abstract class Scheduler {
 
   /**
    * Starts a worker. If there are too many, or the platform refuses another thread, this returns undefined, and the
-   * existing workers run all calls. It throws the platform's error only if there are none, or all are draining.
+   * existing workers run all calls. It throws the platform's error only if none of them can run `fn`.
    */
-  protected start(): PoolWorker | undefined {
+  protected start(fn?: number): PoolWorker | undefined {
     if (this.#isAtLimit) return undefined;
     try {
-      this.workers.push(this.host.startWorker(this.isDedicated));
-      return this.workers.at(-1);
+      const worker = this.host.startWorker(this.isDedicated);
+      this.#assign(worker, fn);
+      this.workers.push(worker);
+      return worker;
     } catch (error) {
-      if (this.workers.every((worker) => worker.isDraining)) throw error;
+      if (this.workers.every((each) => each.isDraining || (fn !== undefined && !each.accepts(fn))))
+        throw error;
       return undefined;
     }
   }
 
   protected offerQueued(): void {
     this.recovery.schedule();
-    this.offerAll(this.#queue);
+    this.offerAll(this.#queue, false);
   }
 
-  /** Offers calls until one must wait. `module` is as for `choose`. */
-  offerAll(calls: Fifo<Call>, module?: string): void {
+  /** Offers calls until one must wait. `hasOutage` is as for `choose`. */
+  offerAll(calls: Fifo<Call>, hasOutage: boolean): void {
     for (let call = calls.at(0); call !== undefined; call = calls.at(0)) {
       if (!this.host.isWanted(call)) this.#cancelled--;
-      else if (!this.#place(call, module)) return;
+      else if (!this.#place(call, hasOutage)) return;
       calls.shift();
     }
   }
@@ -213,11 +245,11 @@ export abstract class Scheduler {
   }
 
   /** Offers the call, fails it, or leaves it to an outage. Returns false if it must wait. */
-  #place(call: Call, module: string | undefined): boolean {
-    if (module === undefined && this.recovery.hold(call)) return true;
+  #place(call: Call, hasOutage: boolean): boolean {
+    if (!hasOutage && this.recovery.hold(call)) return true;
     let worker: PoolWorker | undefined;
     try {
-      worker = this.choose(module);
+      worker = this.choose(call.fn, hasOutage);
     } catch (error) {
       this.host.refuse(call, error);
       return true;
@@ -228,9 +260,15 @@ export abstract class Scheduler {
     return true;
   }
 
+  /** Returns the calls that wait at `worker`, and that `thief` could run. */
+  protected movable(worker: PoolWorker, thief: PoolWorker): Call[] {
+    const calls = worker.notStarted();
+    return thief.isRestricted ? calls.filter(({ fn }) => thief.accepts(fn)) : calls;
+  }
+
   /** Moves a call to another worker, unless it has begun. */
   protected move(call: Call, to: PoolWorker): void {
-    if (this.recovery.has(call.fn) && !to.canRun(moduleOf(call.fn))) return;
+    if (!to.accepts(call.fn, this.recovery.has(call.fn))) return;
     if (!to.hasRoom || call.worker?.takeBack(call) !== true) return;
     to.offer(call);
     this.offers++;
@@ -241,7 +279,22 @@ export abstract class Scheduler {
     if (this.#hasDraining) this.#retireDrained();
     if (this.workers.length <= this.host.processors) return;
     const counted = this.workers.filter((worker) => worker.isInService && usable(worker));
-    const vacant = counted.filter(isUnused);
+    const regular = counted.filter(isRegular);
+    this.#retireSurplus(regular, regular);
+    for (const deputy of counted.toReversed()) {
+      const fn = deputy.deputyFor;
+      if (fn === undefined) continue;
+      // Regular workers beyond GOMAXPROCS will end themselves, once they are vacant.
+      const peers = counted.filter(
+        (each) =>
+          each.isInService && each.accepts(fn) && regular.indexOf(each) < this.host.processors,
+      );
+      this.#retireSurplus(peers, [deputy]);
+    }
+  }
+
+  #retireSurplus(counted: readonly PoolWorker[], candidates: readonly PoolWorker[]): void {
+    const vacant = candidates.filter(isUnused);
     for (let surplus = counted.length - this.host.processors; surplus > 0; surplus--)
       vacant.pop()?.leave();
   }

@@ -29,6 +29,7 @@ import {
   laterIfAlive,
   type Message,
   message,
+  NOT_LOADED,
   NotDeclaredError,
   NotLoadedError,
   onLoopEmpty,
@@ -111,16 +112,17 @@ class Server implements Dispatcher, Runner {
   }
 
   async find(place: Place, address: number): Promise<PortableFunction> {
-    const loaded = message(LOADED, address, null);
+    const beganMs = performance.now();
+    const loaded = () => message(LOADED, Math.ceil(performance.now() - beganMs), null, address);
     try {
       const fn = await find(place);
-      this.#server.post(loaded);
+      this.#server.post(loaded());
       return fn;
     } catch (error) {
       // A module that lacks one function can still run its others.
       const isMissing = error instanceof NotDeclaredError || error instanceof NotLoadedError;
-      if (isMissing) this.#server.post(loaded);
-      else this.#server.postError(LOADED, address, error, (packed) => packed);
+      if (isMissing) this.#server.post(loaded());
+      else this.#server.postError(NOT_LOADED, address, error, (packed) => packed);
       throw error;
     } finally {
       this.#liveGoroutines.imported();

@@ -17,10 +17,10 @@ export interface WorkerSettings {
    * that exceeds its heap dies, and the calls that it has begun fail with a WorkerDiedError. If you limit the main heap,
    * `maxYoungGenerationSizeMb` defaults to 16, because with more Node may abort the process instead.
    *
-   * Node's `--max-old-space-size` overrides the limit on the main heap, even from `NODE_OPTIONS`. A single large
-   * allocation, such as by a growing Map, can still abort the process. On Node 26, a leak of small objects can grow well
-   * past the limit and slow its worker to a crawl. In a browser, on Bun and with `workersFrom`, the limits only cause a
-   * warning; with `workersFrom` on Node, pass them to your own `new Worker`.
+   * Node's `--max-old-space-size` overrides the limit on the main heap, and `--max-semi-space-size` that on the young
+   * generation, even from `NODE_OPTIONS`. A single large allocation, such as by a growing Map, can still abort the process.
+   * On Node 26, a leak of small objects can grow well past the limit and slow its worker to a crawl. In a browser, on Bun and
+   * with `workersFrom`, the limits only cause a warning; with `workersFrom` on Node, pass them to your own `new Worker`.
    */
   readonly resourceLimits?: ResourceLimits | undefined;
   /**

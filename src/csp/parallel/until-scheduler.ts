@@ -64,7 +64,7 @@ export class UntilScheduler extends Scheduler {
     this.#abandoned.delete(worker);
   }
 
-  protected choose(module?: string): PoolWorker | undefined {
+  protected choose(fn: number, hasOutage: boolean): PoolWorker | undefined {
     const { processors } = this.host;
     const serving = this.workers.filter(
       (worker) =>
@@ -75,13 +75,16 @@ export class UntilScheduler extends Scheduler {
     const busy = serving.filter((worker) => worker.load > 0 || worker.isLeaving);
     if (busy.length >= processors) return undefined;
     const free = serving.filter(
-      (worker) => worker.load === 0 && worker.hasRoom && !worker.isBlocked && worker.canRun(module),
+      (worker) =>
+        worker.load === 0 && worker.hasRoom && !worker.isBlocked && worker.accepts(fn, hasOutage),
     );
     const vacant =
       free.find((worker) => isVacant(worker) && worker.isUpToDate) ?? free.find(isVacant);
-    const usable = serving.filter((worker) => worker.load > 0 || !worker.isBlocked);
-    const mayStart = module === undefined && usable.length < 2 * processors;
-    return vacant ?? (mayStart ? this.start() : undefined) ?? free[0];
+    const usable = serving.filter(
+      (worker) => (worker.load > 0 || !worker.isBlocked) && worker.accepts(fn),
+    );
+    const mayStart = !hasOutage && usable.length < 2 * processors;
+    return vacant ?? (mayStart ? this.start(fn) : undefined) ?? free[0];
   }
 
   schedule(): void {
@@ -91,7 +94,11 @@ export class UntilScheduler extends Scheduler {
     this.offerQueued();
     for (const worker of this.workers) {
       if (worker.load > 0 || worker.hasLiveGoroutines || !worker.isUpToDate) continue;
-      const [call] = this.workers.find(({ tickets }) => tickets.open > 0)?.notStarted() ?? [];
+      const victim = this.workers.find(
+        (each) =>
+          each.tickets.open > 0 && (!worker.isRestricted || this.movable(each, worker).length > 0),
+      );
+      const [call] = victim?.notStarted() ?? [];
       if (call !== undefined) this.move(call, worker);
     }
     this.retire(isVacant);

@@ -18,7 +18,7 @@ import { MAX_FALSE_STARTS, moduleOf, type PoolWorker } from "./worker.ts";
 interface Workers {
   readonly inService: readonly PoolWorker[];
   readonly recovery: { has(fn: number): boolean; waitForEnd(fn: number): Promise<unknown> };
-  startAhead(): PoolWorker | undefined;
+  startAhead(fn?: number): PoolWorker | undefined;
 }
 
 export class Warmer {
@@ -38,9 +38,9 @@ export class Warmer {
     return [...this.#functions];
   }
 
-  /** Returns a function that keeps `module` warm, if there is one. */
-  functionOf(module: string): number | undefined {
-    return this.functions.find((fn) => moduleOf(fn) === module);
+  /** Reports whether the module of `fn` is kept warm. */
+  keepsWarm(fn: number): boolean {
+    return this.functions.some((each) => moduleOf(each) === moduleOf(fn));
   }
 
   /** Starts all workers, waits until they have imported the module of `fn`, and keeps it warm. */
@@ -54,30 +54,34 @@ export class Warmer {
     do {
       while (recovery.has(fn)) await recovery.waitForEnd(fn);
       throwIfShutDown();
-      while (this.#startWorker());
-      asked = this.#workers.inService;
+      while (this.#startWorker(fn));
+      asked = this.#workers.inService.filter((worker) => worker.accepts(fn));
       await Promise.all(asked.map((worker) => imported(worker, fn)));
       throwIfShutDown();
-    } while (asked.some((worker) => worker.isDraining));
+    } while (asked.some((worker) => worker.isDraining || !worker.accepts(fn)));
     this.#functions.add(fn);
     // Workers may have come or gone during the wait.
     for (const worker of this.#workers.inService)
-      if (!asked.includes(worker)) worker.importModuleOf(fn);
+      if (!asked.includes(worker) && worker.accepts(fn)) worker.importModuleOf(fn);
     this.fill();
   }
 
   /** Starts the workers that are missing. */
   fill(): void {
     if (this.#functions.size > 0) while (attempt(() => this.#startWorker()));
+    for (const fn of this.#functions)
+      if (!this.#workers.recovery.has(fn)) while (attempt(() => this.#startWorker(fn)));
   }
 
   /** Replaces a worker that has died, was terminated or has failed an import. */
   replace(lost: PoolWorker, hasDied: boolean): void {
     if (this.#functions.size === 0) return;
+    const fn = lost.deputyFor;
+    if (fn !== undefined && (!this.keepsWarm(fn) || this.#workers.recovery.has(fn))) return;
     const isFalseStart = hasDied && (!lost.tickets.hasClaimed || lost.imports.size > 0);
     const falseStarts = isFalseStart ? (this.#falseStarts.get(lost) ?? 0) + 1 : 0;
     if (falseStarts >= MAX_FALSE_STARTS) return;
-    const replacement = attempt(() => this.#startWorker());
+    const replacement = attempt(() => this.#startWorker(fn));
     if (replacement !== undefined) this.#falseStarts.set(replacement, falseStarts);
   }
 
@@ -90,18 +94,18 @@ export class Warmer {
   /** Has a worker import the warm modules that it lacks. */
   warm(worker: PoolWorker): void {
     for (const fn of this.#functions)
-      if (!worker.canRun(moduleOf(fn)) && !this.#workers.recovery.has(fn))
+      if (worker.accepts(fn) && !worker.canRun(fn) && !this.#workers.recovery.has(fn))
         worker.importModuleOf(fn);
   }
 
-  #startWorker(): PoolWorker | undefined {
-    const worker = this.#workers.startAhead();
+  #startWorker(fn?: number): PoolWorker | undefined {
+    const worker = this.#workers.startAhead(fn);
     if (worker !== undefined) this.warm(worker);
     return worker;
   }
 }
 
-/** Resolves when the worker has imported the module of `fn`, or the pool has ended it. */
+/** Resolves when the worker has imported the module of `fn`, or the pool has given up on that. */
 function imported(worker: PoolWorker, fn: number): Promise<unknown> {
   return new Promise((returned, threw) => worker.importModuleOf(fn, { returned, threw }));
 }

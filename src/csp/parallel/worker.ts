@@ -12,6 +12,7 @@
 
 import { throwUncaught } from "../../runtime/platform/exit.ts";
 import {
+  ABANDON,
   type Agent,
   type CallEnd,
   CallThread,
@@ -81,6 +82,8 @@ export interface WorkerListener {
  * cannot interrupt a native call such as `execFileSync`, which may take any time.
  */
 const ENDING_MS = 1000;
+/** The time in which a worker must leave during an import. A set-up that blocks its thread would keep it forever. */
+const LEAVING_MS = 3000;
 
 export class PoolWorker {
   /** Workers are numbered from 1 in the order in which they were started. */
@@ -108,11 +111,15 @@ export class PoolWorker {
   isDraining = false;
   /** True if it must complete certain imports before it enters service; see recovery.ts and reloader.ts. */
   isStandby = false;
-  /** The outcome of each module's import. */
-  readonly modules: Map<string, "imported" | "failed"> = new Map();
+  /** The modules that it has imported, and those that it must not run; see README.md. */
+  readonly modules: Map<string, "imported" | "barred"> = new Map();
+  /** For a deputy, a function of the only module that it runs. */
+  deputyFor: number | undefined;
   /** The imports that it has not answered. They are not calls: they cannot move, and do not count towards `load`. */
   readonly imports: Calls<Import> = new Calls();
+  #hasBarred = false;
   #isLeaving = false;
+  #hasEnded = false;
   readonly #thread: CallThread;
   /** The calls that may not have begun, indexed by `placeOfTicket`. */
   readonly #offers: (Call | null)[] = new Array(PLACES).fill(null);
@@ -137,6 +144,7 @@ export class PoolWorker {
         ended: (end) => {
           const wasExpected = this.#isLeaving;
           this.#isLeaving = true;
+          this.#hasEnded = true;
           listener.ended(this, end, wasExpected);
           hasEnded();
         },
@@ -166,9 +174,27 @@ export class PoolWorker {
     return !this.#isLeaving && !this.isDraining && !this.isStandby;
   }
 
-  /** Reports whether it has imported `module`. True if none is given. */
-  canRun(module: string | undefined): boolean {
-    return module === undefined || this.modules.get(module) === "imported";
+  /** Reports whether it has imported the module of `fn`. */
+  canRun(fn: number): boolean {
+    return this.modules.get(moduleOf(fn)) === "imported";
+  }
+
+  /** Reports whether it may be offered a call of `fn`. During an outage, it must have the module already. */
+  accepts(fn: number, hasOutage = false): boolean {
+    if (hasOutage) return this.canRun(fn);
+    if (this.deputyFor !== undefined && moduleOf(this.deputyFor) !== moduleOf(fn)) return false;
+    return !this.#hasBarred || this.modules.get(moduleOf(fn)) !== "barred";
+  }
+
+  /** True if there may be calls that it does not accept. */
+  get isRestricted(): boolean {
+    return this.#hasBarred || this.deputyFor !== undefined;
+  }
+
+  /** Makes it accept no more calls of the module of `fn`. */
+  bar(fn: number): void {
+    this.modules.set(moduleOf(fn), "barred");
+    this.#hasBarred = true;
   }
 
   /** True if it can be offered a call now. */
@@ -253,6 +279,11 @@ export class PoolWorker {
     this.post(message(IMPORT, this.imports.add({ fn, end }), null, fn, this.tickets.issueBlank()));
   }
 
+  /** Has it stop waiting for the module of `fn`, whose calls must have been taken back. */
+  abandonImportOf(fn: number): void {
+    this.post(message(ABANDON, 0, null, fn));
+  }
+
   post(outgoing: Message): void {
     this.#thread.post(outgoing);
   }
@@ -262,6 +293,10 @@ export class PoolWorker {
     if (this.#isLeaving) return;
     this.#isLeaving = true;
     this.#thread.close();
+    if (this.tickets.unseen === 0) return;
+    laterIfAlive(LEAVING_MS, () => {
+      if (!this.#hasEnded && this.tickets.loading !== 0) this.terminate();
+    });
   }
 
   /** Ends the worker at once. */

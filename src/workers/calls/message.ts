@@ -42,10 +42,14 @@ export const IMPORT = 13;
 /** Answers IMPORT. If the import has failed, it has a body like that of THREW. */
 export const IMPORTED = 14;
 /**
- * From a worker: an import has ended, whatever caused it. It precedes the answers that depend on that import. In place of a
- * call number, it has the address of the function. If the import has failed, it has a body like that of THREW.
+ * From a worker: it has imported the module of a function, whatever caused that. It precedes the answers that depend on the
+ * import. In place of a call number, it has the milliseconds that the import took. No body.
  */
 export const LOADED = 15;
+/** Like LOADED, for a failed import. It has the function's address in place of a call number, and a body like that of THREW. */
+export const NOT_LOADED = 16;
+/** To a worker: stops waiting for the import of a function's module, whose calls have been taken back. No body. */
+export const ABANDON = 17;
 
 /** The largest call number. */
 export const MAX_CALLS = 0x7fff_ffff;

@@ -25,7 +25,8 @@ export const PLACES = 128;
 const SEEN = PLACES;
 const CLAIMED = PLACES + 1;
 const LOADING = PLACES + 2;
-const WORDS = PLACES + 3;
+const WAITED = PLACES + 3;
+const WORDS = PLACES + 4;
 
 /** The tickets of one thread. Both sides have an instance on the same memory. */
 export class Tickets {
@@ -109,6 +110,15 @@ export class Tickets {
 
   set loading(fn: number) {
     Atomics.store(this.#words, LOADING, fn);
+  }
+
+  /** The total time for which the thread has waited for imports while nothing held up its event loop. */
+  get waitedMs(): number {
+    return Atomics.load(this.#words, WAITED);
+  }
+
+  set waitedMs(ms: number) {
+    Atomics.store(this.#words, WAITED, ms);
   }
 }
 

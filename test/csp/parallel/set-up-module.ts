@@ -6,7 +6,7 @@ import { isMainThread, parallel, type SharedChan } from "../../../src/csp/parall
 
 export interface Database {
   /** What a new worker meets. An outage or a hang ends when `released` becomes 1. */
-  readonly state: "up" | "down" | "fatal" | "hangs";
+  readonly state: "up" | "down" | "fatal" | "hangs" | "blocks";
   readonly version: number;
   /** Counts the set-ups that have begun. */
   readonly setUps: Int32Array;
@@ -35,5 +35,6 @@ if (!isMainThread) {
   if (database.state === "down" && Atomics.load(database.released, 0) === 0)
     throw Object.assign(new RangeError("the database is down"), { code: "ECONNREFUSED" });
   if (database.state === "fatal") process.exit(7);
+  if (database.state === "blocks") Atomics.wait(database.released, 0, 0);
   if (database.state === "hangs") while (Atomics.load(database.released, 0) === 0) await delay(5);
 }

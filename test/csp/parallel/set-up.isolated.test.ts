@@ -111,19 +111,18 @@ describe("a failed import", () => {
     expect((await query()).threadId).not.toBe(old);
     gate.close();
     await expect(staying).resolves.toBeUndefined();
-    await eventually(() => started - ended).toBe(1);
-    expect(await healthy()).not.toBe(old);
+    expect([await healthy(), started, ended]).toEqual([old, 2, 0]);
   });
 
-  it("keeps a worker that serves other modules until a retry succeeds", SLOW, async () => {
+  it("keeps a worker that serves other modules, and adds a deputy", SLOW, async () => {
     setDatabase("down");
     const worker = await healthy();
     for (let n = 0; n < 2; n++) await expect(query()).rejects.toMatchObject(DOWN);
     expect(await healthy()).toBe(worker);
     setDatabase("up");
     await query();
-    await eventually(() => [started, ended]).toEqual([3, 2]);
-    expect(await healthy()).not.toBe(worker);
+    await eventually(() => [started, ended]).toEqual([3, 1]);
+    expect(await healthy()).toBe(worker);
   });
 
   it("keeps a worker that is still importing another module", SLOW, async () => {
@@ -158,28 +157,24 @@ describe("a failed import", () => {
     expect(await bothWorkers()).toEqual(before);
   });
 
-  it(
-    "replaces a worker that lacks a warm module, since its goroutines would count as work",
-    SLOW,
-    async () => {
-      const errors = watchErrors();
-      await query.warmUp();
-      setDatabase("down");
-      await recycleWorkers();
-      await errors.recv();
-      const gate = sharedChan<number>();
-      const staying = stay(gate);
-      const busy = await gate.recv();
-      Atomics.store(released, 0, 1);
-      await query();
-      gate.close();
-      await staying;
-      await eventually(() => started - ended).toBe(1);
-      expect(await healthy()).not.toBe(busy);
-      // The first worker, the failed one and the retry.
-      expect(setUps[0]).toBe(3);
-    },
-  );
+  it("gives a deputy to a worker that lacks a warm module", SLOW, async () => {
+    const errors = watchErrors();
+    await query.warmUp();
+    setDatabase("down");
+    await recycleWorkers();
+    await errors.recv();
+    const gate = sharedChan<number>();
+    const staying = stay(gate);
+    const busy = await gate.recv();
+    Atomics.store(released, 0, 1);
+    await query();
+    gate.close();
+    await staying;
+    await eventually(() => started - ended).toBe(2);
+    expect(await healthy()).toBe(busy);
+    // The first worker, the failed one and the retry.
+    expect(setUps[0]).toBe(3);
+  });
 
   it("retries at once after the end of a worker that had the module", SLOW, async () => {
     stopClock();
@@ -306,6 +301,34 @@ describe("a failed import", () => {
   });
 });
 
+describe("an import that hangs", SLOW, () => {
+  it("loses its calls to a recycling, even if it blocks its thread", async () => {
+    setDatabase("blocks");
+    const waiting = version();
+    await eventually(() => setUps[0]).toBe(1);
+    setDatabase("up", 2);
+    await recycleWorkers();
+    expect(await waiting).toBe(2);
+  });
+
+  it("is given up on a replacement, which goes on to serve its other modules", async () => {
+    const errors = watchErrors();
+    await Promise.all([query.warmUp(), act.warmUp()]);
+    const advance = stopClock();
+    setDatabase("hangs");
+    await crashLater();
+    await errors.recv();
+    await eventually(() => setUps[0]).toBe(2);
+    setDatabase("up", 2);
+    const hurry = setInterval(() => advance(1000), 20);
+    onTestFinished(() => clearInterval(hurry));
+    await healthy();
+    clearInterval(hurry);
+    expect(await version()).toBe(2);
+    await recycleWorkers();
+  });
+});
+
 describe("recycleWorkers with warmFirst", () => {
   /** Starts a reload whose new worker hangs in the set-up of version 2. */
   async function hangingReload(): Promise<{ readonly reloaded: Promise<void> }> {
@@ -381,6 +404,8 @@ describe("recycleWorkers with warmFirst", () => {
   it("follows GOMAXPROCS", SLOW, async () => {
     const { reloaded } = await hangingReload();
     GOMAXPROCS(2);
+    // The reload would otherwise end the second old worker before its set-up has been counted.
+    await eventually(() => setUps[0]).toBe(3);
     Atomics.store(released, 0, 1);
     await reloaded;
     expect([started, ended]).toEqual([4, 2]);
