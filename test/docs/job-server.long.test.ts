@@ -43,9 +43,10 @@ async function start(settings: Record<string, string> = {}) {
     ([[status], stderr]) => ({ status, stderr: stderr.join("") }),
   );
   const before: string[] = [];
-  let port = 0;
+  let [port, pid] = [0, 0];
   for await (const line of createInterface(child.stdout)) {
     port = Number(/port: (\d+)/.exec(line)?.[1] ?? 0);
+    pid = Number(/^pid (\d+)/.exec(line)?.[1]);
     if (port !== 0) break;
     before.push(line);
   }
@@ -68,7 +69,7 @@ async function start(settings: Record<string, string> = {}) {
     const response = await post(rounds);
     return response.statusCode === 429 ? insist(rounds) : response;
   }
-  return { child, ended, before, post, postMany, insist };
+  return { child, pid, ended, before, post, postMany, insist };
 }
 
 async function eventsOf(response: IncomingMessage): Promise<unknown[]> {
@@ -114,7 +115,8 @@ it("counts a timeout from the start of the job", async () => {
 it.runIf(hasSignals)("reloads its jobs on SIGHUP, unless they are broken", async () => {
   const deploy = (source: string) => writeProgram(join(folder, "jobs.mts"), source);
   onTestFinished(() => deploy(jobs + ANNOUNCE));
-  const { child, post } = await start();
+  const { child, pid, post } = await start();
+  expect(pid).toBe(child.pid);
   const result = async () => (await eventsOf(await post(1))).at(-1);
   const logged = once(child.stderr, "readable");
   deploy(`${jobs}throw new Error("not deployed yet");`);
