@@ -1,7 +1,7 @@
 /** The import of a program's modules, TypeScript included, on worker threads. */
 
 import { attempt } from "../../runtime/platform/host.ts";
-import { macrotask } from "../../runtime/platform/tasks.ts";
+import { withoutEchoes } from "./import-echoes.ts";
 import { builtIn, node } from "./node.ts";
 import { startData } from "./start-data.ts";
 
@@ -93,39 +93,17 @@ export async function asImport(load: () => unknown): Promise<void> {
   }
 }
 
-/** The errors of the imports that have failed in this turn of the event loop. */
-const failures: Set<unknown> = new Set();
-
-/**
- * If a CommonJS dependency throws, Node 20 rejects the import, but also reports the error as an unhandled rejection, which
- * would end the thread. This drops that report. Any other rejection that it intercepts is raised again.
- */
-function ignoreEchoOf(error: unknown): void {
-  const isListening = failures.size > 0;
-  failures.add(error);
-  if (isListening) return;
-  const intercepted: unknown[] = [];
-  const listener = (reason: unknown): void => {
-    if (node?.listenerCount("unhandledRejection") === 1) intercepted.push(reason);
-  };
-  node?.on("unhandledRejection", listener);
-  macrotask(() => {
-    node?.off("unhandledRejection", listener);
-    // oxlint-disable-next-line typescript/no-floating-promises -- it must stay unhandled
-    for (const reason of intercepted) if (!failures.has(reason)) void Promise.reject(reason);
-    failures.clear();
-  });
-}
-
 /** Imports a module of the program on this thread, which is not the main thread. */
 export async function importModule(module: string): Promise<void> {
   await makeLoadable(module);
   try {
-    await asImport(
-      () => import(/* @vite-ignore */ /* webpackIgnore: true */ /* turbopackIgnore: true */ module),
+    await withoutEchoes(() =>
+      asImport(
+        () =>
+          import(/* @vite-ignore */ /* webpackIgnore: true */ /* turbopackIgnore: true */ module),
+      ),
     );
   } catch (cause) {
-    ignoreEchoOf(cause);
     const { code } = Object(cause);
     const advice =
       cause instanceof SyntaxError || NEEDS_COMPILER.test(code)

@@ -80,11 +80,20 @@ it("survives a CommonJS dependency that throws, but not a stray rejection beside
     )
   );
   const { broken } = await import(deploy("broken.mjs", `import "./broken.cjs";`, job("broken")));
+  const { second } = await import(deploy("second.mjs", `import "./broken.cjs";`, job("second")));
   const { stray } = await import(deploy("stray.mjs", `import "./stray.cjs";`, job("stray")));
   const death = new Promise((onError) => configureWorkers({ onError }));
   await count();
   await expect(broken()).rejects.toThrow("no settings");
+  await expect(second()).rejects.toThrow("no settings");
   expect(await count()).toBe(2);
   await expect(stray()).rejects.toThrow("no settings");
   expect(await death).toMatchObject({ cause: { message: "stray" } });
+
+  const statuses = async (...calls: unknown[]) =>
+    (await Promise.allSettled(calls)).map(({ status }) => status);
+  await shutdown();
+  expect(await statuses(broken(), second())).toEqual(["rejected", "rejected"]);
+  await shutdown();
+  expect(await statuses(broken(), count())).toEqual(["rejected", "fulfilled"]);
 });

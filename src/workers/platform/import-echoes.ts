@@ -1,0 +1,56 @@
+/**
+ * When a CommonJS dependency of an ES module throws, Node reports the error again as an unhandled rejection, an *echo*, which
+ * would end the thread. Node 20 does that for the import that failed. All versions do it for each further module that has the
+ * same dependency, whose import even succeeds, with `undefined` in place of the dependency.
+ *
+ * Invariants:
+ * - Nothing is intercepted until an import has failed on this thread, and then only during imports.
+ * - Any rejection that is not an echo has its usual effect.
+ * - An echo does not say which module caused it, so one of the second kind fails all imports in progress.
+ */
+
+import { macrotask } from "../../runtime/platform/tasks.ts";
+import { node } from "./node.ts";
+
+/** The errors of failed imports. Each maps to true while the echo of the first kind may still come. */
+const failures: Map<unknown, boolean> = new Map();
+/** For each import in progress, the errors that it has met. */
+const imports: Set<unknown[]> = new Set();
+
+/** Runs an import. Rejects if it fails, or if it depends on a CommonJS module that has failed before. */
+export async function withoutEchoes(load: () => Promise<void>): Promise<void> {
+  const errors: unknown[] = [];
+  imports.add(errors);
+  updateListener();
+  await load().catch((error: unknown) => {
+    errors.push(error);
+    if (!failures.has(error))
+      failures.set(error, Number.parseInt(node?.versions.node ?? "", 10) <= 22);
+    updateListener();
+  });
+  // Echoes come at the end of this turn of the event loop.
+  if (failures.size > 0) await new Promise<void>(macrotask);
+  imports.delete(errors);
+  updateListener();
+  for (const error of errors) failures.set(error, false);
+  if (errors.length > 0) throw errors[0];
+}
+
+function updateListener(): void {
+  if (failures.size === 0) return;
+  node?.off("unhandledRejection", intercept);
+  if (imports.size > 0) node?.on("unhandledRejection", intercept);
+}
+
+function intercept(reason: unknown): void {
+  if (failures.get(reason)) failures.set(reason, false);
+  else if (failures.has(reason)) for (const errors of imports) errors.push(reason);
+  else if (node?.listenerCount("unhandledRejection") === 1) macrotask(() => raiseAgain(reason));
+}
+
+function raiseAgain(reason: unknown): void {
+  node?.off("unhandledRejection", intercept);
+  // oxlint-disable-next-line typescript/no-floating-promises -- it must stay unhandled.
+  void Promise.reject(reason);
+  macrotask(updateListener);
+}
