@@ -145,8 +145,9 @@ export class Recovery {
   importSucceeded(worker: PoolWorker, fn: number, tookMs: number): void {
     if (worker.accepts(fn) && !worker.isDraining && !worker.isLeaving)
       this.#limits.succeeded(moduleOf(fn), tookMs);
-    // An import that was given up still counts until a retry succeeds, which its locks may prevent.
-    if (worker.accepts(fn) || this.has(fn)) worker.modules.set(moduleOf(fn), "imported");
+    // An import that was given up still counts until a deputy takes its place, which its locks may prevent.
+    if (worker.accepts(fn) || (this.has(fn) && this.#scheduler.lacksWorkers(fn)))
+      worker.modules.set(moduleOf(fn), "imported");
     const outage = this.#outageOn(worker);
     if (outage?.state.name === "retrying") this.#retrySucceeded(outage, worker);
   }
