@@ -35,6 +35,7 @@ import { receiveHeartbeat, receiveHeartbeatReply } from "./replication/heartbeat
 import { lastIndex } from "./replication/log.ts";
 import { becomeFollower } from "./roles.ts";
 import { checkDescription, receiveChunk, receiveChunkAccepted } from "./snapshots.ts";
+import { isRollCall, joinRollCall, noteCaller } from "./stalls.ts";
 
 /**
  * Handles a message, which must be well-formed: pass messages from other machines through `checkMessage`
@@ -132,9 +133,12 @@ function dispatch(raft: Raft, message: Exclude<Message, Removed>): void {
       confirmReads(raft);
       return;
     case "preVote":
-      receivePreVote(raft, message);
+      noteCaller(raft, message.from);
+      if (isRollCall(raft, message)) joinRollCall(raft);
+      else receivePreVote(raft, message);
       return;
     case "preVoteReply":
+      noteCaller(raft, message.from);
       receivePreVoteReply(raft, message);
       return;
     case "vote":

@@ -13,8 +13,9 @@
  * - A roll call casts no vote and ends no lease, so safety does not depend on it.
  */
 
-import { askForPreVotes, isHeard } from "./election/election.ts";
+import { askForPreVotes, hasRecentLeader, isHeard } from "./election/election.ts";
 import { isVoter, type NodeId } from "./membership/configuration.ts";
+import type { PreVote } from "./messages.ts";
 import { currentConfiguration, type Raft } from "./raft.ts";
 import { lastIndex } from "./replication/log.ts";
 import { becomeFollower } from "./roles.ts";
@@ -67,6 +68,11 @@ export function makeWayIfBlocked(raft: Raft): void {
 /** Notes a pre-vote, or the reply to one, as a sign that its sender is alive and would accept a new leader. */
 export function noteCaller(raft: Raft, node: NodeId): void {
   if (isVoter(currentConfiguration(raft), node)) raft.callersMs.set(node, raft.nowMs);
+}
+
+/** Reports whether a pre-vote comes from the working leader, and is not left over from its election. */
+export function isRollCall(raft: Raft, { from, term }: PreVote): boolean {
+  return from === raft.leader && term > raft.term && hasRecentLeader(raft);
 }
 
 /** Handles the leader's roll call on a follower. */

@@ -29,7 +29,6 @@ import {
   becomePreCandidate,
   castVote,
 } from "../roles.ts";
-import { joinRollCall, noteCaller } from "../stalls.ts";
 import { majorityTally } from "./quorum.ts";
 
 /**
@@ -73,11 +72,7 @@ export function hasRecentLeader(raft: Raft): boolean {
 
 export function receivePreVote(raft: Raft, message: PreVote): void {
   notifyIfRemoved(raft, message.from);
-  noteCaller(raft, message.from);
-  if (hasRecentLeader(raft)) {
-    if (message.from === raft.leader && message.term > raft.term) joinRollCall(raft);
-    return;
-  }
+  if (hasRecentLeader(raft)) return;
   const granted =
     message.term > raft.term &&
     raft.decisions.wouldVote(
@@ -110,7 +105,6 @@ function deferTo(raft: Raft, candidate: NodeId): void {
 }
 
 export function receivePreVoteReply(raft: Raft, message: PreVoteReply): void {
-  noteCaller(raft, message.from);
   if (raft.role !== "preCandidate") return;
   if (message.granted && message.term !== raft.term + 1) return;
   countVote(raft, message.from, message.granted);
