@@ -86,17 +86,11 @@ type OnCollected<A> = (agent: A, address: number) => void;
  * A weak reference to a handle, with all that is needed to release it. Keep it small: it outlives the handle by a full
  * garbage collection, and V8 grows its heap in proportion to what survives one.
  */
-class HandleRef extends WeakRef<object> {
+interface HandleRef {
+  readonly handle: WeakRef<object>;
   readonly address: number;
   readonly place: number;
   readonly onCollected: OnCollected<Joined> | undefined;
-
-  constructor(handle: object, address: number, place: number, onCollected?: OnCollected<Joined>) {
-    super(handle);
-    this.address = address;
-    this.place = place;
-    this.onCollected = onCollected;
-  }
 }
 
 /** The handles of one thread. */
@@ -141,7 +135,7 @@ export class Handles implements SharedObjects {
     onCollected?: OnCollected<A>,
   ): H {
     const place = this.#places.pop() ?? this.#newPlace();
-    const ref = new HandleRef(handle, address, place, onCollected as OnCollected<Joined>);
+    const ref = { handle: new WeakRef(handle), address, place, onCollected } as HandleRef;
     this.#agent.heap.words[place] = address;
     this.#handles.set(address, ref);
     this.#registry.register(handle, ref);
@@ -169,7 +163,7 @@ export class Handles implements SharedObjects {
   }
 
   arrive(address: number): object {
-    const handle = this.#handles.get(address)?.deref();
+    const handle = this.#handles.get(address)?.handle.deref();
     if (handle !== undefined) {
       this.drop(address);
       return handle;
