@@ -249,6 +249,10 @@ const shapes: Readonly<Record<Message["kind"], Readonly<Record<string, Check>>>>
   removed: { configurationIndex: whole },
 };
 
+const checksOfKind: ReadonlyMap<unknown, readonly (readonly [field: string, Check])[]> = new Map(
+  Object.entries(shapes).map(([kind, shape]) => [kind, Object.entries(shape)]),
+);
+
 const entryKinds: ReadonlySet<unknown> = new Set(["command", "noop", "configuration"]);
 
 /**
@@ -262,7 +266,7 @@ const entryKinds: ReadonlySet<unknown> = new Set(["command", "noop", "configurat
 export function checkMessage(value: unknown, from: NodeId, limits: MessageLimits): Message {
   const message = record(value, "message");
   const kind = message["kind"];
-  const shape = Object.hasOwn(shapes, String(kind)) ? shapes[kind as Message["kind"]] : undefined;
+  const shape = checksOfKind.get(kind);
   if (shape === undefined)
     throw new MessageError(`${describe(setting(kind))} is not a kind of message`);
   for (const field of ["from", "to", "term"]) {
@@ -273,7 +277,7 @@ export function checkMessage(value: unknown, from: NodeId, limits: MessageLimits
     throw new MessageError(
       `node ${from} sent a message in the name of ${describe(setting(message["from"]))}`,
     );
-  for (const [field, check] of Object.entries(shape)) check(message[field], field, limits);
+  for (const [field, check] of shape) check(message[field], field, limits);
   return value as Message;
 }
 
