@@ -190,8 +190,9 @@ class Follower extends CancelSignal {
     busy.follower = this;
     afterMicrotasks(() => {
       busy.follower = null;
-      this.#ends = 0;
-      if (!this.#hasWaits) this.#leave();
+      // The signal stays busy, since each wait of the loop may take a turn of the event loop.
+      this.#ends = BUSY - 1;
+      if (!this.#hasWaits) this.#signal.removeEventListener("abort", this.#onAbort);
     });
   }
 }

@@ -127,8 +127,10 @@ export function sendBatchSync<T>(channel: SharedChannel<T>, values: ArrayLike<T>
   for (const waiter of sendAll(channel, values)) channel.sending.block("sendBatchSync", waiter);
 }
 
-/** Receives up to `most` values into `part` without waiting. Returns how many, or CLOSED. */
-function receiveSlots<T>({ agent, address }: SharedChannel<T>, most: number): number {
+/** Receives up to `most` values into `part` without waiting. Returns how many, which may be CLOSED in place of 0. */
+function receiveSlots<T>({ agent, address, cap, len }: SharedChannel<T>, most: number): number {
+  // No sender waits at an empty buffer, so there is no need to take the lock.
+  if (cap > 0 && len === 0) return 0;
   let received = 0;
   const step: Step = (words, ch) => {
     received = receiveMany(words, ch, part, Math.min(most, MAX_BATCH));

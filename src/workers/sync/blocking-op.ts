@@ -19,6 +19,7 @@
 
 import { type Cancel, rejectionIfAborted, signalOf } from "../../runtime/cancellation/cancel.ts";
 import { afterCancelBatch } from "../../runtime/cancellation/cancel-batch.ts";
+import { listenerOf } from "../../runtime/cancellation/cancel-signal.ts";
 import { now, startTimer } from "../../runtime/clock.ts";
 import { type Operation, operation } from "../../runtime/operation.ts";
 import {
@@ -309,8 +310,9 @@ export class BlockingOp<T> {
         if (withdrawn !== undefined)
           afterCancelBatch(() => attempt(this.#agent.thread, this.#monitor, withdrawn, 0));
       };
-      signal.addEventListener("abort", abort);
-      return () => signal.removeEventListener("abort", abort);
+      const listener = listenerOf(abort);
+      signal.add(listener);
+      return () => signal.remove(listener);
     }
     if (timeoutMs === undefined || timeoutMs === Number.POSITIVE_INFINITY) return null;
     const timer = startTimer(timeoutMs, () => leave(onTimeout as () => T));
