@@ -42,16 +42,19 @@ const BUDGET_MS = 108_000;
  * and six to eight here, which need the whole machine.
  */
 const COSTS: Readonly<Record<string, Cost>> = {
-  "commit-throughput": { ms: 30_000, rounds: 24, least: 6 },
-  [WORKERS_ROW]: { ms: 33_000, rounds: 16, least: 6 },
-  [TCP_ROW]: { ms: 45_000, rounds: 16, least: 6 },
+  "commit-throughput": { ms: 22_000, rounds: 24, least: 6 },
+  [WORKERS_ROW]: { ms: 50_000, rounds: 16, least: 6 },
+  [TCP_ROW]: { ms: 36_000, rounds: 16, least: 6 },
 };
 
 /**
- * The part of the published rows' warm-up that a brief run keeps, which is still past the first snapshot. The whole
- * warm-up would take longer than the measurement, and leave time for too few rounds.
+ * The commits from which `phasesOf` derives a brief run's warm-ups, which still pass the first snapshot. Those of the
+ * published rows would take several times as long as the measurement, and leave time for too few rounds.
  */
-const WARM_UP_SHARE = 0.25;
+const SHORT_WARM_UPS: Readonly<Record<string, readonly [many: number, one: number]>> = {
+  [WORKERS_ROW]: [12_000, 1_500],
+  [TCP_ROW]: [3_000, 0],
+};
 
 const CONDITIONS =
   "Two more rows run the nodes in parallel: on a worker thread each, and as three processes over TCP with logs on disk and JSON commands.";
@@ -89,12 +92,14 @@ function extraRow({ parameters = [] }: Suite, name: string, on: string): RowPlan
 }
 
 function clustersFor(runLength: RunLength): Clusters {
-  const share = runLength === "full" ? 1 : WARM_UP_SHARE;
   return {
     runLength,
     scratch: BENCH_DIST,
     startOf,
-    phasesOf: (usual) => ({ ...usual, compileCommits: [share * usual.compileCommits[0], 0] }),
+    phasesOf: (usual, { name }) => {
+      const compileCommits = runLength === "brief" && SHORT_WARM_UPS[name];
+      return compileCommits ? { ...usual, compileCommits } : usual;
+    },
   };
 }
 

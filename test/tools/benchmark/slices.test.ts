@@ -8,6 +8,7 @@ import {
   type PhaseLengths,
   slicesOf,
 } from "../../../src/tools/benchmark/raft/slices.ts";
+import type { ProgramPlan } from "../../../src/tools/benchmark/row.ts";
 
 const PHASES = {
   compileCommits: [12_000, 10_000],
@@ -96,6 +97,18 @@ describe("the slices of a group", () => {
     });
     expect(server?.before).toBeGreaterThan(20_000);
   });
+
+  it.each([1, 256])(
+    "warm up nodes on threads of their own with one client, before %i",
+    (clients) => {
+      const lengths = phasesOf(USUAL, [{ hasManyCores: true } as ProgramPlan], PHASES);
+      const [[cluster] = []] = follow([node], [300], [clients], {
+        ...lengths,
+        compileCommits: [0, lengths.compileCommits[1]],
+      });
+      expect(cluster?.before).toBeGreaterThan(30_000);
+    },
+  );
 
   it("start at another point of the run in each group", () => {
     const starts = Array.from({ length: 20 }, () => follow([node], [3])[0]?.[0]?.before);

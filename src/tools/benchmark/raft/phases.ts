@@ -35,6 +35,13 @@ const SERVER_ONE_CLIENT_WARM_UP = 20_000;
 /** The time limit of that warm-up, in which each commit waits for a disk. */
 const SERVER_WARM_UP_MS = 30_000;
 
+/**
+ * The same for nodes on threads or in processes of their own. Each engine compiles its node anew, and until it is done,
+ * its compiler competes with the nodes for the cores.
+ */
+const REMOTE_WARM_UP = 30_000;
+const REMOTE_WARM_UP_MS = 15_000;
+
 /** Adapts the usual lengths to a cluster. */
 export function phasesOf(
   config: ClusterConfig,
@@ -50,12 +57,18 @@ export function phasesOf(
   if (config.loss !== undefined) return { ...phases, isContinuous: true };
   const hasWorkers = programs.every(({ hasManyCores }) => hasManyCores);
   if (!waits(closedLoop) && !hasWorkers) return phases;
-  // A single client would spend its warm-up waiting for a disk, a network or another thread.
-  const compileCommits = [phases.compileCommits[0] * 6, 0] as const;
+  const [many, one] = phases.compileCommits;
+  if (!waits(closedLoop))
+    return {
+      ...phases,
+      compileCommits: [many, Math.min(3 * one, REMOTE_WARM_UP)],
+      compileMs: REMOTE_WARM_UP_MS,
+    };
+  // A single client would spend its warm-up waiting for a disk or a network.
+  const compileCommits = [6 * many, 0] as const;
   if (config.where !== "processes") return { ...phases, compileCommits };
   // One client commits only hundreds of commands a second, and starting the servers takes most of a round anyway.
   const runMs = 2 * phases.runMs;
-  const [many, one] = phases.compileCommits;
   return {
     ...phases,
     compileCommits: [3 * many, one && SERVER_ONE_CLIENT_WARM_UP],

@@ -225,6 +225,7 @@ function pinnedStart(
 /** Rough costs for `estimateRoundMs`: the start and exit of a process, and one node's part in an unbatched commit. */
 const START_MS = 450;
 const NODE_COMMIT_MS = 0.015;
+const REMOTE_SLOWDOWN = 4;
 
 /** Returns the expected duration of a round on an idle machine. */
 export function estimateRoundMs(
@@ -237,8 +238,9 @@ export function estimateRoundMs(
     return programs.length * (START_MS + 2.5 * Number(flagsOf(config, 1)["election-ms"]));
   const { loads, phases } = scheduleOf(row, wanted, clusters);
   const [many, one] = phases.compileCommits;
-  const commitMs = NODE_COMMIT_MS * config.nodes;
-  const batchedMs = commitMs / Math.min(4, Math.max(...loads));
+  const isRemote = programs.every(({ hasManyCores }) => hasManyCores);
+  const commitMs = NODE_COMMIT_MS * config.nodes * (isRemote ? REMOTE_SLOWDOWN : 1);
+  const batchedMs = commitMs / Math.min(isRemote ? 4 * REMOTE_SLOWDOWN : 4, Math.max(...loads));
   const compileMs =
     Math.min(phases.compileMs, many * batchedMs) + Math.min(phases.compileMs, one * commitMs);
   // An open loop also runs as a warm-up, and without a Raft.
