@@ -13,6 +13,7 @@ import { macrotask } from "../../runtime/platform/tasks.ts";
 import { TransferLostError } from "../errors.ts";
 import { Hold } from "../platform/keep-alive.ts";
 import { isBuffer } from "../wire/built-ins.ts";
+import { beforeTransfer } from "../wire/transfer-list.ts";
 import type { Parcel } from "./parcel.ts";
 
 /** The time in which the last messages of a thread that has ended arrive. */
@@ -21,7 +22,10 @@ const ENDED =
   "the thread that sent this stream ended before the stream did; to keep a worker until the last chunk, use an async generator";
 
 const setTimeout = realTimer("setTimeout");
+const SIDES = ["readable", "writable"] as const;
 const ignore = (): void => {};
+
+type Lock = ReadableStreamDefaultReader | WritableStreamDefaultWriter;
 
 /** The streams that one thread has sent. */
 export class RemoteStreams {
@@ -44,23 +48,40 @@ export class RemoteStreams {
     for (const onEnd of this.#open) onEnd();
   }
 
-  #guard(object: object): object {
-    if (object instanceof ReadableStream) return this.#readable(object.getReader());
-    if (object instanceof WritableStream) return this.#writable(object.getWriter());
-    if (!(object instanceof TransformStream)) return object;
-    // A TransformStream cannot be made from two sides. Guarding one locks it, so that waits until the program asks for it.
-    for (const name of ["readable", "writable"] as const) {
-      const side = object[name];
-      let guarded: object | undefined;
-      const get = () => (guarded ??= side.locked ? side : this.#guard(side));
-      Object.defineProperty(object, name, { get, configurable: true });
-    }
+  /** Returns the object to use in place of this one, and adds any lock that it takes to `locks`. */
+  #guard(object: object, locks: Lock[] = []): object {
+    const noted = <L extends Lock>(lock: L): L => {
+      locks.push(lock);
+      return lock;
+    };
+    if (object instanceof ReadableStream) return this.#readable(noted(object.getReader()));
+    if (object instanceof WritableStream) return this.#writable(noted(object.getWriter()));
+    if (object instanceof TransformStream) this.#guardSides(object);
     return object;
+  }
+
+  // A TransformStream cannot be made from two sides. Guarding one locks it, so that waits until the program asks for it,
+  // and is undone if the program passes the whole stream on.
+  #guardSides(stream: TransformStream): void {
+    const locks: Lock[] = [];
+    const fronts: Record<string, { readonly locked: boolean }> = {};
+    for (const name of SIDES) {
+      const side = stream[name];
+      const get = () =>
+        (fronts[name] ??= side.locked ? side : (this.#guard(side, locks) as typeof side));
+      Object.defineProperty(stream, name, { get, configurable: true });
+    }
+    beforeTransfer.set(stream, () => {
+      if (Object.values(fronts).some(({ locked }) => locked)) return;
+      for (const lock of locks.splice(0)) lock.releaseLock();
+      for (const name of SIDES) Reflect.deleteProperty(stream, name);
+    });
   }
 
   #readable(reader: ReadableStreamDefaultReader): ReadableStream {
     let out: ReadableStreamDefaultController;
     let isOpen = true;
+    let isLost = false;
     const forward = async (): Promise<void> => {
       const { done, value } = await stayAliveFor(reader.read());
       if (!isOpen) return;
@@ -79,14 +100,23 @@ export class RemoteStreams {
     const forwardAll = async (): Promise<void> => {
       while (isOpen) await forward();
     };
+    // Only a read fails a stream that is lost, so that a program which merely cancels it gets no error.
+    const lose = (): void => {
+      isLost = isOpen;
+      cancel().catch(ignore);
+    };
+    const pull = async (): Promise<void> => {
+      await forward();
+      if (isLost) throw new TransferLostError(ENDED);
+    };
     reader.closed.then(forwardAll).catch(fail);
     this.#watch(reader.closed, () => {
       forwardAll().catch(fail);
       // If this thread was busy, the timer runs before the ports are read.
-      setTimeout(() => macrotask(() => fail(new TransferLostError(ENDED))), LAST_MESSAGES_MS);
+      setTimeout(() => macrotask(lose), LAST_MESSAGES_MS);
     });
     return new ReadableStream(
-      { start: (controller) => void (out = controller), pull: forward, cancel },
+      { start: (controller) => void (out = controller), pull, cancel },
       { highWaterMark: 0 },
     );
   }

@@ -32,9 +32,8 @@ let isTransferUsed = false;
  * OffscreenCanvas that has a context, which cannot be detected in advance.
  *
  * A stream's source or sink stays on the sender's thread, and does not keep a worker from ending. If that thread ends first,
- * the stream fails with a TransferLostError, or on another worker with an Error of the same message. For a TransformStream,
- * that holds only on the main thread, which cannot pass it on after getting its `readable` or `writable`; transfer those two
- * instead. A sender is not told when the receiver's thread ends.
+ * a read or a write fails with a TransferLostError, or on another worker with an Error of the same message. For a TransformStream,
+ * that holds only on the main thread. A sender is not told when the receiver's thread ends.
  */
 export function transfer<T extends object>(value: T, list: readonly object[]): T {
   requireThat(Object(value) === value, "transfer: value", "an object", value);
@@ -94,9 +93,14 @@ function refusal(object: unknown, why: string): CannotCrossError {
   return new CannotCrossError("transfer", object, why, "cannot be transferred");
 }
 
+/** For a stream that this package has locked (threads/remote-streams.ts), the function that releases it. */
+export const beforeTransfer: WeakMap<object, () => void> = new WeakMap();
+
 /** The states in which the platform refuses an object, but only after it has moved the rest of the list. */
 interface State {
   readonly locked?: unknown;
+  readonly readable?: State;
+  readonly writable?: State;
   readonly fd?: unknown;
 }
 
@@ -107,11 +111,9 @@ function objectionTo(object: object): string | null {
   // Deno's dry run accepts these.
   if (Array.isArray(object) || Object.getPrototypeOf(object) === Object.prototype)
     return NOT_TRANSFERABLE;
-  const { locked, fd } = object as State;
-  // Bypass the getters of threads/remote-streams.ts, which would lock the side.
-  const isLocked = (side: string): boolean =>
-    Reflect.get(Object.getPrototypeOf(object) ?? object, side, object)?.locked === true;
-  if (locked === true || isLocked("readable") || isLocked("writable"))
+  beforeTransfer.get(object)?.();
+  const { locked, readable, writable, fd } = object as State;
+  if (locked === true || readable?.locked === true || writable?.locked === true)
     return "it is locked, because it has a reader or a writer, or was transferred earlier";
   return fd === -1 ? "it is closed, or was transferred earlier" : null;
 }

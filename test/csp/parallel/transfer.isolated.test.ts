@@ -164,6 +164,25 @@ describe("a stream that a worker has returned", () => {
     await expect(broken.getReader().closed).rejects.toBe("broken");
   });
 
+  it("can still be cancelled after its worker has ended", async () => {
+    const { silent, output } = await openStreams();
+    await shutdown();
+    await expect(output.getReader().read()).rejects.toThrow("ended before the stream");
+    await expect(silent.cancel()).resolves.toBeUndefined();
+  });
+
+  it("can be passed on whole after one of its sides was used", async () => {
+    const { transform } = await openStreams();
+    const writer = transform.writable.getWriter();
+    await writer.write(7);
+    const channel = sharedChan<typeof transform>(1);
+    await expect(channel.send(transfer(transform, [transform]))).rejects.toThrow("locked");
+    writer.releaseLock();
+    expect(transform.readable.locked).toBe(false);
+    await channel.send(transfer(transform, [transform]));
+    expect((await (await channel.recv())?.readable.getReader().read())?.value).toBe(7);
+  });
+
   it("fails when the worker ends, unless it was complete", async () => {
     const { silent, passedOn, empty, stuck, input, output, transform } = await openStreams();
     const endless = new ReadableStream({ pull: (out) => out.enqueue(1) });
