@@ -74,7 +74,7 @@ export function recycleWorkers(options: RecycleOptions | undefined): Promise<voi
  * in the same positions; see `parallel`. It does not check that they load; for that, pass `{ warmFirst: true }`.
  *
  * Every later call runs on a fresh worker, even before the promise resolves. A call that has not begun may run on either
- * kind. If it waits a second for an import on an old worker, it moves to a fresh one, and that time doubles with each move.
+ * kind. If it waits five seconds for an import on an old worker, it moves to a fresh one, and that time doubles with each move.
  *
  * An old worker ends once its calls, generators and goroutines have, so one that never ends keeps the promise
  * pending, and the process alive, until `shutdown`. Timers, sockets and streams outside goroutines end with their worker, so

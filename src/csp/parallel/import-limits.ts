@@ -1,6 +1,7 @@
 /**
  * Decides when an import has taken too long. A set-up that hangs looks just like one that is slow, and loading a model may
- * take minutes. So an import has a limit only if it is a retry, or if another worker has shown how long it should take.
+ * take minutes. So an import has a limit only if it is a retry, or was requested after another worker had shown how long
+ * it should take.
  *
  * Invariants:
  * - Time does not count while a call or a goroutine computes on the worker, since that delays the import.
@@ -14,25 +15,26 @@ const MIN_LIMIT_MS = 10_000;
 /** An import may take this many times as long as the slowest that has succeeded. */
 const SLOWDOWN = 4;
 /** The time for which a call first waits for an import on a worker that has been recycled. */
-const FIRST_GRACE_MS = 1000;
+const FIRST_GRACE_MS = 5000;
 
 export class ImportLimits {
-  /** The modules that a worker has imported since their code was last reloaded. */
-  #proven: Set<string> = new Set();
+  /** The modules that a worker has imported since their code was last reloaded, with the workers that were then asked to. */
+  #proven: Map<string, WeakSet<PoolWorker>> = new Map();
   /** One limit serves all modules, because whichever comes first also loads the dependencies that they share. */
   #limitMs = MIN_LIMIT_MS;
   readonly #imports: WeakMap<PoolWorker, { readonly fn: number; ms: number; waitedMs: number }> =
     new WeakMap();
   readonly #graces: WeakMap<Call, { ms: number; limitMs: number }> = new WeakMap();
 
-  succeeded(module: string, tookMs: number): void {
-    this.#proven.add(module);
+  succeeded(module: string, tookMs: number, askedWorkers: () => PoolWorker[]): void {
+    if (!this.#proven.has(module)) this.#proven.set(module, new WeakSet(askedWorkers()));
     this.#limitMs = Math.max(this.#limitMs, SLOWDOWN * tookMs);
   }
 
   /** Forgets all imports but those of `workers`, since new code may take longer. */
   reset(workers: readonly PoolWorker[]): void {
-    this.#proven = new Set(workers.flatMap(({ modules }) => [...modules.keys()]));
+    const imported = workers.flatMap(({ modules }) => [...modules.keys()]);
+    this.#proven = new Map(imported.map((module) => [module, new WeakSet()]));
     if (workers.length === 0) this.#limitMs = MIN_LIMIT_MS;
   }
 
@@ -42,7 +44,8 @@ export class ImportLimits {
    * @param timeouts for a retry, the number of its predecessors that took too long.
    */
   charge(worker: PoolWorker, fn: number, ms: number, timeouts?: number): Error | undefined {
-    if (timeouts === undefined && !this.#proven.has(moduleOf(fn))) return undefined;
+    const isAmongFirst = this.#proven.get(moduleOf(fn))?.has(worker) ?? true;
+    if (timeouts === undefined && isAmongFirst) return undefined;
     const { open, waitedMs } = worker.tickets;
     let spent = this.#imports.get(worker);
     if (spent?.fn !== fn) this.#imports.set(worker, (spent = { fn, ms: 0, waitedMs }));

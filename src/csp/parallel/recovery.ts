@@ -144,7 +144,9 @@ export class Recovery {
 
   importSucceeded(worker: PoolWorker, fn: number, tookMs: number): void {
     if (worker.accepts(fn) && !worker.isDraining && !worker.isLeaving)
-      this.#limits.succeeded(moduleOf(fn), tookMs);
+      this.#limits.succeeded(moduleOf(fn), tookMs, () =>
+        this.#scheduler.inService.filter((each) => this.#awaitedOn(each).includes(moduleOf(fn))),
+      );
     // An import that was given up still counts until a deputy takes its place, which its locks may prevent.
     if (worker.accepts(fn) || (this.has(fn) && this.#scheduler.lacksWorkers(fn)))
       worker.modules.set(moduleOf(fn), "imported");

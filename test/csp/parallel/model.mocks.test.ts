@@ -109,8 +109,8 @@ class Run {
   /** The workers that have had a module while in service, and those whose end the program has caused. */
   readonly #stateful = new Set<PoolWorker>();
   readonly #excused = new Set<PoolWorker>();
-  /** The modules that each kind of worker has imported since the last recycling. */
-  readonly #proven = new Set<string>();
+  /** The modules that each kind of worker has imported since the last recycling, with the workers that were busy then. */
+  readonly #proven = new Map<string, PoolWorker[]>();
   readonly #faulty = new Set<number>();
   #mostProcessors = pool.processors;
 
@@ -176,7 +176,12 @@ class Run {
       for (const fn of worker.isInService ? thread.loaded : []) {
         if (!worker.canRun(fn)) continue;
         this.#stateful.add(worker);
-        this.#proven.add(`${worker.isDedicated} ${fn}`);
+        const key = `${worker.isDedicated} ${fn}`;
+        if (!this.#proven.has(key))
+          this.#proven.set(
+            key,
+            [...workers.keys()].filter(({ load, imports }) => load + imports.size > 0),
+          );
       }
       if (
         thread.isAlive &&
@@ -208,7 +213,7 @@ class Run {
         ([fn, setUp]) =>
           setUp === "hangs" &&
           worker.isInService &&
-          !this.#proven.has(`${worker.isDedicated} ${fn}`),
+          (this.#proven.get(`${worker.isDedicated} ${fn}`)?.includes(worker) ?? true),
       ),
     );
     if (hasNoLimit || this.#isReloading) this.recycle({ n: 0 });
@@ -255,6 +260,20 @@ describe("an import", () => {
     expect(world.threads).toHaveLength(2);
   });
 
+  it("has no limit beside the first either, since one worker may run a migration for all", async () => {
+    world.setUps.set(A, 600_000);
+    const warmed = endsOf(pool.warmUp(A, "f", false));
+    await world.pass(1000);
+    pool.processors = 2;
+    world.setUps.clear();
+    endsOf(pool.warmUp(A, "f", false));
+    const calls = [call(A).ends, call(A).ends];
+    await world.pass(60_000);
+    expect([calls, warmed]).toEqual([[["ok"], ["ok"]], []]);
+    await world.pass(HOUR_MS);
+    expect([warmed, world.threads.length]).toEqual([["ok"], 2]);
+  });
+
   it("may take four times as long as an earlier one", async () => {
     await attempt(A, 60_000, HOUR_MS);
     world.threads[0]?.die();
@@ -293,7 +312,7 @@ describe("an import", () => {
   });
 
   it("finishes even if the workers are recycled more often", async () => {
-    const ends = await attempt(A, 5000);
+    const ends = await attempt(A, 8000);
     for (let n = 0; n < 30; n++) {
       endsOf(pool.recycle(false));
       await world.pass(1000);
