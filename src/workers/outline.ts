@@ -12,14 +12,28 @@ import { publish, published, type SharedHeap } from "./memory/heap.ts";
 export type Declaration = readonly [name: string, hash: number];
 
 export interface Outline {
-  /** Changes whenever the module's file does. It is empty if the platform cannot tell. */
+  /** The length and hash of the module's file. It is empty if the platform cannot tell. */
   readonly version: string;
   readonly declarations: Declaration[];
 }
 
-/** Returns the 32-bit FNV-1a hash of a function's text. */
+/** Returns the version of a file with this content. */
+export function versionOf(content: string): string {
+  return content && `${content.length} ${hashOfText(content)}`;
+}
+
+/** Reports whether our version of a file, which now has this content, begins with the whole of theirs. */
+export function hasOnlyGrown(theirs: Outline, ours: Outline, content: string): boolean {
+  const start = content.slice(0, Number.parseInt(theirs.version, 10));
+  return start !== "" && versionOf(start) === theirs.version && versionOf(content) === ours.version;
+}
+
 export function hashOf(fn: object): number {
-  const text = typeof fn === "function" ? Function.prototype.toString.call(fn) : "";
+  return hashOfText(typeof fn === "function" ? Function.prototype.toString.call(fn) : "");
+}
+
+/** The 32-bit FNV-1a hash. */
+function hashOfText(text: string): number {
   let hash = 0x811c9dc5;
   for (let at = 0; at < text.length; at++) hash = Math.imul(hash ^ text.charCodeAt(at), 0x01000193);
   return hash;

@@ -27,12 +27,14 @@ import { publish, published } from "./memory/heap.ts";
 import {
   extend,
   hashOf,
+  hasOnlyGrown,
   isSameFunction,
   type Outline,
   outlineAt,
   publishOutline,
+  versionOf,
 } from "./outline.ts";
-import { asImport, importModule, urlOf, versionOf } from "./platform/modules.ts";
+import { asImport, contentOf, importModule, urlOf } from "./platform/modules.ts";
 import { startData, workerScriptValue } from "./platform/start-data.ts";
 import { isError } from "./wire/built-ins.ts";
 import { setPart, withMessage } from "./wire/error-parts.ts";
@@ -87,7 +89,10 @@ export function declare(
   // A development server evaluates a changed module again, which declares the same ids again. Workers do not.
   if (isId && startData() !== undefined && modules.has(url)) throw new DuplicateIdError(url);
   if (isId || !modules.has(url))
-    modules.set(url, { functions: [], outline: { version: versionOf(url), declarations: [] } });
+    modules.set(url, {
+      functions: [],
+      outline: { version: versionOf(contentOf(url)), declarations: [] },
+    });
   const { functions, outline } = modules.get(url) as Module;
   const index = functions.length;
   // The name of a function that was declared before may be one of ours.
@@ -138,12 +143,20 @@ export async function find(place: Place): Promise<PortableFunction> {
     throw isId
       ? new NotLoadedError(module)
       : new NotDeclaredError(place, here?.functions.length ?? 0, undefined);
-  if (isId || (fn.name === name && isSameFunction(place.outline, here.outline, index))) return fn;
+  if (isId || (fn.name === name && isInPlace(place, here.outline))) return fn;
   throw new NotDeclaredError(place, here.functions.length, fn.name);
 }
 
-function importOnce(module: string): Promise<unknown> {
+function isInPlace({ module, index, outline }: Place, ours: Outline): boolean {
+  if (isSameFunction(outline, ours, index)) return true;
+  return outline.version !== ours.version && hasOnlyGrown(outline, ours, contentOf(module));
+}
+
+function importOnce(module: string): Promise<unknown> | undefined {
   let imported = imports.get(module);
+  // Another module has imported this one, and its file has since been removed. A second import would fail.
+  if (imported === undefined && modules.get(module)?.outline.version && contentOf(module) === "")
+    return undefined;
   if (imported === undefined) {
     imported = importModule(module).catch((error: unknown) => {
       throw duringImport(error, module);
@@ -197,9 +210,14 @@ export function addressOf(heap: SharedHeap, place: Place): number {
   return address;
 }
 
-/** Returns the addresses of all functions that `module` has declared on this thread. */
+/** Returns the addresses of the functions of `module`: all if its file may have changed, and otherwise those in use. */
 export function addressesIn(heap: SharedHeap, module: string): number[] {
-  return modules.get(module)?.functions.map((fn) => addressOf(heap, placeOf(fn))) ?? [];
+  const { functions = [], outline } = modules.get(module) ?? {};
+  const isUnchanged = outline?.version && outline.version === versionOf(contentOf(module));
+  return functions
+    .map(placeOf)
+    .filter((place) => !isUnchanged || addresses.has(place))
+    .map((place) => addressOf(heap, place));
 }
 
 /** Returns the location published at `address`. */

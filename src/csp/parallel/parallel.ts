@@ -124,7 +124,8 @@ export interface ParallelFunction<A extends unknown[], R> {
  * A worker finds the function by its position in the module, whose file may have changed since the process started. If the
  * function has moved, the call fails with a NotDeclaredError. A function with a name of its own is always recognised. An
  * anonymous one, or one that shares its name, is recognised by its text. If that was edited or is not unique, it is accepted
- * only if no function is seen to have moved, and either their number is the same or a later one is still in place. So a change
+ * only if no function is seen to have moved, and either their number is the same or a later one is still in place, or if the file
+ * has only grown at its end. So editing the last anonymous function and appending another is refused, like an insertion. A change
  * goes unnoticed if it looks like an edit: replacing an anonymous function, or reordering those that are all edited too, that
  * come from one wrapper, or that the workers compile differently. On Deno and in browsers, that also holds if their number changes.
  *
@@ -140,11 +141,11 @@ export interface ParallelFunction<A extends unknown[], R> {
  * minute and 330 in a year, whatever the number of calls. The end of a worker that had the module also ends a pause. Calls
  * made with `until` have their own retries.
  *
- * A retry has a time limit, as has the import of a module that another worker has loaded since the last recycling. It is ten
+ * A retry has a time limit, as has an import that is requested after another has succeeded, since the last recycling. It is ten
  * seconds, or four times the slowest successful import if that is longer, and pauses while other work computes on that worker.
  * At the limit, the import starts anew on another worker, with twice the time. From the third timeout on, the waiting calls fail
- * with a WorkerDiedError instead, and the next call retries. A module's first import has no limit, since it may rightly take
- * minutes. If it hangs, `recycleWorkers` moves its calls to a fresh worker.
+ * with a WorkerDiedError instead, and the next call retries. A module's first imports have no limit, since they may rightly take
+ * minutes. If one hangs, `recycleWorkers` moves its calls to a fresh worker.
  *
  * An async generator function streams its values to `for await`; see {@link ParallelGeneratorFunction}.
  *

@@ -6,7 +6,8 @@
  * Invariants:
  * - Nothing is intercepted until an import has failed on this thread, and then only during imports.
  * - Any rejection that is not an echo has its usual effect.
- * - An echo does not say which module caused it, so one of the second kind fails all imports in progress.
+ * - An echo does not say which module caused it, so one of the second kind fails the imports that have just succeeded. If
+ *   there are none, it fails all that are in progress.
  */
 
 import { macrotask } from "../../runtime/platform/tasks.ts";
@@ -16,6 +17,8 @@ import { node } from "./node.ts";
 const failures: Map<unknown, boolean> = new Map();
 /** For each import in progress, the errors that it has met. */
 const imports: Set<unknown[]> = new Set();
+/** Those that have succeeded in this turn of the event loop. */
+const finished: Set<unknown[]> = new Set();
 
 /** Runs an import. Rejects if it fails, or if it depends on a CommonJS module that has failed before. */
 export async function withoutEchoes(load: () => Promise<void>): Promise<void> {
@@ -29,7 +32,9 @@ export async function withoutEchoes(load: () => Promise<void>): Promise<void> {
     updateListener();
   });
   // Echoes come at the end of this turn of the event loop.
+  if (errors.length === 0) finished.add(errors);
   if (failures.size > 0) await new Promise<void>(macrotask);
+  finished.delete(errors);
   imports.delete(errors);
   updateListener();
   for (const error of errors) failures.set(error, false);
@@ -44,7 +49,8 @@ function updateListener(): void {
 
 function intercept(reason: unknown): void {
   if (failures.get(reason)) failures.set(reason, false);
-  else if (failures.has(reason)) for (const errors of imports) errors.push(reason);
+  else if (failures.has(reason))
+    for (const errors of finished.size > 0 ? finished : imports) errors.push(reason);
   else if (node?.listenerCount("unhandledRejection") === 1) macrotask(() => raiseAgain(reason));
 }
 

@@ -15,12 +15,11 @@ export function urlOf(module: string): string | undefined {
   return URL.canParse(module) ? module : undefined;
 }
 
-/** Returns a text that changes whenever the module's file does. It is empty if that is unknown. */
-export function versionOf(module: string): string {
+/** Returns the content of the module's file, with a character for each byte. It is empty if that is unknown. */
+export function contentOf(module: string): string {
   // Deno would ask the user for permission.
   if (!module.startsWith("file:") || "Deno" in globalThis) return "";
-  const stats = attempt(() => builtIn.fs()?.statSync(new URL(module)));
-  return stats === undefined ? "" : `${stats.size} ${stats.mtimeMs}`;
+  return attempt(() => builtIn.fs()?.readFileSync(new URL(module), "latin1")) ?? "";
 }
 
 /** The `process.argv[1]` of a worker while it imports modules; Node's own for a worker without a file. */

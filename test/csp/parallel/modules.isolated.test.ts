@@ -48,6 +48,38 @@ it("refuses a reload that displaces any function of a warm module, but takes up 
   expect(await a()).toBe(2);
 });
 
+it("takes a function appended to others from the same wrapper, but not one inserted", async () => {
+  const wrapped = (...names: string[]) =>
+    deploy(
+      "wrapped.mjs",
+      "const wrap = (f) => () => f();",
+      ...names.map((name) => job(name, `wrap(() => "${name}")`)),
+    );
+  const { a, b } = await import(wrapped("a", "b"));
+  await a.warmUp();
+  wrapped("a", "b", "c");
+  await recycleWorkers({ warmFirst: true });
+  wrapped("a", "c", "b");
+  await expect(recycleWorkers({ warmFirst: true })).rejects.toThrow("wrapped.mjs");
+  expect([await a(), await b()]).toEqual(["a", "b"]);
+});
+
+it("reloads an unchanged module although only the main thread declares an unused function", async () => {
+  const { a } = await import(
+    deploy("extra.mjs", job("a"), "if (isMainThread) parallel(import.meta.url, () => {});")
+  );
+  await a.warmUp();
+  await expect(recycleWorkers({ warmFirst: true })).resolves.toBeUndefined();
+});
+
+it("runs a function of a loaded dependency whose file is gone", async () => {
+  const { gone } = await import(deploy("gone.mjs", job("gone")));
+  const { user } = await import(deploy("user.mjs", `import "./gone.mjs";`, job("user")));
+  await user();
+  rmSync(join(folder, "gone.mjs"));
+  expect(await gone()).toBe("gone");
+});
+
 it("waits for the top-level await of a module, also if another module imports it", async () => {
   const setUp = `const state = isMainThread || await new Promise((resolve) => { globalThis.connect = resolve; });`;
   const { read } = await import(deploy("inner.mjs", job("read", "() => state"), setUp));
@@ -82,10 +114,16 @@ it("survives a CommonJS dependency that throws, but not a stray rejection beside
   const { broken } = await import(deploy("broken.mjs", `import "./broken.cjs";`, job("broken")));
   const { second } = await import(deploy("second.mjs", `import "./broken.cjs";`, job("second")));
   const { stray } = await import(deploy("stray.mjs", `import "./stray.cjs";`, job("stray")));
+  const setUp = `import { existsSync } from "node:fs";
+    while (!isMainThread && !existsSync(new URL("go-on", import.meta.url))) await new Promise((done) => setTimeout(done, 5));`;
+  const { slow } = await import(deploy("slow.mjs", setUp, job("slow")));
   const death = new Promise((onError) => configureWorkers({ onError }));
   await count();
   await expect(broken()).rejects.toThrow("no settings");
+  const unrelated = slow();
   await expect(second()).rejects.toThrow("no settings");
+  writeFileSync(join(folder, "go-on"), "");
+  expect(await unrelated).toBe("slow");
   expect(await count()).toBe(2);
   await expect(stray()).rejects.toThrow("no settings");
   expect(await death).toMatchObject({ cause: { message: "stray" } });
