@@ -28,7 +28,7 @@ import {
 } from "../rules/index.ts";
 import { registerBuiltIn } from "../rules/views.ts";
 import { FrameError } from "./errors.ts";
-import { packedView } from "./frames.ts";
+import { packed } from "./frames.ts";
 import { messageOf, valueOfMessage } from "./message-frames.ts";
 import { type Receiver, type Transport, warnIfNotAnId } from "./transport.ts";
 import { valueOf } from "./unpack.ts";
@@ -102,7 +102,7 @@ export class WorkerTransport implements Transport {
     const receiver = this.#receiver;
     if (receiver === null || this.#closing.signal.aborted) return;
     const inbox = this.#inboxes.get(message.to);
-    if (inbox === undefined || !offer(inbox, packedView(valueOfMessage(message))))
+    if (inbox === undefined || !offer(inbox, packed(valueOfMessage(message))))
       receiver.unreachable(message.to);
   }
 
