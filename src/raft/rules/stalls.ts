@@ -62,7 +62,7 @@ export function makeWayIfBlocked(raft: Raft): void {
     (!hasStalled(raft, node, MAX_BLOCKING_TIMEOUTS) || awaitsChunk(raft, node));
   if (isQuorum(raft, (node) => mayBeHealthy(node) && isHeard(raft, node)))
     becomeFollower(raft, raft.term, null);
-  else if (isQuorum(raft, mayBeHealthy)) askForPreVotes(raft);
+  else if (isQuorum(raft, mayBeHealthy)) askForPreVotes(raft, mayBeHealthy);
 }
 
 /** Notes a pre-vote, or the reply to one, as a sign that its sender is alive and would accept a new leader. */

@@ -194,20 +194,23 @@ describe.each(bothRafts)("in %s", (_, newNode) => {
       { hung: [1, 2, 3], down: [] },
       { hung: [2], down: [3] },
       { hung: [1], down: [3] },
-    ])("stays if no other could do better: disks $hung hang, and $down is down", ({ hung, down }) =>
-      withCluster({}, async (cluster, faults) => {
-        const { term } = await cluster.leader();
-        for (const id of down) await cluster.stop(id);
-        for (const id of hung) faults.hang(id, "disk");
-        const proposed = cluster.node(1).propose(command);
-        for (let n = 0; n < 50; n++) {
-          await sleep(TIMEOUT_MS);
-          await cluster.node(2).read(() => null);
-        }
-        await faults.end(cluster);
-        await proposed;
-        expect(await cluster.leader()).toMatchObject({ id: 1, term });
-      }),
+      { hung: [1, 4], down: [3], voters: 5 },
+    ])(
+      "stays if no other could do better: disks $hung hang, and $down is down",
+      ({ hung, down, voters = 3 }) =>
+        withCluster({ voters }, async (cluster, faults) => {
+          const { term } = await cluster.leader();
+          for (const id of down) await cluster.stop(id);
+          for (const id of hung) faults.hang(id, "disk");
+          const proposed = cluster.node(1).propose(command);
+          for (let n = 0; n < 50; n++) {
+            await sleep(TIMEOUT_MS);
+            await cluster.node(2).read(() => null);
+          }
+          await faults.end(cluster);
+          await proposed;
+          expect(await cluster.leader()).toMatchObject({ id: 1, term });
+        }),
     );
 
     it("does not take a long idle time for a stall", () =>

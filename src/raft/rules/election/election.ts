@@ -148,13 +148,21 @@ function countVote(raft: Raft, voter: NodeId, granted: boolean): void {
   else becomeLeader(raft);
 }
 
-export function askForPreVotes(raft: Raft): void {
-  askForVotes(raft, (to) => ({ kind: "preVote", term: raft.term + 1, to, ...candidacy(raft) }));
+export function askForPreVotes(raft: Raft, isAsked?: (node: NodeId) => boolean): void {
+  askForVotes(
+    raft,
+    (to) => ({ kind: "preVote", term: raft.term + 1, to, ...candidacy(raft) }),
+    isAsked,
+  );
 }
 
-function askForVotes(raft: Raft, request: (to: NodeId) => PreVote | Vote): void {
+function askForVotes(
+  raft: Raft,
+  request: (to: NodeId) => PreVote | Vote,
+  isAsked: (node: NodeId) => boolean = () => true,
+): void {
   for (const node of votersOf(currentConfiguration(raft)))
-    if (node !== raft.options.id) send(raft, request(node));
+    if (node !== raft.options.id && isAsked(node)) send(raft, request(node));
 }
 
 function candidacy(raft: Raft): { from: NodeId; lastIndex: number; lastTerm: number } {
