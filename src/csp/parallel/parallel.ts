@@ -128,6 +128,7 @@ export interface ParallelFunction<A extends unknown[], R> {
  * has only grown at its end. So editing the last anonymous function and appending another is refused, like an insertion. A change
  * goes unnoticed if it looks like an edit: replacing an anonymous function, or reordering those that are all edited too, that
  * come from one wrapper, or that the workers compile differently. On Deno and in browsers, that also holds if their number changes.
+ * Nor is a shift noticed among wrappers that an unchanged file makes from an imported list, so give each wrapper a `name`.
  *
  * If the import throws, the calls that waited for it fail with that error. If the worker has other modules, it goes on serving
  * them, and an extra worker runs this module in its place until the next recycling. So each module that has failed can add up

@@ -1,6 +1,7 @@
 /** The import of a program's modules, TypeScript included, on worker threads. */
 
 import { attempt } from "../../runtime/platform/host.ts";
+import { stringOf } from "./bytes.ts";
 import { withoutEchoes } from "./import-echoes.ts";
 import { builtIn, node } from "./node.ts";
 import { startData } from "./start-data.ts";
@@ -19,7 +20,19 @@ export function urlOf(module: string): string | undefined {
 export function contentOf(module: string): string {
   // Deno would ask the user for permission.
   if (!module.startsWith("file:") || "Deno" in globalThis) return "";
-  return attempt(() => builtIn.fs()?.readFileSync(new URL(module), "latin1")) ?? "";
+  const fs = builtIn.fs();
+  return (fs && attempt(() => readFile(fs, module))) ?? "";
+}
+
+// Tests often mock `readFileSync` before they import a module, and this must not use up such a mock.
+function readFile(fs: typeof import("node:fs"), url: string): string {
+  const file = fs.openSync(new URL(url), "r");
+  try {
+    const bytes = new Uint8Array(fs.fstatSync(file).size);
+    return stringOf(bytes, 0, fs.readSync(file, bytes));
+  } finally {
+    fs.closeSync(file);
+  }
 }
 
 /** The `process.argv[1]` of a worker while it imports modules; Node's own for a worker without a file. */

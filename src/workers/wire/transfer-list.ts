@@ -32,8 +32,8 @@ let isTransferUsed = false;
  * OffscreenCanvas that has a context, which cannot be detected in advance.
  *
  * A stream's source or sink stays on the sender's thread, and does not keep a worker from ending. If that thread ends first,
- * a read or a write fails with a TransferLostError, or on another worker with an Error of the same message. For a TransformStream,
- * that holds only on the main thread. A sender is not told when the receiver's thread ends.
+ * a read or a write fails with a TransferLostError, or on another worker with an Error of the same message. A writer's `close` fails too.
+ * For a TransformStream, that holds only on the main thread. A sender is not told when the receiver's thread ends.
  */
 export function transfer<T extends object>(value: T, list: readonly object[]): T {
   requireThat(Object(value) === value, "transfer: value", "an object", value);

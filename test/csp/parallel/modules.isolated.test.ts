@@ -1,13 +1,14 @@
 // How a worker finds a function in a module that has changed on disk, is still being evaluated, or has a broken dependency.
 // @module-tag slow-platform
 
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import fs, { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
-import { afterAll, afterEach, expect, it } from "vitest";
+import { afterAll, afterEach, expect, it, onTestFinished, vi } from "vitest";
 import {
   configureWorkers,
   GOMAXPROCS,
+  parallel,
   recycleWorkers,
   shutdown,
 } from "../../../src/csp/parallel/index.ts";
@@ -70,6 +71,13 @@ it("reloads an unchanged module although only the main thread declares an unused
   );
   await a.warmUp();
   await expect(recycleWorkers({ warmFirst: true })).resolves.toBeUndefined();
+});
+
+it("leaves a test's mock of readFileSync alone", () => {
+  const read = vi.spyOn(fs, "readFileSync");
+  onTestFinished(() => read.mockRestore());
+  parallel(deploy("mocked.mjs"), () => {});
+  expect(read).not.toHaveBeenCalled();
 });
 
 it("runs a function of a loaded dependency whose file is gone", async () => {
