@@ -52,7 +52,7 @@ const COSTS: Readonly<Record<string, Cost>> = {
  * published rows would take several times as long as the measurement, and leave time for too few rounds.
  */
 const SHORT_WARM_UPS: Readonly<Record<string, readonly [many: number, one: number]>> = {
-  [WORKERS_ROW]: [12_000, 1_500],
+  [WORKERS_ROW]: [12_000, 1_000],
   [TCP_ROW]: [3_000, 0],
 };
 
