@@ -25,7 +25,7 @@ export function contentOf(module: string): string {
 }
 
 // Tests often mock `readFileSync` before they import a module, and this must not use up such a mock.
-function readFile(fs: typeof import("node:fs"), url: string): string {
+function readFile(fs: NonNullable<ReturnType<typeof builtIn.fs>>, url: string): string {
   const file = fs.openSync(new URL(url), "r");
   try {
     const bytes = new Uint8Array(fs.fstatSync(file).size);
