@@ -17,6 +17,7 @@ import {
   rejectionIfAborted,
 } from "../../runtime/cancellation/cancel.ts";
 import { afterCancelBatch } from "../../runtime/cancellation/cancel-batch.ts";
+import { type CountOrCancel, isCancelAlone } from "../../runtime/cancellation/count-or-cancel.ts";
 import { BRAND, type Brand, thisCopy } from "../../runtime/copies.ts";
 import { printAs } from "../../runtime/diagnostics/printing.ts";
 import { nextWaitedOnId } from "../../runtime/diagnostics/wait-registry.ts";
@@ -104,14 +105,18 @@ export class Semaphore implements WaitedOn {
    * (`using permit = await sem.acquire()`); otherwise call `release`. Generator goroutines use `yield*
    * acquire(sem)` from `goroutine-kit/gen`.
    *
-   * @param weight 1 by default.
+   * @param weight 1 by default. It can be left out before `cancel`.
    * @param cancel ends the wait: the promise rejects with its reason, and nothing is held.
    * @throws {WeightError} (as a rejection) if `weight` is not a non-negative integer.
    */
-  acquire(weight?: number, cancel?: Cancel): Promise<Permit>;
+  acquire<T = number>(weight?: CountOrCancel<T>, cancel?: Cancel): Promise<Permit>;
   // `withLock` passes a priority as a hidden third argument, after it has called RANKING. Until then the argument is
   // ignored, because a subclass may pass on a third argument that means something else.
-  acquire(weight = 1, cancel?: Cancel, third = 0): Promise<Permit> {
+  acquire(weight: number | Cancel = 1, cancel?: Cancel, third = 0): Promise<Permit> {
+    if (isCancelAlone(weight, cancel)) {
+      cancel = weight;
+      weight = 1;
+    }
     const priority = third === 0 || this.#waiters.constructor === WaitQueue ? 0 : third;
     if (!isWeight(weight)) return Promise.reject(new WeightError("acquire", weight));
     const refused = cancel !== undefined && rejectionIfAborted(cancel);
