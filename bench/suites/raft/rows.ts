@@ -64,6 +64,15 @@ function commits(
   return { ...throughput({ name, title, ...(!detail && { scale }) }, config), ...more };
 }
 
+/** Returns a throughput row, followed by the latency of one client in the same processes. */
+function withOneClient(row: NamedRow): readonly NamedRow[] {
+  const name = row.name.replace(MAIN, "commit-latency");
+  const title = row.title.replace("commits, 256 clients", "commit latency, one client");
+  const { note, only } = row;
+  const same = { ...(note && { note }), ...(only && { only }) };
+  return [row, { ...latency(row.config), ...same, name, title, host: row.name }];
+}
+
 /** A point on the curve of the key-value store. */
 function store(clients: number): NamedRow {
   return {
@@ -126,17 +135,21 @@ const ROWS: readonly NamedRow[] = [
     TUNED,
   ),
   commits("commit-throughput-disk", { storage: "disk" }, "logs on disk"),
-  commits(
-    "commit-throughput-deployed",
-    { storage: "disk", allocation: "json", commandBytes: JSON_COMMAND_BYTES },
-    "JSON commands, three processes over TCP, logs on disk",
-    {
-      note: "Clients on the leader encode each command with TextEncoder, and all nodes parse it. The nodes copy it for the log and for apply.",
-    },
+  ...withOneClient(
+    commits(
+      "commit-throughput-deployed",
+      { storage: "disk", allocation: "json", commandBytes: JSON_COMMAND_BYTES },
+      "JSON commands, three processes over TCP, logs on disk",
+      {
+        note: "Clients on the leader encode each command with TextEncoder, and all nodes parse it. The nodes copy it for the log and for apply.",
+      },
+    ),
   ),
-  commits("commit-throughput-workers", {}, "a worker thread for each node", {
-    only: ["csp-worker-threads", "threads-worker-threads"],
-  }),
+  ...withOneClient(
+    commits("commit-throughput-workers", {}, "a worker thread for each node", {
+      only: ["csp-worker-threads", "threads-worker-threads"],
+    }),
+  ),
   failover(FAILOVER_NOTE),
   commits("throughput-256-clients-delayed", { delayMs: 1 }, "messages that take 1 ms"),
   commits("throughput-1-clients-delayed", { clients: 1, delayMs: 1 }, "messages that take 1 ms"),
@@ -210,7 +223,7 @@ function isUsual(
   const isOnCurve = row.config.nodes === USUAL.nodes && row.name !== "failover";
   if (deployment === "goroutines") return name === "etcd-raft" && isOnCurve && variants !== "main";
   if (deployment === "processes") return name !== "threads-processes";
-  return deployment !== "worker threads" || row.name === "commit-throughput-workers";
+  return deployment !== "worker threads" || row.name.endsWith("-workers");
 }
 
 function isSame(one: RaftRow, other: RaftRow): boolean {

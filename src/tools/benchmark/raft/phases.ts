@@ -41,6 +41,9 @@ const SERVER_WARM_UP_MS = 30_000;
  */
 const REMOTE_WARM_UP = 30_000;
 const REMOTE_WARM_UP_MS = 15_000;
+/** With logs on disk, the full warm-up would take a minute for each cluster. */
+const REMOTE_DISK_WARM_UP = 5_000;
+const REMOTE_DISK_WARM_UP_MS = 6_000;
 
 /** Adapts the usual lengths to a cluster. */
 export function phasesOf(
@@ -65,8 +68,13 @@ export function phasesOf(
       compileMs: REMOTE_WARM_UP_MS,
     };
   // A single client would spend its warm-up waiting for a disk or a network.
-  const compileCommits = [6 * many, 0] as const;
-  if (config.where !== "processes") return { ...phases, compileCommits };
+  if (!hasWorkers) return { ...phases, compileCommits: [6 * many, 0] };
+  if (config.where !== "processes")
+    return {
+      ...phases,
+      compileCommits: [6 * many, Math.min(one, REMOTE_DISK_WARM_UP)],
+      compileMs: REMOTE_DISK_WARM_UP_MS,
+    };
   // One client commits only hundreds of commands a second, and starting the servers takes most of a round anyway.
   const runMs = 2 * phases.runMs;
   return {
