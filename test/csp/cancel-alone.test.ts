@@ -5,7 +5,6 @@ import {
   Gosched,
   go,
   Semaphore,
-  WaitGroup,
   withCancel,
   withTimeout,
 } from "goroutine-kit";
@@ -72,7 +71,7 @@ describe.each<[string, () => Take]>([
   );
 
   it("still refuses other objects, and a context before another argument", async () => {
-    for (const wrong of [{}, { signal: 1 }, null, new WaitGroup()])
+    for (const wrong of [{}, { signal: 1 }, null, { signal: background().signal, weight: 2 }])
       await expect(create()(wrong as never)).rejects.toThrow(RangeError);
     await expect(create()(background(), background())).rejects.toThrow("(1, ctx)");
   });

@@ -1,6 +1,7 @@
 /** Lets a wait that takes a count and a context be called with the context alone, as in `limiter.wait(ctx)`. */
 
-import { type Cancel, ownCancelSignal } from "./cancel-signal.ts";
+import { hasMethod, isContext } from "../argument-kinds.ts";
+import type { Cancel } from "./cancel-signal.ts";
 
 /**
  * A number, or in its place a context or an AbortSignal. `T` is the type of the argument.
@@ -11,10 +12,13 @@ import { type Cancel, ownCancelSignal } from "./cancel-signal.ts";
 // oxlint-disable-next-line typescript/no-explicit-any -- TypeScript ignores a branch of `any` while T is unknown.
 export type CountOrCancel<T> = number | ([T] extends [Cancel] ? any : T & number);
 
-/** Reports whether a wait was given only its `cancel`, in place of its count. */
+/**
+ * Reports whether a wait was given only its `cancel`, in place of its count. An object such as `{ signal, weight: 5 }`
+ * does not qualify, since its other fields would be ignored.
+ */
 export function isCancelAlone(count: unknown, cancel: unknown): count is Cancel {
   if (typeof count !== "object" || count === null || cancel !== undefined) return false;
-  const signal =
-    ownCancelSignal in count ? count[ownCancelSignal] : "signal" in count ? count.signal : count;
-  return typeof (signal as AbortSignal | undefined)?.aborted === "boolean";
+  if (isContext(count)) return true;
+  const isHolder = "signal" in count && Object.keys(count).every((key) => key === "signal");
+  return hasMethod(isHolder ? count.signal : count, "throwIfAborted");
 }
