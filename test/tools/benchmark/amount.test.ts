@@ -46,9 +46,9 @@ it.each([
   expect(estimateOf(samples, "1/s")).toBe(shown);
 });
 
-it("an interval just below 1 keeps its ends in order", () => {
+it("an interval just below 1 keeps its ends in order, and the ratio between them", () => {
   expect(ratioText({ mean: 0.997, low: 0.996, high: 0.998, rounds: 4 })).toBe(
-    "1.00x (0.996 to 0.998)",
+    "0.997x (0.996 to 0.998)",
   );
 });
 

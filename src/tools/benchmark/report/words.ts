@@ -39,7 +39,7 @@ export function comparisonInWords(
   if (verdict === "same") return `${NO_WINNER.same} from ${name} ${intervalOf(shown)}`;
   if (verdict === "noisy")
     return `${NO_WINNER.noisy} against ${name} ${ratioText(shown, true)}`.trimEnd();
-  return `${times(shown.mean)} the ${isSpeed(row.unit) ? "speed" : "size"} of ${name} ${intervalOf(shown)}`;
+  return `${formatOf(shown)(shown.mean)}x the ${isSpeed(row.unit) ? "speed" : "size"} of ${name} ${intervalOf(shown)}`;
 }
 
 /** Sizes are compared as they are, and times as speeds. */
@@ -63,20 +63,26 @@ export function ratioText(
   ratio: Ratio,
   isUndecided: boolean = verdictOf(ratio) === "noisy",
 ): string {
-  if (!isUndecided) return `${times(ratio.mean)} ${intervalOf(ratio)}`;
+  if (!isUndecided) return `${formatOf(ratio)(ratio.mean)}x ${intervalOf(ratio)}`;
   return ratio.high / ratio.low < WIDEST_INTERVAL ? intervalOf(ratio) : "";
 }
 
 /** For example "(0.95 to 1.08)". */
-function intervalOf({ low, high }: Ratio): string {
-  const text = low > 1 || high < 1 ? apartFromOne : figure;
-  return `(${text(low)} to ${text(high)})`;
+function intervalOf(ratio: Ratio): string {
+  const text = formatOf(ratio);
+  return `(${text(ratio.low)} to ${text(ratio.high)})`;
 }
 
-/** Adds digits to an end that would round to 1.00, since a win would then read like a tie. */
-function apartFromOne(end: number): string {
+/** A ratio is rounded like the ends of its interval, so that it never appears to lie outside it. */
+function formatOf({ low, high }: Ratio): (value: number) => string {
+  return low > 1 || high < 1 ? apartFromOne : figure;
+}
+
+/** Adds digits to a value that would round to 1.00, since a win would then read like a tie. */
+function apartFromOne(value: number): string {
   return (
-    [figure(end), end.toFixed(3), end.toFixed(4)].find((text) => Number(text) !== 1) ?? figure(end)
+    [figure(value), value.toFixed(3), value.toFixed(4)].find((text) => Number(text) !== 1) ??
+    figure(value)
   );
 }
 
