@@ -32,9 +32,9 @@ import { namedRows } from "./rows.ts";
 
 /**
  * The time for building and measuring. The run should end within two minutes, and in a fresh clone its start and its
- * charts take another seven.
+ * charts take another seven. The rest is a margin, since the six rounds of a row are measured even if its time is up.
  */
-const BUDGET_MS = 108_000;
+const BUDGET_MS = 100_000;
 
 /**
  * Each row's claim on the budget; failover keeps its own. Between rounds, the ratio of the two Rafts varies by about 3%
@@ -42,9 +42,9 @@ const BUDGET_MS = 108_000;
  * and six to eight here, which need the whole machine.
  */
 const COSTS: Readonly<Record<string, Cost>> = {
-  "commit-throughput": { ms: 22_000, rounds: 24, least: 6 },
-  [WORKERS_ROW]: { ms: 50_000, rounds: 16, least: 6 },
-  [TCP_ROW]: { ms: 36_000, rounds: 16, least: 6 },
+  "commit-throughput": { ms: 20_000, rounds: 24, least: 6 },
+  [WORKERS_ROW]: { ms: 46_000, rounds: 16, least: 6 },
+  [TCP_ROW]: { ms: 34_000, rounds: 16, least: 6 },
 };
 
 /**
@@ -52,9 +52,12 @@ const COSTS: Readonly<Record<string, Cost>> = {
  * published rows would take several times as long as the measurement, and leave time for too few rounds.
  */
 const SHORT_WARM_UPS: Readonly<Record<string, readonly [many: number, one: number]>> = {
-  [WORKERS_ROW]: [12_000, 1_000],
+  [WORKERS_ROW]: [12_000, 200],
   [TCP_ROW]: [3_000, 0],
 };
+
+/** The time for which those rows are measured in each round. */
+const SHORT_RUN_MS = 600;
 
 const CONDITIONS =
   "Two more rows run the nodes in parallel: on a worker thread each, and as three processes over TCP with logs on disk and JSON commands.";
@@ -98,7 +101,7 @@ function clustersFor(runLength: RunLength): Clusters {
     startOf,
     phasesOf: (usual, { name }) => {
       const compileCommits = runLength === "brief" && SHORT_WARM_UPS[name];
-      return compileCommits ? { ...usual, compileCommits } : usual;
+      return compileCommits ? { ...usual, compileCommits, runMs: SHORT_RUN_MS } : usual;
     },
   };
 }
