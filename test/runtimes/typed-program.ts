@@ -109,7 +109,7 @@ class WithArrow extends RateLimiter {
 }
 const slots: Semaphore = new Doubling(2);
 const limiter: RateLimiter = new WithArrow(1, 2);
-const bound = slots.acquire.bind(slots);
+export const bound = slots.acquire.bind(slots);
 slots.acquire = (weight = 1, cancel) => bound(2 * weight, cancel);
 slots.acquire = (weight, cancel) => bound(Math.min(weight ?? 1, 2), cancel);
 slots.acquire = (...args) => bound(...args);
@@ -137,3 +137,7 @@ export function* withoutCounts(given: Cancel | undefined) {
   yield* gen.wait(limiter, given);
   return [slots.acquire(given), limiter.wait(given), new SharedSemaphore(1).acquire(given)];
 }
+await slots.acquire(["a"].reduce((sum, text) => sum + text.length, 0));
+await limiter.wait(await new Promise((resolve) => resolve(1)));
+export const either = (isSlot: boolean) => (isSlot ? bound : limiter.wait.bind(limiter))(1);
+export const exact = (n: Parameters<RateLimiter["wait"]>[0]) => has<number | undefined>()(n);

@@ -86,7 +86,10 @@ export class SharedSemaphore extends SharedObject implements Acquirable {
    *   that waited behind it go on if they can.
    * @throws {WeightError} (as a rejection) if `weight` is not an integer from 0 to 2,147,483,647.
    */
-  acquire<T = number>(weight?: CountOrCancel<T>, cancel?: Cancel): Promise<Permit>;
+  acquire<T = number, InCall = true>(
+    weight?: CountOrCancel<T, InCall>["type"],
+    cancel?: Cancel,
+  ): Promise<Permit>;
   acquire(weight: number | Cancel = 1, cancel?: Cancel): Promise<Permit> {
     if (isCancelAlone(weight, cancel)) {
       cancel = weight;

@@ -158,7 +158,10 @@ export class RateLimiter {
    * Not at a rate of 0, since the pause may end in time.
    * @throws {EventsError} if `n` is not a non-negative integer.
    */
-  wait<T = number>(n?: CountOrCancel<T>, cancel?: Cancel): Promise<void>;
+  wait<T = number, InCall = true>(
+    n?: CountOrCancel<T, InCall>["type"],
+    cancel?: Cancel,
+  ): Promise<void>;
   wait(n: number | Cancel = 1, cancel?: Cancel): Promise<void> {
     if (isCancelAlone(n, cancel)) {
       cancel = n;

@@ -133,9 +133,9 @@ export function wait<A extends unknown[], R>(on: Waitable<A, R>, ...args: A): Op
  * @throws {NotASemaphoreError} if `sem` is not a Semaphore.
  * @throws {WeightError} if `weight` is not a non-negative integer.
  */
-export function acquire<T = number>(
+export function acquire<T = number, InCall = true>(
   sem: Acquirable,
-  weight?: CountOrCancel<T>,
+  weight?: CountOrCancel<T, InCall>["type"],
   cancel?: Cancel,
 ): Operation<Permit>;
 export function acquire(

@@ -109,7 +109,10 @@ export class Semaphore implements WaitedOn {
    * @param cancel ends the wait: the promise rejects with its reason, and nothing is held.
    * @throws {WeightError} (as a rejection) if `weight` is not a non-negative integer.
    */
-  acquire<T = number>(weight?: CountOrCancel<T>, cancel?: Cancel): Promise<Permit>;
+  acquire<T = number, InCall = true>(
+    weight?: CountOrCancel<T, InCall>["type"],
+    cancel?: Cancel,
+  ): Promise<Permit>;
   // `withLock` passes a priority as a hidden third argument, after it has called RANKING. Until then the argument is
   // ignored, because a subclass may pass on a third argument that means something else.
   acquire(weight: number | Cancel = 1, cancel?: Cancel, third = 0): Promise<Permit> {

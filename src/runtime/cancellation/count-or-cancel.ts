@@ -7,10 +7,17 @@ import type { Cancel } from "./cancel-signal.ts";
  * A number, or in its place a context or an AbortSignal. `T` is the type of the argument.
  *
  * Outside a call, TypeScript takes this type for `number`. Subclasses, mocks and wrappers that compute with the count
- * therefore compile, which they would not with a plain union or an overload.
+ * therefore compile, which they would not with a plain union or an overload. `InCall` has its default only in a call,
+ * where `unknown` must pass too, since that is what TypeScript infers for the count in `wait(await generic())`.
+ *
+ * It is a member and not an alias, so that a user's declaration files can spell it out.
  */
-// oxlint-disable-next-line typescript/no-explicit-any -- TypeScript ignores a branch of `any` while T is unknown.
-export type CountOrCancel<T> = number | ([T] extends [Cancel] ? any : T & number);
+export interface CountOrCancel<T, InCall> {
+  type:
+    | number
+    // oxlint-disable-next-line typescript/no-explicit-any -- TypeScript ignores a branch of `any` while T is generic.
+    | ([T] extends [Cancel] ? any : [unknown, InCall] extends [T, true] ? any : T & undefined);
+}
 
 /**
  * Reports whether a wait was given only its `cancel`, in place of its count. An object such as `{ signal, weight: 5 }`
