@@ -75,6 +75,8 @@ const withBackups = [
   "d3181d9b/data",
   "17be1f4e/data",
   "17be1f4e/restored-data",
+  "dd82770a/data",
+  "dd82770a/restored-data",
 ];
 
 it.each(["6f71040/data", "6f71040/marked-data", ...withBackups])(
