@@ -1,6 +1,6 @@
 // The facades (see facades.ts) for a release's commands. The release's tests call each command as a function, but those
 // functions are not public. So each facade starts the installed package's program instead, and forwards the arguments,
-// environment, output, interruption and exit status.
+// environment, width, output, interruption and exit status.
 
 /** A module beside the facades. */
 export const commandModule = `
@@ -15,7 +15,8 @@ const manifest = createRequire(import.meta.url).resolve("goroutine-kit/package.j
 const program = join(manifest, "..", JSON.parse(readFileSync(manifest, "utf8")).bin["goroutine-kit"]);
 
 export async function run(args: readonly string[], output: any, environment?: any, stop?: AbortSignal): Promise<number> {
-  const child = spawn(process.execPath, [program, ...args], { env: { ...process.env, ...environment } });
+  const width = output.width && { COLUMNS: String(output.width) };
+  const child = spawn(process.execPath, [program, ...args], { env: { ...process.env, ...width, ...environment } });
   const interrupt = () => child.kill("SIGINT");
   const interruptOn = (signal?: AbortSignal) =>
     signal?.aborted ? interrupt() : signal?.addEventListener("abort", interrupt);

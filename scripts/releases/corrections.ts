@@ -14,6 +14,7 @@ export const releases: readonly string[] = [
   "06fec644",
   "d3181d9b",
   "17be1f4e",
+  "dd82770a",
 ];
 
 export interface Correction {
@@ -23,6 +24,21 @@ export interface Correction {
 }
 
 export const corrections: readonly Correction[] = [
+  {
+    wrongResult: "Unlike every other wait, `acquire` refused a context that was given alone.",
+    tests: {
+      "17be1f4e": ["test/runtime/mistakes.isolated.test.ts: throws: write acquire(1, ctx)"],
+      dd82770a: ["test/runtime/mistakes.isolated.test.ts: throws: write acquire(1, ctx)"],
+    },
+  },
+  {
+    wrongResult: "In 80 columns, two long programs side by side wrapped too much to follow.",
+    tests: {
+      dd82770a: [
+        'test/tools/cli/examples/command.long.test.ts: examples in 80 columns with [], has the rows ["ts|threads.ts","go|py"]',
+      ],
+    },
+  },
   {
     wrongResult: "One module's failed import ended the worker of other modules, with their state.",
     tests: {
@@ -38,6 +54,9 @@ export const corrections: readonly Correction[] = [
       'The table labelled programs without a lock as "lock style". The JSON keeps its labels.',
     tests: {
       "17be1f4e": [
+        "test/tools/cli/metrics.long.test.ts: metrics prints a table with a line for each program of an example",
+      ],
+      dd82770a: [
         "test/tools/cli/metrics.long.test.ts: metrics prints a table with a line for each program of an example",
       ],
     },
