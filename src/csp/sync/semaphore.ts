@@ -115,13 +115,9 @@ export class Semaphore implements WaitedOn {
   ): Promise<Permit>;
   // `withLock` passes a priority as a hidden third argument, after it has called RANKING. Until then the argument is
   // ignored, because a subclass may pass on a third argument that means something else.
-  acquire(weight: number | Cancel = 1, cancel?: Cancel, third = 0): Promise<Permit> {
-    if (isCancelAlone(weight, cancel)) {
-      cancel = weight;
-      weight = 1;
-    }
+  acquire(weight = 1, cancel?: Cancel, third = 0): Promise<Permit> {
     const priority = third === 0 || this.#waiters.constructor === WaitQueue ? 0 : third;
-    if (!isWeight(weight)) return Promise.reject(new WeightError("acquire", weight));
+    if (!isWeight(weight)) return this.#acquireWithoutWeight(weight, cancel);
     const refused = cancel !== undefined && rejectionIfAborted(cancel);
     if (refused) return refused;
     const permit = new Permit(this, weight, priority, this.#arrivals++);
@@ -130,6 +126,12 @@ export class Semaphore implements WaitedOn {
     const queue = this.#queueFor(weight);
     if (cancel === undefined) return parkAsync(queue, VALUE, permit);
     return parkCancellable(queue, VALUE, permit, cancel, this.#abandoned);
+  }
+
+  /** Kept apart from `acquire`, whose usual call it would slow down. An override has already run, so it is skipped. */
+  #acquireWithoutWeight(first: unknown, second: unknown): Promise<Permit> {
+    if (isCancelAlone(first, second)) return Semaphore.prototype.acquire.call(this, 1, first);
+    return Promise.reject(new WeightError("acquire", first));
   }
 
   get [BRAND](): Brand {
