@@ -1,16 +1,15 @@
 /** `npm run reference`: replaces the published figures with those of new runs. */
 
-import { execFileSync, spawn } from "node:child_process";
+import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { readdir, readFile, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
 import { readSavedRun } from "../bench/cli/saved-run.ts";
 import { REFERENCE } from "../bench/presets.ts";
 import { headlinesOf } from "../bench/report/headlines.ts";
 import { MIN_RUNS, objectionsTo, objectionsToPooling, pooled } from "../bench/report/pool.ts";
 import { INTRODUCTIONS } from "../bench/report/readme.ts";
-import { REFERENCE_RUN } from "../bench/report/reference-run.ts";
+import { REFERENCE_RUN, recordsOnLines } from "../bench/report/reference-run.ts";
 import { RESULTS_PAGES, resultCharts } from "../bench/report/results.ts";
 import { withSections } from "../bench/report/tables.ts";
 import { SUITES } from "../bench/suites.ts";
@@ -79,10 +78,7 @@ async function publish(from: string | undefined, output: Output): Promise<number
 }
 
 async function writePages(results: ResultSet): Promise<void> {
-  const file = join(ROOT, REFERENCE_RUN);
-  await writeFile(file, `${JSON.stringify(results, null, 2)}\n`);
-  const biome = fileURLToPath(import.meta.resolve("@biomejs/biome/bin/biome"));
-  execFileSync(process.execPath, [biome, "format", "--write", file], { cwd: ROOT });
+  await writeFile(join(ROOT, REFERENCE_RUN), recordsOnLines(results));
   for (const [path, sections] of Object.entries({ ...RESULTS_PAGES, ...INTRODUCTIONS }))
     await writeFile(
       join(ROOT, path),

@@ -65,7 +65,7 @@ function linkedExamples(html: string, style: string, { root, warn }: PageData): 
   return pages;
 }
 
-/** Makes the links to files of the clone relative to `folder`. Those to `src` become text, since the package lacks it. */
+/** Makes the links to files of the clone relative to `folder`. */
 function linkedToSources(markdown: string, folder: string): string {
   const linkTo = (source: string): string => {
     const path = relative(folder, join(ROOT, source));
@@ -75,7 +75,5 @@ function linkedToSources(markdown: string, folder: string): string {
       : path.split(sep).map(encodeURIComponent).join("/");
     return `](${target}`;
   };
-  return markdown
-    .replace(/\[([^\]]+)\]\(\.\.\/\.\.\/src\/[^)]+\)/g, "$1")
-    .replace(/\]\(\.\.\/\.\.\/([^#)]+)/g, (_link, source: string) => linkTo(source));
+  return markdown.replace(/\]\(\.\.\/\.\.\/([^#)]+)/g, (_link, source: string) => linkTo(source));
 }

@@ -1,15 +1,23 @@
 /**
- * The comparison of the two full Rafts in brief: their code, one chart and the finding. The README, the home page, the
- * guide and the results all take it from here, so that they give the same answer.
+ * The comparison of the two full Rafts in brief: the answer, an outline of the two styles and one chart. The README,
+ * the home page, the paper and the results all take it from here, so that they agree.
  */
 
-import { rowIn } from "../../src/tools/benchmark/report/comparisons.ts";
-import { figureOf, withClock } from "../../src/tools/benchmark/report/words.ts";
+import { comparisonBetween, rowIn } from "../../src/tools/benchmark/report/comparisons.ts";
 import type { ResultSet } from "../../src/tools/benchmark/results.ts";
 import type { Chart } from "./charts/draw.ts";
-import { type Group, groupsChart } from "./charts/groups.ts";
-import { styleColourOf } from "./charts/programs.ts";
-import { findingOf, plainRunIn, TCP_ROW, WORKERS_ROW } from "./two-rafts.ts";
+import { ratiosChart } from "./charts/ratios.ts";
+import type { Line } from "./tables.ts";
+import { TCP_ROW, WORKERS_ROW } from "./two-rafts.ts";
+
+/** What recurs from run to run, unlike the exact ratios. A test checks it against the reference run. */
+export const ANSWER =
+  "Under load, the two Rafts are within about a tenth of each other. A lone client on one event loop waits about a third longer with goroutines, which is a few microseconds.";
+
+/** Its cause and our advice, in Markdown. */
+export const EXPLANATION =
+  "The goroutines pay for a wide `select` at every event, while the threads' lock is nearly always free. " +
+  "Since a disk or a network hides that cost, choose `select` for code that waits for many kinds of event, and a lock for brief changes to shared state.";
 
 /**
  * A node in each style, abridged from the small Raft. Apart from the comments, each line is one of that file's, without
@@ -42,33 +50,39 @@ await lock.acquire();
 for (const thread of threads) await thread.join();`,
 } as const;
 
-/** Where the three nodes run, with the row that measures it and the ending of its programs' names. */
-const SETTINGS = [
+/** Where the three nodes run, with the row that measures their throughput and the ending of its programs' names. */
+const DEPLOYMENTS = [
   ["One event loop", "commit-throughput", "event-loop"],
-  ["A worker thread per node", WORKERS_ROW, "worker-threads"],
-  ["Processes, TCP and disk", TCP_ROW, "tcp"],
+  ["Worker threads", WORKERS_ROW, "worker-threads"],
+  ["TCP and disk", TCP_ROW, "tcp"],
 ] as const;
 
-const RAFTS = { goroutines: "csp", threads: "threads" };
+/** The throughput under load and the latency of a lone client, in each deployment. */
+export const MAIN_LINES: readonly Line[] = DEPLOYMENTS.flatMap(([place, row, ending]): Line[] => {
+  const pair = [`csp-${ending}`, `threads-${ending}`] as const;
+  return [
+    [`${place}, 256 clients`, `raft/${row}`, ...pair],
+    [`${place}, one client`, `raft/${row.replace("throughput", "latency")}`, ...pair],
+  ];
+});
 
-/** The throughput of both Rafts in each setting that the run has. */
+/** Draws the ratios of the main lines. Throws if the run has none of them. */
 export function raftsChart({ suites }: ResultSet): Chart {
-  const groups = SETTINGS.flatMap(([heading, rowName, ending]): Group[] => {
-    const row = rowIn(suites, `raft/${rowName}`);
-    if (row === undefined) return [];
-    const bars = Object.entries(RAFTS).flatMap(([label, style]) => {
-      const program = row.subjects.find(({ name }) => name === `${style}-${ending}`);
-      if (program?.summary === undefined) return [];
-      const [length, value] = [program.summary.mean, figureOf(row, program)];
-      return { label, length, value, colour: styleColourOf(program) };
-    });
-    return [{ heading: withClock(heading, row), bars }];
+  const lines = MAIN_LINES.flatMap(([label, id, one, other]) => {
+    const row = rowIn(suites, id);
+    const ratio = row && comparisonBetween(row, one, other)?.ratio;
+    return ratio === undefined ? [] : { label, ratio, colour: "go" as const };
   });
-  const reading = "Commands committed per second, 256 clients";
-  return groupsChart("full-rafts", "Throughput of the two Rafts", reading, groups);
+  const title = "Speed of the goroutines relative to the threads";
+  const chart = ratiosChart("full-rafts", title, "the goroutines are faster", lines);
+  if (chart === undefined) throw new Error("the run does not compare the two full Rafts");
+  return chart;
 }
 
-/** The sentences with which `npm run bench` would end, had it measured these results. */
-export function findingIn(results: ResultSet): string {
-  return findingOf(plainRunIn(results).rows);
+/** Says how to read that chart, and where it was measured. */
+export function raftsCaption({ machine, versions }: ResultSet): string {
+  return (
+    "A dot is the goroutines' speed relative to the threads', with its 95% confidence interval; 0.75x means a third longer. " +
+    `We ran three nodes with Node ${versions["Node"]} on ${machine.cores} cores of an ${machine.cpu.replaceAll("(R)", "")}.`
+  );
 }

@@ -36,23 +36,11 @@ export function lead(opening: string, rival: Rival, lines: readonly Line[]): Sec
 
 const FULL = "raft/commit-throughput";
 const SMALL = "small-raft/commit-throughput";
-const RAFTS = ["threads-event-loop", "csp-event-loop"] as const;
 const ETCD = ["csp-event-loop", "etcd-raft"] as const;
 const STORES = ["csp-processes", "etcd-server"] as const;
 const CHANNELS = ["ours-async", "go-1"] as const;
 
-export const RAFT_LEADS: Sections = {
-  "clients lead": lead("In throughput, the threads are", "own", [
-    ["with one client", "raft/throughput-1-clients", ...RAFTS],
-    ["with 256", FULL, ...RAFTS],
-    ["with 4,096", "raft/throughput-4096-clients", ...RAFTS],
-  ]),
-  "workers lead": lead("Compared with the threads, the goroutines are", "own", [
-    ["on worker threads", `${FULL}-workers`, "csp-worker-threads", "threads-worker-threads"],
-  ]),
-  "deployed lead": lead("Compared with the threads, the goroutines are", "own", [
-    ["in a real cluster", `${FULL}-deployed`, "csp-tcp", "threads-tcp"],
-  ]),
+export const ETCD_LEADS: Sections = {
   "etcd lead": lead("Compared with etcd's Raft library, our goroutines are", "library", [
     ["with one client", "raft/throughput-1-clients", ...ETCD],
     ["with 256", FULL, ...ETCD],

@@ -3,7 +3,7 @@
 import { renderTable } from "../../src/tools/benchmark/report/table.ts";
 import { tablesOf } from "../../src/tools/benchmark/report/tables.ts";
 import type { ResultSet } from "../../src/tools/benchmark/results.ts";
-import { findingIn, NODES, raftsChart } from "./answer.ts";
+import { ANSWER, EXPLANATION, NODES, raftsCaption, raftsChart } from "./answer.ts";
 import { type Line, pairTable, type Sections } from "./tables.ts";
 import { plainRunIn } from "./two-rafts.ts";
 
@@ -24,10 +24,9 @@ function nodesSideBySide(): string {
 }
 
 function answer(results: ResultSet): string {
-  // The table has the figures, so the chart needs no longer description.
   const { title, name } = raftsChart(results);
   const chart = `![${title}](docs/charts/${name}.svg)`;
-  return [`**${findingIn(results)}**`, chart, benchOutput(results)].join("\n\n");
+  return [`**${ANSWER}** ${EXPLANATION}`, chart, raftsCaption(results)].join("\n\n");
 }
 
 const LIBRARIES: readonly Line[] = [
@@ -59,5 +58,5 @@ const README_SECTIONS: Sections = {
 /** The generated parts of the pages that introduce the benchmark, by their paths. */
 export const INTRODUCTIONS: Readonly<Record<string, Sections>> = {
   "README.md": README_SECTIONS,
-  "docs/benchmarks.md": { rafts: benchOutput, finding: (results) => `> ${findingIn(results)}` },
+  "docs/benchmarks.md": { rafts: benchOutput },
 };

@@ -10,6 +10,22 @@ export function readReferenceRun(root: string = ROOT): ResultSet {
   return JSON.parse(readText(join(root, REFERENCE_RUN))) as ResultSet;
 }
 
+/** Returns JSON with a line for each suite, row, program and comparison. Their samples stay on that line. */
+export function recordsOnLines(results: ResultSet): string {
+  const lists = ["suites", "rows", "subjects", "answers"];
+  const write = (record: object, indent: string): string => {
+    const fields = Object.entries(record)
+      .filter(([, value]) => value !== undefined)
+      .map(([key, value]) => {
+        if (!lists.includes(key)) return `${JSON.stringify(key)}:${JSON.stringify(value)}`;
+        const lines = (value as object[]).map((each) => `\n${indent}${write(each, `${indent}  `)}`);
+        return `"${key}":[${lines.join()}]`;
+      });
+    return `{${fields.join()}}`;
+  };
+  return `${write(results, "  ")}\n`;
+}
+
 /** Returns the rows of a suite from this run, or else from the published one, with a label that says so. */
 export function ownOrPublished(
   run: Pick<Run, "suites">,

@@ -1,9 +1,7 @@
 /** The tables and charts of the pages of results. */
 
-import { latencyCharts } from "../../src/tools/benchmark/raft/offered-load.ts";
 import { rowIn } from "../../src/tools/benchmark/report/comparisons.ts";
 import { programsOf } from "../../src/tools/benchmark/report/findings.ts";
-import type { LineChart } from "../../src/tools/benchmark/report/presentation.ts";
 import { renderMissing } from "../../src/tools/benchmark/report/summary.ts";
 import { markdownTable, type Table } from "../../src/tools/benchmark/report/table.ts";
 import {
@@ -13,13 +11,13 @@ import {
   shortTitle,
 } from "../../src/tools/benchmark/report/words.ts";
 import type { ResultSet, RowResult } from "../../src/tools/benchmark/results.ts";
-import { findingIn, raftsChart } from "./answer.ts";
+import { ANSWER, MAIN_LINES, raftsCaption, raftsChart } from "./answer.ts";
 import { rankedBarsChart } from "./charts/bars.ts";
 import type { Chart } from "./charts/draw.ts";
 import { sweepChart } from "./charts/sweep.ts";
 import { electionCharts, medianTables } from "./figures/elections.ts";
 import { scaleTables } from "./figures/scale.ts";
-import { LANGUAGE_LEADS, LIBRARY_LEADS, RAFT_LEADS } from "./leads.ts";
+import { ETCD_LEADS, LANGUAGE_LEADS, LIBRARY_LEADS } from "./leads.ts";
 import { type Line, pairTable, type Sections } from "./tables.ts";
 
 const [GOROUTINES, THREADS] = ["csp-event-loop", "threads-event-loop"];
@@ -34,25 +32,15 @@ function libraryCharts({ suites }: ResultSet): readonly Chart[] {
   });
 }
 
-function lineChart(all: readonly LineChart[], name: string): readonly Chart[] {
-  return all.filter((each) => each.name === name).flatMap((each) => sweepChart(each) ?? []);
-}
-
-function loadChart(results: ResultSet): readonly Chart[] {
-  return lineChart(latencyCharts(rowsOf(results, "load")), "latency-p99-by-throughput");
-}
-
 function downtimeChart(results: ResultSet): readonly Chart[] {
-  return lineChart(
-    electionCharts(rowsOf(results, "elections")),
-    "elections-randomness-no-pre-vote",
-  );
+  return electionCharts(rowsOf(results, "elections"))
+    .filter(({ name }) => name === "elections-randomness-no-pre-vote")
+    .flatMap((each) => sweepChart(each) ?? []);
 }
 
 /** The charts that the pages link, other than the paper's. */
 export function resultCharts(results: ResultSet): readonly Chart[] {
-  const others = [libraryCharts, loadChart, downtimeChart].flatMap((charts) => charts(results));
-  return [raftsChart(results), ...others];
+  return [raftsChart(results), ...libraryCharts(results), ...downtimeChart(results)];
 }
 
 function imageOf({ description, name }: Chart): string {
@@ -169,7 +157,6 @@ function operationsTable({ suites }: ResultSet): string {
   });
 }
 
-const BY_CLIENTS = /^(commit-throughput(-few)?|throughput-\d+-clients|commit-latency)$/;
 const SMALL = { commits: "small-raft/commit-throughput" };
 const SMALL_LATENCY = { "latency of one client": "small-raft/commit-latency" };
 const SECOND_CORE = {
@@ -178,34 +165,37 @@ const SECOND_CORE = {
   "free-threaded Python": ["free-python-2", "free-python"],
 } as const;
 
-const underLoad: Lines = (results) =>
-  between(
-    "load",
-    GOROUTINES,
-    THREADS,
-  )(results).map(([label, ...rest]) => [
-    label.replace(/^latency(-p99)?/, (_, p99) => (p99 ? "p99" : "median")),
-    ...rest,
-  ]);
+/** The other rows on one event loop, from the load to the environment. */
+const CONDITIONS = {
+  "16 clients": "commit-throughput-few",
+  "4,096 clients": "throughput-4096-clients",
+  "No batching": "commit-throughput-unbatched",
+  "Commands of 128 bytes": "commit-throughput-128-bytes",
+  "7 nodes": "throughput-7-nodes",
+  "15 nodes": "throughput-15-nodes",
+  "51 nodes": "throughput-51-nodes",
+  "Logs on disk": "commit-throughput-disk",
+  "Messages take 1 ms": "throughput-256-clients-delayed",
+  "Messages take 1 ms, one client": "throughput-1-clients-delayed",
+  "Tuned garbage collector": "commit-throughput-tuned-gc",
+  "Peak memory": "peak-memory",
+  Failover: "failover",
+};
 
 const RAFT_SECTIONS: Sections = {
-  ...RAFT_LEADS,
-  finding: (results) => `**${findingIn(results)}**`,
-  "rafts chart": (results) => imageOf(raftsChart(results)),
-  clients: table("Goroutines", "Threads", between("raft", GOROUTINES, THREADS, BY_CLIENTS)),
-  conditions: table(
-    "Goroutines",
-    "Threads",
-    between("raft", GOROUTINES, THREADS, /(7|15|51)-nodes|bytes|disk|delayed|tuned|unbatched/),
-    between("raft", GOROUTINES, THREADS, /memory|failover/),
+  answer: (results) =>
+    [`**${ANSWER}**`, imageOf(raftsChart(results)), raftsCaption(results)].join("\n\n"),
+  deployments: table("Goroutines", "Threads", () => MAIN_LINES),
+  conditions: table("Goroutines", "Threads", () =>
+    Object.entries(CONDITIONS).map(([label, row]) => [label, `raft/${row}`, GOROUTINES, THREADS]),
   ),
-  workers: table(
-    "Goroutines",
-    "Threads",
-    between("raft", "csp-worker-threads", "threads-worker-threads"),
-  ),
-  deployed: table("Goroutines", "Threads", between("raft", "csp-tcp", "threads-tcp")),
-  load: table("Goroutines", "Threads", underLoad),
+  load: table("Goroutines", "Threads", between("load", GOROUTINES, THREADS, /^commit-latency@/)),
+  origin: (results) =>
+    [originOf(results), ...results.notices, renderMissing(results)].filter(Boolean).join("\n\n"),
+};
+
+const OTHER_RAFT_SECTIONS: Sections = {
+  ...ETCD_LEADS,
   etcd: libraryTable(
     "Goroutines",
     "etcd's raft",
@@ -213,10 +203,7 @@ const RAFT_SECTIONS: Sections = {
   ),
   store: libraryTable("Our store", "etcd", between("raft", "csp-processes", "etcd-server")),
   elections: (results) => titled(medianTables(rowsOf(results, "elections"))),
-  "load chart": (results) => loadChart(results).map(imageOf).join(),
   "downtime chart": (results) => downtimeChart(results).map(imageOf).join(),
-  origin: (results) =>
-    [originOf(results), ...results.notices, renderMissing(results)].filter(Boolean).join("\n\n"),
 };
 
 const LANGUAGE_SECTIONS: Sections = {
@@ -282,7 +269,8 @@ const LANGUAGE_SECTIONS: Sections = {
       },
     ),
   ),
-  scale: (results) => titled(scaleTables(rowsOf(results, "scale"))),
+  scale: (results) =>
+    titled(scaleTables(rowsOf(results, "scale")).filter(({ head }) => !head.includes("failed at"))),
 };
 
 const LIBRARY_SECTIONS: Sections = {
@@ -307,6 +295,7 @@ const LIBRARY_SECTIONS: Sections = {
 /** The generated parts of each page of results, by its path. */
 export const RESULTS_PAGES: Readonly<Record<string, Sections>> = {
   "docs/results.md": RAFT_SECTIONS,
+  "docs/results-other-rafts.md": OTHER_RAFT_SECTIONS,
   "docs/results-languages.md": LANGUAGE_SECTIONS,
   "docs/results-library.md": LIBRARY_SECTIONS,
 };

@@ -56,7 +56,7 @@ export async function writeRunPage(report: readonly Findings[], runFile: string)
     writeFileSync(join(folder, `${name}.svg`), standalone({ svg }, footnote));
   const { title } = document;
   const assets = inlinedAssets(
-    await wholeStyle((["paper", "run", "tables"] as const).map(reportSheet)),
+    await wholeStyle((["paper", "charts", "run", "tables"] as const).map(reportSheet)),
   );
   const page = join(folder, "index.html");
   const body = toHtml(document);
@@ -96,7 +96,7 @@ function aboutThreads(folder: string): Block {
   const page = encodeURI(relative(folder, join(ROOT, "docs", "results.md")).replaceAll(sep, "/"));
   return paragraph(
     "These threads are async functions, like the goroutines, and not OS threads. " +
-      `[Our results](${page}#on-one-event-loop) explain where the difference comes from.`,
+      `[Our results](${page}#where-the-gap-comes-from) explain where the difference comes from.`,
   );
 }
 

@@ -22,7 +22,7 @@ export async function fonts(): Promise<ReadonlyMap<string, Buffer>> {
 }
 
 /** Returns the path of one of the report's sheets. */
-export function reportSheet(name: "base" | "paper" | "run" | "tables"): string {
+export function reportSheet(name: "base" | "charts" | "paper" | "run" | "tables"): string {
   return join(import.meta.dirname, "style", `${name}.css`);
 }
 

@@ -12,6 +12,7 @@ import {
   capitalized,
   figureOf,
   isSpeed,
+  NO_WINNER,
   ratioText,
   shownRatio,
   times,
@@ -51,14 +52,15 @@ function winnerOf(row: RowResult, comparison: Comparison | undefined): string | 
   return comparison.verdict === "worse" ? comparison.other : undefined;
 }
 
-/** Returns a table of both figures, with the winner in bold. A fourth heading adds their ratio. */
+/** Returns a table of both figures, with the winner in bold if the work was equal. A fourth heading adds their ratio. */
 export function pairTable(
   { suites }: ResultSet,
   head: readonly string[],
   lines: readonly Line[],
   rival: Rival = "own",
 ): string {
-  const rows = lines.map(([label, id, one, other]) => {
+  const rows = lines.map((line) => {
+    const [label, id, one, other] = line;
     const row = rowIn(suites, id);
     if (row === undefined) return [label, "not measured"];
     const comparison = comparisonBetween(row, one, other);
@@ -67,17 +69,16 @@ export function pairTable(
       rival === "library" &&
       comparison?.ratio !== undefined &&
       isClose(shownRatio(row, comparison.ratio), comparison.verdict);
+    const winner = isNarrow || workNote(suites, line) ? undefined : winnerOf(row, comparison);
     const figures = programs.map((program) => {
       // A figure stays on one line with its unit.
       const text = figureOf(row, program).replace(" ", "\u00a0") || "not measured";
-      return !isNarrow && program && program.name === winnerOf(row, comparison)
-        ? `**${text}**`
-        : text;
+      return program && program.name === winner ? `**${text}**` : text;
     });
     const status = programs.map((program) => program && caveatOf(program)?.status).find(Boolean);
     const floor = floorOf(programs);
     return [
-      withClock(capitalized(label), row).replace(/^P99/, "p99"),
+      withClock(capitalized(label), row),
       ...figures,
       status ?? ratioCell(row, comparison, isNarrow),
       floor > 0 ? amount(floor, row.unit) : "",
@@ -109,5 +110,5 @@ function ratioCell(row: RowResult, comparison: Comparison | undefined, isNarrow:
   const text = times(shown.low) === times(shown.high) ? times(shown.mean) : ratioText(shown, false);
   const ratio = isSpeed(row.unit) ? text : `${text} the size`;
   if (isNarrow) return `close, ${ratio}`;
-  return winnerOf(row, comparison) === undefined ? `tie, ${ratio}` : ratio;
+  return winnerOf(row, comparison) === undefined ? `${NO_WINNER.same}, ${ratio}` : ratio;
 }

@@ -1,6 +1,6 @@
 /**
  * The report of a plain `npm run bench`, which compares the two full Rafts in three deployments. The reference run has
- * the same rows under the same names, so the README and the site state its finding with this code too.
+ * the same rows under the same names, so the guide prints its table with this code too.
  *
  * Invariant: the finding accounts for every row that can have a winner, and names one only where the table does.
  */
@@ -61,8 +61,8 @@ const ON_THE_LOOP = {
 const IN_PARALLEL = { [WORKERS_ROW]: "on worker threads", [TCP_ROW]: "over TCP and disk" };
 
 /**
- * Returns the finding of a plain run in two sentences, such as "On one event loop, the threads are 6% faster with 256
- * clients and 35% faster with one client. There is no difference on worker threads or over TCP and disk."
+ * Returns the finding of a plain run in two sentences, such as "On one event loop, the goroutines take 6% longer with 256
+ * clients and 35% longer with one client. There is no difference on worker threads or over TCP and disk."
  */
 export function findingOf(rows: readonly RowResult[]): string {
   const clauses = (phrases: Readonly<Record<string, string>>): string =>
@@ -88,9 +88,8 @@ function clauseOf(row: RowResult | undefined, where: string): Clause {
   const isOurs = (name: string): boolean => /^(csp|threads)-/.test(name);
   const { verdict, ratio } = row?.answers.find(({ one }) => isOurs(one)) ?? {};
   if (ratio !== undefined && (verdict === "better" || verdict === "worse")) {
-    const winner = verdict === "better" ? "goroutines" : "threads";
-    const lead = leadInWords(Math.max(ratio.mean, 1 / ratio.mean));
-    return { start: `the ${winner} are`, end: `${lead} ${where}`, conjunction: "and" };
+    const end = `${timeInWords(1 / ratio.mean)} ${where}`;
+    return { start: "the goroutines take", end, conjunction: "and" };
   }
   if (verdict === "same") return { start: "there is no difference", end: where, conjunction: "or" };
   if (verdict === "noisy" && ratio !== undefined) {
@@ -111,10 +110,10 @@ function clauseOf(row: RowResult | undefined, where: string): Clause {
   return { start, end: where, conjunction: "or" };
 }
 
-function leadInWords(factor: number): string {
-  if (factor >= 2) return `${figure(factor)} times as fast`;
-  const percent = Math.round(100 * (factor - 1));
-  return percent === 0 ? "less than 1% faster" : `${percent}% faster`;
+function timeInWords(factor: number): string {
+  if (factor >= 2) return `${figure(factor)} times as long`;
+  const percent = Math.round(100 * Math.abs(factor - 1));
+  return `${percent === 0 ? "slightly" : `${percent}%`} ${factor > 1 ? "longer" : "less time"}`;
 }
 
 function joined(clauses: readonly Clause[]): string {

@@ -7,7 +7,9 @@
 import { statSync } from "node:fs";
 import { copyFile, cp, mkdir, writeFile } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
+import { chartsOf } from "../../bench/report/document/document.ts";
 import { readReferenceRun } from "../../bench/report/reference-run.ts";
+import { resultCharts } from "../../bench/report/results.ts";
 import { fonts } from "../../bench/report/style.ts";
 import { readExamples } from "../../src/tools/cli/examples/catalogue.ts";
 import { stepsOf } from "../../src/tools/cli/examples/steps.ts";
@@ -56,15 +58,16 @@ export async function buildSite(root: string, folder: string): Promise<readonly 
   const { source } = pageData;
   const programs = starters(source);
   const links = siteLinks(root);
+  const paper = paperOf(pageData);
   const pages = [
     homePage(source, weightIn(results), results),
     ...(await examplePages(root, links)),
     ...variantPages(root),
-    paperPage(paperOf(pageData), links),
+    paperPage(paper, links),
     clustersPage(),
     playgroundPage(programs),
     ...raftPages(root, links),
-    ...guidePages(root, links),
+    ...guidePages(root, links, [...chartsOf(paper), ...resultCharts(results)]),
     searchPage(),
   ];
   for (const page of pages) {

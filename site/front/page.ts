@@ -1,10 +1,10 @@
 /** The home page: the two Rafts and their result, then a first program with the library. */
 
-import { findingIn, NODES, raftsChart } from "../../bench/report/answer.ts";
+import { ANSWER, EXPLANATION, NODES, raftsCaption, raftsChart } from "../../bench/report/answer.ts";
 import type { Language } from "../../bench/report/document/document.ts";
 import { highlighted } from "../../bench/report/document/highlight.ts";
 import type { ResultSet } from "../../src/tools/benchmark/results.ts";
-import { escapeHtml, type Page } from "../layout/layout.ts";
+import { escapeHtml, inline, type Page } from "../layout/layout.ts";
 
 /** The package's size. */
 export interface Weight {
@@ -95,11 +95,11 @@ function comparison(results: ResultSet): string {
 <section class="halves" aria-labelledby="faster">
 <div>
 <h2 id="faster">Which is faster?</h2>
-<p><b>${escapeHtml(findingIn(results))}</b></p>
-<p><a href="guides/results.html">These results</a> are for our two complete Rafts, whose threads are async functions too. The code above is abridged from <a href="examples/27-raft.html">a smaller pair</a>. To measure on your own machine, run this in a clone of the repository:</p>
+<p><b>${escapeHtml(ANSWER)}</b> ${inline(EXPLANATION)}</p>
+<p><a href="guides/results.html">These results</a> are for <a href="raft/index.html">our two full Rafts</a>, whose threads are async functions too. The code above is abridged from <a href="examples/27-raft.html">a smaller pair</a>. To measure on your own machine, run this in a clone of the repository:</p>
 <pre tabindex="0"><code>npm install &amp;&amp; npm run bench</code></pre>
 </div>
-${narrowSvg}
+<div>${narrowSvg}<p class="caption">${escapeHtml(raftsCaption(results))}</p></div>
 </section>`;
 }
 

@@ -1,8 +1,10 @@
 /** Renders a Markdown document of the repository as the HTML of a page. */
 
 import { Marked, type Token, type Tokens } from "marked";
+import type { Chart } from "../../bench/report/charts/draw.ts";
 import { anchorOf, type Language } from "../../bench/report/document/document.ts";
 import { highlighted } from "../../bench/report/document/highlight.ts";
+import { chartOf } from "../../bench/report/document/html.ts";
 import { isWordy, labelOf } from "../../bench/report/document/tables.ts";
 import { escapeHtml, inline } from "../layout/layout.ts";
 import type { ReadyProgram } from "../playground/programs.ts";
@@ -22,12 +24,14 @@ const COLLAPSIBLE = /^(?:<details>\s*<summary>[^<]*<\/summary>|<\/details>)\s*$/
 
 /**
  * `resolve` returns the address on the site for a relative link. A link without one becomes plain text. A code block
- * that is one of `programs` gets a link to the playground.
+ * that is one of `programs` gets a link to the playground. The picture of one of `charts` is drawn into the page, where
+ * it has the page's font and width.
  */
 export function renderMarkdown(
   markdown: string,
   resolve: (href: string) => string | undefined,
   programs: readonly ReadyProgram[] = [],
+  charts: readonly Chart[] = [],
 ): string {
   const marked = new Marked({
     gfm: true,
@@ -47,7 +51,11 @@ export function renderMarkdown(
       table(token) {
         return tableOf(token, (tokens) => this.parser.parseInline(tokens));
       },
-      paragraph: ({ text }) => ANCHORS.test(text) && `${text}\n`,
+      paragraph({ text }) {
+        const chart = charts.find(({ name }) => text.endsWith(`](charts/${name}.svg)`));
+        if (chart !== undefined) return chartOf({ ...chart, title: "" });
+        return ANCHORS.test(text) && `${text}\n`;
+      },
       html({ text }) {
         if (text.startsWith("<!--")) return "";
         return COLLAPSIBLE.test(text) ? text : escapeHtml(text);
@@ -70,11 +78,8 @@ function tableOf(
   const heads = header.map(({ text, tokens }, i) =>
     text === "" ? "<td></td>" : `<th${classOf(i)}>${render(tokens)}</th>`,
   );
-  // A figure stays on one line with its unit.
   const cells = rows.map((row) =>
-    row.map(({ tokens }, i) =>
-      align[i] === "right" ? render(tokens).replace(/^([\d.,]+) /, "$1\u00a0") : render(tokens),
-    ),
+    row.map(({ tokens }, i) => (align[i] === "right" ? unbroken(render(tokens)) : render(tokens))),
   );
   const body = cells.map(
     (row) =>
@@ -84,6 +89,13 @@ function tableOf(
     ? ` class="numbers" style="--columns:${header.length - 1}"`
     : ' class="stacks"';
   return `<table tabindex="0"${isWordy(cells) ? layout : ""}><thead><tr>${heads.join("")}</tr></thead><tbody>${body.join("\n")}</tbody></table>\n`;
+}
+
+/** Keeps a figure on one line with its unit, and a ratio with its interval. */
+function unbroken(cell: string): string {
+  return cell
+    .replace(/^([\d.,]+) /, "$1\u00a0")
+    .replace(/([\d.]+x )?\([\d.]+ to [\d.]+\)/, '<span class="interval">$&</span>');
 }
 
 /** Output is styled apart from code. Programs and commands get a row of actions, to which script.ts adds its button. */

@@ -2,6 +2,7 @@
 
 import { existsSync, readdirSync } from "node:fs";
 import { basename, join } from "node:path";
+import type { Chart } from "../../bench/report/charts/draw.ts";
 import { withoutLinks } from "../../src/tools/cli/examples/catalogue.ts";
 import { readText } from "../../src/tools/root.ts";
 import { inline, type Page } from "../layout/layout.ts";
@@ -34,6 +35,7 @@ const GROUPS: Readonly<Record<string, readonly string[]>> = {
   Raft: ["raft", "raft-reference", "raft-exercises", "raft-checker", "raft-paper"],
   Benchmarks: [
     "results",
+    "results-other-rafts",
     "results-languages",
     "results-library",
     "benchmarks",
@@ -62,7 +64,7 @@ interface Guide {
   readonly text: string;
 }
 
-export function guidePages(root: string, links: Links): Page[] {
+export function guidePages(root: string, links: Links, charts: readonly Chart[] = []): Page[] {
   const guides = ["docs", "docs/extras"]
     .filter((folder) => existsSync(join(root, folder)))
     .flatMap((folder) => readdirSync(join(root, folder)).map((name) => `${folder}/${name}`))
@@ -74,7 +76,10 @@ export function guidePages(root: string, links: Links): Page[] {
   const programs = tutorialPrograms(
     (path) => guides.find((guide) => guide.path === path)?.text ?? "",
   );
-  return [contentsOf(guides), ...guides.map((guide) => pageOf(guide, guides, links, programs))];
+  return [
+    contentsOf(guides),
+    ...guides.map((guide) => pageOf(guide, guides, links, programs, charts)),
+  ];
 }
 
 function placeOf({ name }: Guide): number {
@@ -136,11 +141,12 @@ function pageOf(
   guides: readonly Guide[],
   links: Links,
   programs: readonly ReadyProgram[],
+  charts: readonly Chart[],
 ): Page {
   const { path, name, title, opening, text } = guide;
   const at = guides.indexOf(guide);
   const file = `guides/${name}.html`;
-  const body = renderMarkdown(text, (href) => links(path, href), programs);
+  const body = renderMarkdown(text, (href) => links(path, href), programs, charts);
   return {
     file,
     title,

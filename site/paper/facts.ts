@@ -27,6 +27,7 @@ const ROWS: Readonly<Record<string, string>> = {
   disk: "raft/commit-throughput-disk",
   workers: "raft/commit-throughput-workers",
   deployed: "raft/commit-throughput-deployed",
+  "deployed-latency": "raft/commit-latency-deployed",
   "51-nodes": "raft/throughput-51-nodes",
   "tuned-gc": "raft/commit-throughput-tuned-gc",
   allocating: "raft/commit-throughput-128-bytes-plain",

@@ -9,6 +9,7 @@ import { readSavedRun } from "../../bench/cli/saved-run.ts";
 import { runDocument } from "../../bench/report/run-page.ts";
 import { findingOf, plainRunIn, TCP_ROW, WORKERS_ROW } from "../../bench/report/two-rafts.ts";
 import { roundsFor } from "../../src/tools/benchmark/measure-suites.ts";
+import { coresInWords } from "../../src/tools/benchmark/report/cores.ts";
 import { toCsv } from "../../src/tools/benchmark/report/csv.ts";
 import { resultInWords } from "../../src/tools/benchmark/report/result.ts";
 import type { RowResult } from "../../src/tools/benchmark/results.ts";
@@ -50,8 +51,8 @@ it("ends with its table, the finding and three lines of method", async () => {
     " Throughput (wall)   625,000/s  500,000/s  1.25x (1.25 to 1.25)  goroutines win",
   ]);
   expect(finding.replaceAll("\n", " ")).toBe(
-    "On one event loop, the threads are 25% faster with 256 clients and 25% faster with one client. " +
-      "There is no difference on worker threads, and the goroutines are 25% faster over TCP and disk.",
+    "On one event loop, the goroutines take 25% longer with 256 clients and 25% longer with one client. " +
+      "There is no difference on worker threads, and the goroutines take 20% less time over TCP and disk.",
   );
   expect(finding.replaceAll("\n", " ")).toBe(resultInWords(findings));
   expect(method.split("\n")).toHaveLength(3);
@@ -74,6 +75,17 @@ it("says what its threads are directly after the finding of its page", async () 
   expect(runDocument([findings], join(ROOT, "report", "run")).blocks[1]).toMatchObject({
     text: expect.stringMatching(/async functions.*\(\.\.\/\.\.\/docs\/results\.md#/),
   });
+});
+
+it("says which of its programs could use more cores", async () => {
+  const { findings } = await syntheticRun(await sessionOf(undefined, {}));
+  expect(
+    coresInWords({ ...findings.results.machine, cores: 2, canPin: true }, [
+      { presentation: {}, rows: findings.suite.rows },
+    ]),
+  ).toBe(
+    "Each program ran on one core, with some exceptions. Those with worker threads or processes could use 2 cores.",
+  );
 });
 
 it("exports its further rows after the others, each with its own setting", async () => {
@@ -117,15 +129,15 @@ describe("the finding", () => {
   it.each([
     [
       ["wins", "loses", "ties", "ties"],
-      "the goroutines are 10% faster with 256 clients, and the threads are 2.5 times as fast with one client. There is no difference on worker threads or over TCP and disk.",
+      "the goroutines take 9% less time with 256 clients and 2.5 times as long with one client. There is no difference on worker threads or over TCP and disk.",
     ],
     [
       ["noisy", "noisy", "barely wins", "skipped"],
-      "the result is undecided with 256 clients and with one client. The goroutines are less than 1% faster on worker threads, and nothing was measured over TCP and disk.",
+      "the result is undecided with 256 clients and with one client. The goroutines take slightly less time on worker threads, and nothing was measured over TCP and disk.",
     ],
     [
       ["may lose", "wins", "may lose", "may win"],
-      "neither is more than 20% faster with 256 clients, and the goroutines are 10% faster with one client. Neither is more than 20% faster on worker threads or more than 13% faster over TCP and disk.",
+      "neither is more than 20% faster with 256 clients, and the goroutines take 9% less time with one client. Neither is more than 20% faster on worker threads or more than 13% faster over TCP and disk.",
     ],
     [
       ["ties", "one round", "skipped", "skipped"],

@@ -3,14 +3,18 @@
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { REFERENCE } from "../../bench/presets.ts";
-import { NODES, raftsChart } from "../../bench/report/answer.ts";
+import { MAIN_LINES, NODES, raftsChart } from "../../bench/report/answer.ts";
 import { rankedBarsChart } from "../../bench/report/charts/bars.ts";
 import { limitsOf } from "../../bench/report/figures/scale.ts";
 import { isClose } from "../../bench/report/figures/tie.ts";
 import { lead } from "../../bench/report/leads.ts";
 import { objectionsTo } from "../../bench/report/pool.ts";
 import { INTRODUCTIONS } from "../../bench/report/readme.ts";
-import { readReferenceRun } from "../../bench/report/reference-run.ts";
+import {
+  REFERENCE_RUN,
+  readReferenceRun,
+  recordsOnLines,
+} from "../../bench/report/reference-run.ts";
 import { RESULTS_PAGES } from "../../bench/report/results.ts";
 import { pairTable, withSections } from "../../bench/report/tables.ts";
 import { rowIn } from "../../src/tools/benchmark/report/comparisons.ts";
@@ -37,18 +41,28 @@ it.each(Object.entries(NODES))("the abridged node has only lines of %s", (path, 
   expect(lines.filter((line) => !line.startsWith("//") && !source.includes(line))).toEqual([]);
 });
 
-it("the README and the guide show the same table, with a line for each deployment", () => {
-  const [readme, guide] = ["README.md", "docs/benchmarks.md"].map(
-    (path) => /```text\n(.*?)```/s.exec(read(path))?.[1],
-  );
-  expect(readme).toBe(guide);
-  expect(readme?.match(/^ *Throughput/gm)).toHaveLength(3);
+it("the guide's table has a line for each deployment", () => {
+  const table = /```text\n(.*?)```/s.exec(read("docs/benchmarks.md"))?.[1];
+  expect(table?.match(/^ *Throughput/gm)).toHaveLength(3);
 });
 
-it("the chart of the two Rafts has both in all three settings", () => {
-  expect(
-    raftsChart(reference).description.match(/goroutines \S+\/s, threads \S+\/s/g),
-  ).toHaveLength(3);
+it("the chart of the two Rafts has an interval for both loads in all three deployments", () => {
+  expect(raftsChart(reference).description.match(/\(\S+ to \S+\)/g)).toHaveLength(6);
+});
+
+it("the reference run is saved whole, with one program on each line", () => {
+  const text = recordsOnLines(reference);
+  const programs = reference.suites.flatMap(({ rows }) => rows.flatMap(({ subjects }) => subjects));
+  expect(JSON.parse(text)).toEqual(reference);
+  expect(text.match(/^.*"outcome":/gm)).toHaveLength(programs.length);
+  expect(read(REFERENCE_RUN) === text).toBe(true);
+});
+
+it("the experiments of the results change lines that the Rafts have", () => {
+  const edits = [...published.matchAll(/^--- (\S+)\n-(.*)$/gm)];
+  expect(edits).toHaveLength(2);
+  for (const [, path = "", line = ""] of edits)
+    expect(read(path).split(line), line).toHaveLength(2);
 });
 
 it("the results name only the versions of programs that were measured", () => {
@@ -62,13 +76,16 @@ it("docs/results.md keeps the anchors of the sections that have moved", () => {
     `the-full-raft the-small-raft channels-against-a-lock go-against-python a-second-core
     the-largest-clusters the-library channels-against-gos other-channel-libraries channels-between-threads
     channels-between-worker-threads python-style-threads the-threads-api common-tasks load-time-and-bundle-size
-    appendix single-operations`.split(/\s+/);
+    appendix single-operations on-one-event-loop on-worker-threads over-tcp-and-disk against-etcd
+    downtime-after-a-leader-crash lost-messages`.split(/\s+/);
   expect(former.filter((id) => !read("docs/results.md").includes(`<a id="${id}">`))).toEqual([]);
 });
 
 it("a published ratio can be recomputed from the figures beside it", () => {
   const lines = [
-    ...published.replace(/tie, |[*,]/g, "").matchAll(/\| (\d+)\/s \| (\d+)\/s \| (\d\.\d\d)x/g),
+    ...published
+      .replace(/no difference, |[*,]/g, "")
+      .matchAll(/\| (\d+)\/s \| (\d+)\/s \| (\d\.\d\d)x/g),
   ];
   expect(lines.length).toBeGreaterThan(15);
   for (const [line, one, other, ratio] of lines)
@@ -86,7 +103,7 @@ it("the reference run is complete, and has every row of its preset", () => {
 });
 
 it("a figure is bold only if the ratio beside it is a win by more than 3%", () => {
-  const lines = published.match(/^\|.*\| (tie, )?(0\.9|1\.0)\dx \(.*$/gm) ?? [];
+  const lines = published.match(/^\|.*\| (no difference, )?(0\.9|1\.0)\dx \(.*$/gm) ?? [];
   const isBold = (low: number, ratio: number, high: number) =>
     (ratio < 0.97 && high <= 1) || (ratio > 1.03 && low >= 1);
   expect(lines.length).toBeGreaterThan(5);
@@ -96,7 +113,7 @@ it("a figure is bold only if the ratio beside it is a win by more than 3%", () =
       .map(Number);
     if (line.includes("**")) expect(isBold(low, ratio, high), line).toBe(true);
     if (ratio >= 0.97 && ratio <= 1.03) expect(line).not.toContain("**");
-    expect(line.includes("tie, "), line).toBe(!line.includes("**"));
+    expect(line.includes("no difference, "), line).toBe(!line.includes("**"));
   }
 });
 
@@ -179,6 +196,17 @@ describe("a page of results", () => {
     expect(chart?.svg.match(/stroke-dasharray/g)).toHaveLength(1);
   });
 
+  it("names no winner for unequal work", async () => {
+    const results = await resultsOf({ "a/a": against([10], 20) });
+    const table = () => pairTable(results, ["", "", ""], [["a", "a/a", "ours-generator", "go-1"]]);
+    expect(table()).toContain("**");
+    for (const comparison of rowIn(results.suites, "a/a")?.answers ?? [])
+      Object.assign(comparison, {
+        words: `${comparison.words}, with 3 messages a commit against 4`,
+      });
+    expect(table()).toMatch(/^[^*]*unequal work: 3 messages/);
+  });
+
   it("keeps its text and replaces its figures", () => {
     const page = (text: string) =>
       `# Text\n<!-- a: written by npm run reference -->\n\n${text}\n\n<!-- end of a -->\nMore\n`;
@@ -212,11 +240,15 @@ const [CSP, THREADS, FULL, SMALL] = [
   "raft/commit-throughput",
   "small-raft/commit-throughput",
 ];
+const ratiosOf = (wanted: RegExp) =>
+  MAIN_LINES.filter(([label]) => wanted.test(label)).flatMap(([, id, one, other]) =>
+    over(one, other, id),
+  );
 const downtime = (range: string, paperMs: number) =>
   value(`elections/downtime@timeout=${range}`, "no-pre-vote") / paperMs;
 const loneGap =
   1 - value("raft/throughput-1-clients", CSP) / value("raft/throughput-1-clients", THREADS);
-const [START_UP, ELECTION] = [1, 2];
+const ELECTION = 2;
 const searches = (row: string, name: string) =>
   limitsOf(rowIn(reference.suites, `scale/${row}`)?.subjects.find((each) => each.name === name));
 function shareFailedAt(phase: number, row: string, ...names: string[]): number {
@@ -227,23 +259,22 @@ const ANY = Number.POSITIVE_INFINITY;
 
 // biome-ignore format: one conclusion on each line
 const CONCLUSIONS: readonly (readonly [quote: string, values: number[], min: number, max: number])[] = [
-  ["the gap narrows as more commands share a batch", over(CSP, THREADS, FULL), 0.92, 1.08],
   ["costs both Rafts most of their throughput", [CSP, THREADS].flatMap((name) => [`${FULL}-unbatched`, `${FULL}-disk`, "raft/throughput-256-clients-delayed"].map((id) => value(id, name) / value(FULL, name))), 0, 0.5],
   ["well under a millisecond", [CSP, THREADS].flatMap((name) => [10_000, 50_000, 200_000].map((rate) => value(`load/commit-latency@rate=${rate}`, name))), 0, 0.5],
   ["in the same class as etcd's", over(CSP, "etcd-raft", FULL, `${FULL}-few`, "raft/throughput-1-clients", "raft/throughput-4096-clients", `${FULL}-tuned-gc`), 0.8, 1.2],
   ["within about a tenth of each other", over(CSP, THREADS, ...["7-nodes", "15-nodes", "51-nodes", "256-clients-delayed"].map((name) => `raft/throughput-${name}`), ...["128-bytes", "disk", "tuned-gc"].map((name) => `${FULL}-${name}`)), 0.88, 1.12],
   ["both Rafts slow down", [CSP, THREADS].map((name) => value("raft/throughput-4096-clients", name) / value(FULL, name)), 0, 0.97],
   ["so the gap narrows", over(CSP, THREADS, FULL, "raft/throughput-4096-clients").map((ratio) => Math.abs(1 - ratio) / loneGap), 0, 0.5],
-  ["Without batching, the threads are well ahead", over(THREADS, CSP, `${FULL}-unbatched`), 1.2, ANY],
-  ["about as long as a lone client's extra wait", [value("channels/for-select-15", "ours-async") / 1e6 / (value("raft/commit-latency", CSP) - value("raft/commit-latency", THREADS))], 0.75, 1.33],
+  ["Without batching, the goroutines are well behind", over(THREADS, CSP, `${FULL}-unbatched`), 1.2, ANY],
+  ["Under load, the two Rafts are within about a tenth", ratiosOf(/256/), 0.88, 1.12],
+  ["waits about a third longer", over(CSP, THREADS, "raft/commit-latency"), 1.25, 1.42],
+  ["which is a few microseconds", [value("raft/commit-latency", CSP) - value("raft/commit-latency", THREADS)], 0.0015, 0.006],
+  ["a disk or a network hides", [...ratiosOf(/TCP/), ...over(CSP, THREADS, "raft/throughput-1-clients-delayed")], 0.93, 1.07],
   ["much slower than on one event loop", ["csp", "threads"].map((style) => value(`${FULL}-workers`, `${style}-worker-threads`) / value(FULL, `${style}-event-loop`)), 0, 0.5],
   ["only in Go by a wide margin", [...over("csp", "threads", SMALL), ...over("python-queue", "python", SMALL)], 0.9, 1],
   ["TypeScript comes as close to that limit as Go does", over("csp", "go", `${SMALL}-delay-5ms`), 0.97, 1.03],
-  ["searches can differ by a factor of three", [Math.max(...searches("many-clusters", "threads").map(({ held }) => held)) / Math.min(...searches("many-clusters", "threads").map(({ held }) => held))], 2.5, 3.5],
-  ["missed the deadline for start-up in every search", [shareFailedAt(START_UP, "one-cluster", "python-queue")], 1, 1],
-  ["the other five failed to elect a leader", [shareFailedAt(ELECTION, "one-cluster", "go", "go-mutex", "csp", "threads", "python")], 1, 1],
-  ["also missed that deadline in most searches", [shareFailedAt(START_UP, "many-clusters", "python", "python-queue")], 0.6, 1],
-  ["they gain little, or are somewhat slower", over("ours-generator", "ours-async", ...["for-select-2", "for-select-15", "ping-pong", "select-2", "spawn", "spawn-100"].map((name) => `channels/${name}`)), 0.85, 1.3],
+  ["usually fails to elect a leader", [shareFailedAt(ELECTION, "one-cluster", "go", "go-mutex", "csp", "threads", "python", "python-queue")], 0.75, 1],
+  ["they are somewhat faster or slower", over("ours-generator", "ours-async", ...["for-select-2", "for-select-15", "ping-pong", "select-2", "spawn", "spawn-100"].map((name) => `channels/${name}`)), 1 / 1.3, 1.3],
   ["We beat p-limit and p-queue", [...over("p-limit", "ours", "everyday/limit"), ...over("p-queue", "ours", "everyday/priorities")], 1.2, ANY],
   ["Go runs the same Raft several times as fast as Python", [...over("go", "python-queue", SMALL), ...over("go-mutex", "python", SMALL)], 3, 12],
   ["about ten times as much memory", over(CSP, "etcd-raft", "raft/peak-memory"), 8, 12],
@@ -253,7 +284,6 @@ const CONCLUSIONS: readonly (readonly [quote: string, values: number[], min: num
   ["most of that lead disappears", over("go-mutex", "python", `${SMALL}-delay-1ms`, `${SMALL}-delay-5ms`), 0.9, 2],
   ["fall far behind only on a buffered stream", over("ours-async", "go-1", "channels/stream-128"), 2, ANY],
   ["mostly disappears when it can reuse them", over("go-1", "ours-async", "channels/spawn-100"), 0, 1.5],
-  ["at low rates the threads answer sooner", over(CSP, THREADS, ...[10_000, 50_000].map((rate) => `load/commit-latency@rate=${rate}`)), 1.03, ANY],
   ["much faster than async functions in a stream, and need far less memory", over("ours-generator", "ours-async", "channels/stream-128", "channels/memory"), 0, 0.7],
   ["fastest among the JavaScript libraries", ["ts-chan-unsafe", "thi-ng-csp", "medium"].flatMap((name) => over("ours-async", name, "channels/select-2")), 0, 0.97],
   ["faster than a `MessagePort`", over("ours-async", "message-port", "parallel/stream-128-object"), 0, 0.97],
@@ -262,7 +292,7 @@ const CONCLUSIONS: readonly (readonly [quote: string, values: number[], min: num
   ["start much faster than Python's", over("ours-thread", "python", "threading/start"), 0, 0.33],
   ["p-retry beats us", over("ours", "p-retry", "everyday/retry"), 1.25, ANY],
   ["A batch of jobs takes about as long", over("piscina-pool", "ours-pool", "everyday/jobs-short", "everyday/jobs-long"), 0.8, 1.2],
-  ["well ahead for large buffers and occasional calls", [...over("ours-worker", "piscina-worker", "everyday/echo-bytes", "everyday/echo-transfer"), ...over("ours-sparse", "piscina-sparse", "everyday/sparse-calls", "everyday/sparse-calls-warm")], 1.5, ANY],
+  ["well ahead for transferred buffers and occasional calls", [...over("ours-worker", "piscina-worker", "everyday/echo-transfer"), ...over("ours-sparse", "piscina-sparse", "everyday/sparse-calls", "everyday/sparse-calls-warm")], 1.5, ANY],
   ["behind for records and non-ASCII text", over("piscina-worker", "ours-worker", "everyday/echo-records", "everyday/echo-text"), 1.2, ANY],
   ["our generators beat Effection", over("ours", "effection", "everyday/ping-pong"), 0, 0.8],
   ["Our bundles are the largest", [...over("goroutine-kit", "ts-chan", "weight/bundle-select"), ...over("goroutine-kit", "effection", "weight/bundle-generators"), ...over("goroutine-kit", "p-limit", "weight/bundle-limit")], 1, ANY],

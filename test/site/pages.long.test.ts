@@ -7,8 +7,7 @@ import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import type { Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { findingIn } from "../../bench/report/answer.ts";
-import { readReferenceRun } from "../../bench/report/reference-run.ts";
+import { ANSWER } from "../../bench/report/answer.ts";
 import { hasBrowser, openSite, type Site } from "./open-site.ts";
 
 if (!hasBrowser) console.log("not run: the pages in a browser, since there is no Chromium");
@@ -122,26 +121,37 @@ describe.runIf(hasBrowser)("the site", () => {
     await page.close();
   });
 
-  it.each(["results", "results-languages", "results-library"])(
-    "shows the charts of %s at their own size",
+  it.each(["results", "results-other-rafts", "results-languages", "results-library"])(
+    "shows the charts of %s in the page's width and font, and breaks no interval",
     async (name) => {
-      const { page } = await site.open(`guides/${name}.html`, SCREENS[0]);
-      const scales = await page.evaluate(() =>
-        [...document.images].map(({ width, naturalWidth }) => width / naturalWidth),
-      );
-      expect(new Set(scales)).toEqual(new Set([1]));
-      await page.close();
+      for (const width of [390, 1280]) {
+        const { page } = await site.open(`guides/${name}.html`, {
+          viewport: { width, height: 800 },
+        });
+        const charts = await page.locator("svg.chart:visible").evaluateAll((all) =>
+          all.map((chart) => {
+            const main = chart.closest("main") as Element;
+            const [own, usual] = [chart, main].map((each) => getComputedStyle(each).fontFamily);
+            return chart.clientWidth > 0.85 * main.clientWidth && own === usual;
+          }),
+        );
+        expect(new Set(charts)).toEqual(new Set([true]));
+        const lines = await page.$$eval(".interval", (all) =>
+          all.map((each) => each.getClientRects().length),
+        );
+        expect(new Set(lines)).toEqual(new Set([1]));
+        await page.close();
+      }
     },
   );
 
   it("gives the same finding on the home page, in the results and in the README", async () => {
-    const finding = findingIn(readReferenceRun());
     for (const file of ["index.html", "guides/results.html"]) {
       const { page } = await site.open(file);
-      expect(await page.textContent("main"), file).toContain(finding);
+      expect(await page.textContent("main"), file).toContain(ANSWER);
       await page.close();
     }
-    expect(await readFile("README.md", "utf8")).toContain(finding);
+    expect(await readFile("README.md", "utf8")).toContain(ANSWER);
   });
 
   it("shows the tables of the paper on a phone without scrolling", async () => {

@@ -32,7 +32,9 @@ export function barsChart(
 ): Chart | undefined {
   const { subjects: programs, unit, better } = row;
   const bars = programs.flatMap((program) => {
-    const mean = program.summary?.mean;
+    // Bars with the same rounded figure get the same length.
+    const mean = programs.find((each) => figureOf(row, each) === figureOf(row, program))?.summary
+      ?.mean;
     if (mean === undefined) return [];
     return {
       label: program.title,

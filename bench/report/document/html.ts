@@ -78,7 +78,7 @@ function tableOf(table: Table, label: string | undefined): string {
   return `<div class="table" tabindex="0">${above}<table class="${holds}${stacks}"><caption>${inline(note)}</caption>${top}<tbody>${body.join("")}</tbody></table></div>`;
 }
 
-function chartOf({ title, svg, narrowSvg }: Chart): string {
+export function chartOf({ title, svg, narrowSvg }: Chart): string {
   const drawn =
     narrowSvg === undefined
       ? svg

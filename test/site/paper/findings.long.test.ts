@@ -29,7 +29,7 @@ const extra = (row: string, pair: Pair) => facts.extraNs(row, ...pair);
 const gap = (row: string) => Math.abs(1 - times(row, TS));
 const messages = (program: string) =>
   medianLimit(facts.program("clusters", program))?.messages ?? Number.NaN;
-const [START_UP, ELECTION] = [1, 2];
+const ELECTION = 2;
 function shareFailedAt(phase: number, row: string, programs: readonly string[]): number {
   const searches = programs.flatMap((program) => limitsOf(facts.program(row, program)));
   return searches.filter(({ failedPhase }) => failedPhase === phase).length / searches.length;
@@ -49,20 +49,18 @@ const FINDINGS: readonly (readonly [quote: string, values: number | number[], mi
   ["much of Go's lead is gone", times("small", ["go-os-threads", "go-mutex"]), 0, 0.5],
   ["Python recovers only a small part of the gap", (times("small", ["python-asyncio", "python-queue"]) - 1) / (times("small", ["go", "python-queue"]) - 1), -0.1, 0.15],
   ["the lock is faster in each language", each("small", STYLES), 0.75, LESS],
-  ["Channels add a few microseconds to each commit", STYLES.map((pair) => extra("small", pair)), 700, 3_300],
-  ["the effect was largest in Go", each("small-latency", STYLES.slice(1)).map((other) => times("small-latency", GO) / other), MORE, ANY],
+  ["Channels add a few microseconds to each commit", STYLES.map((pair) => extra("small", pair)), 1_000, 4_000],
   ["In all three languages it waited longer with channels", each("small-latency", STYLES), MORE, ANY],
   ["only in Go is the difference large", each("small-latency", STYLES.slice(1)), 1, 1.2],
   ["Part of Go's extra wait is the handoff", value("select-2", "go-1") / 1e6 / (value("small-latency", "go") - value("small-latency", "go-mutex")), 0.1, 1],
-  ["fewer commands than the threads", [times("unbatched", TS), times("full-1", TS)], 0, 0.93],
+  ["with goroutines pays a similar price", [times("unbatched", TS), times("full-1", TS)], 0, 0.93],
   ["Batching closes most of the gap", gap("full-256") / gap("unbatched"), 0, 0.5],
   ["the cost should fade as the batches fill, and it does", gap("full-256") / gap("full-1"), 0, 0.6],
   ["look at the runtime and at batching before", TS.map((name) => facts.gain("full-256", "unbatched", name)), 3, ANY],
   ["the two also stay close [under other conditions]", [times("disk", TS), times("full-1ms", TS), times("51-nodes", TS), times("workers", ["csp-worker-threads", "threads-worker-threads"])], 0.85, 1.15],
-  ["What remains of the gap disappears", [times("workers", ["csp-worker-threads", "threads-worker-threads"]), times("deployed", ["csp-tcp", "threads-tcp"])], LESS, MORE],
   ["small enough for another processor to reverse it", each("small", STYLES.slice(1)), 0.9, 1],
   ["in the same class as etcd's", [times("full-256", ETCD), times("tuned-gc", ETCD)], 0.6, 1.6],
-  ["close to etcd at each of these loads", ["full-1", "full-16", "full-256"].map((row) => times(row, ETCD)), 0.8, 1.2],
+  ["with 1, 16 and 256 clients", ["full-1", "full-16", "full-256"].map((row) => times(row, ETCD)), 0.8, 1.2],
   ["etcd pulls well ahead when clients allocate", times("allocating", ETCD) / times("full-256", ETCD), 0, 0.8],
   ["it needs far less memory", times("memory", ETCD), 3, ANY],
   ["all six programs come close to that limit", STYLES.flat().map((name) => value("small-5ms", name)), 1_200, 1_600],
@@ -74,13 +72,10 @@ const FINDINGS: readonly (readonly [quote: string, values: number | number[], mi
   ["The second core does help with work that divides", each("primes", [["go", "go-2"], ["workers", "workers-2"]]), 1.1, 2.1],
   ["Go holds several times as many small clusters", each("clusters", LANGUAGES), 3, 12],
   ["the languages come out in the same order", each("clusters", [["go", "csp"], ["csp", "python-queue"], ["go-mutex", "threads"], ["threads", "python"]]), MORE, ANY],
-  ["every program keeps most of the core busy", STYLES.flat().map((name) => medianLimit(facts.program("clusters", name))?.coreShare ?? 0), 0.7, ANY],
-  ["Python usually stopped there by missing the deadline", shareFailedAt(START_UP, "clusters", ["python", "python-queue"]), 0.6, 1],
-  ["Go holds more clusters with channels", times("clusters", GO), MORE, ANY],
+  ["every program keeps more than half of the core busy", STYLES.flat().map((name) => medianLimit(facts.program("clusters", name))?.coreShare ?? 0), 0.5, ANY],
   ["it sends fewer messages per node", messages("go") / messages("go-mutex"), 0, 0.9],
-  ["Five of them failed to elect a leader", shareFailedAt(ELECTION, "nodes", [...GO, ...TS, "python"]), 1, 1],
-  ["missed our deadline for start-up in every search", shareFailedAt(START_UP, "nodes", ["python-queue"]), 1, 1],
-  ["smaller than that between repeated searches", each("clusters", STYLES.slice(1)), 0.8, 1.25],
+  ["both lock versions fail at the election", shareFailedAt(ELECTION, "nodes", LOCKS), 1, 1],
+  ["count for little once the nodes have to wait", ["deployed", "deployed-latency"].map((row) => times(row, ["csp-tcp", "threads-tcp"])), 0.93, 1.07],
   ["Go holds only", times("nodes", LOCKS) / times("clusters", LOCKS), 0, 0.75],
   ["the length of a program by less than a tenth", each("tokens", [GO, TS, ["full-csp", "full-threads"]]), 0.9, 1.1],
   ["about a tenth of each node's code", ["full-csp", "full-threads"].map((name) => 1 / (1 + times("lines", ["shared", name]))), 0.08, 0.13],

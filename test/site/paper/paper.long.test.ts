@@ -73,7 +73,7 @@ describe("the published paper", () => {
         : [],
     );
     const drawn = chartsOf(published).filter(({ name }) => name !== "complexity-cognitive");
-    expect(tables).toHaveLength(5);
+    expect(tables).toHaveLength(3);
     for (const label of [...tables, ...drawn.map(({ title }) => title)])
       expect(label).toMatch(/\((CPU|wall|virtual) time/);
   });

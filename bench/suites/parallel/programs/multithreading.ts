@@ -20,7 +20,7 @@ initRuntime({ maxWorkers: 4 });
 
 const NO_BYTES = cannot("multithreading's channels carry JSON");
 // In a stream of 20,000, some objects arrive without their fields, however much memory the channel has.
-const DAMAGED = cannot("multithreading's channels corrupt objects and arrays");
+const ONLY_NUMBERS = cannot("measured only with numbers");
 
 type Comparison<T> = { readonly ok: true; readonly value: T } | { readonly ok: false };
 
@@ -50,7 +50,7 @@ const pingPong = async (size: number): Promise<number> => {
 };
 
 const stream: Abilities["stream"] = (capacity, payload) => {
-  if (payload !== "int") return payload.startsWith("bytes") ? NO_BYTES : DAMAGED;
+  if (payload !== "int") return payload.startsWith("bytes") ? NO_BYTES : ONLY_NUMBERS;
   return async (size) => {
     const [values, received] = channel<number>(Math.max(1, capacity));
     const producer = spawn(move(values, size), async (to, count) => {
@@ -91,7 +91,7 @@ export const programSet = programSetOf(
   {
     pingPong,
     stream,
-    batches: DAMAGED,
+    batches: ONLY_NUMBERS,
     fanOut,
     cpu: (workers) => primesBy(count, workers),
     call: oneByOne(identity),

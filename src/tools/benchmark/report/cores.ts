@@ -51,16 +51,18 @@ export function coresInWords(machine: Machine, suites: readonly Measurements[]):
   if (!machine.canPin && more.length > 0)
     return `The programs were not pinned and could use ${inWords(machine.cores)}, except where GOMAXPROCS limited Go to ${inWords(least)}.`;
   const exceptions = more.map((cores) => {
+    const own = all.filter((each) => each.cores === cores);
+    if (own.every(({ row }) => row.isExtra)) {
+      const deployments = new Set(own.map(({ program }) => program.substrate));
+      return ` Those with ${[...deployments].join(" or ")} could use ${inWords(cores)}.`;
+    }
     // If a program has a different number of cores in other rows, name the row instead of the program.
     const elsewhere = all
       .filter((each) => each.cores !== cores)
       .map(({ program }) => program.title);
-    const names = all
-      .filter((each) => each.cores === cores)
-      .map(({ row, program }) => {
-        if (row.isExtra) return `the programs with ${program.substrate}`;
-        return elsewhere.includes(program.title) ? row.title : program.title;
-      });
+    const names = own.map(({ row, program }) =>
+      elsewhere.includes(program.title) ? row.title : program.title,
+    );
     return ` These could use ${inWords(cores)}: ${[...new Set(names)].join("; ")}.`;
   });
   return [
