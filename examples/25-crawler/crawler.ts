@@ -12,7 +12,7 @@ const limiter = new RateLimiter(1000, 1);
 const retries = { attempts: 5, firstDelayMs: 20 };
 
 async function crawl(url: string, ctx: Context) {
-  await limiter.wait(ctx);
+  await limiter.wait(1, ctx);
   return get(url, ctx);
 }
 

@@ -27,8 +27,7 @@ const modes: readonly Mode[] = [
 /** Adapts the program to a CommonJS module, which has no top-level await. */
 function commonJsOf(program: string): string {
   const imports = /^[\s\S]*^import .*$/m.exec(program)?.[0] ?? "";
-  const body = program.slice(imports.length).replace(/^export /gm, "");
-  return `${imports}\nexport async function program() {\n${body}\n}\n`;
+  return `${imports}\nexport async function program() {\n${program.slice(imports.length)}\n}\n`;
 }
 
 /** Writes the program and a configuration for each mode, and returns the commands that check it. */
@@ -52,8 +51,6 @@ export async function compilers(
       skipLibCheck: false,
       // Skips only TypeScript's own lib.*.d.ts, which would take most of the time.
       skipDefaultLibCheck: true,
-      // An exported value must have a type that a user's declaration file can name.
-      declaration: true,
       noEmit: true,
     };
     const settings = `tsconfig-${index}.json`;

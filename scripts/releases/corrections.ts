@@ -25,13 +25,6 @@ export interface Correction {
 
 export const corrections: readonly Correction[] = [
   {
-    wrongResult: "Unlike every other wait, `acquire` refused a context that was given alone.",
-    tests: {
-      "17be1f4e": ["test/runtime/mistakes.isolated.test.ts: throws: write acquire(1, ctx)"],
-      dd82770a: ["test/runtime/mistakes.isolated.test.ts: throws: write acquire(1, ctx)"],
-    },
-  },
-  {
     wrongResult: "In 80 columns, two long programs side by side wrapped too much to follow.",
     tests: {
       dd82770a: [

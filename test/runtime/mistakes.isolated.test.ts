@@ -112,7 +112,7 @@ it.each<Mistake>([
   ["pass () => work() instead of work()", kit.go, promise],
   ["write recv(ctx.done())", kit.recv, ctx],
   ["write const [ctx, cancel] =", kit.withTimeout, kit.withCancel(ctx), 1],
-  ["write acquire(1, ctx)", gen.acquire, new kit.Semaphore(1), ctx, 1],
+  ["write acquire(1, ctx)", gen.acquire, new kit.Semaphore(1), ctx],
   ["rLock: the lock must be an RWMutex", gen.rLock, new kit.Mutex()],
   ["newTicker: the interval must be a number", kit.newTicker, "5"],
   ["write named(name, fn)", kit.named, work, "name"],

@@ -2,7 +2,6 @@
 // resolution of Node and of bundlers, with the types of a browser or those of Node.
 
 import {
-  type Cancel,
   type ChannelIterator,
   chan,
   go,
@@ -15,10 +14,9 @@ import {
 import { background, type Context, withCancel } from "goroutine-kit/context";
 import { fromAsyncIterable, fromEventTarget, type Source } from "goroutine-kit/events";
 import * as gen from "goroutine-kit/gen";
-import { parallel, SharedSemaphore } from "goroutine-kit/parallel";
-import { RateLimiter } from "goroutine-kit/pipeline";
+import { parallel } from "goroutine-kit/parallel";
 import { toReadableStream } from "goroutine-kit/streams";
-import { type Guard, Mutex, Semaphore } from "goroutine-kit/sync";
+import { type Guard, Mutex } from "goroutine-kit/sync";
 import { type Exploration, explore } from "goroutine-kit/testing";
 import { Queue, Thread, ThreadPoolExecutor } from "goroutine-kit/threading";
 import { after } from "goroutine-kit/time";
@@ -91,53 +89,3 @@ await queue.put(1);
 const thread = new Thread({ target: async () => queue.put("a") });
 thread.start();
 has<number>()(await new ThreadPoolExecutor().submit(async () => 1).result());
-
-// A context can stand in place of a count, but for subclasses, mocks and wrappers the count is still a number.
-class Doubling extends Semaphore {
-  override acquire(weight = 1, cancel?: Cancel) {
-    return super.acquire(2 * weight, cancel);
-  }
-}
-export class Forwarding extends SharedSemaphore {
-  override acquire(...args: Parameters<SharedSemaphore["acquire"]>) {
-    args[0]?.toFixed();
-    return super.acquire(...args);
-  }
-}
-class WithArrow extends RateLimiter {
-  override wait = (n = 1, cancel?: Cancel) => super.wait(n + 1, cancel);
-}
-const slots: Semaphore = new Doubling(2);
-const limiter: RateLimiter = new WithArrow(1, 2);
-export const bound = slots.acquire.bind(slots);
-slots.acquire = (weight = 1, cancel) => bound(2 * weight, cancel);
-slots.acquire = (weight, cancel) => bound(Math.min(weight ?? 1, 2), cancel);
-slots.acquire = (...args) => bound(...args);
-slots.acquire = (weight?: number) => bound(weight);
-slots.acquire = function (this: Semaphore, ...args) {
-  return Semaphore.prototype.acquire.apply(this, args);
-};
-export const mock: Pick<RateLimiter, "wait"> = { wait: async (n) => void n?.toFixed() };
-export const narrow: { wait: (n: number) => Promise<void> } = limiter;
-export const logged: typeof gen.acquire = (sem, weight = 1, cancel) =>
-  gen.acquire(sem, weight + 1, cancel);
-export const annotated: typeof gen.acquire = (sem, weight?: number) => gen.acquire(sem, weight);
-export const spread: typeof gen.acquire = (...args: Parameters<typeof gen.acquire>) =>
-  gen.acquire(...args);
-export const waiting = (...args: Parameters<RateLimiter["wait"]>) => gen.wait(limiter, ...args);
-export const generic = <N extends number | undefined>(n: N) => slots.acquire(n);
-export const called = Semaphore.prototype.acquire.call(slots, 1);
-export const chained = Promise.resolve(1).then(bound);
-// @ts-expect-error: a weight is no string.
-await slots.acquire("1");
-// @ts-expect-error: this object cannot cancel.
-await limiter.wait({});
-export function* withoutCounts(given: Cancel | undefined) {
-  yield* gen.acquire(slots, given);
-  yield* gen.wait(limiter, given);
-  return [slots.acquire(given), limiter.wait(given), new SharedSemaphore(1).acquire(given)];
-}
-await slots.acquire(["a"].reduce((sum, text) => sum + text.length, 0));
-await limiter.wait(await new Promise((resolve) => resolve(1)));
-export const either = (isSlot: boolean) => (isSlot ? bound : limiter.wait.bind(limiter))(1);
-export const exact = (n: Parameters<RateLimiter["wait"]>[0]) => has<number | undefined>()(n);

@@ -10,7 +10,6 @@
 import { warnOfCancel } from "../../runtime/argument-kinds.ts";
 import { isInteger } from "../../runtime/arguments.ts";
 import type { Cancel } from "../../runtime/cancellation/cancel.ts";
-import { type CountOrCancel, isCancelAlone } from "../../runtime/cancellation/count-or-cancel.ts";
 import { printAs } from "../../runtime/diagnostics/printing.ts";
 import type { Operation } from "../../runtime/operation.ts";
 import { warnOfAnyExtra, warnOfExtra } from "../../runtime/options.ts";
@@ -81,20 +80,12 @@ export class SharedSemaphore extends SharedObject implements Acquirable {
    * disposed of (`using permit = await sem.acquire()`); otherwise call `release`. In a generator goroutine:
    * `yield* acquire(sem)` of `goroutine-kit/gen`.
    *
-   * @param weight 1 by default. It can be left out before `cancel`.
+   * @param weight 1 by default.
    * @param cancel ends the wait: the promise rejects with the signal's reason, nothing is held, and those
    *   that waited behind it go on if they can.
    * @throws {WeightError} (as a rejection) if `weight` is not an integer from 0 to 2,147,483,647.
    */
-  acquire<T = number, InCall = true>(
-    weight?: CountOrCancel<T, InCall>["type"],
-    cancel?: Cancel,
-  ): Promise<Permit>;
-  acquire(weight: number | Cancel = 1, cancel?: Cancel): Promise<Permit> {
-    if (isCancelAlone(weight, cancel)) {
-      cancel = weight;
-      weight = 1;
-    }
+  acquire(weight = 1, cancel?: Cancel): Promise<Permit> {
     if (arguments.length === 3) warnOfExtra("SharedSemaphore.acquire", arguments[2]);
     if (!isWeight(weight))
       return Promise.reject(new WeightError("acquire", weight, semaphore.MOST));

@@ -19,7 +19,6 @@ import {
   signalOf,
 } from "../../runtime/cancellation/cancel.ts";
 import { afterCancelBatch } from "../../runtime/cancellation/cancel-batch.ts";
-import { type CountOrCancel, isCancelAlone } from "../../runtime/cancellation/count-or-cancel.ts";
 import { type ClockTimer, now, startTimer } from "../../runtime/clock.ts";
 import { type Operation, operation } from "../../runtime/operation.ts";
 import { warnOfAnyExtra, warnUnlessType } from "../../runtime/options.ts";
@@ -148,9 +147,8 @@ export class RateLimiter {
 
   /**
    * Waits until `n` events, 1 by default, are allowed. Callers are served in the order in which they came. In a
-   * generator goroutine: `yield* wait(limiter, ctx)` of `goroutine-kit/gen`. At a rate of 0 it waits for a higher one.
+   * generator goroutine: `yield* wait(limiter, n, ctx)` of `goroutine-kit/gen`. At a rate of 0 it waits for a higher one.
    *
-   * @param n can be left out before `cancel`, as in `limiter.wait(ctx)`.
    * @param cancel ends the wait: the promise rejects with the signal's reason, and the events are returned to the
    * limiter, unless `reserve` has been called since, whose time is fixed.
    * @throws {BurstError} (as a rejection) if `n` is more than `burst`.
@@ -158,15 +156,7 @@ export class RateLimiter {
    * Not at a rate of 0, since the pause may end in time.
    * @throws {EventsError} if `n` is not a non-negative integer.
    */
-  wait<T = number, InCall = true>(
-    n?: CountOrCancel<T, InCall>["type"],
-    cancel?: Cancel,
-  ): Promise<void>;
-  wait(n: number | Cancel = 1, cancel?: Cancel): Promise<void> {
-    if (isCancelAlone(n, cancel)) {
-      cancel = n;
-      n = 1;
-    }
+  wait(n = 1, cancel?: Cancel): Promise<void> {
     try {
       if (this.#tryWait(n, cancel)) return completed();
     } catch (error) {
@@ -178,8 +168,7 @@ export class RateLimiter {
   }
 
   /** @internal */
-  [WAITING](n: number | Cancel = 1, cancel?: Cancel): Operation<void> {
-    if (isCancelAlone(n, cancel)) return this[WAITING](1, n);
+  [WAITING](n = 1, cancel?: Cancel): Operation<void> {
     return operation((g) => {
       if (this.#tryWait(n, cancel)) return true;
       this.#enqueue(g, n, cancel);

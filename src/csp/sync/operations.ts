@@ -8,7 +8,6 @@
  */
 
 import type { Cancel } from "../../runtime/cancellation/cancel.ts";
-import { type CountOrCancel, isCancelAlone } from "../../runtime/cancellation/count-or-cancel.ts";
 import { nameForCopies } from "../../runtime/copies.ts";
 import type { Operation } from "../../runtime/operation.ts";
 import {
@@ -128,22 +127,12 @@ export function wait<A extends unknown[], R>(on: Waitable<A, R>, ...args: A): Op
 /**
  * `await sem.acquire(weight)` for generator goroutines: `using permit = yield* acquire(sem, 2)`.
  *
- * @param weight 1 by default. It can be left out before `cancel`.
+ * @param weight 1 by default.
  * @param cancel ends the wait: its reason is thrown, and nothing is held.
  * @throws {NotASemaphoreError} if `sem` is not a Semaphore.
  * @throws {WeightError} if `weight` is not a non-negative integer.
  */
-export function acquire<T = number, InCall = true>(
-  sem: Acquirable,
-  weight?: CountOrCancel<T, InCall>["type"],
-  cancel?: Cancel,
-): Operation<Permit>;
-export function acquire(
-  sem: Acquirable,
-  weight: number | Cancel = 1,
-  cancel?: Cancel,
-): Operation<Permit> {
-  if (isCancelAlone(weight, cancel)) return acquireRanked(sem, 1, weight);
+export function acquire(sem: Acquirable, weight = 1, cancel?: Cancel): Operation<Permit> {
   return acquireRanked(sem, weight, cancel);
 }
 

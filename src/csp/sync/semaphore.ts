@@ -17,7 +17,6 @@ import {
   rejectionIfAborted,
 } from "../../runtime/cancellation/cancel.ts";
 import { afterCancelBatch } from "../../runtime/cancellation/cancel-batch.ts";
-import { type CountOrCancel, isCancelAlone } from "../../runtime/cancellation/count-or-cancel.ts";
 import { BRAND, type Brand, thisCopy } from "../../runtime/copies.ts";
 import { printAs } from "../../runtime/diagnostics/printing.ts";
 import { nextWaitedOnId } from "../../runtime/diagnostics/wait-registry.ts";
@@ -105,19 +104,16 @@ export class Semaphore implements WaitedOn {
    * (`using permit = await sem.acquire()`); otherwise call `release`. Generator goroutines use `yield*
    * acquire(sem)` from `goroutine-kit/gen`.
    *
-   * @param weight 1 by default. It can be left out before `cancel`.
+   * @param weight 1 by default.
    * @param cancel ends the wait: the promise rejects with its reason, and nothing is held.
    * @throws {WeightError} (as a rejection) if `weight` is not a non-negative integer.
    */
-  acquire<T = number, InCall = true>(
-    weight?: CountOrCancel<T, InCall>["type"],
-    cancel?: Cancel,
-  ): Promise<Permit>;
+  acquire(weight?: number, cancel?: Cancel): Promise<Permit>;
   // `withLock` passes a priority as a hidden third argument, after it has called RANKING. Until then the argument is
   // ignored, because a subclass may pass on a third argument that means something else.
   acquire(weight = 1, cancel?: Cancel, third = 0): Promise<Permit> {
     const priority = third === 0 || this.#waiters.constructor === WaitQueue ? 0 : third;
-    if (!isWeight(weight)) return this.#acquireWithoutWeight(weight, cancel);
+    if (!isWeight(weight)) return Promise.reject(new WeightError("acquire", weight));
     const refused = cancel !== undefined && rejectionIfAborted(cancel);
     if (refused) return refused;
     const permit = new Permit(this, weight, priority, this.#arrivals++);
@@ -126,12 +122,6 @@ export class Semaphore implements WaitedOn {
     const queue = this.#queueFor(weight);
     if (cancel === undefined) return parkAsync(queue, VALUE, permit);
     return parkCancellable(queue, VALUE, permit, cancel, this.#abandoned);
-  }
-
-  /** Kept apart from `acquire`, whose usual call it would slow down. An override has already run, so it is skipped. */
-  #acquireWithoutWeight(first: unknown, second: unknown): Promise<Permit> {
-    if (isCancelAlone(first, second)) return Semaphore.prototype.acquire.call(this, 1, first);
-    return Promise.reject(new WeightError("acquire", first));
   }
 
   get [BRAND](): Brand {
