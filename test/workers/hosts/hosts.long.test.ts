@@ -21,7 +21,7 @@ it.each(Object.entries(hosts))("%s", (name, { flags = [], fails = {}, isPage }) 
     const error = fails[check];
     return [check, error === undefined ? "ok" : expect.stringMatching(error)];
   });
-  expect(outcomes).toEqual(Object.fromEntries(expected));
+  expect(outcomes, stderr).toEqual(Object.fromEntries(expected));
   expect(stderr).toMatch(/^Exception in thread one:.*in one/s);
   expect(status, stderr).toBe(isPage ? 0 : 3);
 });

@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { writeSync } from "node:fs";
 import process from "node:process";
+import { events, note } from "./events.ts";
 import { type Check, type Host, hosts } from "./hosts.ts";
 
 /** The status with which `main` ends a process. */
@@ -114,6 +115,7 @@ const checks: Record<Check, () => Promise<unknown>> = {
     try {
       await jobs.square(1);
     } finally {
+      note("shutting down");
       await shutdown();
     }
   },
@@ -121,9 +123,14 @@ const checks: Record<Check, () => Promise<unknown>> = {
 
 const outcomes: Record<string, string> = {};
 for (const [name, check] of Object.entries(checks)) {
+  note(`checking ${name}`);
   const limit = new Promise<string>((resolve) => setTimeout(resolve, LIMIT_MS, "hangs"));
   outcomes[name] = await Promise.race([check().then(() => "ok", String), limit]);
-  if (outcomes[name] === "hangs") break;
+  if (outcomes[name] !== "hangs") continue;
+  // A hang may be too rare to repeat, so record all that could explain it.
+  const { otherThreads } = await import("../../../src/runtime/threads.ts");
+  writeSync(2, [...events, ...otherThreads.reports(false)].join("\n"));
+  break;
 }
 writeSync(1, JSON.stringify(outcomes));
 

@@ -3,6 +3,7 @@
 import { resolveObjectURL } from "node:buffer";
 import process from "node:process";
 import { Worker } from "node:worker_threads";
+import { note } from "./events.ts";
 
 type ErrorListener = (event: { error?: unknown; preventDefault(): void }) => void;
 
@@ -16,6 +17,9 @@ export class WebWorker {
     this.#worker = new Worker(new URL("./web-worker-boot.js", import.meta.url), {
       workerData: { host: process.argv[2], script },
     });
+    const { threadId } = this.#worker;
+    for (const event of ["online", "message", "error", "exit"])
+      this.#worker.on(event, (...values) => note(`worker ${threadId}:`, event, ...values));
     this.#worker.on("message", (data) => this.onmessage?.({ data }));
     this.#worker.on("error", (error) => this.onerror?.({ error, preventDefault() {} }));
   }
