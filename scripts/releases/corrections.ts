@@ -25,6 +25,14 @@ export interface Correction {
 
 export const corrections: readonly Correction[] = [
   {
+    wrongResult: "The path through the paper came first in a long list, and scrolled out of view.",
+    tests: {
+      dd82770a: [
+        "test/tools/cli/examples/command.long.test.ts: examples opens the full list with the path through the student's paper",
+      ],
+    },
+  },
+  {
     wrongResult: "In 80 columns, two long programs side by side wrapped too much to follow.",
     tests: {
       dd82770a: [
