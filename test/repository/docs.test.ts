@@ -28,7 +28,7 @@ const shipped = new Set(
 
 describe("the documents of the package", () => {
   it.each([...shipped].filter((path) => path.endsWith(".md")))(
-    "%s links only to files in the package, or to the Rafts' sources",
+    "%s links only to files in the package",
     (path) => {
       const links = [
         ...read(path)
@@ -37,8 +37,6 @@ describe("the documents of the package", () => {
       ];
       const missing = links
         .map(([, target = ""]) => join(dirname(path), target))
-        // The comparison is about these sources, and is read in the repository or on the site.
-        .filter((target) => !(target.startsWith("src/raft/") && existsSync(join(root, target))))
         .filter(
           (target) =>
             ![...shipped].some((file) => file === target || file.startsWith(`${target}/`)),
