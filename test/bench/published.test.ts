@@ -196,6 +196,16 @@ describe("a page of results", () => {
     expect(chart?.svg.match(/stroke-dasharray/g)).toHaveLength(1);
   });
 
+  it("draws bars with the same rounded figure equally long", async () => {
+    const drawn = async (b: number) => {
+      const { suites } = await resultsOf({ "a/a": { a: [100], b: [b] } });
+      const row = rowIn(suites, "a/a");
+      return row && rankedBarsChart("a", "A", row)?.svg.match(/x2="[^"]+"/g);
+    };
+    expect(await drawn(100.4)).toEqual(await drawn(100));
+    expect(await drawn(101)).not.toEqual(await drawn(100));
+  });
+
   it("names no winner for unequal work", async () => {
     const results = await resultsOf({ "a/a": against([10], 20) });
     const table = () => pairTable(results, ["", "", ""], [["a", "a/a", "ours-generator", "go-1"]]);

@@ -110,6 +110,13 @@ describe("the slices of a group", () => {
     },
   );
 
+  it("warm up one client on a disk only if the nodes have threads of their own", () => {
+    const warmUpOf = (program: Partial<ProgramPlan>) =>
+      phasesOf({ ...USUAL, storage: "disk" }, [program as ProgramPlan], PHASES).compileCommits[1];
+    expect(warmUpOf({ hasManyCores: true })).toBeGreaterThan(1_000);
+    expect(warmUpOf({})).toBe(0);
+  });
+
   it("start at another point of the run in each group", () => {
     const starts = Array.from({ length: 20 }, () => follow([node], [3])[0]?.[0]?.before);
     expect(new Set(starts).size).toBeGreaterThan(3);
