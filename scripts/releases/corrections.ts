@@ -82,17 +82,6 @@ export const corrections: readonly Correction[] = [
   },
   {
     wrongResult:
-      "The text for readers printed the two styles of an example far apart, and under names that the manual does not use. The JSON keeps its keys and labels.",
-    tests: {
-      c2d89dd2: [
-        "test/cli/metrics.test.ts: metrics prints a table with a line for each program of an example",
-        "test/cli/examples/command.test.ts: examples prints the sources of an example, each with its output",
-        "test/cli/examples/command.test.ts: examples prints only the sources with --source",
-      ],
-    },
-  },
-  {
-    wrongResult:
       "Correct programs were warned that an argument has no effect. These three warnings cannot be certain.",
     tests: {
       "9fcb571a": [
@@ -235,7 +224,7 @@ export const corrections: readonly Correction[] = [
 ];
 
 /**
- * The tests up to 0.9.0 that expect a text that was reworded in 0.10.0, by a part of their titles. reworded.ts covers the
+ * The tests up to 0.9.0 that expect a text that has since been reworded, by a part of their titles. reworded.ts covers the
  * messages that follow its pattern.
  */
 export const rewordedTests: readonly string[] = [
@@ -266,4 +255,8 @@ export const rewordedTests: readonly string[] = [
   // The list of examples looked unsorted, and a narrow terminal showed their programs in fragments.
   "examples lists the examples that match a word",
   "examples in 80 columns with []",
+  // The two styles of an example were far apart, under names that the manual does not use. The JSON keeps its labels.
+  "metrics prints a table with a line for each program of an example",
+  "examples prints the sources of an example, each with its output",
+  "examples prints only the sources with --source",
 ];
