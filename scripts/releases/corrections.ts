@@ -15,6 +15,7 @@ export const releases: readonly string[] = [
   "d3181d9b",
   "17be1f4e",
   "dd82770a",
+  "ac250080",
 ];
 
 export interface Correction {

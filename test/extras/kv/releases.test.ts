@@ -77,6 +77,8 @@ const withBackups = [
   "17be1f4e/restored-data",
   "dd82770a/data",
   "dd82770a/restored-data",
+  "ac250080/data",
+  "ac250080/restored-data",
 ];
 
 it.each(["6f71040/data", "6f71040/marked-data", ...withBackups])(
