@@ -19,7 +19,6 @@ import {
   type Session,
 } from "../src/tools/cli/compare/session.ts";
 import { optionsOf } from "../src/tools/cli/compare/settings.ts";
-import { quotingHint } from "../src/tools/cli/quoting-hint.ts";
 import { npmCommand } from "../src/tools/cli/run-options.ts";
 import { HELP, helpOf, listOfSuites } from "./cli/help.ts";
 import { OPTIONS, REPORT, savedReport, sessionOf } from "./cli/options.ts";
@@ -41,17 +40,15 @@ const draw: NonNullable<Session["draw"]> = async (report, file) =>
 
 /** Runs the command and returns its exit status. */
 export async function bench(args: readonly string[], output: Output): Promise<number> {
-  const swallowed = optionTakenByNpm();
-  if (swallowed !== undefined) {
-    output.err(
-      `bench: npm took --${swallowed} for itself; put -- first, as in: npm run bench -- --${swallowed}\n`,
-    );
-    output.err(quotingHint(ALL_OPTIONS, args, "", process.env));
-    return 2;
-  }
   const named = suiteNamed(suiteIn(args));
   const options = { ...ALL_OPTIONS, ...optionsOf(named?.parameters ?? []) };
-  const command = { name: "bench", help: named ? helpOf(named) : HELP, options, positionals: true };
+  const command = {
+    name: "bench",
+    help: named ? helpOf(named) : HELP,
+    options,
+    positionals: true,
+    needsSeparator: true,
+  };
   return runBenchmarkCommand(command, args, output, async (values, positionals) => {
     if (values.list) {
       output.out(await listOfSuites());
@@ -84,19 +81,6 @@ function suiteIn(args: readonly string[]): string | undefined {
   return values["small"] || positionals.some((each) => RAFT_FILE.test(each))
     ? "small-raft"
     : positionals.map((each) => each.split("/")[0]).find(suiteNamed);
-}
-
-/**
- * Returns an option that npm has taken for itself, if any. In `npm run bench --nodes=5`, which lacks the `--`, npm
- * sets the environment variable `npm_config_nodes` instead of passing the option on. Names that are also common in
- * npm's own settings prove nothing, so they are skipped.
- */
-function optionTakenByNpm(): string | undefined {
-  return Object.keys(ALL_OPTIONS).find(
-    (name) =>
-      !["json", "only", "all", "timeout"].includes(name) &&
-      process.env[`npm_config_${name}`] !== undefined,
-  );
 }
 
 await runIfMain(import.meta.url, bench);

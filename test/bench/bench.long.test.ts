@@ -60,6 +60,7 @@ it.each([
 });
 
 it("notices an option that npm did not pass on", async () => {
+  vi.stubEnv("npm_lifecycle_event", "bench");
   vi.stubEnv("npm_config_small", "true");
   expect((await run("--list")).err).toContain("npm run bench -- --small");
 });

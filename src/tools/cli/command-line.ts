@@ -13,7 +13,7 @@ import process from "node:process";
 import { pathToFileURL } from "node:url";
 import { type ParseArgsConfig, parseArgs } from "node:util";
 import { nearest } from "./nearest.ts";
-import { quotingHint } from "./quoting-hint.ts";
+import { forgottenSeparator, listHint } from "./quoting-hint.ts";
 import { type Terminal, terminalOf } from "./terminal.ts";
 
 /** The output of a command. */
@@ -63,6 +63,8 @@ export interface Command<K extends Kinds> {
   readonly options: K;
   /** True if it takes arguments that are not options. */
   readonly positionals?: boolean;
+  /** Set to end with status 2 if npm has taken an option. By default, the command warns and runs without it. */
+  readonly needsSeparator?: boolean;
   /** Returns the value that the environment gives to an option. By default, it gives none. */
   readonly variable?: (option: string) => string | undefined;
   /** Options that exclude each other. If one is a flag, the variables of the others are ignored. */
@@ -94,6 +96,10 @@ export async function runCommand<const K extends Kinds>(
   body: Reader<K, number | Promise<number>>,
 ): Promise<number> {
   const { redact = (message) => message } = command;
+  // Hints repeat the arguments, which may be secrets.
+  const forgotten = command.redact ? undefined : forgottenSeparator(command.options, args);
+  if (forgotten) err(`${command.name}: ${forgotten.hint}`);
+  if (forgotten?.isCertain && command.needsSeparator) return 2;
   try {
     const { flags, positionals } = parse(command, args);
     if (flags["help"] !== true) return await body(valuesOf(command, flags), positionals);
@@ -101,10 +107,9 @@ export async function runCommand<const K extends Kinds>(
     return 0;
   } catch (error) {
     if (error instanceof UsageError) {
-      // The hint repeats the arguments, which may be secrets.
-      const hint = command.redact
-        ? ""
-        : quotingHint(command.options, args, error.message, process.env);
+      // The values of the options that npm took are left over as stray arguments.
+      if (forgotten?.isCertain) return 2;
+      const hint = command.redact ? "" : listHint(command.options, args, error.message);
       const usage = error instanceof UnknownNameError ? "" : `\n${usageOf(command.help)}`;
       err(`${command.name}: ${redact(error.message)}\n${hint}${usage}`);
       return 2;

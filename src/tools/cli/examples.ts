@@ -133,10 +133,13 @@ function requestOf(
   };
 }
 
-/** Parses a list of languages, and returns them in display order. */
+/** Parses a list of languages, such as "go,py" or "Go,Python", and returns them in display order. */
 function languagesOf(list: string): LanguageName[] {
   const known = LANGUAGES.map(({ name }) => name);
-  const wanted = list.split(",").map((name) => name.trim());
+  const wanted = list.split(",").map((typed) => {
+    const name = typed.trim().toLowerCase();
+    return LANGUAGES.find(({ title }) => title.toLowerCase() === name)?.name ?? name;
+  });
   const unknown = wanted.find((name) => !known.some((one) => one === name));
   if (unknown !== undefined) throw unknownChoice("--lang", unknown, known);
   return known.filter((name) => wanted.includes(name));

@@ -70,10 +70,15 @@ describe("goroutine-kit", () => {
     ["simulate --style lock", "locks"],
     ["examples workerpol", "worker-pool"],
     ["examples philosofers", "philosophers"],
-    ["examples 2 --lang python", "py"],
+    ["examples 2 --lang thread", "threads"],
   ])("answers %j with one line that suggests %s", async (line, meant) => {
     const err = expect.stringMatching(`^.*; did you mean ${meant}\\?\n$`);
     expect(await run(...line.split(" "))).toEqual({ status: 2, out: "", err });
+  });
+
+  it("examples takes the full name of a language", async () => {
+    const show = (list: string) => run("examples", "2", "--source", "--lang", list);
+    expect(await show("python,TypeScript")).toEqual({ ...(await show("py,ts")), status: 0 });
   });
 
   it("raft --help lists only the commands of the store", async () => {

@@ -42,3 +42,26 @@ it.each([
 it("does not repeat the arguments of a command that takes secrets", async () => {
   expect(await errorOf(["hunter2"], ["nodes"], { redact: String })).not.toContain("hunter2");
 });
+
+it.each([
+  [{ nodes: "5" }, [], "--nodes 5", 2],
+  [{ long: "true", all: "true", global: "true" }, ["go"], "--lang go", 2],
+  [{ long: "true", all: "true", message: "" }, [], "--small", 2],
+  [{ all: "true" }, [], "--all", 0],
+])(
+  "recognises a forgotten -- by npm's settings %j",
+  async (settings, args, flags, strictStatus) => {
+    onTestFinished(() => void vi.unstubAllEnvs());
+    vi.stubEnv("npm_lifecycle_event", "tool");
+    for (const [name, value] of Object.entries(settings)) vi.stubEnv(`npm_config_${name}`, value);
+    const all = { ...options, lang: "string", small: "boolean", all: "boolean" } as const;
+    for (const needsSeparator of [false, true]) {
+      const command = { name: "tool", help: "", options: all, positionals: true, needsSeparator };
+      const { status, err } = await runCaptured((output) =>
+        runCommand(command, args, output, () => 0),
+      );
+      expect(err.match(/npm run tool -- .*/g)).toEqual([`npm run tool -- ${flags}`]);
+      expect(status).toBe(needsSeparator ? strictStatus : 0);
+    }
+  },
+);
