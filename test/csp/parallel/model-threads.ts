@@ -11,6 +11,9 @@ import { newSlot } from "../../../src/workers/wire/slot-layout.ts";
 /** What an import does. A number is the time in which it succeeds, and one that hangs never ends. */
 export type SetUp = number | "fails" | "hangs" | "kills";
 
+/** How much longer than usual a thread runs once it is told to end. One that is stuck does nothing, as in a native call. */
+export type Ending = number | "stuck";
+
 /** The argument of a call. */
 export interface Job {
   readonly ms: number;
@@ -21,8 +24,11 @@ export interface Job {
 class World {
   nowMs = 0;
   threads: ModelThread[] = [];
-  /** By the address of the module's only function. */
+  /** For each function, its module, which goes by the address of its first function. */
+  readonly modules: Map<number, number> = new Map();
+  /** By module. */
   readonly setUps: Map<number, SetUp> = new Map();
+  ending: Ending = 0;
   afterEvent = (): void => {};
   readonly #events: { readonly atMs: number; readonly run: () => void }[] = [];
 
@@ -51,6 +57,8 @@ class World {
 
 export const world: World = new World();
 
+export const moduleOf = (fn: number): number => world.modules.get(fn) as number;
+
 export function pack({ slots }: Agent, value: unknown): Int32Array {
   const slot = newSlot();
   slots.putOrKeep(value, slot, 0);
@@ -63,7 +71,10 @@ export class ModelThread {
   readonly isBlocked = false;
   isAlive = true;
   isComputing = false;
-  readonly imports: Map<number, SetUp> = new Map();
+  isStuck = false;
+  /** The imports that it has begun, by module. */
+  readonly imports: Map<number, { readonly setUp: SetUp; readonly beganMs: number }> = new Map();
+  /** The functions that it has found. */
   readonly loaded: Set<number> = new Set();
   readonly #agent: Agent;
   readonly #listener: CallThreadListener;
@@ -87,11 +98,16 @@ export class ModelThread {
 
   /** Its exit handlers take longer than the start of another thread. */
   close(): void {
-    this.#later(100, () => this.die());
+    this.#later(100, () => this.#end());
   }
 
   async terminate(): Promise<void> {
-    this.die();
+    this.#end();
+  }
+
+  #end(): void {
+    if (world.ending === "stuck") this.isStuck = true;
+    else world.later(world.ending, () => this.die());
   }
 
   die(): void {
@@ -100,7 +116,10 @@ export class ModelThread {
   }
 
   #later(ms: number, run: () => void): void {
-    world.later(Math.max(this.#readyMs - world.nowMs, 0) + ms, () => this.isAlive && run());
+    world.later(
+      Math.max(this.#readyMs - world.nowMs, 0) + ms,
+      () => this.isAlive && !this.isStuck && run(),
+    );
   }
 
   #send(sent: Message): void {
@@ -113,7 +132,7 @@ export class ModelThread {
 
   #take(taken: Message): void {
     const { kind, fn, call } = taken;
-    if (kind === protocol.ABANDON) for (const each of this.#endSearch(fn)) this.#begin(each);
+    if (kind === protocol.ABANDON) this.#abandon(moduleOf(fn));
     else if (fn === 0) this.#nested[call]?.();
     else if (this.loaded.has(fn)) this.#ready.push(taken);
     else if (this.#searches.has(fn)) this.#searches.get(fn)?.push(taken);
@@ -127,11 +146,21 @@ export class ModelThread {
     this.#searches.set(fn, [taken]);
     this.#tickets.loading = fn;
     if (kind === protocol.IMPORT && !this.#tickets.hasClaimed) this.#warmUps.add(fn);
-    const setUp = this.imports.get(fn) ?? world.setUps.get(fn) ?? 20;
-    this.imports.set(fn, setUp);
-    if (setUp === "kills") this.#later(20, () => this.die());
-    else if (setUp === "fails") this.#later(20, () => this.#fail(fn));
-    else if (setUp !== "hangs") this.#later(setUp, () => this.#succeed(fn, setUp));
+    const module = moduleOf(fn);
+    const { setUp, beganMs } = this.imports.get(module) ?? {
+      setUp: world.setUps.get(module) ?? 20,
+      beganMs: world.nowMs,
+    };
+    this.imports.set(module, { setUp, beganMs });
+    const leftMs = Math.max(beganMs + (typeof setUp === "number" ? setUp : 20) - world.nowMs, 0);
+    if (setUp === "kills") this.#later(leftMs, () => this.die());
+    else if (setUp === "fails") this.#later(leftMs, () => this.#fail(fn));
+    else if (setUp !== "hangs") this.#later(leftMs, () => this.#succeed(fn, leftMs));
+  }
+
+  #abandon(module: number): void {
+    for (const fn of this.#searches.keys())
+      if (moduleOf(fn) === module) for (const each of this.#endSearch(fn)) this.#begin(each);
   }
 
   #beat(series: number): void {

@@ -4,9 +4,17 @@ import fc from "fast-check";
 import { afterEach, describe, expect, it, vi } from "vitest";
 import { thePool } from "../../../src/csp/parallel/pool.ts";
 import { configureWorkers } from "../../../src/csp/parallel/settings.ts";
-import type { PoolWorker } from "../../../src/csp/parallel/worker.ts";
+import type { Call, PoolWorker } from "../../../src/csp/parallel/worker.ts";
 import { addressOf, declare, THREW } from "../../../src/workers/index.ts";
-import { type Job, type ModelThread, pack, type SetUp, world } from "./model-threads.ts";
+import {
+  type Ending,
+  type Job,
+  type ModelThread,
+  moduleOf,
+  pack,
+  type SetUp,
+  world,
+} from "./model-threads.ts";
 
 vi.mock("../../../src/workers/calls/call-thread.ts", async () => ({
   CallThread: (await import("./model-threads.ts")).ModelThread,
@@ -25,25 +33,42 @@ configureWorkers({ onError() {} });
 
 const HOUR_MS = 3_600_000;
 const pool = thePool();
-const declared = (name: string) =>
-  addressOf(
-    pool.agent.heap,
-    declare(`model:${name}`, () => {}),
-  );
+
+/** Declares a module with two functions, and returns the first. */
+function declared(name: string): number {
+  const add = () =>
+    addressOf(
+      pool.agent.heap,
+      declare(`model:${name}`, () => {}),
+    );
+  const first = add();
+  world.modules.set(first, first).set(add(), first);
+  return first;
+}
 const [A, B, C] = [declared("a"), declared("b"), declared("c")];
+const FUNCTIONS = [...world.modules.keys()];
 
 /** The workers, each with its thread. */
 const workers = new Map<PoolWorker, ModelThread>();
+/** The calls in the order of their first offers, each with its scheduler and module. */
+const offered = new Map<Call, string>();
 const startWorker = pool.startWorker.bind(pool);
 pool.startWorker = (isDedicated) => {
   const worker = startWorker(isDedicated);
   workers.set(worker, world.threads.at(-1) as ModelThread);
+  const offer = worker.offer.bind(worker);
+  worker.offer = (call) => {
+    offered.set(call, `${isDedicated} ${moduleOf(call.fn)}`);
+    offer(call);
+  };
   endsOf(worker.ended.then(() => workers.delete(worker)));
   return worker;
 };
 
 /** The ends that a call or a promise has had: "ok", or an error. */
 type Ends = string[];
+
+const unsettled = (all: Ends[]): number => all.filter(({ length }) => length !== 1).length;
 
 // To the pool, a goroutine is a call without a result, and a generator is one in the background.
 const KINDS = ["call", "goroutine", "generator", "until"] as const;
@@ -73,29 +98,36 @@ function endsOf(promise: Promise<unknown>): Ends {
   return ends;
 }
 
+function endStuckThreads(): void {
+  world.ending = 0;
+  for (const thread of world.threads) if (thread.isStuck) thread.die();
+}
+
 async function reset(): Promise<void> {
   world.afterEvent = () => {};
+  endStuckThreads();
   await Promise.all([pool.shutdown(), world.pass(HOUR_MS)]);
   world.threads = [];
+  offered.clear();
   world.setUps.clear();
   pool.processors = 1;
 }
 pool.processors = 1;
 afterEach(reset);
 
-const anyModule = fc.constantFrom(A, B, C);
 const anyStep = fc.record({
   action: fc.constantFrom(
     ...(["call", "call", "call", "call", "call", "burst", "setUp", "setUp", "setUp"] as const),
-    ...(["warmUp", "cancel", "kill", "recycle", "resize"] as const),
+    ...(["warmUp", "cancel", "kill", "recycle", "resize", "ending"] as const),
   ),
-  fn: anyModule,
+  fn: fc.constantFrom(...FUNCTIONS),
   kind: fc.constantFrom(...KINDS),
   job: fc.record({
     ms: fc.constantFrom(1, 50, 20_000),
     nested: fc.constantFrom(undefined, undefined, A),
   }),
   setUp: fc.constantFrom<SetUp>(20, 20, 15_000, "fails", "fails", "hangs", "hangs", "kills"),
+  ending: fc.constantFrom<Ending>(0, 2000, "stuck"),
   n: fc.nat(5),
   pauseMs: fc.constantFrom(0, 10, 40, 300, 300, 12_000),
 });
@@ -103,6 +135,8 @@ type Step = typeof anyStep extends fc.Arbitrary<infer T> ? T : never;
 
 /** Plays one sequence, and checks the pool after every event. */
 class Run {
+  readonly #calls: Ends[] = [];
+  /** The warm-ups and recyclings. Unlike calls, they may wait for the end of a thread. */
   readonly #ends: Ends[] = [];
   readonly #reloads: Ends[] = [];
   readonly #cancels: ((reason: unknown) => void)[] = [];
@@ -116,18 +150,23 @@ class Run {
 
   call({ fn, kind, job }: Step): void {
     const { ends, cancel } = call(fn, kind, job);
-    this.#ends.push(ends);
+    this.#calls.push(ends);
     if (typeof cancel === "function") this.#cancels.push(cancel);
   }
 
-  /** More calls than a worker has tickets. */
+  /** More calls than a worker has tickets, to all functions of a module. */
   burst({ fn }: Step): void {
-    for (let n = 0; n < 130; n++) this.#ends.push(call(fn).ends);
+    const functions = FUNCTIONS.filter((each) => moduleOf(each) === moduleOf(fn));
+    for (let n = 0; n < 65; n++) for (const each of functions) this.#calls.push(call(each).ends);
   }
 
   setUp({ fn, setUp }: Step): void {
-    world.setUps.set(fn, setUp);
-    if (setUp !== 20) this.#faulty.add(fn);
+    world.setUps.set(moduleOf(fn), setUp);
+    if (setUp !== 20) this.#faulty.add(moduleOf(fn));
+  }
+
+  ending({ ending }: Step): void {
+    world.ending = ending;
   }
 
   warmUp({ fn, kind }: Step): void {
@@ -172,11 +211,11 @@ class Run {
     }
     for (const [worker, thread] of workers) {
       // The pool suspects the modules for which a dead worker was preparing.
-      if (!thread.isAlive) for (const { fn } of worker.notStarted()) this.#faulty.add(fn);
+      if (!thread.isAlive) for (const { fn } of worker.notStarted()) this.#faulty.add(moduleOf(fn));
       for (const fn of worker.isInService ? thread.loaded : []) {
         if (!worker.canRun(fn)) continue;
         this.#stateful.add(worker);
-        const key = `${worker.isDedicated} ${fn}`;
+        const key = `${worker.isDedicated} ${moduleOf(fn)}`;
         if (!this.#proven.has(key))
           this.#proven.set(
             key,
@@ -205,31 +244,42 @@ class Run {
     }
   }
 
+  /** A call that was taken back from a worker may be overtaken, so only first offers have an order. */
+  #checkOrder(): void {
+    const latest = new Map<string, number>();
+    for (const [{ order }, key] of offered) {
+      if (order < (latest.get(key) ?? 0)) throw new Error("a call has overtaken an older one");
+      latest.set(key, order);
+    }
+  }
+
   /** Ends the faults. The imports that hang go on hanging. */
   async finish(): Promise<void> {
     world.setUps.clear();
     const hasNoLimit = [...workers].some(([worker, { imports }]) =>
       [...imports].some(
-        ([fn, setUp]) =>
+        ([module, { setUp }]) =>
           setUp === "hangs" &&
           worker.isInService &&
-          (this.#proven.get(`${worker.isDedicated} ${fn}`)?.includes(worker) ?? true),
+          (this.#proven.get(`${worker.isDedicated} ${module}`)?.includes(worker) ?? true),
       ),
     );
     if (hasNoLimit || this.#isReloading) this.recycle({ n: 0 });
+    for (let ms = 0; ms < HOUR_MS && unsettled(this.#calls) > 0; ms += 10_000)
+      await world.pass(10_000);
+    expect(unsettled(this.#calls), "unsettled calls").toBe(0);
+    endStuckThreads();
     await world.pass(HOUR_MS);
-    expect(
-      [...this.#ends, ...this.#reloads].filter(({ length }) => length !== 1).length,
-      "unsettled",
-    ).toBe(0);
-    const fresh = [A, B, C].flatMap((fn) => KINDS.map((kind) => call(fn, kind).ends));
+    expect(unsettled([...this.#calls, ...this.#ends, ...this.#reloads]), "unsettled").toBe(0);
+    const fresh = FUNCTIONS.flatMap((fn) => KINDS.map((kind) => call(fn, kind).ends));
     await world.pass(HOUR_MS);
     expect(fresh).toEqual(fresh.map(() => ["ok"]));
     this.#checkBound(pool.processors, 0, () => true);
+    this.#checkOrder();
   }
 }
 
-it("settles every call, keeps the state of other modules, and bounds its threads", async () => {
+it("settles every call, keeps their order and the state of other modules, and bounds its threads", async () => {
   const steps = fc.array(anyStep, { maxLength: 40, size: "max" });
   const property = fc.asyncProperty(fc.constantFrom(1, 2), steps, async (processors, sequence) => {
     pool.processors = processors;
@@ -325,7 +375,7 @@ describe("an import", () => {
     ["a deputy", [B, A]],
   ])("does not compete for a lock with %s", async (_, order) => {
     const owners = () =>
-      world.threads.filter(({ isAlive, imports }) => isAlive && imports.get(A) === 20);
+      world.threads.filter(({ isAlive, imports }) => isAlive && imports.get(A)?.setUp === 20);
     world.afterEvent = () => expect(owners().length).toBeLessThan(2);
     for (const fn of order) await attempt(fn, fn === A ? "fails" : 20);
     expect(await attempt(A, 20)).toEqual(["ok"]);
