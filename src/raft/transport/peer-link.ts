@@ -7,6 +7,7 @@
  *   is reset by a welcome.
  * - Messages are dropped while there is no connection or too many bytes are queued. Raft sends again what
  *   matters. `unreachable` is called once per such period.
+ * - A call never throws, since timers and sockets start most of them.
  */
 
 import { type ClockTimer, startTimer } from "../../runtime/clock.ts";
@@ -44,6 +45,8 @@ export class PeerLink {
   failure: string | null = null;
   /** The number of messages that had been dropped at that time. */
   #droppedBefore = 0;
+  /** An address that Node has refused to dial, such as one whose port is out of range. */
+  #invalid: { readonly address: Address; readonly error: Error } | null = null;
   #caller: Caller | null = null;
   #closed = false;
   #dropping = false;
@@ -105,10 +108,16 @@ export class PeerLink {
    */
   reachAt(addresses: readonly Address[]): void {
     this.#addresses = addresses;
+    this.#invalid = null;
     if (this.connected) return;
     this.#caller?.stream.destroy("the address of the node has changed");
     this.#at = addresses.length - 1;
     this.reconnectNow();
+  }
+
+  /** Throws Node's error if it has refused to dial one of the addresses. */
+  throwIfInvalid(): void {
+    if (this.#invalid !== null) throw this.#invalid.error;
   }
 
   /** Ends a connection whose hello had no cluster id, so that the next one has it. */
@@ -132,7 +141,18 @@ export class PeerLink {
 
   #call(): void {
     this.#timer?.stop();
-    this.#caller = new Caller(this.address, this.#options, MAX_HELLO_BYTES, {
+    try {
+      // Node leaks a socket with each refusal, so ask it only once.
+      if (this.#invalid?.address === this.address) this.throwIfInvalid();
+      this.#caller = this.#dial();
+    } catch (error) {
+      this.#invalid = { address: this.address, error: error as Error };
+      this.#timer = startTimer(0, () => this.#ended((error as Error).message));
+    }
+  }
+
+  #dial(): Caller {
+    return new Caller(this.address, this.#options, MAX_HELLO_BYTES, {
       hello: () => this.#hello(),
       welcomed: () => {
         this.failure = null;
@@ -168,10 +188,10 @@ export class PeerLink {
   #noteFailure(reason: string): void {
     const { id, observer } = this.#options;
     // Sockets have a default for a missing host.
-    const { host, port } = this.address;
+    const { host, port } = { ...this.address };
     const refusal = this.#caller?.refusal ?? null;
     const cause = refusal === null ? reason : `the node there says: ${refusal}`;
-    const failure = `node ${this.node} is unreachable at ${describeAddress({ host: host ?? "localhost", port })} (${cause})`;
+    const failure = `node ${this.node} is unreachable at ${describeAddress({ host: String(host ?? "localhost"), port })} (${cause})`;
     const isRepeated =
       failure === this.failure && this.traffic.droppedMessages > this.#droppedBefore;
     if (refusal !== null && isRepeated && observer?.disconnected === undefined)

@@ -98,6 +98,7 @@ export class TcpTransport implements Transport {
       for (const node of new Set([...(peers?.keys() ?? []), ...this.#advertised.keys()]))
         if (node !== this.#options.id && this.#isWanted(node))
           this.#link(node, this.#addressesOf(node));
+      for (const link of this.#links.values()) link.throwIfInvalid();
     } catch (error) {
       await this.close();
       throw error;
@@ -146,7 +147,10 @@ export class TcpTransport implements Transport {
     return this.#options.clusterId?.() ?? null;
   }
 
-  /** Sets the address of a node. An address in the options is tried as well. */
+  /**
+   * Sets the address of a node. An address in the options is tried as well, and an established connection is kept. An
+   * invalid port counts as unreachable; if it is dialled at once, this method also throws Node's error.
+   */
   setPeer(node: NodeId, address: Address): void {
     if (node === this.#options.id) return;
     warnIfNotAnAddress("TcpTransport.setPeer: address", address);
@@ -155,6 +159,7 @@ export class TcpTransport implements Transport {
     const link = this.#links.get(node);
     if (link === undefined) this.#link(node, this.#addressesOf(node));
     else link.reachAt(this.#addressesOf(node));
+    this.#links.get(node)?.throwIfInvalid();
   }
 
   /** Disconnects from a node. If it connects again, it is answered, so it can be told that it was removed. */

@@ -1,8 +1,8 @@
 // The TCP transport: delivery, reconnecting, and protection from malformed or hostile connections.
 
 import { once } from "node:events";
-import { connect, createServer, type Server, type Socket } from "node:net";
-import { afterEach, describe, expect, it } from "vitest";
+import { connect, createServer, type Server, Socket } from "node:net";
+import { afterEach, describe, expect, it, vi } from "vitest";
 import {
   type Append,
   type Message,
@@ -555,3 +555,35 @@ it("parses addresses", () => {
 function portOf(server: Server): Address {
   return { host: "127.0.0.1", port: (server.address() as { port: number }).port };
 }
+
+describe.each([72_020, Number.NaN, "http"])("the port %s, which cannot be dialled,", (port) => {
+  const bad = { ...anyPort, port: port as number };
+  const failed = /^disconnected 2: .*65536/;
+
+  it("makes a peer unreachable once its connection ends, until it is corrected", async () => {
+    const [one, two] = await pair();
+    one.transport.setPeer(2, bad);
+    using dial = vi.spyOn(Socket.prototype, "connect");
+    await two.transport.close();
+    for (let count = 0; count < 3; count++) await one.events.waitFor(failed);
+    expect(one.transport.whyUnreachable(2)).toContain(`unreachable at 127.0.0.1:${port} (`);
+    expect(dial).toHaveBeenCalledOnce();
+    one.transport.setPeer(2, (await open(2)).transport.address);
+    await one.events.waitFor("connected 2");
+  });
+
+  it("makes setPeer throw if it dials at once, and does no harm when the peer calls", async () => {
+    const one = await open(1);
+    for (let count = 0; count < 2; count++)
+      expect(() => one.transport.setPeer(2, bad)).toThrow("65536");
+    const two = await open(2, { peers: new Map([[1, one.transport.address]]) });
+    await Promise.all([two.events.waitFor("connected 1"), one.events.waitFor(failed)]);
+  });
+
+  it("does not keep the address in the options from being tried", async () => {
+    const two = await open(2);
+    const one = await open(1, { peers: new Map([[2, two.transport.address]]) });
+    expect(() => one.transport.setPeer(2, bad)).toThrow("65536");
+    await one.events.waitFor("connected 2");
+  });
+});
