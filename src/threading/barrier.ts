@@ -10,6 +10,7 @@
  * - A broken barrier stays broken until it is reset.
  */
 
+import { printAs } from "../runtime/diagnostics/printing.ts";
 import { fail, parkAsync, ready } from "../runtime/scheduler.ts";
 import { VALUE, type WaitedOn, WaitQueue } from "../runtime/waiter.ts";
 import { checkCount } from "./checks.ts";
@@ -145,6 +146,10 @@ export class Barrier implements WaitedOn {
   toString(): string {
     const state = this.broken ? "broken" : `waiters=${this.nWaiting}/${this.parties}`;
     return `<Barrier: ${state}>`;
+  }
+
+  static {
+    printAs(this, String);
   }
 
   describe(): string {

@@ -11,6 +11,7 @@
 import { expectMethods } from "../runtime/argument-kinds.ts";
 import { timeOutWith } from "../runtime/cancellation/cancel.ts";
 import { describe, setting } from "../runtime/describe.ts";
+import { printAs } from "../runtime/diagnostics/printing.ts";
 import { warnOfArgument } from "../runtime/options.ts";
 import { asyncWaiter, park, ready } from "../runtime/scheduler.ts";
 import {
@@ -168,6 +169,10 @@ export class Condition implements WaitedOn {
 
   toString(): string {
     return `<Condition(${this.#lock.toString()}, ${this.#queue.length})>`;
+  }
+
+  static {
+    printAs(this, String);
   }
 
   describe(): string {

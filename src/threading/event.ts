@@ -7,6 +7,7 @@
  *   runs.
  */
 
+import { printAs } from "../runtime/diagnostics/printing.ts";
 import { warnOfAnyExtra } from "../runtime/options.ts";
 import {
   completedWith,
@@ -60,6 +61,10 @@ export class Event implements WaitedOn {
 
   toString(): string {
     return `<Event: ${this.#set ? "set" : "unset"}>`;
+  }
+
+  static {
+    printAs(this, String);
   }
 
   describe(): string {

@@ -8,6 +8,7 @@
  */
 
 import { expectFunction, requireThat } from "../runtime/argument-kinds.ts";
+import { attempt } from "../runtime/platform/host.ts";
 import type { AnyGoroutine } from "../runtime/waiter.ts";
 import { caller, track } from "./identity.ts";
 
@@ -38,7 +39,9 @@ export function local<T extends object>(init?: () => T): T {
     }
     return object;
   };
-  return new Proxy({} as T, {
+  // Node prints the target of a proxy, without calling the traps.
+  const target = { [Symbol.for("nodejs.util.inspect.custom")]: () => attempt(mine) ?? "<local>" };
+  return new Proxy(target as T, {
     get: (_, key) => Reflect.get(mine(), key),
     set: (_, key, value) => Reflect.set(mine(), key, value),
     has: (_, key) => Reflect.has(mine(), key),
@@ -46,7 +49,7 @@ export function local<T extends object>(init?: () => T): T {
     ownKeys: () => Reflect.ownKeys(mine()),
     preventExtensions: () => false,
     getPrototypeOf: () => Reflect.getPrototypeOf(mine()),
-    // A proxy must not report a non-configurable property that its target, an empty object, does not have.
+    // A proxy must not report a non-configurable property that its target does not have.
     defineProperty: (_, key, descriptor) =>
       descriptor.configurable !== false && Reflect.defineProperty(mine(), key, descriptor),
     getOwnPropertyDescriptor: (_, key) => {

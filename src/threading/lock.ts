@@ -9,7 +9,6 @@
  * - The lock has no owner: any thread may release it. So it does not need to know the calling thread.
  */
 
-import { printAs } from "../runtime/diagnostics/printing.ts";
 import { warnOfAnyExtra } from "../runtime/options.ts";
 import { park, parkAsync, postponedPromise, proceed, ready } from "../runtime/scheduler.ts";
 import { VALUE, type WaitedOn, type Waiter, WaitQueue } from "../runtime/waiter.ts";
@@ -30,10 +29,6 @@ import { checkLockTimeout, parkFor } from "./timeout.ts";
 export class Lock extends Lockable implements WaitedOn {
   readonly #queue: WaitQueue = new WaitQueue("Lock.acquire", this);
   #locked = false;
-
-  static {
-    printAs(this, String);
-  }
 
   constructor() {
     super();

@@ -5,6 +5,7 @@
  */
 
 import { mustBe } from "../runtime/arguments.ts";
+import { printAs } from "../runtime/diagnostics/printing.ts";
 import "../runtime/dispose.ts";
 import { nameForCopies } from "../runtime/copies.ts";
 import type { Waiter } from "../runtime/waiter.ts";
@@ -17,6 +18,10 @@ export const ACQUIRE_RESTORE_SYNC: unique symbol = Symbol.for(nameForCopies("acq
 
 /** A lock that a Condition can use: a Lock or an RLock. */
 export abstract class Lockable {
+  static {
+    printAs(this, String);
+  }
+
   /** Acquires the lock, waiting while another thread holds it. */
   abstract acquire(): Promise<Held>;
   /** Acquires the lock within `timeoutMs` milliseconds, or returns false. */
@@ -44,6 +49,10 @@ export abstract class Lockable {
  */
 export class Held implements Disposable {
   #of: { release(): void } | null;
+
+  static {
+    printAs(this, (held) => `<Held: ${held.#of === null ? "disposed" : "not disposed"}>`);
+  }
 
   constructor(of: { release(): void }) {
     this.#of = of;

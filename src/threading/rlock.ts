@@ -8,7 +8,6 @@
  * - Making one starts to track threads, since it needs to know the caller (identity.ts).
  */
 
-import { printAs } from "../runtime/diagnostics/printing.ts";
 import { warnOfAnyExtra } from "../runtime/options.ts";
 import { park, parkAsync, postponedPromise, proceed, ready } from "../runtime/scheduler.ts";
 import {
@@ -35,10 +34,6 @@ export class RLock extends Lockable implements WaitedOn {
   #depth = 0;
   // The depths to restore for waiters that return from a Condition; all others get 1.
   readonly #depths: Map<Waiter, number> = new Map();
-
-  static {
-    printAs(this, String);
-  }
 
   constructor() {
     super();

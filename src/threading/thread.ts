@@ -11,6 +11,7 @@
 
 import { requireOptions } from "../runtime/argument-kinds.ts";
 import { setting } from "../runtime/describe.ts";
+import { printAs } from "../runtime/diagnostics/printing.ts";
 import { nextId, nextNumber, registerGoroutine } from "../runtime/live.ts";
 import { warnOfAnyExtra, warnOfArgument } from "../runtime/options.ts";
 import { callerStack, recordingStarts, recordStart } from "../runtime/panic.ts";
@@ -188,6 +189,10 @@ export class Thread<A extends readonly unknown[] = readonly unknown[]> implement
     const daemon = this.#daemon ? " daemon" : "";
     const ident = activity === null ? "" : ` ${this.ident}`;
     return `<${this.constructor.name}(${this.#name}, ${status}${daemon}${ident})>`;
+  }
+
+  static {
+    printAs(this, String);
   }
 
   describe(): string {

@@ -1,4 +1,4 @@
-// What `console.log` prints for channels, locks, wait groups, semaphores and contexts.
+// What `console.log` prints for channels, locks, wait groups, contexts and the objects of `threading`.
 
 import { inspect } from "node:util";
 import * as kit from "goroutine-kit";
@@ -86,8 +86,59 @@ it.each([
   ["<unlocked SharedLock>", () => new os.SharedLock()],
   ["<unlocked SharedRLock owner=none count=0>", () => new os.SharedRLock()],
   ["<SharedSemaphore: value=2>", () => new os.SharedSemaphore(2)],
+  ["<Barrier: waiters=0/2>", () => new threading.Barrier(2)],
+  ["<Condition(<unlocked Lock>, 0)>", () => new threading.Condition(new threading.Lock())],
+  ["<Event: unset>", () => new threading.Event()],
+  ["<Future state=pending>", () => new threading.Future()],
+  ["<Thread(poller, initial)>", () => new threading.Thread({ name: "poller" })],
+  ["<SimpleQueue: qsize=0>", () => new threading.SimpleQueue()],
+  ["<ProcessPoolExecutor: open, queued=0>", () => new os.ProcessPoolExecutor()],
+  ["<SharedBarrier: waiters=0/2>", () => new os.SharedBarrier(2)],
+  ["<SharedCondition(<unlocked SharedLock>)>", () => new os.SharedCondition(new os.SharedLock())],
+  ["<SharedEvent: unset>", () => new os.SharedEvent()],
 ])("%s prints in Python's style", (line, make) => {
   expect(inspect(make())).toBe(line);
+});
+
+it("no class of threading or threading/os is left without a printed form", () => {
+  const blank = Object.entries({ ...threading, ...os }).filter(([name, value]) => {
+    if (typeof value !== "function" || !/^[A-Z]/.test(name)) return false;
+    return !(value.prototype instanceof Error || inspect.custom in value.prototype);
+  });
+  expect(blank.map(([name]) => name)).toEqual(["Executor"]); // abstract, and without state
+});
+
+it("a queue prints its size, but not its items", async () => {
+  for (const Queue of [threading.Queue, threading.LifoQueue, os.SharedQueue]) {
+    const queue = new Queue<string>(3);
+    await queue.put("secret");
+    expect(inspect(queue)).toBe(`<${Queue.name}: qsize=1 of 3>`);
+  }
+});
+
+it("an executor prints its state, and how many calls have not begun", async () => {
+  const pool = new threading.ThreadPoolExecutor({ maxWorkers: 1 });
+  const first = pool.submit(() => inspect(pool));
+  pool.submit(() => {});
+  expect(await first.result()).toBe("<ThreadPoolExecutor: open, queued=1>");
+  await pool.shutdown();
+  expect(inspect(pool)).toBe("<ThreadPoolExecutor: shut down, queued=0>");
+});
+
+it("the result of acquire prints whether it was disposed of", async () => {
+  const held = await new threading.Lock().acquire();
+  expect(inspect(held)).toBe("<Held: not disposed>");
+  held[Symbol.dispose]();
+  expect(inspect(held)).toBe("<Held: disposed>");
+});
+
+it("a local prints the properties of the calling thread", async () => {
+  const mine = threading.local(() => ({ count: 0 }));
+  mine.count++;
+  await using pool = new threading.ThreadPoolExecutor();
+  expect(await pool.submit(() => inspect(mine)).result()).toContain("{ count: 0 }");
+  expect(inspect(mine)).toContain("{ count: 1 }");
+  expect(Reflect.ownKeys(mine)).toEqual(["count"]);
 });
 
 it("a context prints its error and deadline, but not its values", async () => {

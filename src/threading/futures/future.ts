@@ -11,6 +11,7 @@
  *   cancelled the future.
  */
 
+import { printAs } from "../../runtime/diagnostics/printing.ts";
 import { warnOfAnyExtra } from "../../runtime/options.ts";
 import { writeReport } from "../../runtime/platform/output.ts";
 import { completed, fail, parkAsync, READY, ready } from "../../runtime/scheduler.ts";
@@ -263,6 +264,10 @@ export class Future<T> implements WaitedOn {
     return this.#failure === undefined
       ? `<Future state=finished returned ${kindOf(this.#result)}>`
       : `<Future state=finished raised ${kindOf(this.#failure.error)}>`;
+  }
+
+  static {
+    printAs(this, String);
   }
 
   describe(): string {

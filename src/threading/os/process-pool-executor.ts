@@ -11,6 +11,7 @@
  */
 
 import { requireOptions } from "../../runtime/argument-kinds.ts";
+import { printAs } from "../../runtime/diagnostics/printing.ts";
 import { Fifo } from "../../runtime/fifo.ts";
 import { nextNumber } from "../../runtime/live.ts";
 import { cores, currentAgent, type HostEnd, KeepAlive, placeOf } from "../../workers/index.ts";
@@ -69,6 +70,10 @@ export class ProcessPoolExecutor<I extends readonly unknown[] = readonly []>
   #manager: Thread | null = null;
   #started = 0;
   #state: "open" | "shut down" | "broken" = "open";
+
+  static {
+    printAs(this, (pool) => `<ProcessPoolExecutor: ${pool.#state}, queued=${pool.#waiting.size}>`);
+  }
 
   /**
    * @throws {ValueError} if `maxWorkers` is not a positive integer; {NotCallableError} if there is an

@@ -9,7 +9,6 @@
  *   thread dies.
  */
 
-import { printAs } from "../../runtime/diagnostics/printing.ts";
 import {
   DONE,
   KIND,
@@ -41,10 +40,6 @@ const steps = {
  * | `lock.acquire(blocking=False)` | `lock.tryAcquire()` | `lock.tryAcquire()` |
  */
 export class SharedLock extends SharedLockable {
-  static {
-    printAs(this, String);
-  }
-
   /**
    * @param at for internal use: the address of an existing lock.
    * @throws {SharedMemoryError} if the process has no shared memory left for it.

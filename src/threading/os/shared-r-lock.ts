@@ -6,7 +6,6 @@
  * - The owner is an OS thread, with everything that runs on it.
  */
 
-import { printAs } from "../../runtime/diagnostics/printing.ts";
 import {
   DONE,
   KIND,
@@ -35,10 +34,6 @@ const steps = {
  * the others can acquire and release it too. Use a SharedLock if they must exclude each other.
  */
 export class SharedRLock extends SharedLockable {
-  static {
-    printAs(this, String);
-  }
-
   /**
    * @param at for internal use: the address of an existing lock.
    * @throws {SharedMemoryError} if the process has no shared memory left for it.

@@ -12,6 +12,7 @@
 
 import { warnOfCancel } from "../../runtime/argument-kinds.ts";
 import { setting } from "../../runtime/describe.ts";
+import { printAs } from "../../runtime/diagnostics/printing.ts";
 import { Fifo } from "../../runtime/fifo.ts";
 import { warnOfAnyExtra, warnOfArgument } from "../../runtime/options.ts";
 import { completed, completedWith, fail, parkAsync, ready } from "../../runtime/scheduler.ts";
@@ -275,6 +276,10 @@ export class Queue<T> implements WaitedOn {
   toString(): string {
     const limit = this.#maxsize > 0 ? ` of ${this.#maxsize}` : "";
     return `<${this.constructor.name}: qsize=${this.stored()}${limit}>`;
+  }
+
+  static {
+    printAs(this, String);
   }
 
   describe(): string {

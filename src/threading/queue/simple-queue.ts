@@ -4,6 +4,7 @@
  * Invariant: if a thread waits, the queue is empty.
  */
 
+import { printAs } from "../../runtime/diagnostics/printing.ts";
 import { Fifo } from "../../runtime/fifo.ts";
 import { warnOfAnyExtra } from "../../runtime/options.ts";
 import { completedWith, parkAsync, ready } from "../../runtime/scheduler.ts";
@@ -80,6 +81,10 @@ export class SimpleQueue<T> implements WaitedOn {
 
   toString(): string {
     return `<SimpleQueue: qsize=${this.#ring.length}>`;
+  }
+
+  static {
+    printAs(this, String);
   }
 
   describe(): string {
