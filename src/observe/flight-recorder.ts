@@ -98,7 +98,7 @@ export class FlightRecorder implements Disposable {
 
   constructor(options: FlightRecorderOptions) {
     refuseNull("flightRecorder", options);
-    warnOfUnknown("flightRecorder", options, ["events", "file", "signal"]);
+    warnOfUnknown("flightRecorder", options, { events: true, file: true, signal: true });
     const { events = DEFAULT_EVENTS, file, signal } = options;
     if (!isInteger(events, 1, MAX_EVENTS)) {
       throw new EventLimitError(events);

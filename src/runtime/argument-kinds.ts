@@ -6,7 +6,13 @@
 
 import { mustBe } from "./arguments.ts";
 import { setting } from "./describe.ts";
-import { warnOfAnyExtra, warnOfArgument, warnOfUnknown, warnUnlessType } from "./options.ts";
+import {
+  type Known,
+  warnOfAnyExtra,
+  warnOfArgument,
+  warnOfUnknown,
+  warnUnlessType,
+} from "./options.ts";
 
 /** Throws a TypeError unless `isValid`. */
 export function requireThat(
@@ -20,7 +26,7 @@ export function requireThat(
 }
 
 /** Throws a TypeError if the options are missing, and warns of those that are not `known`. */
-export function requireOptions(caller: string, options: unknown, known: readonly string[]): void {
+export function requireOptions<T>(caller: string, options: T, known: Known<T>): void {
   if (isMissing(options)) throw new TypeError(mustBe(`${caller}: options`, "an object", options));
   warnOfUnknown(caller, options, known);
 }

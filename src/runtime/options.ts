@@ -15,28 +15,32 @@ import { node } from "./platform/host.ts";
 const MAX_WARNINGS = 100;
 let warned: Set<string> | undefined;
 
+/** The names of all options of `T`. They are keys rather than a list, so that the compiler reports a missing one. */
+export type Known<T> = Record<keyof NonNullable<T>, unknown>;
+
 /**
  * Warns of each own property of `options` that is not in `known`, and if `options` is a primitive, a signal or a function.
  * A function that can be a callback tests `isKeyOfIteration` first.
  */
-export function warnOfUnknown(caller: string, options: unknown, known: readonly string[]): void {
+export function warnOfUnknown<T>(caller: string, options: T, known: Known<T>): void {
   if (options === undefined || options === null) return;
   if (typeof options !== "object" || isSignal(options)) {
     const what = typeof options === "object" ? "signal" : typeof options;
     warnOfIgnored(
-      `${caller}: a ${what} has no effect in place of the options, which are ${known.join(", ")}`,
+      `${caller}: a ${what} has no effect in place of the options, which are ${Object.keys(known).join(", ")}`,
     );
     return;
   }
   for (const name in options) {
-    if (!known.includes(name) && Object.hasOwn(options, name)) warn(caller, options, name, known);
+    if (!Object.hasOwn(known, name) && Object.hasOwn(options, name))
+      warn(caller, options, name, known);
   }
 }
 
-function warn(caller: string, options: object, name: string, known: readonly string[]): void {
+function warn(caller: string, options: object, name: string, known: object): void {
   // A user's own context may be passed as options, and its other fields are not misspelt options.
-  if ("deadline" in options && "err" in options && known.includes("signal")) return;
-  const text = `${caller}: the option "${name}" is unknown and has no effect; the options are ${known.join(", ")}`;
+  if ("deadline" in options && "err" in options && "signal" in known) return;
+  const text = `${caller}: the option "${name}" is unknown and has no effect; the options are ${Object.keys(known).join(", ")}`;
   warnOnce(text, "GOROUTINE_KIT_UNKNOWN_OPTION");
 }
 

@@ -87,7 +87,7 @@ export async function exploreAll<T>(
     throw new OptionError("maxSchedules", maxSchedules, "at least 1", "exploreAll");
   warnUnlessType("exploreAll: maxSchedules", "number", maxSchedules);
   const start = Path.from(from);
-  warnOfOthers("exploreAll", arguments, 1, "maxSchedules", "from");
+  warnOfOthers<typeof options>("exploreAll", arguments, 1, { maxSchedules: true, from: true });
   const checked = checkOptions(options, true, "exploreAll");
   const dropped = new DroppedTimers(checked);
   async function tryAll(path: Path): Promise<Explorer<T>> {

@@ -92,7 +92,7 @@ export async function explore<T>(
   options: SimulateOptions = {},
 ): Promise<Exploration> {
   checkProgram("explore", fn);
-  warnOfOthers("explore", arguments, 2);
+  warnOfOthers<typeof options>("explore", arguments, 2, {});
   const checked = checkOptions(options, true, "explore");
   return await exclusively("explore", 0, checked, () => trySeeds(seeds, fn, checked));
 }

@@ -3,6 +3,7 @@
 import { isInteger, refuseNull } from "../runtime/arguments.ts";
 import {
   isKeyOfIteration,
+  type Known,
   warnOfExtra,
   warnOfUnknown,
   warnUnlessType,
@@ -85,24 +86,24 @@ export function optionsText(
   return parts.length === 0 ? "" : `, { ${parts.join(", ")} }`;
 }
 
-const optionNames = Object.keys({
+const knownOptions = {
   maxSteps: true,
   maxTimeMs: true,
   stepMs: true,
   leaks: true,
   transcript: true,
   signal: true,
-} satisfies Record<keyof SimulateOptions, unknown>);
+} satisfies Record<keyof SimulateOptions, unknown>;
 
 /** Warns of options in `args[at]` that are neither common nor the caller's `own`, and of an argument after them. */
-export function warnOfOthers(
+export function warnOfOthers<T>(
   caller: string,
   args: ArrayLike<unknown>,
   at: number,
-  ...own: readonly string[]
+  own: Known<Omit<T, keyof SimulateOptions>>,
 ): void {
   if (isKeyOfIteration(caller, args, at)) return;
-  warnOfUnknown(caller, args[at], [...optionNames, ...own]);
+  warnOfUnknown(caller, args[at], { ...knownOptions, ...own });
   warnOfExtra(caller, args[at + 1]);
 }
 

@@ -57,7 +57,7 @@ export async function simulate<T>(
   fn: Program<T>,
   options: ReplayOptions = {},
 ): Promise<T> {
-  warnOfOthers("simulate", arguments, 2, "switches");
+  warnOfOthers<typeof options>("simulate", arguments, 2, { switches: true });
   return (await checkAndRun("simulate", seed, fn, options)).value;
 }
 
@@ -78,7 +78,7 @@ export async function record<T>(
   fn: Program<T>,
   options: ReplayOptions = {},
 ): Promise<Recording<T>> {
-  warnOfOthers("record", arguments, 2, "switches");
+  warnOfOthers<typeof options>("record", arguments, 2, { switches: true });
   refuseNull("record", options);
   warnUnlessType("record: transcript", "function", options.transcript ?? undefined);
   const lines: string[] = [];

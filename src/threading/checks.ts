@@ -2,7 +2,7 @@
 
 import { hasMethod, isMissing, requireOptions, warnOfCancel } from "../runtime/argument-kinds.ts";
 import { checkInteger } from "../runtime/arguments.ts";
-import { warnOfArgument } from "../runtime/options.ts";
+import { type Known, warnOfArgument } from "../runtime/options.ts";
 import { ValueError } from "./errors.ts";
 
 /** Throws a ValueError unless `value` is an integer within the limits. `tooSmall` is Python's message. */
@@ -25,10 +25,10 @@ export function warnOfArgs(subject: string, args: unknown): void {
 }
 
 /** Checks the options of a `shutdown`. As a listener, it may also get a signal's name, an exit code, an event or an error. */
-export function checkShutdown(
+export function checkShutdown<T>(
   caller: string,
-  options: unknown,
-  known: readonly string[],
+  options: T,
+  known: Known<T>,
   defaultFlag: boolean,
 ): void {
   // Python's flag does no harm if it asks for the default.

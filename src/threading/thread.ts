@@ -13,7 +13,7 @@ import { requireOptions } from "../runtime/argument-kinds.ts";
 import { setting } from "../runtime/describe.ts";
 import { printAs } from "../runtime/diagnostics/printing.ts";
 import { nextId, nextNumber, registerGoroutine } from "../runtime/live.ts";
-import { warnOfAnyExtra, warnOfArgument } from "../runtime/options.ts";
+import { type Known, warnOfAnyExtra, warnOfArgument } from "../runtime/options.ts";
 import { callerStack, recordingStarts, recordStart } from "../runtime/panic.ts";
 import { captureScope } from "../runtime/platform/async-context.ts";
 import { currentGoroutine } from "../runtime/running.ts";
@@ -27,7 +27,12 @@ import { identOf } from "./idents.ts";
 import { mayWait, parkFor, warnOfTimeout } from "./timeout.ts";
 import "../runtime/diagnostics/trace.ts";
 
-const OPTIONS = ["target", "args", "name", "daemon"];
+const OPTIONS = {
+  target: true,
+  args: true,
+  name: true,
+  daemon: true,
+} satisfies Known<ThreadOptions>;
 
 /** The options of a Thread; all are optional. */
 export interface ThreadOptions<A extends readonly unknown[] = readonly []> {

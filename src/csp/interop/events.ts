@@ -152,7 +152,7 @@ function listen<T>(
     throw new TypeError(
       mustBe(`${caller}: options`, "an object with a capacity and an overflow policy", options),
     );
-  warnOfUnknown(caller, options, [...SOURCE_OPTIONS, "overflow", "until"]);
+  warnOfUnknown(caller, options, { ...SOURCE_OPTIONS, overflow: true, until: true });
   if (!Object.hasOwn(whenFull, options.overflow))
     throw new OverflowPolicyError(options.overflow, caller);
   if (name === undefined || Object(name) === name)

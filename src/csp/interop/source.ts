@@ -18,6 +18,7 @@
 
 import { mustBe, refuseNull } from "../../runtime/arguments.ts";
 import { describeAs } from "../../runtime/describe.ts";
+import type { Known } from "../../runtime/options.ts";
 import "../../runtime/dispose.ts";
 import { type Cancel, type CancelSignal, signalOf } from "../../runtime/cancellation/cancel.ts";
 import { judge } from "../../runtime/cancellation/cancel-errors.ts";
@@ -60,7 +61,7 @@ export interface SourceOptions {
   readonly signal?: AbortSignal | undefined;
 }
 
-export const SOURCE_OPTIONS: readonly string[] = ["capacity", "cancel", "signal"];
+export const SOURCE_OPTIONS: Known<SourceOptions> = { capacity: true, cancel: true, signal: true };
 
 /** The origin of a source's values, as far as the source controls it. */
 export interface Origin {

@@ -97,7 +97,7 @@ export function toReadableStream<T>(
     throw new TypeError(mustBe("toReadableStream: options.done", "a promise", done, SIGNAL_HINT));
   warnUnlessType("toReadableStream: cancel", "function", options.cancel ?? undefined, SIGNAL_HINT);
   if (!isKeyOfIteration("toReadableStream", arguments, 1))
-    warnOfUnknown("toReadableStream", options, ["done", "cancel", "signal"]);
+    warnOfUnknown("toReadableStream", options, { done: true, cancel: true, signal: true });
   return new ReadableStream<T>(new Reading<T>(ch, options), { highWaterMark: 0 });
 }
 
@@ -236,7 +236,7 @@ export function toWritableStream<T>(
   refuseNull("toWritableStream", options);
   warnUnlessType("toWritableStream: abort", "function", options.abort ?? undefined, SIGNAL_HINT);
   if (!isKeyOfIteration("toWritableStream", arguments, 1))
-    warnOfUnknown("toWritableStream", options, ["abort", "signal"]);
+    warnOfUnknown("toWritableStream", options, { abort: true, signal: true });
   let stopListening: (() => void) | undefined;
   // With a signal, this cancels writes in place of the controller's signal, which only a writer can abort.
   const writes = options.signal === undefined ? null : new AbortController();

@@ -111,7 +111,7 @@ export interface WarmUpOptions {
 export async function warmUp(fn: PortableFunction, options: WarmUpOptions = {}): Promise<void> {
   if (!isMainThread) throw new OnMainThreadOnlyError("warmUp");
   if (sched.simulated) throw new SimulatedWorldError(fn.name);
-  checkOptions("warmUp", "options", options, ["until"]);
+  checkOptions("warmUp", "options", options, { until: true });
   const until = flagOf("warmUp: until", options.until);
   const pool = thePool();
   await pool.warmUp(addressOf(pool.agent.heap, placeOf(fn)), fn.name, until);

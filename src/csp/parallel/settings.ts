@@ -1,7 +1,7 @@
 /** `configureWorkers`, and the settings that it stores for the pool. */
 
 import { describe, setting } from "../../runtime/describe.ts";
-import { warnOfUnknown } from "../../runtime/options.ts";
+import { type Known, warnOfUnknown } from "../../runtime/options.ts";
 import { isMainThread } from "../../runtime/threads.ts";
 import {
   type ResourceLimits,
@@ -33,12 +33,12 @@ export interface WorkerSettings {
   readonly onError?: ((error: WorkerDiedError) => void) | undefined;
 }
 
-const LIMITS = [
-  "maxOldGenerationSizeMb",
-  "maxYoungGenerationSizeMb",
-  "codeRangeSizeMb",
-  "stackSizeMb",
-] as const;
+const LIMITS = {
+  maxOldGenerationSizeMb: true,
+  maxYoungGenerationSizeMb: true,
+  codeRangeSizeMb: true,
+  stackSizeMb: true,
+} satisfies Known<ResourceLimits>;
 
 /**
  * The default size of the young generation under a limit on the main heap. Node grants a worker that reaches the limit 16
@@ -62,7 +62,7 @@ export function workerSettings(): WorkerSettings {
  */
 export function configureWorkers(options: WorkerSettings): void {
   if (!isMainThread) throw new OnMainThreadOnlyError("configureWorkers");
-  checkOptions("configureWorkers", "options", options, ["resourceLimits", "onError"]);
+  checkOptions("configureWorkers", "options", options, { resourceLimits: true, onError: true });
   const { resourceLimits } = "resourceLimits" in options ? options : settings;
   const { onError } = "onError" in options ? options : settings;
   if (onError !== undefined && typeof onError !== "function")
@@ -78,7 +78,7 @@ function checkedLimits(limits: ResourceLimits | undefined): ResourceLimits | und
   if (limits === undefined) return undefined;
   checkOptions("configureWorkers", "resourceLimits", limits, LIMITS);
   let copy: ResourceLimits | undefined;
-  for (const name of LIMITS) {
+  for (const name of Object.keys(LIMITS) as (keyof ResourceLimits)[]) {
     const megabytes = limits[name];
     if (megabytes === undefined) continue;
     if (!Number.isFinite(megabytes) || megabytes <= 0) {
@@ -92,12 +92,7 @@ function checkedLimits(limits: ResourceLimits | undefined): ResourceLimits | und
 }
 
 /** Throws unless the argument `name` is an object, and warns of its properties that are not `known`. */
-export function checkOptions(
-  caller: string,
-  name: string,
-  options: unknown,
-  known: readonly string[],
-): void {
+export function checkOptions<T>(caller: string, name: string, options: T, known: Known<T>): void {
   if (typeof options !== "object" || options === null)
     throw new TypeError(`${caller}: ${name} must be an object, but got ${describe(options)}`);
   warnOfUnknown(caller, options, known);

@@ -23,7 +23,12 @@ import { listenerOf } from "../../runtime/cancellation/cancel-signal.ts";
 import { type Failure, suppress } from "../../runtime/diagnostics/unreported-errors.ts";
 import { nextWaitedOnId } from "../../runtime/diagnostics/wait-registry.ts";
 import { operation, type Parked } from "../../runtime/operation.ts";
-import { isKeyOfIteration, warnOfUnknown, warnUnlessType } from "../../runtime/options.ts";
+import {
+  isKeyOfIteration,
+  type Known,
+  warnOfUnknown,
+  warnUnlessType,
+} from "../../runtime/options.ts";
 import { GOEXIT } from "../../runtime/panic.ts";
 import { park, ready } from "../../runtime/scheduler.ts";
 import { countCall } from "../../runtime/time-slice.ts";
@@ -76,7 +81,12 @@ export interface Broadcast<T> extends Disposable {
   stop(): void;
 }
 
-const OPTIONS = ["capacity", "overflow", "keepOpen", "signal"];
+const OPTIONS = {
+  capacity: true,
+  overflow: true,
+  keepOpen: true,
+  signal: true,
+} satisfies Known<BroadcastOptions>;
 const POLICIES: readonly unknown[] = [undefined, "dropNewest", "dropOldest", "fail"];
 
 /**

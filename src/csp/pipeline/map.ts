@@ -4,7 +4,7 @@ import { isInteger } from "../../runtime/arguments.ts";
 import type { Cancel } from "../../runtime/cancellation/cancel.ts";
 import { suppress } from "../../runtime/diagnostics/unreported-errors.ts";
 import type { Parked } from "../../runtime/operation.ts";
-import { warnOfUnknown, warnUnlessType } from "../../runtime/options.ts";
+import { type Known, warnOfUnknown, warnUnlessType } from "../../runtime/options.ts";
 import type { Context } from "../context/index.ts";
 import { NotAFunctionError } from "../errors.ts";
 import { Cancellation } from "./cancelling.ts";
@@ -33,7 +33,7 @@ export interface MapOptions {
   readonly signal?: AbortSignal | undefined;
 }
 
-const OPTIONS = ["limit", "stopOnError", "signal"];
+const OPTIONS = { limit: true, stopOnError: true, signal: true } satisfies Known<MapOptions>;
 
 /**
  * The function that `map` calls: async, a generator function or a plain one. `ctx` ends when another call has failed

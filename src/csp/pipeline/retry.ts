@@ -12,7 +12,12 @@ import type { Cancel } from "../../runtime/cancellation/cancel.ts";
 import { GIVEN_UP } from "../../runtime/cancellation/cancel-errors.ts";
 import { setting } from "../../runtime/describe.ts";
 import type { Operation, Parked } from "../../runtime/operation.ts";
-import { isKeyOfIteration, warnOfArgument, warnOfUnknown } from "../../runtime/options.ts";
+import {
+  isKeyOfIteration,
+  type Known,
+  warnOfArgument,
+  warnOfUnknown,
+} from "../../runtime/options.ts";
 import { GOEXIT } from "../../runtime/panic.ts";
 import { randomUnit } from "../../runtime/random.ts";
 import { WaitQueue } from "../../runtime/waiter.ts";
@@ -50,15 +55,15 @@ export interface RetryOptions {
   readonly signal?: AbortSignal | undefined;
 }
 
-const OPTIONS = [
-  "attempts",
-  "attemptTimeoutMs",
-  "firstDelayMs",
-  "maxDelayMs",
-  "shouldRetry",
-  "delayMs",
-  "signal",
-];
+const OPTIONS = {
+  attempts: true,
+  attemptTimeoutMs: true,
+  firstDelayMs: true,
+  maxDelayMs: true,
+  shouldRetry: true,
+  delayMs: true,
+  signal: true,
+} satisfies Known<RetryOptions>;
 
 /**
  * The function that `retry` calls: async, a generator function or a plain one. The first attempt is 1. `ctx` ends with

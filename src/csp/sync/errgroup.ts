@@ -424,7 +424,7 @@ function testOf(
 ): GroupOptions["isCancellation"] {
   if (options === undefined || options === null) return undefined;
   // `parents.map(withContext)` passes an index and the array.
-  if (!isKeyOfIteration(caller, args, 1)) warnOfUnknown(caller, options, ["isCancellation"]);
+  if (!isKeyOfIteration(caller, args, 1)) warnOfUnknown(caller, options, { isCancellation: true });
   const { isCancellation } = options;
   if (isCancellation === undefined || typeof isCancellation === "function") return isCancellation;
   throw new NotAFunctionError(caller, isCancellation, "isCancellation");

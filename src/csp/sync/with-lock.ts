@@ -9,7 +9,7 @@ import { mustBe } from "../../runtime/arguments.ts";
 import type { Cancel } from "../../runtime/cancellation/cancel.ts";
 import { setting } from "../../runtime/describe.ts";
 import type { Operation, Parked } from "../../runtime/operation.ts";
-import { warnOfExtra, warnOfUnknown, warnOnce } from "../../runtime/options.ts";
+import { type Known, warnOfExtra, warnOfUnknown, warnOnce } from "../../runtime/options.ts";
 import { WaitQueue } from "../../runtime/waiter.ts";
 import { NotAFunctionError } from "../errors.ts";
 import { callAsync, callSteps, steps } from "./call.ts";
@@ -106,9 +106,9 @@ interface Checked extends Omit<LockOptions, "signal"> {
   readonly cancel: Cancel | undefined;
 }
 
-const LOCK_OPTIONS = ["signal"];
-const WEIGHTED_OPTIONS = ["weight", "signal"];
-const RANKED_OPTIONS = ["weight", "priority", "signal"];
+const LOCK_OPTIONS = { signal: true };
+const WEIGHTED_OPTIONS = { weight: true, signal: true };
+const RANKED_OPTIONS = { weight: true, priority: true, signal: true } satisfies Known<LockOptions>;
 
 function check(locker: unknown, fn: unknown, options: LockOptions | Cancel | undefined): Checked {
   const isSemaphore = has(locker, ACQUIRING);
@@ -118,7 +118,7 @@ function check(locker: unknown, fn: unknown, options: LockOptions | Cancel | und
   if (!areOptions(options)) return { isSemaphore, weight: 1, cancel: options };
   const { weight, priority, signal } = options;
   const ranks = has(locker, RANKING);
-  warnOfUnknown(
+  warnOfUnknown<Pick<LockOptions, "signal">>(
     "withLock",
     options,
     ranks ? RANKED_OPTIONS : isSemaphore ? WEIGHTED_OPTIONS : LOCK_OPTIONS,

@@ -145,7 +145,7 @@ export class NatsLeases {
     name = "leases",
     options: LeaseBucketOptions = {},
   ): Promise<NatsLeases> {
-    requireOptions("NatsLeases.open", options, ["replicas"]);
+    requireOptions("NatsLeases.open", options, { replicas: true });
     const { replicas = 1 } = options;
     checkName("bucket", name);
     checkCount("replicas", replicas, 1, 5);
@@ -177,7 +177,7 @@ export class NatsLeases {
    * @throws {ConnectionClosedError} if the connection is closed, before or during the wait.
    */
   async acquire(name: string, cancel?: Cancel, options: LeaseOptions = {}): Promise<Lease> {
-    requireOptions("NatsLeases.acquire", options, ["ttlMs"]);
+    requireOptions("NatsLeases.acquire", options, { ttlMs: true });
     const key = new LeaseKey(this.#bucket, name, options);
     using changes = new Changes(this.#bucket, name);
     let seen = nobody;
@@ -206,7 +206,7 @@ export class NatsLeases {
    */
   async tryAcquire(name: string, options: LeaseOptions = {}): Promise<Lease | undefined> {
     if (!isKeyOfIteration("tryAcquire", arguments, 1))
-      requireOptions("NatsLeases.tryAcquire", options, ["ttlMs"]);
+      requireOptions("NatsLeases.tryAcquire", options, { ttlMs: true });
     const key = new LeaseKey(this.#bucket, name, options);
     const entry = await key.read();
     const former = this.#sightings.get(name);

@@ -15,6 +15,7 @@ import { type JetStreamClient, type JetStreamManager, jetstream } from "@nats-io
 import type { NatsConnection } from "@nats-io/transport-node";
 import { expectMethods, requireOptions } from "../../runtime/argument-kinds.ts";
 import { type Cancel, signalOf } from "../../runtime/cancellation/cancel.ts";
+import type { Known } from "../../runtime/options.ts";
 import { textOf } from "../../runtime/panic.ts";
 import { Backlog } from "./backlog.ts";
 import {
@@ -68,15 +69,15 @@ export interface QueueOptions<In, Out = In> {
   readonly cancel?: Cancel | undefined;
 }
 
-const queueOptions: readonly (keyof QueueOptions<unknown>)[] = [
-  "codec",
-  "schema",
-  "capacity",
-  "maxAttempts",
-  "ackWaitMs",
-  "replicas",
-  "cancel",
-];
+const queueOptions = {
+  codec: true,
+  schema: true,
+  capacity: true,
+  maxAttempts: true,
+  ackWaitMs: true,
+  replicas: true,
+  cancel: true,
+} satisfies Known<QueueOptions<unknown>>;
 
 /** The options of `send`. */
 export interface SendOptions {
@@ -211,7 +212,7 @@ export class NatsQueue<In, Out = In> {
    * @throws {QueueDeletedError} if the queue was deleted.
    */
   async send(value: In, cancel?: Cancel, options: SendOptions = {}): Promise<void> {
-    requireOptions("send", options, ["id"]);
+    requireOptions("send", options, { id: true });
     const signal = cancel === undefined ? undefined : signalOf(cancel);
     if (signal?.aborted) throw signal.reason;
     const { schema } = this.#options;
@@ -287,7 +288,7 @@ export class NatsQueue<In, Out = In> {
    * @throws {ConnectionClosedError} if the connection is closed.
    */
   async receiver(options: ReceiverOptions = {}): Promise<Receiver<Out>> {
-    requireOptions("receiver", options, ["window"]);
+    requireOptions("receiver", options, { window: true });
     this.#requireOpen();
     const { schema, maxAttempts } = this.#options;
     return new Receiver<Out>(

@@ -15,7 +15,7 @@ import {
   type Configuration,
   type Decisions,
   type Effects,
-  limitNames,
+  knownLimits,
   type NodeId,
   OptionError,
   type Raft,
@@ -134,7 +134,7 @@ const wholeNumbers = {
 
 const defaults = { clock: runtimeClock, random: randomUnit, ...wholeNumbers };
 
-const optionNames = Object.keys({
+const knownOptions = {
   id: true,
   bootstrap: true,
   electionTimeoutMs: true,
@@ -149,7 +149,7 @@ const optionNames = Object.keys({
   forwardProposals: true,
   onLeaderChange: true,
   ...defaults,
-} satisfies Record<keyof NodeOptions<unknown>, unknown>);
+} satisfies Record<keyof NodeOptions<unknown>, unknown>;
 
 /**
  * Returns the options with defaults filled in. `limits` is checked when the node starts.
@@ -157,8 +157,8 @@ const optionNames = Object.keys({
  * @throws {OptionError} if an option is out of range.
  */
 export function checkNodeOptions<Answer>(options: NodeOptions<Answer>): CheckedNodeOptions<Answer> {
-  requireOptions("newNode", options, optionNames);
-  warnOfUnknown("the limits of newNode", options.limits ?? {}, limitNames);
+  requireOptions("newNode", options, knownOptions);
+  warnOfUnknown("the limits of newNode", options.limits, knownLimits);
   const checked = withDefaults(defaults, options);
   for (const name of Object.keys(wholeNumbers) as (keyof typeof wholeNumbers)[])
     checkInteger(`newNode: ${name}`, checked[name], 1, undefined, OptionError);

@@ -113,7 +113,7 @@ export {
 export {
   type CheckedOptions,
   checkOptions,
-  limitNames,
+  knownLimits,
   type RaftOptions,
   withDefaults,
 } from "./options.ts";

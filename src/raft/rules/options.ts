@@ -98,8 +98,8 @@ const defaults = {
   preVote: true,
 } as const satisfies Partial<RaftOptions>;
 
-/** The names of the options that have a default. */
-export const limitNames: readonly string[] = Object.keys(defaults);
+/** The options that have a default. */
+export const knownLimits: Record<keyof typeof defaults, unknown> = defaults;
 
 /** The options that must be integers, with their minimum. */
 const wholeNumbers = {

@@ -55,7 +55,7 @@ export interface ClusterOptions {
   readonly transcript?: ((line: string) => void) | undefined;
 }
 
-const optionNames: readonly string[] = Object.keys({
+const knownOptions = {
   makeNode: true,
   voters: true,
   spares: true,
@@ -75,11 +75,11 @@ const optionNames: readonly string[] = Object.keys({
   limits: true,
   decisions: true,
   transcript: true,
-} satisfies Record<keyof ClusterOptions, unknown>);
+} satisfies Record<keyof ClusterOptions, unknown>;
 
 /** Warns of the options that the nodes and the network do not check. */
 export function checkClusterOptions(options: ClusterOptions): void {
-  requireOptions("Cluster", options, optionNames);
+  requireOptions("Cluster", options, knownOptions);
   const { makeNode, voters, spares, clockDrift, corruptDisk, transcript, disk, syncMs, readMs } =
     options;
   if (typeof makeNode !== "function")

@@ -39,13 +39,13 @@ const defaults = { segmentBytes: 64 << 20, maxWriteBytes: 64 << 20, sealAfterMs:
 /** The upper limit of each option. A segment is read as a whole, and the length of a frame has 32 bits. */
 const MOST_BYTES = 1 << 30;
 
-const optionNames = Object.keys({
+const knownOptions = {
   node: true,
   founders: true,
   onSync: true,
   onTornTail: true,
   ...defaults,
-} satisfies Record<keyof DiskOptions, unknown>);
+} satisfies Record<keyof DiskOptions, unknown>;
 
 export type CheckedDiskOptions = DiskOptions & typeof defaults;
 
@@ -55,7 +55,7 @@ export type CheckedDiskOptions = DiskOptions & typeof defaults;
  * @throws {OptionError} if an option is out of range.
  */
 export function checkDiskOptions(options: DiskOptions): CheckedDiskOptions {
-  requireOptions("DiskStorage", options, optionNames);
+  requireOptions("DiskStorage", options, knownOptions);
   const checked: CheckedDiskOptions = withDefaults(defaults, options);
   for (const name of Object.keys(defaults) as (keyof typeof defaults)[])
     checkInteger(`DiskStorage: ${name}`, checked[name], 1, MOST_BYTES, OptionError);

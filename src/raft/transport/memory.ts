@@ -66,7 +66,7 @@ export class MemoryNetwork {
   readonly #links: Map<NodeId, Map<NodeId, Link>> = new Map();
 
   constructor(faults: NetworkFaults = reliableNetwork, observer: NetworkObserver | null = null) {
-    warnOfUnknown("MemoryNetwork", faults, Object.keys(reliableNetwork));
+    warnOfUnknown("MemoryNetwork", faults, reliableNetwork);
     if (
       typeof faults === "object" &&
       (typeof faults?.minDelayMs !== "number" || typeof faults.maxDelayMs !== "number")

@@ -109,7 +109,7 @@ const defaults = {
   maxStreams: 4_096,
 };
 
-const optionNames = Object.keys({
+const knownOptions = {
   id: true,
   cluster: true,
   clusterId: true,
@@ -123,7 +123,7 @@ const optionNames = Object.keys({
   acceptClient: true,
   observer: true,
   ...defaults,
-} satisfies Record<keyof TcpOptions, unknown>);
+} satisfies Record<keyof TcpOptions, unknown>;
 
 /**
  * Returns the options with defaults filled in.
@@ -131,7 +131,7 @@ const optionNames = Object.keys({
  * @throws {OptionError} if an option is out of range.
  */
 export function checkTcpOptions(options: TcpOptions): CheckedTcpOptions {
-  requireOptions("TcpTransport", options, optionNames);
+  requireOptions("TcpTransport", options, knownOptions);
   const checked: CheckedTcpOptions = withDefaults(defaults, options);
   for (const name of ["id", ...(Object.keys(defaults) as (keyof typeof defaults)[])] as const)
     checkInteger(`TcpTransport: ${name}`, checked[name], 1, undefined, OptionError);

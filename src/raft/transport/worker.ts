@@ -66,7 +66,7 @@ export class WorkerTransport implements Transport {
       "a Map from node ids to shared channels",
       inboxes,
     );
-    requireOptions("WorkerTransport", limits, Object.keys(defaultLimits));
+    requireOptions("WorkerTransport", limits, defaultLimits);
     if (!inboxes.has(id))
       throw new RangeError(
         mustBe(

@@ -7,7 +7,12 @@
 
 import { hasMethod } from "../../runtime/argument-kinds.ts";
 import { checkInteger } from "../../runtime/arguments.ts";
-import { isKeyOfIteration, warnOfArgument, warnOfUnknown } from "../../runtime/options.ts";
+import {
+  isKeyOfIteration,
+  type Known,
+  warnOfArgument,
+  warnOfUnknown,
+} from "../../runtime/options.ts";
 import { warnOfTimeout } from "../timeout.ts";
 import "../../runtime/dispose.ts";
 import { now } from "../../runtime/clock.ts";
@@ -40,6 +45,8 @@ export interface ShutdownOptions {
   /** Cancels the calls that have not begun. By default they still run. */
   readonly cancelFutures?: boolean | undefined;
 }
+
+export const SHUTDOWN_OPTIONS: Known<ShutdownOptions> = { wait: true, cancelFutures: true };
 
 /**
  * Runs calls in its own threads or processes. `await using` replaces Python's `with`: at the end of the
@@ -123,7 +130,7 @@ function warnOfIgnored(rest: readonly (Iterable<unknown> | MapOptions)[]): void 
     else if (at === 0 && (typeof value !== "object" || value === null))
       warnOfArgument(subject, "an iterable", value, "write map(fn, values)");
     else if (!isKeyOfIteration("Executor.map", rest, at))
-      warnOfUnknown("Executor.map", value, ["timeoutMs", "buffersize"]);
+      warnOfUnknown("Executor.map", value, { timeoutMs: true, buffersize: true });
   }
 }
 

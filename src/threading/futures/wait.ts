@@ -68,7 +68,7 @@ export async function wait<F extends Future<unknown>>(
   options: WaitOptions = {},
 ): Promise<DoneAndNotDone<F>> {
   if (!isKeyOfIteration("wait", arguments, 1))
-    requireOptions("wait", options, ["timeoutMs", "returnWhen"]);
+    requireOptions("wait", options, { timeoutMs: true, returnWhen: true });
   const { timeoutMs, returnWhen = ALL_COMPLETED } = options;
   if (!Object.hasOwn(ENOUGH, returnWhen)) {
     throw new ValueError(`Invalid return condition: ${returnWhen}`);
@@ -132,7 +132,7 @@ export function asCompleted<F extends Future<unknown>>(
   options: { readonly timeoutMs?: number | undefined } = {},
 ): AsyncIterableIterator<F> {
   if (!isKeyOfIteration("asCompleted", arguments, 1) && !isContext(options))
-    requireOptions("asCompleted", options, ["timeoutMs"]);
+    requireOptions("asCompleted", options, { timeoutMs: true });
   const { timeoutMs } = options;
   warnOfTimeout("asCompleted: timeoutMs", timeoutMs);
   return take(setOf("asCompleted", futures), isEndless(timeoutMs) ? undefined : now() + timeoutMs);

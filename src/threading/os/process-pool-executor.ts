@@ -19,7 +19,7 @@ import { checkCount, checkShutdown, warnOfArgs } from "../checks.ts";
 import { BrokenProcessPool, NotCallableError, RuntimeError } from "../errors.ts";
 import { Event } from "../event.ts";
 import { atExit, notAtExit } from "../exit.ts";
-import { Executor, type ShutdownOptions } from "../futures/executor.ts";
+import { Executor, SHUTDOWN_OPTIONS, type ShutdownOptions } from "../futures/executor.ts";
 import { Future } from "../futures/future.ts";
 import { Thread } from "../thread.ts";
 import { packArguments } from "./arguments.ts";
@@ -81,7 +81,11 @@ export class ProcessPoolExecutor<I extends readonly unknown[] = readonly []>
    */
   constructor(options: ProcessPoolOptions<I> = {}) {
     super();
-    requireOptions("ProcessPoolExecutor", options, ["maxWorkers", "initializer", "initargs"]);
+    requireOptions("ProcessPoolExecutor", options, {
+      maxWorkers: true,
+      initializer: true,
+      initargs: true,
+    });
     const { maxWorkers = cores(), initializer, initargs } = options;
     checkCount(
       "ProcessPoolExecutor: maxWorkers",
@@ -228,7 +232,7 @@ export class ProcessPoolExecutor<I extends readonly unknown[] = readonly []>
    * have not begun are cancelled.
    */
   async shutdown(options: ShutdownOptions = {}): Promise<void> {
-    checkShutdown("ProcessPoolExecutor.shutdown", options, ["wait", "cancelFutures"], true);
+    checkShutdown("ProcessPoolExecutor.shutdown", options, SHUTDOWN_OPTIONS, true);
     const { wait = true, cancelFutures = false } = options;
     if (this.#state === "open") this.#state = "shut down"; // before `cancel`, which runs callbacks
     if (cancelFutures) for (const call of this.#waiting.values()) call.future.cancel();

@@ -218,7 +218,7 @@ export class SharedQueue<T> extends SharedObject {
    * @param options.immediate whether to drop the values in the queue, which then count as processed.
    */
   shutdown(options: { readonly immediate?: boolean | undefined } = {}): void {
-    checkShutdown("SharedQueue.shutdown", options, ["immediate"], false);
+    checkShutdown("SharedQueue.shutdown", options, { immediate: true }, false);
     const { immediate = false } = options;
     this.#shutting.take();
     if (!immediate) return;

@@ -223,7 +223,7 @@ export class Queue<T> implements WaitedOn {
    * @param options.immediate whether to drop the values in the queue, which then count as processed.
    */
   shutdown(options: { readonly immediate?: boolean | undefined } = {}): void {
-    checkShutdown("Queue.shutdown", options, ["immediate"], false);
+    checkShutdown("Queue.shutdown", options, { immediate: true }, false);
     const { immediate = false } = options;
     this.#isShutdown = true;
     this.#putters.drain((w) => fail(w, new ShutDown()));

@@ -64,14 +64,14 @@ export interface KvClientOptions {
   readonly maxOutstanding?: number | undefined;
 }
 
-const optionNames = Object.keys({
+const knownOptions = {
   nodes: true,
   cluster: true,
   token: true,
   tls: true,
   timeoutMs: true,
   maxOutstanding: true,
-} satisfies Record<keyof KvClientOptions, unknown>);
+} satisfies Record<keyof KvClientOptions, unknown>;
 
 /**
  * The largest keys and values that a client sends, so that every request fits into a frame. The nodes check their own
@@ -109,7 +109,7 @@ export class KvClient {
    * @throws {AddressError} if the address of a node is invalid.
    */
   constructor(options: KvClientOptions) {
-    requireOptions("KvClient", options, optionNames);
+    requireOptions("KvClient", options, knownOptions);
     const {
       nodes,
       cluster = "goroutine-kit",
@@ -196,7 +196,7 @@ export class KvClient {
     cancel?: Cancel,
   ): Promise<readonly KvEntry[] & KvListed & Pick<KvPage, "next">> {
     if (!isKeyOfIteration("list", arguments, 1))
-      requireOptions("KvClient.list", options, ["from", "limit", "consistency"]);
+      requireOptions("KvClient.list", options, { from: true, limit: true, consistency: true });
     const { from = "", limit = Number.MAX_SAFE_INTEGER, consistency = "quorum" } = options;
     checkPrefix("the prefix", prefix, largestSent);
     checkPrefix("from", from, largestSent);

@@ -105,7 +105,7 @@ export interface KvServerOptions {
   readonly observer?: KvObserver | undefined;
 }
 
-const optionNames = Object.keys({
+const knownOptions = {
   id: true,
   makeNode: true,
   storage: true,
@@ -124,11 +124,11 @@ const optionNames = Object.keys({
   snapshotEveryEntries: true,
   limits: true,
   observer: true,
-} satisfies Record<keyof KvServerOptions, unknown>);
+} satisfies Record<keyof KvServerOptions, unknown>;
 
 /** Checks the options that the node and the transport do not. */
 function checkOptions(options: KvServerOptions): void {
-  requireOptions("KvServer", options, optionNames);
+  requireOptions("KvServer", options, knownOptions);
   const { makeNode, storage, peers, http, hosts, membership, exposure, limits } = options;
   requireThat(
     typeof makeNode === "function",
@@ -147,7 +147,7 @@ function checkOptions(options: KvServerOptions): void {
   if (typeof hosts === "string") warnOfArgument("KvServer: hosts", "an array", hosts);
   warnOfChoice("KvServer: membership", membership, ["founder", "joiner"]);
   warnOfChoice("KvServer: exposure", exposure ?? "guarded", ["guarded", "insecure"]);
-  warnOfUnknown("the limits of KvServer", limits, Object.keys(defaultLimits));
+  warnOfUnknown("the limits of KvServer", limits, defaultLimits);
   warnOfTypes("the limits of KvServer", "number", limits ?? {});
 }
 

@@ -62,13 +62,13 @@ export interface KvStoreOptions {
   readonly onClusterId?: ((id: string) => void) | undefined;
 }
 
-const optionNames = Object.keys({
+const knownOptions = {
   maxKeptChanges: true,
   maxKeptBytes: true,
   maxQueuedChanges: true,
   onMember: true,
   onClusterId: true,
-} satisfies Record<keyof KvStoreOptions, unknown>);
+} satisfies Record<keyof KvStoreOptions, unknown>;
 
 /** A page of entries in key order. */
 export interface KvPage {
@@ -105,7 +105,7 @@ export class KvStore implements StateMachine<KvAnswer> {
   #isInSubclass = false;
 
   constructor(options: KvStoreOptions = {}) {
-    requireOptions("KvStore", options, optionNames);
+    requireOptions("KvStore", options, knownOptions);
     const {
       maxKeptChanges = 65_536,
       maxKeptBytes = 16 << 20,
