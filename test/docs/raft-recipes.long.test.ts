@@ -1,12 +1,16 @@
-// The programs of docs/raft.md, changed as a reader would change them. snippets.long.test.ts runs them as they are.
+// The programs of docs/raft.md and its reference, changed as a reader would change them.
+// snippets.long.test.ts runs them as they are.
 
-import { readFileSync, rmSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
 import { type Ended, programFolder, root, runNode, writeProgram } from "./programs.ts";
 import { snippetsOf } from "./snippets.ts";
 
-const snippets = snippetsOf(readFileSync(join(root, "docs/raft.md"), "utf8"));
+const pages = ["raft", "raft-reference"].map((name) =>
+  readFileSync(join(root, `docs/${name}.md`), "utf8"),
+);
+const snippets = pages.flatMap(snippetsOf);
 const folder = programFolder();
 afterAll(() => rmSync(folder, { recursive: true }));
 
@@ -14,6 +18,13 @@ function sourceWith(text: string): string {
   const source = snippets.find((snippet) => snippet.source.includes(text))?.source ?? "";
   expect(source).toContain(text);
   return source;
+}
+
+/** The `start` function of the guide's first cluster, with these options added or replaced. */
+function clusterWith(options: string): string {
+  return sourceWith("let sum")
+    .replace("forwardProposals", `${options}, $&`)
+    .replace(/^const \[a, b, c\].*/ms, "");
 }
 
 describe.each(["csp", "threads"])("with raft/%s", (style) => {
@@ -65,10 +76,8 @@ describe.each(["csp", "threads"])("with raft/%s", (style) => {
       .replace("await sleep(1000, ctx)", work)
       .replace("while (", "globalThis.started.trySend(Number(import.meta.url.at(-1))); $&");
     writeProgram(join(folder, "job.ts"), job);
-    // The guide's first cluster, in which each node has a copy of the job's module.
-    const cluster = sourceWith("let sum")
-      .replace("forwardProposals", '...(await import("./job.js?" + id)), $&')
-      .replace(/^const \[a, b, c\].*/ms, "");
+    // Each node has a copy of the job's module.
+    const cluster = clusterWith('...(await import("./job.js?" + id))');
     const ended = await run(`${cluster}
       globalThis.started = (await import("goroutine-kit")).chan(1);
       const nodes = await Promise.all([1, 2, 3].map(start));
@@ -76,5 +85,64 @@ describe.each(["csp", "threads"])("with raft/%s", (style) => {
       await started.recv();
       for (const node of nodes) await node.stop();`);
     expect(ended).toMatchObject({ status: 0, stderr: "" });
+  });
+
+  it("the check before a restart fails while the leader's disk hangs", async () => {
+    const storage =
+      "new MemoryStorage(new MemoryDisk(), async () => { while (hung === id) await sleep(50); })";
+    const ended = await run(`${clusterWith(`storage: ${storage}`)}
+      import { sleep } from "goroutine-kit";
+      import { simulate } from "goroutine-kit/testing";
+      ${/^async function caughtUp.*?^}/ms.exec(pages.join())?.[0]}
+      let hung, node;
+      await simulate(1, async () => {
+        const nodes = await Promise.all([1, 2, 3].map(start));
+        await sleep(3000);
+        node = nodes[(await nodes[0].status()).leader - 1];
+        for (hung of [node.id, null]) {
+          await node.propose(Uint8Array.of(1));
+          console.log(await caughtUp(AbortSignal.timeout(3000)).catch((error) => error.name));
+        }
+        for (const each of nodes) await each.stop();
+      });`);
+    expect(ended).toEqual({ status: 0, stdout: "TimeoutError\nok\n", stderr: "" });
+  });
+
+  it.each([
+    ["without a snapshot", 10_000, false],
+    ["with a snapshot", 4, true],
+  ])("recover finds every write of a restarted survivor %s", async (_, every, hasSnapshot) => {
+    const options =
+      'storage: new DiskStorage(nodeDirectory("n" + id), { node: id, founders: [1, 2, 3] }), snapshotEveryEntries';
+    const { stdout, stderr } = await run(`${clusterWith(options)}
+      ${sourceWith("function recover")}
+      import { cpSync } from "node:fs";
+      process.chdir(${JSON.stringify(mkdtempSync(join(folder, "data-")))});
+      let snapshotEveryEntries, acknowledged;
+      // The second round leaves commands after the last snapshot. With node 3 down, node 1 must store them all.
+      for (snapshotEveryEntries of [${every}, 10_000]) {
+        const nodes = await Promise.all([1, 2].map(start));
+        do for (const node of nodes) acknowledged = await node.propose(Uint8Array.of(node.id));
+        while (snapshotEveryEntries < 10_000 && (await nodes[0].status()).snapshotIndex === 0);
+        for (const node of nodes) await node.stop();
+      }
+      const survivor = await start(1);
+      const status = await survivor.status();
+      await survivor.stop();
+      cpSync("n1", "copy", { recursive: true });
+      let sum = 0;
+      const last = await recover("copy", {
+        apply: ([n]) => (sum += n),
+        restore(bytes) { sum = Number(new TextDecoder().decode(bytes)); },
+      });
+      const mistyped = await recover("typo", {}).catch((error) => error.message);
+      console.log(JSON.stringify({ acknowledged, status, sum, last, mistyped }));`);
+    expect(stderr).toBe("");
+    const { acknowledged, status, sum, last, mistyped } = JSON.parse(stdout);
+    expect(status.snapshotIndex > 0).toBe(hasSnapshot);
+    expect(status.appliedIndex).toBeLessThan(status.lastIndex);
+    expect(sum).toBe(acknowledged);
+    expect(last.index).toBe(status.lastIndex);
+    expect(mistyped).toBe("typo has no log");
   });
 });

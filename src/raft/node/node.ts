@@ -163,6 +163,8 @@ export interface NodeStatus {
   readonly snapshotIndex: number;
   /** The latest configuration in its log. */
   readonly configuration: Configuration;
+  /** On a leader, the index up to which its own storage has made the log durable. Absent on other nodes. */
+  readonly matchIndex?: number;
   /** On a leader, the progress of each other member, learners included, in the order of their ids. Absent on other nodes. */
   readonly followers?: readonly {
     /** The id of the member. */
@@ -190,7 +192,10 @@ export function statusOf(raft: Raft, nowMs: number): NodeStatus {
     appliedIndex,
     snapshotIndex: snapshot?.index ?? 0,
     configuration: currentConfiguration(raft),
-    ...(role === "leader" && { followers: followersOf(raft, nowMs) }),
+    ...(role === "leader" && {
+      matchIndex: raft.matchOf(options.id),
+      followers: followersOf(raft, nowMs),
+    }),
   };
 }
 
@@ -216,7 +221,7 @@ export interface StateMachine<Answer> {
    * is the answer to the caller of `propose`.
    *
    * - It must be deterministic: the result may depend only on the state and the command, not on a clock or random numbers.
-   * - It must be synchronous. The node does not wait for a returned promise, and warns about it once.
+   * - It must be synchronous. The node does not wait for a returned promise, and warns (`GOROUTINE_KIT_ASYNC_APPLY`).
    * - It must not throw. To refuse a command, return the refusal as the answer. An exception stops every node that applies
    *   the command, and again after each restart until `apply` is fixed. `ended` rejects with it, and its stack names the
    *   log index.
@@ -235,8 +240,8 @@ export interface StateMachine<Answer> {
    * node can do other work in between.
    *
    * The encoded state, or each chunk of it, must be a Uint8Array. MemoryStorage and DiskStorage copy it. They refuse a
-   * string, a Float64Array or another iterable that does not yield bytes: the node then warns, skips the snapshot and
-   * keeps its log. Any other value stops the node with a TypeError.
+   * string, a Float64Array or another iterable that does not yield bytes: the node then skips the snapshot, keeps its log
+   * and warns (`GOROUTINE_KIT_SNAPSHOT_NOT_BYTES`). Any other value stops the node with a TypeError.
    *
    * To save a Float64Array `a`, copy its bytes in `capture` itself, not in the returned function, with
    * `new Uint8Array(a.buffer, a.byteOffset, a.byteLength).slice()`. Restore it with

@@ -48,7 +48,8 @@ export interface NodeOptions<Answer> {
   readonly stateMachine: StateMachine<Answer>;
   /**
    * Lets `propose` work on any node, and makes `propose` and `read` wait through elections, for about ten election
-   * timeouts. Set it on every node. Default: false.
+   * timeouts. Set it on every node. A node forwards one batch at a time, so the leader may exceed
+   * `limits.maxUncommittedBytes` by one batch. Default: false.
    */
   readonly forwardProposals?: boolean | undefined;
   /**
@@ -97,7 +98,8 @@ export interface NodeOptions<Answer> {
   /**
    * Skips the copies that protect each command if the transport or storage serializes it, for higher throughput. Neither the
    * caller of `propose` nor `apply` may then modify a command, and `apply` must accept both a Buffer and a plain Uint8Array,
-   * which may be a view of a larger buffer. Otherwise replicas diverge. Types and sizes are still checked. Default: false.
+   * which may be a view of a larger buffer. Otherwise replicas diverge. Copy a command that you keep, or it retains
+   * that whole buffer. Types and sizes are still checked. Default: false.
    */
   readonly sharesCommands?: boolean | undefined;
 }

@@ -53,7 +53,8 @@ export interface RaftOptions {
    * The maximum size of the log that a leader keeps for a follower that receives a snapshot and then catches up, in
    * bytes, plus 256 for each entry. The leader takes no newer snapshot meanwhile. Beyond this size, or if the follower
    * is silent for ten election timeouts, the transfer starts again with a newer snapshot. With `forwardProposals`, the
-   * leader keeps its log for every follower that lags, within the same two limits. Default: 256 MiB.
+   * leader keeps its log for every follower that lags, within the same two limits. Followers keep no such log, so after
+   * a change of leader a snapshot may still be needed. Default: 256 MiB.
    */
   readonly maxCatchUpBytes?: number | undefined;
   /** The maximum number of reads that wait for a quorum. */

@@ -1,7 +1,8 @@
-// A leader's report of its followers in `status()`.
+// A leader's report of its own disk and its followers in `status()`.
 
 import { describe, expect, it } from "vitest";
 import { sleep } from "../../../src/index.ts";
+import { MemoryDisk, MemoryStorage } from "../../../src/raft/storage/index.ts";
 import { simulate } from "../../../src/testing/index.ts";
 import { bothRafts } from "../both-rafts.ts";
 import { HEARTBEAT_MS, startTrio } from "./trio.ts";
@@ -28,6 +29,23 @@ describe.each(bothRafts)("status() in %s", (_, newNode) => {
       await Promise.all([leader.stop(), running.stop()]);
     }));
 
+  it("shows that the leader's own disk hangs, although its followers commit", () =>
+    simulate(1, async () => {
+      let hung = 0;
+      const { leader, followers } = await startTrio(newNode, (id) => ({
+        storage: new MemoryStorage(new MemoryDisk(), async () => {
+          if (id === hung) await sleep(1000);
+        }),
+      }));
+      await sleep(100);
+      hung = leader.id;
+      await leader.propose(Uint8Array.of(1));
+      expect(await leader.status()).toMatchObject({ commitIndex: 2, matchIndex: 1 });
+      await sleep(1000);
+      expect(await leader.status()).toMatchObject({ commitIndex: 2, matchIndex: 2 });
+      await Promise.all([leader, ...followers].map((node) => node.stop()));
+    }));
+
   it("lists learners too, and only while the node leads", () =>
     simulate(1, async () => {
       const { leader, followers } = await startTrio(newNode);
@@ -39,6 +57,7 @@ describe.each(bothRafts)("status() in %s", (_, newNode) => {
       expect((await leader.status()).followers).toHaveLength(2);
       await leader.transferLeadership(null);
       expect(await leader.status()).not.toHaveProperty("followers");
+      expect(await leader.status()).not.toHaveProperty("matchIndex");
       await Promise.all([leader, ...followers].map((node) => node.stop()));
     }));
 });
