@@ -13,6 +13,9 @@
 import { macrotask } from "../../runtime/platform/tasks.ts";
 import { node } from "./node.ts";
 
+/** Node 22.3, the next version in which worker threads run, no longer has the first kind (nodejs/node#51603). */
+const hasFirstEcho = node?.versions.node.startsWith("20.") === true;
+
 /** The errors of failed imports. Each maps to true while the echo of the first kind may still come. */
 const failures: Map<unknown, boolean> = new Map();
 /** For each import in progress, the errors that it has met. */
@@ -27,8 +30,7 @@ export async function withoutEchoes(load: () => Promise<void>): Promise<void> {
   updateListener();
   await load().catch((error: unknown) => {
     errors.push(error);
-    if (!failures.has(error))
-      failures.set(error, Number.parseInt(node?.versions.node ?? "", 10) <= 22);
+    if (!failures.has(error)) failures.set(error, hasFirstEcho);
     updateListener();
   });
   // Echoes come at the end of this turn of the event loop.
