@@ -175,28 +175,28 @@ export class NotPortableError extends TypeError {
   }
 }
 
-const TWO_COPIES =
-  '. If it does, the thread has loaded two copies of goroutine-kit: in a bundle, give the function an id, "#name"; with Yarn Plug\'n\'Play, set "type": "module" in package.json';
-
-const CHANGED =
-  ". If the file has changed, restore it or restart the process. To reload it in future, give each function a name of its own, as in `function resize() {}`, and add new ones at the end";
+const NONE =
+  "declare it at the module's top level, with the copy of goroutine-kit that runs the thread (see Troubleshooting in docs/where-it-works.md)";
+const CHANGED = "the file has changed, so restore it or restart the process";
+const DIFFERS =
+  "a module must declare the same functions on every thread, once, at its top level. Do not evaluate it again, as after vi.resetModules";
 
 /** A thread has imported a module and not found the expected function there. */
 export class NotDeclaredError extends Error {
   override readonly name = "NotDeclaredError";
   constructor(
     place: { readonly module: string; readonly index: number; readonly name: string },
-    declared: number,
-    found: string | undefined,
+    declared: readonly { readonly name: string }[],
+    hasChanged: boolean,
   ) {
-    const wanted = `number ${place.index + 1}${place.name === "" ? "" : `, ${place.name}`}`;
+    const found = declared[place.index]?.name;
     const there =
       found === undefined
-        ? `only ${declared}`
+        ? `only ${declared.length}`
         : `${found === place.name ? "what may be another" : found} in its place`;
-    const advice = declared === 0 ? TWO_COPIES : CHANGED;
+    const cause = hasChanged ? CHANGED : declared.length === 0 ? NONE : DIFFERS;
     super(
-      `another thread imported ${place.module} for its parallel function ${wanted}, but found ${there}: a module must declare the same functions in the same order on every thread, while it is evaluated${advice}`,
+      `another thread imported ${place.module} for its parallel function number ${place.index + 1}, ${place.name}, but found ${there}: ${cause}`,
     );
   }
 }

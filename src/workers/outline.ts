@@ -1,12 +1,11 @@
 /**
- * A thread that starts after a deploy may load another version of a module than its caller has. A position in the module
- * could then mean another function. So each thread keeps an *outline* of the module's declarations, and the two are compared.
- *
- * Equal texts cannot be required, because a reload is meant to take up edited bodies, and because a test runner compiles
- * the main thread's copy differently. The doc comment of `parallel` states what the comparison cannot detect.
+ * A thread that starts after a deploy may load another version of a module than its caller has. So each thread keeps an
+ * *outline* of the module's declarations, and callers publish theirs. marks.ts compares the two.
  */
 
+import { attempt } from "../runtime/platform/host.ts";
 import { publish, published, type SharedHeap } from "./memory/heap.ts";
+import { type CallSite, callSitesIn } from "./variables.ts";
 
 /** A function's own name, which may be empty, and the hash of its text. */
 export type Declaration = readonly [name: string, hash: number];
@@ -15,10 +14,24 @@ export interface Outline {
   /** The length and hash of the module's file. It is empty if the platform cannot tell. */
   readonly version: string;
   readonly declarations: Declaration[];
+  readonly sites: readonly CallSite[];
+}
+
+/** Returns the empty outline of a file. It is searched only on demand, which spares a worker that finds it unchanged. */
+export function outlineOf(content: string): Outline {
+  let sites: readonly CallSite[] | string = content;
+  return {
+    version: versionOf(content),
+    declarations: [],
+    get sites() {
+      if (typeof sites === "string") sites = attempt(() => callSitesIn(sites as string)) ?? [];
+      return sites;
+    },
+  };
 }
 
 /** Returns the version of a file with this content. */
-export function versionOf(content: string): string {
+function versionOf(content: string): string {
   return content && `${content.length} ${hashOfText(content)}`;
 }
 
@@ -39,36 +52,6 @@ function hashOfText(text: string): number {
   return hash;
 }
 
-/** Reports whether the position `index` means the same function in both outlines. */
-export function isSameFunction(theirs: Outline, ours: Outline, index: number): boolean {
-  const lists = [theirs.declarations, ours.declarations];
-  // A function's mark is its name or, if that does not identify it, its hash.
-  const sharedNames = repeatedIn(lists.map((list) => list.map(([name]) => name))).add("");
-  const [before = [], after = []] = lists.map((list) =>
-    list.map(([name, hash]) => (sharedNames.has(name) ? hash : name)),
-  );
-  const sharedMarks = repeatedIn([before, after]);
-  const isInPlace = before.map((mark, at) => mark === after[at] && !sharedMarks.has(mark));
-  if (isInPlace[index]) return true;
-
-  // The function was edited, or looks like another. Its position counts only if nothing suggests a shift.
-  const displaced = new Set(before.filter((mark, at) => mark !== after[at]));
-  if (after.some((mark, at) => mark !== before[at] && displaced.has(mark))) return false;
-  if (before.length === after.length || isInPlace.includes(true, index)) return true;
-  // A caller that is still evaluating the module has declared only some of its functions.
-  return theirs.version === ours.version;
-}
-
-/** Returns the values that occur more than once within any of the lists. */
-function repeatedIn<T>(lists: readonly (readonly T[])[]): Set<T> {
-  const repeated = new Set<T>();
-  for (const list of lists) {
-    const seen = new Set<T>();
-    for (const value of list) (seen.has(value) ? repeated : seen).add(value);
-  }
-  return repeated;
-}
-
 // An outline can grow after it was published, since a module may call one function before it declares the next. So its
 // address is that of a word, which points to the latest part. Each part points to the one before it.
 type Part = readonly [previous: number, outline: Outline];
@@ -79,7 +62,7 @@ const publications: WeakMap<Outline, { heap: SharedHeap; address: number }> = ne
 export function extend(outline: Outline, declaration: Declaration): void {
   const at = publications.get(outline);
   if (at !== undefined)
-    publishPart(at.heap, at.address, { ...outline, declarations: [declaration] });
+    publishPart(at.heap, at.address, { version: "", sites: [], declarations: [declaration] });
   outline.declarations.push(declaration);
 }
 

@@ -4,8 +4,8 @@
  * declarations.
  *
  * A position needs neither a name, which arrow functions lack and bundlers shorten, nor an export. In a
- * bundle, the "module" is the bundle, with the declarations of all its modules in order. Whether a position still
- * means the same function after the file has changed is decided in outline.ts.
+ * bundle, the "module" is the bundle, with the declarations of all its modules in order. If the file has changed,
+ * marks.ts finds the function's new position.
  *
  * Invariants:
  * - A module declares the same functions in the same order on every thread: while it is evaluated, and under
@@ -22,18 +22,10 @@ import {
   NotLoadedError,
   NotPortableError,
 } from "./errors.ts";
+import { positionOf } from "./marks.ts";
 import type { SharedHeap } from "./memory/heap.ts";
 import { publish, published } from "./memory/heap.ts";
-import {
-  extend,
-  hashOf,
-  hasOnlyGrown,
-  isSameFunction,
-  type Outline,
-  outlineAt,
-  publishOutline,
-  versionOf,
-} from "./outline.ts";
+import { extend, hashOf, type Outline, outlineAt, outlineOf, publishOutline } from "./outline.ts";
 import { asImport, contentOf, importModule, urlOf } from "./platform/modules.ts";
 import { startData, workerScriptValue } from "./platform/start-data.ts";
 import { isError } from "./wire/built-ins.ts";
@@ -45,10 +37,7 @@ export interface Place {
   readonly module: string;
   /** The position of the function among the declarations of the module, from 0. */
   readonly index: number;
-  /**
-   * The name of the function, to detect modules that differ between threads. Unnamed functions are named by
-   * their position.
-   */
+  /** The name of the function, for errors. Unnamed functions are named by their position. */
   readonly name: string;
   /** The module as the thread that declared the function knows it. */
   readonly outline: Outline;
@@ -88,11 +77,7 @@ export function declare(
   warnOfTypes(caller, "function", { fn });
   // A development server evaluates a changed module again, which declares the same ids again. Workers do not.
   if (isId && startData() !== undefined && modules.has(url)) throw new DuplicateIdError(url);
-  if (isId || !modules.has(url))
-    modules.set(url, {
-      functions: [],
-      outline: { version: versionOf(contentOf(url)), declarations: [] },
-    });
+  if (isId || !modules.has(url)) modules.set(url, emptyModule(url));
   const { functions, outline } = modules.get(url) as Module;
   const index = functions.length;
   // The name of a function that was declared before may be one of ours.
@@ -104,6 +89,10 @@ export function declare(
   functions.push(fn);
   places.set(fn, place);
   return place;
+}
+
+function emptyModule(url: string): Module {
+  return { functions: [], outline: outlineOf(contentOf(url)) };
 }
 
 function nameByPlace(module: string, index: number): string {
@@ -131,25 +120,18 @@ export function placeOf(fn: PortableFunction): Place {
  * @throws what the import throws, with a message that says so.
  */
 export async function find(place: Place): Promise<PortableFunction> {
-  const { module, index, name } = place;
+  const { module, index, outline } = place;
   const isId = module.startsWith("#");
   // The program's worker script may have bundled the module, and then its URL cannot be imported.
   const isInScript =
     workerScriptValue("loaded") !== undefined && modules.has(module) && !imports.has(module);
   await (isId || isInScript ? workerScriptLoaded() : importOnce(module));
-  const here = modules.get(module);
-  const fn = here?.functions[index];
-  if (here === undefined || fn === undefined)
-    throw isId
-      ? new NotLoadedError(module)
-      : new NotDeclaredError(place, here?.functions.length ?? 0, undefined);
-  if (isId || (fn.name === name && isInPlace(place, here.outline))) return fn;
-  throw new NotDeclaredError(place, here.functions.length, fn.name);
-}
-
-function isInPlace({ module, index, outline }: Place, ours: Outline): boolean {
-  if (isSameFunction(outline, ours, index)) return true;
-  return outline.version !== ours.version && hasOnlyGrown(outline, ours, contentOf(module));
+  if (isId && !modules.has(module)) throw new NotLoadedError(module);
+  const here = modules.get(module) ?? emptyModule(module);
+  const position = isId ? 0 : positionOf(index, outline, here.outline, () => contentOf(module));
+  const fn = here.functions[position];
+  if (fn !== undefined) return fn;
+  throw new NotDeclaredError(place, here.functions, outline.version !== here.outline.version);
 }
 
 function importOnce(module: string): Promise<unknown> | undefined {
@@ -210,14 +192,9 @@ export function addressOf(heap: SharedHeap, place: Place): number {
   return address;
 }
 
-/** Returns the addresses of the functions of `module`: all if its file may have changed, and otherwise those in use. */
-export function addressesIn(heap: SharedHeap, module: string): number[] {
-  const { functions = [], outline } = modules.get(module) ?? {};
-  const isUnchanged = outline?.version && outline.version === versionOf(contentOf(module));
-  return functions
-    .map(placeOf)
-    .filter((place) => !isUnchanged || addresses.has(place))
-    .map((place) => addressOf(heap, place));
+/** Returns the addresses of the functions of `module` that this thread has used. */
+export function addressesIn(module: string): number[] {
+  return modules.get(module)?.functions.flatMap((fn) => addresses.get(placeOf(fn)) ?? []) ?? [];
 }
 
 /** Returns the location published at `address`. */

@@ -7,7 +7,7 @@
  *   hang. All waiting requests share the outcome of the latest set.
  */
 
-import { addressesIn, type CallEnd, currentAgent } from "../../workers/index.ts";
+import { addressesIn, type CallEnd } from "../../workers/index.ts";
 import type { Scheduler } from "./scheduler.ts";
 import { moduleOf, type PoolWorker } from "./worker.ts";
 
@@ -82,9 +82,9 @@ export class Reloader {
         returned: () => this.#standbys.has(standby) && this.#advance(),
         threw: (error) => this.#standbys.has(standby) && this.fail(error),
       };
-      // Ask for every function of a warm module, since the new code may have displaced any of them.
+      // Ask for every used function of a warm module, since the new code may lack any of them.
       for (const module of new Set(functions.slice(this.#standbys.get(standby)).map(moduleOf)))
-        for (const fn of addressesIn(currentAgent().heap, module)) standby.importModuleOf(fn, end);
+        for (const fn of addressesIn(module)) standby.importModuleOf(fn, end);
       this.#standbys.set(standby, functions.length);
     }
   }

@@ -28,20 +28,23 @@ GOMAXPROCS(1);
 afterEach(shutdown);
 afterAll(() => rmSync(folder, { recursive: true }));
 
-it("fails every kind of call to a function that has moved", async () => {
+it("fails every kind of call to a function that has gone", async () => {
   const stream = (name: string) => job(name, `async function* () { yield "${name}"; }`);
   const { a, c } = await import(deploy("moved.mjs", job("a"), job("b"), stream("c"), stream("d")));
-  deploy("moved.mjs", job("b"), job("a"), stream("d"), stream("c"));
+  deploy("moved.mjs", job("b"), job("e"), stream("d"), stream("f"));
   for (const use of [a, a.warmUp, () => a.until(new AbortController().signal), () => c().next()])
     await expect(use()).rejects.toThrow(/moved\.mjs.*restart the process/);
 });
 
-it("refuses a reload that displaces any function of a warm module, but takes up edits", async () => {
+it("reloads functions that were moved or edited, and refuses to lose one that is in use", async () => {
   // The first function is in use before the others are declared.
   const warm = "if (isMainThread) await a.warmUp();";
   const stream = (name: string) => job(name, `async function* () { yield "${name}"; }`);
   const { a, b } = await import(deploy("warm.mjs", job("a"), warm, stream("b"), stream("c")));
-  deploy("warm.mjs", job("a"), stream("c"), stream("b"));
+  deploy("warm.mjs", stream("b"), job("a"));
+  await recycleWorkers({ warmFirst: true });
+  expect([await a(), (await b().next()).value]).toEqual(["a", "b"]);
+  deploy("warm.mjs", job("a"), stream("c"));
   await expect(recycleWorkers({ warmFirst: true })).rejects.toThrow("warm.mjs");
   expect((await b().next()).value).toBe("b");
   await shutdown();
@@ -49,7 +52,7 @@ it("refuses a reload that displaces any function of a warm module, but takes up 
   expect(await a()).toBe(2);
 });
 
-it("takes a function appended to others from the same wrapper, but not one inserted", async () => {
+it("takes a function appended to others from the same wrapper, or inserted", async () => {
   const wrapped = (...names: string[]) =>
     deploy(
       "wrapped.mjs",
@@ -61,7 +64,7 @@ it("takes a function appended to others from the same wrapper, but not one inser
   wrapped("a", "b", "c");
   await recycleWorkers({ warmFirst: true });
   wrapped("a", "c", "b");
-  await expect(recycleWorkers({ warmFirst: true })).rejects.toThrow("wrapped.mjs");
+  await recycleWorkers({ warmFirst: true });
   expect([await a(), await b()]).toEqual(["a", "b"]);
 });
 

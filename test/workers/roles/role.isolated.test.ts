@@ -43,7 +43,8 @@ describe("a thread with a role", () => {
   it("rejects a function whose name differs from the declared one", {
     tags: "slow-platform",
   }, async () => {
-    const { answer } = await ask({ ...doublePlace, name: "triple" }, 1);
+    const outline = { ...doublePlace.outline, declarations: [["triple", 0] as const] };
+    const { answer } = await ask({ ...doublePlace, name: "triple", outline }, 1);
     expect(answer).toContain("parallel function number 1, triple, but found double in its place");
   });
 

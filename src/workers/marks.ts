@@ -1,0 +1,108 @@
+/**
+ * Finds a caller's function in this thread's version of its module, by the function's *marks*: its variable, its own name
+ * and its text. Equal texts cannot be required, because a reload is meant to take up edited bodies, and because a test
+ * runner compiles the main thread's copy differently.
+ *
+ * Invariants:
+ * - Variables, which come from a search of the source, count only if the file has changed.
+ * - A mark identifies a function only if no other has it, in either version.
+ * - If two marks point to different functions, neither is chosen.
+ */
+
+import { hasOnlyGrown, type Outline } from "./outline.ts";
+import { type CallSite, matchSites } from "./variables.ts";
+
+/** The marks of one function. An unknown one is empty. */
+interface Marks {
+  readonly variable: string;
+  readonly name: string;
+  readonly text: string;
+}
+
+const KINDS = ["variable", "name", "text"] as const;
+const NOWHERE = -1;
+
+/** A minifier deals out names of up to this length anew in each build. */
+const MINIFIED_LENGTH = 3;
+
+/**
+ * Returns the position in `ours` of the function at `index` in `theirs`, or -1.
+ *
+ * @param content reads our file.
+ */
+export function positionOf(
+  index: number,
+  theirs: Outline,
+  ours: Outline,
+  content: () => string,
+): number {
+  const hasChanged = theirs.version !== ours.version;
+  const [before, after] = marksOf(theirs, ours);
+  const wanted = before[index];
+  if (wanted === undefined) return NOWHERE;
+  const byVariable = follow("variable", wanted, before, after);
+  const byName = follow("name", wanted, before, after);
+  const byText = follow("text", wanted, before, after);
+
+  // 1. A variable or a name leads to the function, wherever it is now.
+  const named = byVariable ?? byName;
+  if (named !== undefined)
+    return (byName ?? named) === named && (byText ?? named) === named ? named : NOWHERE;
+
+  // 2. Otherwise it must be at its old position, under its old name. The same text confirms that.
+  if (theirs.declarations[index]?.[0] !== ours.declarations[index]?.[0]) return NOWHERE;
+  if (byText === index) return index;
+
+  // 3. It was edited, or looks like another. Trust the position if nothing suggests a replacement or a shift.
+  if (wanted.variable && after[index]?.variable) return NOWHERE;
+  if (hasChanged && hasOnlyGrown(theirs, ours, content())) return index;
+  if (hasAnyMoved(before, after)) return NOWHERE;
+  // In an unchanged file, the numbers differ only if the caller is still evaluating it.
+  if (!hasChanged || before.length === after.length) return index;
+  const isLaterInPlace = before.some(
+    (marks, at) => at > index && KINDS.some((kind) => follow(kind, marks, before, after) === at),
+  );
+  return isLaterInPlace ? index : NOWHERE;
+}
+
+/** Returns the position in `after` of the function that a mark identifies, if there is one. */
+function follow(
+  kind: keyof Marks,
+  wanted: Marks,
+  before: Marks[],
+  after: Marks[],
+): number | undefined {
+  const has = (marks: Marks): boolean => marks[kind] === wanted[kind];
+  const isUnique =
+    wanted[kind] && before.filter(has).length === 1 && after.filter(has).length === 1;
+  return isUnique ? after.findIndex(has) : undefined;
+}
+
+/** Reports whether any mark has left one position and appeared at another. */
+function hasAnyMoved(before: Marks[], after: Marks[]): boolean {
+  return KINDS.some((kind) => {
+    const changedIn = (list: Marks[], other: Marks[]): string[] =>
+      list.map((marks) => marks[kind]).filter((mark, at) => mark && mark !== other[at]?.[kind]);
+    const left = new Set(changedIn(before, after));
+    return changedIn(after, before).some((mark) => left.has(mark));
+  });
+}
+
+/** Returns the marks of the functions in both versions. The source counts only if it could be followed in both. */
+function marksOf(theirs: Outline, ours: Outline): [Marks[], Marks[]] {
+  const searched = theirs.version === ours.version ? [] : [theirs, ours];
+  const isMinified = searched.some(({ sites }) => sites.some((site) => site.isMinified));
+  const lasting = (name = ""): string => (isMinified && name.length <= MINIFIED_LENGTH ? "" : name);
+  const matched = searched.map(({ sites, declarations }) => matchSites(sites, declarations.length));
+  const [theirSites, ourSites] = matched.every(({ length }) => length > 0) ? matched : [];
+  const marksIn = ({ declarations }: Outline, sites: readonly CallSite[] = []): Marks[] =>
+    declarations.map(([name, hash], at) => {
+      const site = sites[at];
+      const isShared = sites.some((other) => other !== site && other.variable === site?.variable);
+      const variable = isShared ? "" : lasting(site?.variable);
+      // The name and the text of a wrapped function are those of its wrapper, which any other may use next.
+      if (variable && site?.wrapped) return { variable, name: "", text: site.wrapped };
+      return { variable, name: lasting(name), text: String(hash) };
+    });
+  return [marksIn(theirs, theirSites), marksIn(ours, ourSites)];
+}

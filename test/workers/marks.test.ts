@@ -1,0 +1,164 @@
+// How a function is found in another version of its module.
+
+import { compileFunction } from "node:vm";
+import { transformSync } from "esbuild";
+import fc from "fast-check";
+import { expect, it } from "vitest";
+import { positionOf } from "../../src/workers/marks.ts";
+import { hashOf, type Outline, outlineOf as outlineOfFile } from "../../src/workers/outline.ts";
+import { callSitesIn, matchSites } from "../../src/workers/variables.ts";
+
+/** Each word is a function: a letter for its text, after its name and a colon if it has one. */
+function outlineOf(words: string, version = words): Outline {
+  return {
+    version,
+    sites: [],
+    declarations: words
+      .split(" ")
+      .map((word) => [word.slice(0, -2), word.charCodeAt(word.length - 1)]),
+  };
+}
+
+function accepted(before: Outline, after: Outline): number[] {
+  return [...before.declarations.keys()].filter(
+    (at) => positionOf(at, before, after, () => "") === at,
+  );
+}
+
+it.each([
+  ["edits", "a b", "A B", [0, 1]],
+  ["an edit that copies a neighbour", "a b", "b b", [0, 1]],
+  ["an addition at the end", "a b", "a b n", [0, 1]],
+  ["an addition, and an edit above an unchanged function", "a b", "A b n", [0, 1]],
+  ["an addition, and an edit of a named function", "f:a", "f:A n", [0]],
+  ["an insertion", "a b", "a n b", [0]],
+  ["an insertion and an edit", "a", "n A", []],
+  ["a deletion and an edit", "a b", "B", []],
+  ["a swap and an edit", "a b c", "B a c", [2]],
+  ["an insertion, an edit and a deletion", "a b c", "n a B", []],
+  ["a swap of functions of one name", "f:a f:b", "f:b f:a", []],
+  ["one more function from a wrapper", "f:a f:a", "f:a f:a f:a", []],
+])("after %s, from %j to %j, accepts %j", (_, before, after, positions) => {
+  expect(accepted(outlineOf(before), outlineOf(after))).toEqual(positions);
+});
+
+it("accepts a caller that has evaluated part of the same file, with another compiler", () => {
+  expect(accepted(outlineOf("a", "1"), outlineOf("A B", "1"))).toEqual([0]);
+});
+
+it("accepts exactly the functions that a deletion or a reordering leaves in place", () => {
+  const before = ["a", "b", "c", "d", "e"];
+  fc.assert(
+    fc.property(fc.shuffledSubarray(before, { minLength: 1 }), (after) => {
+      const inPlace = [...before.keys()].filter((at) => before[at] === after[at]);
+      expect(accepted(outlineOf(before.join(" ")), outlineOf(after.join(" ")))).toEqual(inPlace);
+    }),
+  );
+});
+
+/** Evaluates a module. Each of its functions returns its own letter, in upper case once it was edited. */
+function load(source: string) {
+  const outline = outlineOfFile(source);
+  const letters: string[] = [];
+  const parallel = (_: string, fn: () => string) => {
+    outline.declarations.push([fn.name, hashOf(fn)]);
+    letters.push(fn().toLowerCase());
+  };
+  const wrap = (fn: () => string) =>
+    function wrapper() {
+      return fn();
+    };
+  const globals = { parallel, wrap, kit: { parallel }, exports: {}, __filename: "" };
+  compileFunction(source, Object.keys(globals))(...Object.values(globals));
+  return { outline, letters };
+}
+
+/** Returns the letter of the function that each call reaches after a deploy. */
+function reached(before: string, after: string) {
+  const [theirs, ours] = [load(before), load(after)];
+  return theirs.letters.map(
+    (_, at) => ours.letters[positionOf(at, theirs.outline, ours.outline, () => after)],
+  );
+}
+
+/** Every order of any of a, b and c, each edited or not, and of a new function. */
+const deploys = [""];
+for (const start of deploys)
+  for (const next of "aAbBcCn")
+    if (!start.toLowerCase().includes(next.toLowerCase())) deploys.push(start + next);
+
+const fileOf = (line: string, deploy: string) =>
+  Array.from(deploy, (letter) =>
+    line.replaceAll("ID", letter.toLowerCase()).replace("TEXT", `"${letter}"`),
+  ).join("\n");
+
+it.each([
+  "const ID = parallel(__filename, () => TEXT);",
+  "const ID = parallel(__filename, wrap(() => TEXT))",
+  "exports.ID = (0, kit.parallel)(__filename, () => TEXT);",
+  "const ID = { run: parallel(\n  __filename,\n  () => TEXT,\n) };",
+  "[function ID() { return TEXT; }].map((fn) => parallel(__filename, fn));",
+])("finds every remaining function and no other, after any deploy of %j", (line) => {
+  for (const deploy of deploys) {
+    const remaining = ["a", "b", "c"].map((id) =>
+      deploy.toLowerCase().includes(id) ? id : undefined,
+    );
+    expect(reached(fileOf(line, "abc"), fileOf(line, deploy)), deploy).toEqual(remaining);
+  }
+});
+
+it("tells a renamed variable from a replaced function, even behind a wrapper", () => {
+  const file = (id: string, text: string) =>
+    `const ${id} = parallel(__filename, wrap(() => "${text}"));`;
+  expect(reached(file("a", "a"), file("z", "a"))).toEqual(["a"]);
+  expect(reached(file("a", "a"), file("z", "z"))).toEqual([undefined]);
+});
+
+it("refuses a variable that a bundler has given to another function", () => {
+  const job = (id: string, text: string) => `var ${id} = parallel(__filename, () => "${text}");`;
+  expect(reached(job("job", "a"), job("job", "n") + job("job2", "a"))).toEqual([undefined]);
+});
+
+it("does not follow the names that a minifier has dealt out", () => {
+  const line = "const job_ID = parallel(__filename, () => TEXT); exports.ID = [job_ID, job_ID];";
+  const build = (deploy: string) =>
+    transformSync(fileOf(line, deploy), { minify: true, format: "iife" }).code;
+  expect(reached(build("ab"), build("AB"))).toEqual(["a", "b"]);
+  expect(reached(build("ab"), build("nAB"))).toEqual([undefined, undefined]);
+});
+
+it("does not search a file that has not changed", () => {
+  const outline = Object.defineProperty(outlineOf("a b"), "sites", {
+    get: () => expect.unreachable(),
+  });
+  expect(accepted(outline, outline)).toEqual([0, 1]);
+});
+
+it.each([
+  ["export const a =\r\n\tparallel(\r\n\t\t// why\r\n\t\timport.meta.url,\r\n\t\tf);", ["a"]],
+  ["let x: T\nexport const a: Job<[x: number], { y: 1; z: () => 2 }> = CALL", ["a"]],
+  ["const a = parallel<[n: number], Promise<void>>(import.meta.url, f)", ["a"]],
+  ["var a = /* @__PURE__ */ CALL, b = memoize(CALL); export default CALL", ["a", "b", "default"]],
+  [`module.exports = { a: CALL, "b": CALL }`, ["a", "b"]],
+  ["class Jobs { static readonly a: Job = CALL; static b = CALL }", ["a", "b"]],
+  ["var init = __esm({ 'jobs.ts'() { a = CALL; b = CALL; } });", ["a", "b"]],
+  ["const a = defineJob(import.meta.url, f), b = CALL", ["a", "b"]],
+  [`function home() { return join(__filename, "..") } const a = CALL`, ["a"]],
+  [
+    "// x = CALL\n/* x = CALL */ f('x = CALL', `\nx = CALL`, /['(/]/, 1 / 2); a = CALL; f('/')",
+    ["a"],
+  ],
+])("finds the variables in %j", (source, variables) => {
+  const sites = callSitesIn(source.replaceAll("CALL", "parallel(import.meta.url, f)"));
+  expect(matchSites(sites, variables.length).map(({ variable }) => variable)).toEqual(variables);
+});
+
+it.each([
+  "const job = (f) => CALL; const a = CALL; const b = job(f);",
+  "function job(f) { const made = CALL; return made; } const a = CALL; const b = job(f);",
+  "for (const f of two) all.job = CALL;",
+])("finds none where the order of the calls is unknown, as in %j", (source) => {
+  expect(matchSites(callSitesIn(source.replaceAll("CALL", "parallel(__filename, f)")), 2)).toEqual(
+    [],
+  );
+});
