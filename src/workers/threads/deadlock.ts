@@ -15,6 +15,8 @@
  *
  * Invariants:
  * - A loop stays empty only if all threads are idle for good.
+ * - The main thread probes only while all others are idle, and stops when it gives one of them work. So its program
+ *   never sees an empty loop while it waits for a thread that is working.
  * - Nothing is tried before all threads have slept for IDLE_CHECK_MS, so a busy program does not pay for this.
  * - Deadlocks are not detected on platforms without processes, which have no empty loops, nor if a thread that
  *   gets no event for an empty loop waits without blocking.
@@ -52,7 +54,7 @@ import {
   setBlocked,
   takeQuestion,
 } from "../waiting/idle.ts";
-import { isAsleep } from "../waiting/parker.ts";
+import { isAsleep, listenForWaking } from "../waiting/parker.ts";
 import type { Sleeper } from "../waiting/thread.ts";
 import { notify } from "./recovery.ts";
 
@@ -139,7 +141,7 @@ class DeadlockDetector implements Sleeper, LoopSleeper {
   loopFellAsleep(): void {
     this.#isAsleep = true;
     this.#sleeps++;
-    if (this.#answer("")) {
+    if (this.#answer("") && this.#mayProbe()) {
       this.#probe();
       return;
     }
@@ -169,8 +171,14 @@ class DeadlockDetector implements Sleeper, LoopSleeper {
   #checkIdle(): void {
     const others = this.#otherRecords();
     if (!others.every((record) => isAsleep(this.#words, record))) return;
-    if (this.#isMain && !others.every((record) => isIdle(this.#words, record))) this.#askNext();
-    else this.#probe();
+    if (this.#mayProbe()) this.#probe();
+    else this.#askNext();
+  }
+
+  // The main thread checks even when it was asked, because it may have given the others work since.
+  #mayProbe(): boolean {
+    if (!this.#isMain) return true;
+    return areIdleForGood(this.#words, this.#otherRecords()) && !isAnyDying(this.#words);
   }
 
   // Stops keeping the loop alive for other threads, to see whether it runs empty.
@@ -180,6 +188,16 @@ class DeadlockDetector implements Sleeper, LoopSleeper {
     this.#listensForEmpty = true;
     this.#isProbing = true;
     KeepAlive.areIdle = true;
+    if (this.#isMain) listenForWaking(() => this.#endProbe());
+  }
+
+  #endProbe(): void {
+    listenForWaking(undefined);
+    // After a deadlock, this thread wakes the others for their reports, and the process must still end.
+    if (!this.#isProbing || this.#isIdle) return;
+    this.#isProbing = false;
+    KeepAlive.areIdle = false;
+    if (!this.#alarmIsSet) this.#setAlarm();
   }
 
   // Ignores the event if this thread was not probing, or if nothing here waits for another thread. A thread that

@@ -20,6 +20,7 @@ import { type Host, type HostEnd, type ResourceLimits, startHost } from "../plat
 import { loaderOf, urlOf } from "../platform/modules.ts";
 import { node, watchOtherEnd } from "../platform/node.ts";
 import { startData } from "../platform/start-data.ts";
+import { noteWaking } from "../waiting/parker.ts";
 import { currentAgent, currentTransfers } from "./current-agent.ts";
 import { recoverFromDeath } from "./recovery.ts";
 
@@ -74,6 +75,7 @@ export function role<A>(name: string, entry: string, run: (argument: A) => unkno
   return (argument, threadName, onEnd, onDeath, limits) => {
     const { heap } = currentAgent();
     if (typeof MessageChannel !== "function") throw new Error(NO_PORTS);
+    noteWaking();
     const number = enrol(heap.words);
     setParent(heap.words, number, heap.threadNumber);
     const memory = heap.words.buffer as SharedArrayBuffer;
@@ -120,6 +122,7 @@ export function role<A>(name: string, entry: string, run: (argument: A) => unkno
       throw error;
     }
     const terminate = () => {
+      noteWaking();
       markEnding(heap.words, number);
       return host.terminate();
     };

@@ -22,8 +22,21 @@ import { childHasEnded, untilCheckMs } from "../memory/children.ts";
 import { ASLEEP, READY } from "../memory/thread-records.ts";
 import { NEXT, THREAD } from "./shared-waiter.ts";
 
+let onWaking: (() => void) | undefined;
+
+/** Has `listener` called whenever this thread gives another one something to do. It replaces the previous listener. */
+export function listenForWaking(listener: (() => void) | undefined): void {
+  onWaking = listener;
+}
+
+/** Notes that this thread wakes, starts or terminates another. */
+export function noteWaking(): void {
+  onWaking?.();
+}
+
 /** Returns a waiter, whose wait the caller has ended, to its thread and wakes that thread. */
 export function deliver(words: Int32Array, waiter: WaiterAddress): void {
+  noteWaking();
   const thread = words[waiter + THREAD] as number;
   for (;;) {
     const head = Atomics.load(words, thread + READY);

@@ -86,3 +86,9 @@ describe("no deadlock is reported while", () => {
     expect(await run(program)).toEqual({ status: 0, stdout, stderr: "" });
   });
 });
+
+it("never empties the event loop for work that follows a pause, and reports a later deadlock", async () => {
+  const result = await runProgram(new URL("./programs/after-pause.ts", import.meta.url));
+  expect(result.stdout).toBe("the loop ran empty during: []\n");
+  expect([result.status, blocksOf(result)[0]]).toEqual([2, MESSAGE]);
+});
