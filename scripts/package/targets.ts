@@ -1,7 +1,7 @@
 // The runtimes, browsers and tools in which the package is tested, and how each runs the programs of
 // test/runtimes.
 
-import { chmod, mkdir, readdir, readFile, rename, symlink, writeFile } from "node:fs/promises";
+import { chmod, mkdir, readdir, readFile, symlink, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { type Browser, findBrowser, runInBrowser, settingOf } from "../browser.ts";
@@ -11,6 +11,7 @@ import { readme } from "./installers.ts";
 import { compilers } from "./module-modes.ts";
 import { readPage, serveFiles, startServer } from "./page.ts";
 import { asCommand, asCommonJs, asModules, asStore } from "./programs.ts";
+import { commonSetUps, setUpsOn } from "./set-ups.ts";
 import { weight } from "./weight.ts";
 import { wine } from "./wine.ts";
 
@@ -114,9 +115,12 @@ function runtime(
 
 const platform = process.platform === "win32" ? "win" : process.platform;
 
+function nodePackage(version: string): string {
+  return `node-${version}@npm:node-${platform}-${process.arch}@${version}`;
+}
+
 function nodeOf(version: string): Target {
-  const tool = `node-${version}@npm:node-${platform}-${process.arch}@${version}`;
-  return runtime(`node ${version}`, tool, [`node-${version}`, join("bin", "node")]);
+  return runtime(`node ${version}`, nodePackage(version), [`node-${version}`, join("bin", "node")]);
 }
 
 const command: Target = {
@@ -157,16 +161,6 @@ const sinon: Target = {
     const run = ["node", "fake-timers.test.mjs"];
     yield await attempt("fake timers", folder, run);
     yield await attempt("fake timers from the start", folder, [...run, "early"]);
-  },
-};
-
-const tsx: Target = {
-  name: "tsx",
-  async *run({ folder }) {
-    await rename(join(folder, "run-smoke.mjs"), join(folder, "run-smoke.mts"));
-    yield await attempt("ES modules", folder, ["tsx", "run-smoke.mts"]);
-    await rename(join(folder, "run-smoke.cjs"), join(folder, "run-smoke.cts"));
-    yield await attempt("CommonJS", folder, ["tsx", "run-smoke.cts"]);
   },
 };
 
@@ -344,7 +338,7 @@ export const targets: readonly Target[] = [
   { ...browser("webkit"), isSlow: true },
   wine,
   nodeTest,
-  tsx,
+  commonSetUps,
   vitest,
   esbuild,
   vite,
@@ -360,6 +354,7 @@ export const targets: readonly Target[] = [
   workerd,
   clients,
   ...["20", "22", "24", "26"].map(nodeOf),
+  ...["20", "26"].map((version) => setUpsOn(version, nodePackage(version))),
   runtime("bun", "bun", ["@oven", join("bin", "bun")], "run"),
   runtime("deno", "deno", ["@deno", "deno"], "run", "--allow-all", "--no-remote"),
 ];

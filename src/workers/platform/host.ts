@@ -9,9 +9,9 @@ import { noteWorkerOutput } from "../../runtime/platform/exit.ts";
 import { attempt } from "../../runtime/platform/host.ts";
 import { START_DATA } from "../../runtime/threads.ts";
 import type { ProgramWorker, StartWorker } from "../../worker.ts";
-import { loaderOf, missingLoaderAdvice } from "./modules.ts";
 import { builtIn, node, WORKER_THREADS_SOURCE, type WorkerThreads, workerThreads } from "./node.ts";
 import { type Port, type StartData, startData, workerScriptValue } from "./start-data.ts";
+import { commonJsLoaderOf, loaderOf, missingLoaderAdvice } from "./typescript.ts";
 
 /** A thread of the platform, as seen by the thread that started it. It does not keep the process alive. */
 export interface Host {
@@ -184,9 +184,9 @@ function callWithWorker(start: StartWorker, name: string): ProgramWorker {
   root.Worker = class extends workerThreads.Worker {
     constructor(url: URL, options: object) {
       const script = sourceOf(url).href;
-      const loader = JSON.stringify(loaderOf(script));
+      const loaders = [loaderOf(script), commonJsLoaderOf(script)].filter(Boolean);
       const boot = `(async () => {
-        if (${loader} !== undefined) (await import(${loader})).register();
+        for (const loader of ${JSON.stringify(loaders)}) (await import(loader)).register();
         await import(${JSON.stringify(script)}).catch((cause) => {
           const advice = ${JSON.stringify(missingLoaderAdvice(script))};
           throw advice === undefined ? cause : new Error(advice + cause, { cause });

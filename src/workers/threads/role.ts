@@ -17,9 +17,10 @@ import { addChild, recoverChild } from "../memory/children.ts";
 import { enrol } from "../memory/heap.ts";
 import { markEnding, setParent } from "../memory/thread-records.ts";
 import { type Host, type HostEnd, type ResourceLimits, startHost } from "../platform/host.ts";
-import { loaderOf, urlOf } from "../platform/modules.ts";
+import { urlOf } from "../platform/modules.ts";
 import { node, watchOtherEnd } from "../platform/node.ts";
 import { startData } from "../platform/start-data.ts";
+import { loaderOf } from "../platform/typescript.ts";
 import { noteWaking } from "../waiting/parker.ts";
 import { currentAgent, currentTransfers } from "./current-agent.ts";
 import { recoverFromDeath } from "./recovery.ts";
@@ -79,7 +80,8 @@ export function role<A>(name: string, entry: string, run: (argument: A) => unkno
     const number = enrol(heap.words);
     setParent(heap.words, number, heap.threadNumber);
     const memory = heap.words.buffer as SharedArrayBuffer;
-    const url = urlOf(entry) ?? "goroutine-kit";
+    // Without `workersFrom`, the import of the stand-in fails, with the advice for bundles.
+    const url = urlOf(entry) ?? "the bundled goroutine-kit";
     const loader = loaderOf(url);
     const transfers = currentTransfers();
     const { port1: toThread, port2: port } = new MessageChannel();

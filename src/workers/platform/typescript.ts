@@ -1,0 +1,133 @@
+/**
+ * Lets a worker thread load a program's TypeScript. A worker inherits the loaders of `--require` and `--loader`, but
+ * not those of `--import` or of a test runner, so it uses tsx in their place.
+ *
+ * Invariant: the module gets the copy of this package that runs the worker. The other copy, of the two that `import` and
+ * `require` load, would keep the module's functions to itself.
+ */
+
+import { attempt } from "../../runtime/platform/host.ts";
+import { builtIn, node } from "./node.ts";
+import { startData } from "./start-data.ts";
+
+/** The CommonJS build has a path here instead of a URL, and a bundle may have nothing. */
+const THIS_FILE: string = import.meta.url;
+
+/** Bun and Deno load TypeScript by themselves. */
+const isNode = node !== undefined && !("Deno" in globalThis || "Bun" in globalThis);
+
+export function isTypeScript(module: string): boolean {
+  return isNode && URL.canParse(module) && /\.[cm]?tsx?$/.test(new URL(module).pathname);
+}
+
+/** An import that bundlers leave alone. */
+export function importAsIs(module: string): Promise<unknown> {
+  return import(/* @vite-ignore */ /* webpackIgnore: true */ /* turbopackIgnore: true */ module);
+}
+
+function requireFrom(file: string): NodeJS.Require {
+  return builtIn.module()?.createRequire(file) as NodeJS.Require;
+}
+
+/** Returns the files from which the flags of this process resolve tsx. With npx, they lie outside the project. */
+function originsOfTsx(): string[] {
+  const values = node?.execArgv.map((flag) => flag.replace(/^--[\w-]+=/, "")) ?? [];
+  return values
+    .filter((value) => value.split(/[\\/]/).includes("tsx"))
+    .map((value) => (value.startsWith("tsx") ? `${node?.cwd()}/` : value));
+}
+
+/**
+ * Returns the URL of the module whose `register` function lets a thread import `module`, or else require it. Returns
+ * undefined unless that is TypeScript and tsx is found.
+ */
+export function loaderOf(module: string, format: "esm" | "cjs" = "esm"): string | undefined {
+  if (!isTypeScript(module)) return undefined;
+  // `require.resolve` would find the loader's CommonJS variant, which cannot register itself for `import`.
+  const loaderFrom = (origin: string): string => {
+    const manifest = requireFrom(origin).resolve("tsx/package.json");
+    const path = requireFrom(origin)(manifest).exports[`./${format}/api`].import.default;
+    return new URL(path, builtIn.url()?.pathToFileURL(manifest)).href;
+  };
+  return [module, ...originsOfTsx()]
+    .map((origin) => attempt(() => loaderFrom(origin)))
+    .find(Boolean);
+}
+
+/** Returns the loader for `require`, if `module` or the TypeScript around it may be CommonJS. */
+export function commonJsLoaderOf(module: string): string | undefined {
+  const loader = loaderOf(module, "cjs");
+  if (loader === undefined || originsOfTsx().length > 0) return loader;
+  return isCommonJs(module) || packageTypeOf(module) !== "module" ? loader : undefined;
+}
+
+/** Reports whether tsx compiles `module` to CommonJS. */
+function isCommonJs(module: string): boolean {
+  const { pathname } = new URL(module);
+  if (/\.[cm]ts$/.test(pathname)) return pathname.endsWith(".cts");
+  return packageTypeOf(module) !== "module";
+}
+
+/** Returns the `type` in the package.json that is nearest to `url`. */
+function packageTypeOf(url: string): unknown {
+  const manifest = attempt(() => requireFrom(url)("./package.json"));
+  const parent = new URL("..", url).href;
+  return manifest !== undefined || parent === url ? manifest?.type : packageTypeOf(parent);
+}
+
+let importHook: Promise<void> | undefined;
+let requireHook: Promise<void> | undefined;
+let sharing: Promise<unknown> | undefined;
+
+async function register(loader: string): Promise<void> {
+  ((await importAsIs(loader)) as { register(): void }).register();
+}
+
+/** Prepares this thread for a TypeScript module, and returns the function that loads it. */
+export async function prepareFor(module: string): Promise<() => unknown> {
+  const require = attempt(() => requireFrom(module));
+  if (require === undefined) return () => importAsIs(module);
+  const [forImport, forRequire] = [loaderOf(module), commonJsLoaderOf(module)];
+  const wasRequired = typeof THIS_FILE === "string" && !THIS_FILE.startsWith("file:");
+  // Vitest runs every file as an ES module, whereas tsx goes by the package.
+  const changesFormat = !wasRequired && forRequire !== undefined && isCommonJs(module);
+  if (changesFormat) await (sharing ??= shareThisCopy());
+  if (forImport !== undefined && startData()?.loader === undefined)
+    await (importHook ??= register(forImport));
+  if (forRequire !== undefined && !(".ts" in require.extensions))
+    await (requireHook ??= register(forRequire));
+  if (!wasRequired && !changesFormat) return () => importAsIs(module);
+  return () => require(builtIn.url()?.fileURLToPath(module) as string);
+}
+
+/** Makes `require` return this copy's ES modules. It skips an entry point whose optional dependency is missing. */
+function shareThisCopy(): Promise<unknown> {
+  const require = requireFrom(THIS_FILE);
+  const nameOf = (subpath: string): string => subpath.replace(".", "goroutine-kit");
+  const subpaths = Object.keys(attempt(() => require(nameOf("./package.json")).exports) ?? {});
+  return Promise.allSettled(
+    subpaths.map(nameOf).map(async (name) => {
+      const id = require.resolve(name);
+      const exports = await importAsIs(name);
+      require.cache[id] = { id, filename: id, loaded: true, exports } as NodeJS.Module;
+    }),
+  );
+}
+
+/** The start of the message for a failed import of `module`, if that is TypeScript and Node has no tsx for it. */
+export function missingLoaderAdvice(module: string): string | undefined {
+  if (!isTypeScript(module) || loaderOf(module) !== undefined) return undefined;
+  return `a worker thread could not load ${module}; for TypeScript, install tsx (npm install --save-dev tsx) or compile it first: `;
+}
+
+/** Node's errors for TypeScript that it cannot strip, or whose imports only a compiler resolves. */
+const NEEDS_COMPILER = /^ERR_(UNKNOWN_FILE_EXTENSION|MODULE_NOT_FOUND|UNSUPPORTED_)/;
+
+/** Adds that advice to the error of an import, if tsx would have helped. */
+export function withAdvice(cause: unknown, module: string): unknown {
+  const { code } = Object(cause);
+  const needsCompiler = cause instanceof SyntaxError || NEEDS_COMPILER.test(code);
+  const advice = needsCompiler ? missingLoaderAdvice(module) : undefined;
+  if (advice === undefined) return cause;
+  return Object.assign(new Error(advice + String(cause), { cause }), { code });
+}
