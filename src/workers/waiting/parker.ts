@@ -55,8 +55,9 @@ export function deliver(words: Int32Array, waiter: WaiterAddress): void {
  * it did so.
  */
 export function deliverNotice(words: Int32Array, notice: number): void {
+  const futex = futexOf(words[notice + THREAD] as number); // not accessible after `deliver`
   deliver(words, notice);
-  Atomics.notify(words, (words[notice + THREAD] as number) + READY);
+  Atomics.notify(words, futex);
 }
 
 /** Reports whether anything was delivered to the calling thread. */
