@@ -4,7 +4,7 @@
  * which every transfer passes, puts a stream of its own in front of each.
  *
  * Invariants:
- * - Once the thread has ended, each of its streams finishes or fails. One that it had sent in full finishes.
+ * - Once the thread has ended, every read, write and close finishes or fails. A stream that it had sent in full finishes.
  * - Until then, the stream in front buffers nothing, and passes on every error, cancellation and close.
  */
 
@@ -27,6 +27,14 @@ const ignore = (): void => {};
 
 type Lock = ReadableStreamDefaultReader | WritableStreamDefaultWriter;
 
+type Stream = ReadableStream | WritableStream;
+
+/** The stream in front of another. It locks that one at its first use, or at `connect`. */
+interface Front {
+  readonly front: Stream;
+  readonly connect: () => Lock;
+}
+
 /** The streams that one thread has sent. */
 export class RemoteStreams {
   /** For each unfinished stream, the function to call when the thread has ended. */
@@ -48,27 +56,39 @@ export class RemoteStreams {
     for (const onEnd of this.#open) onEnd();
   }
 
-  /** Returns the object to use in place of this one, and adds any lock that it takes to `locks`. */
-  #guard(object: object, locks: Lock[] = []): object {
-    const noted = <L extends Lock>(lock: L): L => {
-      locks.push(lock);
-      return lock;
-    };
-    if (object instanceof ReadableStream) return this.#readable(noted(object.getReader()));
-    if (object instanceof WritableStream) return this.#writable(noted(object.getWriter()));
+  /** Returns the object to use in place of this one. */
+  #guard(object: object): object {
     if (object instanceof TransformStream) this.#guardSides(object);
-    return object;
+    if (!(object instanceof ReadableStream || object instanceof WritableStream)) return object;
+    const { front, connect } = this.#frontOf(object);
+    connect();
+    return front;
   }
 
-  // A TransformStream cannot be made from two sides. Guarding one locks it, so that waits until the program asks for it,
-  // and is undone if the program passes the whole stream on.
+  #frontOf(stream: Stream, locks: Lock[] = []): Front {
+    return stream instanceof ReadableStream
+      ? this.#readable(stream, locks)
+      : this.#writable(stream, locks);
+  }
+
+  // A TransformStream cannot be made from two sides, and one with a locked side cannot be transferred. So a side is
+  // connected only when the program uses it, and that is undone if the program passes the whole stream to `transfer`.
   #guardSides(stream: TransformStream): void {
     const locks: Lock[] = [];
-    const fronts: Record<string, { readonly locked: boolean }> = {};
+    const fronts: Record<string, Stream> = {};
+    const guard = (side: Stream): Stream => {
+      const { front, connect } = this.#frontOf(side, locks);
+      // A reader or a writer may do no more than wait for `closed`.
+      const method = side instanceof ReadableStream ? "getReader" : "getWriter";
+      const value = (...args: unknown[]): unknown => {
+        connect();
+        return Reflect.get(side, method).apply(front, args);
+      };
+      return Object.defineProperty(front, method, { value, configurable: true, writable: true });
+    };
     for (const name of SIDES) {
       const side = stream[name];
-      const get = () =>
-        (fronts[name] ??= side.locked ? side : (this.#guard(side, locks) as typeof side));
+      const get = () => (fronts[name] ??= side.locked ? side : guard(side));
       Object.defineProperty(stream, name, { get, configurable: true });
     }
     beforeTransfer.set(stream, () => {
@@ -78,12 +98,13 @@ export class RemoteStreams {
     });
   }
 
-  #readable(reader: ReadableStreamDefaultReader): ReadableStream {
+  #readable(stream: ReadableStream, locks: Lock[]): Front {
+    let reader: ReadableStreamDefaultReader | undefined;
     let out: ReadableStreamDefaultController;
     let isOpen = true;
     let isLost = false;
     const forward = async (): Promise<void> => {
-      const { done, value } = await stayAliveFor(reader.read());
+      const { done, value } = await stayAliveFor(connect().read());
       if (!isOpen) return;
       isOpen = !done;
       if (done) out.close();
@@ -91,7 +112,7 @@ export class RemoteStreams {
     };
     const cancel = (reason?: unknown): Promise<void> => {
       isOpen = false;
-      return reader.cancel(reason);
+      return connect().cancel(reason);
     };
     const fail = (error: unknown): void => {
       if (isOpen) out.error(error);
@@ -109,39 +130,58 @@ export class RemoteStreams {
       await forward();
       if (isLost) throw new TransferLostError(ENDED);
     };
-    reader.closed.then(forwardAll).catch(fail);
-    this.#watch(reader.closed, () => {
-      forwardAll().catch(fail);
-      // If this thread was busy, the timer runs before the ports are read.
-      setTimeout(() => macrotask(lose), LAST_MESSAGES_MS);
-    });
-    return new ReadableStream(
+    const connect = (): ReadableStreamDefaultReader => {
+      if (reader !== undefined) return reader;
+      reader = stream.getReader();
+      locks.push(reader);
+      reader.closed.then(forwardAll).catch(fail);
+      this.#watch(reader.closed, () => {
+        forwardAll().catch(fail);
+        // If this thread was busy, the timer runs before the ports are read.
+        setTimeout(() => macrotask(lose), LAST_MESSAGES_MS);
+      });
+      return reader;
+    };
+    const front = new ReadableStream(
       { start: (controller) => void (out = controller), pull, cancel },
       { highWaterMark: 0 },
     );
+    return { front, connect };
   }
 
-  #writable(writer: WritableStreamDefaultWriter): WritableStream {
+  #writable(stream: WritableStream, locks: Lock[]): Front {
+    let writer: WritableStreamDefaultWriter | undefined;
+    let out: WritableStreamDefaultController;
     let failWrite: (error: unknown) => void = ignore;
-    return new WritableStream({
-      start: (controller) => {
-        const fail = (error: unknown): void => {
-          controller.error(error);
-          failWrite(error);
-        };
-        writer.closed.catch(fail);
-        this.#watch(writer.closed, () => fail(new TransferLostError(ENDED)));
-      },
+    const connect = (): WritableStreamDefaultWriter => {
+      if (writer !== undefined) return writer;
+      writer = stream.getWriter();
+      locks.push(writer);
+      writer.closed.catch((error: unknown) => {
+        out.error(error);
+        failWrite(error);
+      });
+      this.#watch(writer.closed, () => failWrite(new TransferLostError(ENDED)));
+      return writer;
+    };
+    // Only a write or a close fails a stream that is lost, so that an idle one raises no error.
+    const living = (): WritableStreamDefaultWriter => {
+      if (this.#hasEnded) throw new TransferLostError(ENDED);
+      return connect();
+    };
+    const front = new WritableStream({
+      start: (controller) => void (out = controller),
       write: (chunk) =>
         stayAliveFor(
           new Promise<void>((resolve, reject) => {
             failWrite = reject;
-            writer.write(chunk).then(resolve, reject);
+            living().write(chunk).then(resolve, reject);
           }),
         ),
-      close: () => writer.close(),
-      abort: (reason) => writer.abort(reason),
+      close: () => living().close(),
+      abort: (reason) => connect().abort(reason),
     });
+    return { front, connect };
   }
 
   /** Calls `onEnd` if the thread ends before `closed` settles. */

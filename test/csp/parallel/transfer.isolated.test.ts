@@ -183,6 +183,24 @@ describe("a stream that a worker has returned", () => {
     expect((await (await channel.recv())?.readable.getReader().read())?.value).toBe(7);
   });
 
+  it("can be transferred natively after a look at its sides", async () => {
+    const { transform } = await openStreams();
+    expect([transform.readable.locked, transform.writable.locked]).toEqual([false, false]);
+    const moved = structuredClone(transform, { transfer: [transform] });
+    await moved.writable.getWriter().write(7);
+    expect((await moved.readable.getReader().read()).value).toBe(7);
+  });
+
+  it("raises no error while it is idle, but fails to close after its worker has ended", async () => {
+    const { input, transform } = await openStreams();
+    const writers = [input.getWriter(), transform.writable.getWriter()];
+    await shutdown();
+    for (const writer of writers) {
+      await expect(Promise.race([writer.closed, Promise.resolve("open")])).resolves.toBe("open");
+      await expect(writer.close()).rejects.toThrow("ended before the stream");
+    }
+  });
+
   it("fails when the worker ends, unless it was complete", async () => {
     const { silent, passedOn, empty, stuck, input, output, transform } = await openStreams();
     const endless = new ReadableStream({ pull: (out) => out.enqueue(1) });
