@@ -67,6 +67,7 @@ export * as rLock from "./sync/r-lock.ts";
 export * as rwMutex from "./sync/rw-mutex.ts";
 export * as semaphore from "./sync/semaphore.ts";
 export { currentAgent } from "./threads/current-agent.ts";
+export { notifyAll } from "./threads/recovery.ts";
 export { isRoleTaken, role, type Start, type StartedThread } from "./threads/role.ts";
 export { DIED, entryOf, MAX_ENTRIES, SECOND_VALUE, VALUE } from "./waiting/shared-waiter.ts";
 export {

@@ -15,6 +15,7 @@
  * - A context ends on other threads only once its own thread has ended it, which is late if that thread is blocked. A
  *   goroutine that never pauses gets no wake-up, so every query of the received context, or of one derived from it,
  *   reads the counter.
+ * - If a thread dies inside the counter's lock, the context lives on. A notice then announces its end.
  * - An ended context refers to as little as possible. It is the target of a weak reference, so V8 keeps it, and all that
  *   it refers to, until a full garbage collection.
  */
@@ -25,8 +26,10 @@ import {
   attempt,
   begin,
   counter,
+  DIED,
   type Handle,
   KIND,
+  notifyAll,
   type PackedError,
   packThrown,
   registerConversion,
@@ -129,16 +132,22 @@ function publishEnd(agent: Agent, address: number, ended: CancelContext): void {
   if (ended.endCause === err) flags |= CAUSE_IS_ERR;
   else putCause(agent, ended.endCause, address + CAUSE);
   words[address + FLAGS] = flags;
-  attempt(agent.thread, address, counter.finish, 0);
+  finish(agent, address);
+}
+
+function finish(agent: Agent, address: number): void {
+  if (attempt(agent.thread, address, counter.finish, 0) !== DIED) return;
+  Atomics.store(agent.heap.words, address + counter.COUNT, 0);
+  notifyAll(agent);
 }
 
 // Called when the original has been garbage-collected. It ends the watches of other threads, which would otherwise keep
 // their signals alive forever.
-function abandon({ thread }: Agent, address: number): void {
-  const { words } = thread;
+function abandon(agent: Agent, address: number): void {
+  const { words } = agent.heap;
   if (words[address + counter.COUNT] === 0) return;
   words[address + FLAGS] = (words[address + FLAGS] as number) | IS_ABANDONED;
-  attempt(thread, address, counter.finish, 0);
+  finish(agent, address);
 }
 
 // Writes the cause, or a description of it if it cannot cross. If shared memory has no room for either, the
@@ -259,42 +268,45 @@ function errorOf(agent: Agent, address: number): Error {
 }
 
 /**
- * Calls `onEnd` once the context at `address` has ended, or can no longer end because a thread has died. Does
- * not keep the process alive. Returns a function that stops the watch.
+ * Calls `onEnd` once the context at `address` has ended. Does not keep the process alive. Returns a function that stops
+ * the watch.
  */
 function watch(agent: Agent, address: number, onEnd: () => void): () => void {
   const { handles, loop, thread } = agent;
   const waiter = thread.waiter();
-  if (begin(thread, address, counter.waitForZero, waiter) !== WAITS) {
-    thread.putBack(waiter);
-    onEnd();
-    return () => {};
-  }
-  handles.refer(address);
-  let isWatching = true;
-  const end = () => {
-    isWatching = false;
-    thread.putBack(waiter);
-  };
-  loop.awaitUnref(waiter, () => {
-    end();
+  let isQueued = true;
+  const check = (): void => {
+    if (Atomics.load(thread.words, address + counter.COUNT) !== 0) {
+      loop.noticeListeners.add(check); // the lock is broken
+      return;
+    }
+    loop.noticeListeners.delete(check);
     onEnd();
     handles.drop(address);
-  });
+  };
+  const leaveQueue = (): void => {
+    isQueued = false;
+    thread.putBack(waiter);
+  };
+  const woken = (): void => {
+    leaveQueue();
+    check();
+  };
+  handles.refer(address);
+  if (begin(thread, address, counter.waitForZero, waiter) === WAITS) loop.awaitUnref(waiter, woken);
+  else woken();
   return () => {
-    if (!isWatching || !withdraw(thread, address, waiter)) return;
-    end();
-    loop.forget(waiter);
+    if (isQueued && withdraw(thread, address, waiter)) {
+      leaveQueue();
+      loop.forget(waiter);
+    } else if (!loop.noticeListeners.delete(check)) return;
     handles.drop(address);
   };
 }
 
 function causeOf(agent: Agent, address: number): unknown {
   if (hasFlag(agent, address, CAUSE_IS_ERR)) return errorOf(agent, address);
-  const { words } = agent.heap;
-  // No cause was written if the wait was ended by the death of a thread.
-  const packed =
-    words[address + CAUSE] === 0 ? undefined : agent.slots.peek(words, address + CAUSE);
+  const packed = agent.slots.peek(agent.heap.words, address + CAUSE);
   return packed && unpackError(packed as PackedError, "    at another thread");
 }
 

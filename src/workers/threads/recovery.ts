@@ -96,7 +96,7 @@ export function recoverFromDeath(agent: Agent, dead: number): void {
   agent.handles.dropAllOf(record);
   agent.heap.reclaim(record);
   for (const child of startedBy(words, dead)) recoverFromDeath(agent, child);
-  for (const number of livingThreads(words)) notify(agent, recordOf(words, number), dead);
+  notifyAll(agent, dead);
   markRecovered(words, dead);
 }
 
@@ -130,4 +130,10 @@ export function notify({ heap }: Agent, record: RecordAddress, dead = 0): void {
   const notice = heap.allocateNotice(waiterWords(1));
   makeNotice(heap.words, notice, record, dead);
   deliverNotice(heap.words, notice);
+}
+
+/** Delivers such a notice to every living thread. */
+export function notifyAll(agent: Agent, dead = 0): void {
+  const { words } = agent.heap;
+  for (const number of livingThreads(words)) notify(agent, recordOf(words, number), dead);
 }

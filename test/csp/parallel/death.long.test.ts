@@ -2,6 +2,7 @@
 // on another worker.
 
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { background, withCancel } from "../../../src/csp/context/index.ts";
 import {
   GOMAXPROCS,
   ShutdownError,
@@ -22,6 +23,7 @@ import {
   spin,
   spinUntil,
 } from "./functions.ts";
+import { awaitEnd, holdLockOf } from "./lock-functions.ts";
 
 beforeAll(() => {
   GOMAXPROCS(1);
@@ -153,4 +155,21 @@ describe("shutdown", () => {
     await shutdown();
     expect(await add(20, 22)).toBe(42);
   });
+});
+
+it("leaves a context alive if a worker is terminated inside its lock, and still passes on its end", async () => {
+  const [ctx, cancel] = withCancel(background());
+  const [states, stop] = [sharedChan<string>(4), new AbortController()];
+  const earlier = awaitEnd(ctx, states);
+  expect(await states.recv()).toBe("alive");
+  const holding = holdLockOf.until(stop.signal, ctx, states);
+  await states.recv();
+  stop.abort();
+  await expect(holding).rejects.toBe(stop.signal.reason);
+  const later = awaitEnd.until(background(), ctx, states);
+  expect(await states.recv()).toBe("alive");
+  const again = awaitEnd(ctx, states);
+  expect(await states.recv()).toBe("alive");
+  cancel();
+  expect(await Promise.all([earlier, later, again])).toEqual(Array(3).fill("context canceled"));
 });
