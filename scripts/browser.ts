@@ -51,7 +51,7 @@ export function settingOf(kind: Browser["kind"]): string {
   return settings[kind];
 }
 
-const limitMs = 60_000;
+const limitMs = 480_000;
 
 /** Returns the browser that its setting names, or else the first one of this kind on PATH. */
 export async function findBrowser(
@@ -91,13 +91,14 @@ function commandOf({ kind, program }: Browser, profile: string): Command {
 }
 
 /**
- * Runs the smoke program of `folder` and then worker threads in a page. Only a cross-origin isolated page has
- * shared memory.
+ * Runs programs of `folder` in a page, in turn. Each is a module NAME.mjs with a function NAME, which gets the given
+ * argument and returns a report. Only a cross-origin isolated page has shared memory.
  */
 export async function runInBrowser(
   browser: Browser,
   folder: string,
   isIsolated: boolean,
+  programs: Readonly<Record<string, unknown>>,
 ): Promise<{ readonly passed: boolean; readonly output: string }> {
   const profile = await mkdtemp(join(tmpdir(), "goroutine-kit-browser-"));
   const imports = await importMap(folder);
@@ -106,15 +107,19 @@ export async function runInBrowser(
 function post(report) { fetch("/report", { method: "POST", body: JSON.stringify(report) }); }</script>
 <script type="importmap">${JSON.stringify({ imports })}</script>
 <script type="module">
-import { smoke } from "./smoke.mjs";
-import { threads } from "./threads.mjs";
-smoke().then(async (here) => {
-  const there = await threads(${isIsolated});
-  post({ failed: here.failed + there.failed, lines: [...here.lines, ...there.lines] });
-}).catch((error) => post({ failed: 1, lines: [String(error?.stack ?? error)] }));
+const all = { failed: 0, lines: [] };
+for (const [name, argument] of Object.entries(${JSON.stringify(programs)})) {
+  const { failed, lines } = await import("./" + name + ".mjs")
+    .then((module) => module[name](argument ?? undefined))
+    .catch((error) => ({ failed: 1, lines: [error + "\\n" + error?.stack] }));
+  all.failed += failed;
+  all.lines.push(...lines);
+}
+post(all);
 </script>`;
   await writeFile(join(folder, "index.html"), page);
-  await resolveImports(join(folder, "threads.mjs"), imports);
+  for (const name of ["threads", "endings"])
+    await resolveImports(join(folder, `${name}.mjs`), imports);
   const posts = new EventEmitter();
   const report = once(posts, "post").then(([request]) => json(request) as Promise<Report>);
   const server = await serveFolder(folder, {

@@ -164,5 +164,9 @@ async function makePlace(project: string, name: string): Promise<Place> {
     if (existsSync(source)) await cp(source, folder, { recursive: true });
   }
   await writeFile(join(folder, "package.json"), `{"private": true}`);
-  return { folder, bin: (tool) => join(project, "node_modules/.bin", tool) };
+  return {
+    folder,
+    bin: (tool) => join(project, "node_modules/.bin", tool),
+    cancellations: values.quick ? 16 : 200,
+  };
 }

@@ -12,6 +12,8 @@ export interface Place {
   readonly folder: string;
   /** Returns the path of an installed program. */
   readonly bin: (tool: string) => string;
+  /** The length of the stress program, test/runtimes/endings.mjs. */
+  readonly cancellations: number;
 }
 
 /** The result of one way to use a target; `passed` is null if it could not run. */

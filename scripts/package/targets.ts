@@ -99,7 +99,7 @@ function runtime(
   return {
     name,
     tools: [tool, "ts-chan"],
-    async *run({ folder }) {
+    async *run({ folder, cancellations }) {
       const base = join(folder, "../node_modules", scope);
       const files = await readdir(base, { recursive: true });
       const found = files.find((file) => file.replace(/\.exe$/, "").endsWith(program));
@@ -109,6 +109,10 @@ function runtime(
       yield* asModules(folder, [path, ...flags]);
       if (name.startsWith("node")) yield* asCommonJs(folder, [path]);
       yield await attempt("beside ts-chan", folder, [path, ...flags, "peer.mjs"]);
+      const stress = [path, ...flags, "run-endings.mjs", `${cancellations}`];
+      yield await attempt(`${cancellations} cancellations`, folder, stress);
+      if (!name.startsWith("node"))
+        yield await attempt("the same with Web Workers", folder, [...stress, "web"]);
     },
   };
 }
@@ -131,15 +135,18 @@ const command: Target = {
 function browser(kind: Browser["kind"]): Target {
   return {
     name: kind,
-    async *run({ folder }) {
+    async *run({ folder, cancellations }) {
       const found = await findBrowser(kind);
       await symlink(join(folder, "../node_modules"), join(folder, "node_modules"), "junction");
-      for (const isIsolated of [true, false]) {
-        const name = isIsolated ? "an isolated page" : "a page that is not isolated";
+      for (const [name, isIsolated, programs] of [
+        ["an isolated page", true, { smoke: null, threads: true }],
+        ["a page that is not isolated", false, { smoke: null, threads: false }],
+        [`${cancellations} cancellations`, true, { endings: cancellations }],
+      ] as const) {
         const { passed, output } =
           found === undefined
             ? { passed: null, output: `not on PATH, and ${settingOf(kind)} is not set` }
-            : await runInBrowser(found, folder, isIsolated);
+            : await runInBrowser(found, folder, isIsolated, programs);
         yield { name, passed, output };
       }
     },

@@ -36,6 +36,8 @@ export function NumCPU(): number {
  * fail with a ShutdownError, so wait for them first. A parallel goroutine started later starts new workers,
  * which are no longer kept warm. The settings of `configureWorkers` remain.
  *
+ * Outside Node, it waits at most about five seconds for a worker that the host does not stop, which then keeps its locks.
+ *
  * Most programs need not call this: workers do not keep the process alive.
  *
  * @throws {OnMainThreadOnlyError} (as a rejection) on a worker.
@@ -61,7 +63,7 @@ export interface RecycleOptions {
  * There is no timeout: if an import hangs, the old workers go on serving, and the promise keeps the process alive. A later
  * recycling of either kind starts the imports anew on other workers, and this promise then shares their outcome.
  *
- * @throws (as a rejection) the error of an import, a NotDeclaredError if any function of those modules has moved or gone, a
+ * @throws (as a rejection) the error of an import, a NotDeclaredError if those modules have lost a function that was used, a
  *   WorkerDiedError if a new worker dies, or the reason why one could not start. The old workers then stay in service. But a
  *   worker that starts later, such as after a death, loads the new code.
  * @throws {ShutdownError} (as a rejection) if `shutdown` is called before the new workers have taken over.
@@ -70,8 +72,8 @@ export interface RecycleOptions {
 export function recycleWorkers(options: RecycleOptions | undefined): Promise<void>;
 /**
  * Replaces all workers without disturbing their work, and resolves when the old ones have ended. Use it to release leaked
- * memory, to reload code, or after Node's `setEnvironmentData`. Reloaded modules must keep their parallel functions
- * in the same positions; see `parallel`. It does not check that they load; for that, pass `{ warmFirst: true }`.
+ * memory, to reload code, or after Node's `setEnvironmentData`. See `parallel` for how functions are found in a
+ * reloaded module. It does not check that the modules load; for that, pass `{ warmFirst: true }`.
  *
  * Every later call runs on a fresh worker, even before the promise resolves. A call that has not begun may run on either
  * kind. If it waits five seconds for an import on an old worker, it moves to a fresh one, and that time doubles with each move.

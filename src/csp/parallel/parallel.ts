@@ -59,12 +59,17 @@ export interface ParallelFunction<A extends unknown[], R> {
   (...args: A): Promise<R>;
   /**
    * Calls the function on a worker of its own, which is terminated when `cancel` ends. This stops even a function
-   * that never pauses, and affects no other goroutine. At most GOMAXPROCS such calls run at a time; the others wait.
+   * that never pauses. At most GOMAXPROCS such calls run at a time; the others wait.
    * If earlier such calls have left goroutines on that worker, it is terminated only once these have ended or cannot
    * run.
    *
    * Cancelling a call that has not begun only removes it. Otherwise the goroutines that it has started end with its
    * worker. Workers are reused, and a process can start 65,535 in all. Workers can call `until` too.
+   *
+   * The worker's locks are released once it has really stopped, which in Chromium takes two seconds if it is computing. A
+   * value that it was sending or receiving is lost. Node may also stop it inside the internal lock of a shared channel, mutex
+   * or other object. That breaks the object: every later use fails with a WorkerDiedError, on all threads. This is likely
+   * if the function uses the object in a tight loop, so let such a function poll a context instead.
    *
    * Leftover goroutines keep their worker occupied, so later calls get new workers until there are twice GOMAXPROCS.
    * After that, a call shares a worker with them. Cancelling such a call rejects at once. If its function then blocks
@@ -117,18 +122,21 @@ export interface ParallelFunction<A extends unknown[], R> {
  * such arguments cannot begin while the main thread computes. A SharedMemoryError for a result that did not fit means
  * that the function has run.
  *
+ * If shared memory is full, a call or an awaited `send` waits up to ten seconds for space, while other ways to send fail at once. A
+ * context that was sent stays in memory until a full garbage collection, so avoid a new one for each of many tiny calls.
+ *
+ * Queued calls move to any idle worker. When a goroutine blocks its worker, another takes its place, up to 256 extra ones. To
+ * detect deadlocks, a worker lets its event loop run empty when all threads wait, so do not clean up in a worker's `beforeExit`.
+ *
  * A goroutine that a call starts lives on after the call, and keeps a surplus worker from being ended. Timers, sockets
  * and promises outside goroutines do not. When a worker dies, calls that had not begun run on another one. If three
  * workers die while they import the module of a call, that call fails too.
  *
- * A worker finds the function by its position in the module, whose file may have changed since the process started. If the
- * function has moved, the call fails with a NotDeclaredError. A function with a name of its own is always recognised. An
- * anonymous one, or one that shares its name, is recognised by its text. If that was edited or is not unique, it is accepted
- * only if no function is seen to have moved, and either their number is the same or a later one is still in place, or if the file
- * has only grown at its end. So editing the last anonymous function and appending another is refused, like an insertion. A change
- * goes unnoticed if it looks like an edit: replacing an anonymous function, or reordering those that are all edited too, that
- * come from one wrapper, or that the workers compile differently. On Deno and in browsers, that also holds if their number changes.
- * Nor is a shift noticed among wrappers that an unchanged file makes from an imported list, so give each wrapper a `name`.
+ * If the module's file has changed since the process started, a worker finds the function by the variable that it is
+ * assigned to, or by its own unique name. The call fails with a NotDeclaredError if the function is gone, if an anonymous one was
+ * edited and its variable renamed, or if its old text now belongs to another variable. Variables are unknown in a module where a
+ * helper, a loop or a condition declares functions, in minified code, on Deno and in browsers. An anonymous function then has
+ * only its position: a change that may have shifted it is refused, but one that looks like an edit goes unnoticed.
  *
  * If the import throws, the calls that waited for it fail with that error. If the worker has other modules, it goes on serving
  * them, and an extra worker runs this module in its place until the next recycling. So each module that has failed can add up

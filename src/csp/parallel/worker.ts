@@ -105,7 +105,7 @@ export class PoolWorker {
    * `until` have one.
    */
   readonly cancels: Map<number, (reason: unknown) => void> = new Map();
-  /** True if it was terminated at least ENDING_MS ago. */
+  /** True if it was terminated at least ENDING_MS ago, or on a host that stops it late. */
   isOverdue = false;
   /** True once it has been recycled or has failed an import. It leaves when its calls and goroutines have ended. */
   isDraining = false;
@@ -303,6 +303,7 @@ export class PoolWorker {
   terminate(): void {
     this.#isLeaving = true;
     this.#thread.terminate().catch(throwUncaught);
+    if (this.#thread.stopsLate) this.isOverdue = true;
     // The pool need not be told: it checks its workers periodically for as long as any call waits.
     laterIfAlive(ENDING_MS, () => {
       this.isOverdue = true;

@@ -95,7 +95,12 @@ export class CallThread {
     this.#close(this.#channels.calls);
   }
 
-  /** Ends the thread at once. */
+  /** True if the host may let the thread run for seconds after its termination. */
+  get stopsLate(): boolean {
+    return this.#thread.stopsLate;
+  }
+
+  /** Ends the thread as soon as the host can. */
   terminate(): Promise<void> {
     return this.#thread.terminate();
   }

@@ -15,6 +15,7 @@
  */
 
 import { hasDied, markEndedChildren } from "./children.ts";
+import { enterGate, leaveGate } from "./gate.ts";
 import { isDead } from "./thread-records.ts";
 
 /** True if this thread may block. The main thread of a browser may not: `Atomics.wait` throws there. */
@@ -51,9 +52,12 @@ const TAKEN_OVER = 1;
  * is broken.
  */
 export function lock(words: Int32Array, at: number, owner: number, spins: number): boolean {
+  enterGate();
   const mine = owner << 1;
   if (Atomics.compareExchange(words, at, 0, mine) === 0) return true;
-  return lockContended(words, at, mine, spins, breakLock) !== BROKEN;
+  if (lockContended(words, at, mine, spins, breakLock) !== BROKEN) return true;
+  leaveGate();
+  return false;
 }
 
 /**
@@ -66,6 +70,7 @@ export function lockOrTakeOver(
   owner: number,
   spins: number,
 ): boolean {
+  enterGate();
   const mine = owner << 1;
   if (Atomics.compareExchange(words, at, 0, mine) === 0) return false;
   return lockContended(words, at, mine, spins, takeOver) === TAKEN_OVER;
@@ -142,4 +147,5 @@ export function pause(ms: number): void {
 /** Releases the lock at `at`, which the caller must hold. */
 export function unlock(words: Int32Array, at: number): void {
   if ((Atomics.exchange(words, at, 0) & 1) === 1) Atomics.notify(words, at, 1);
+  leaveGate();
 }

@@ -9,13 +9,25 @@ import { noteWorkerOutput } from "../../runtime/platform/exit.ts";
 import { attempt } from "../../runtime/platform/host.ts";
 import { START_DATA } from "../../runtime/threads.ts";
 import type { ProgramWorker, StartWorker } from "../../worker.ts";
-import { builtIn, node, WORKER_THREADS_SOURCE, type WorkerThreads, workerThreads } from "./node.ts";
+import { lockPrefix } from "./life-lock.ts";
+import {
+  builtIn,
+  isNode,
+  node,
+  WORKER_THREADS_SOURCE,
+  type WorkerThreads,
+  workerThreads,
+} from "./node.ts";
 import { type Port, type StartData, startData, workerScriptValue } from "./start-data.ts";
 import { commonJsLoaderOf, loaderOf, missingLoaderAdvice } from "./typescript.ts";
 
 /** A thread of the platform, as seen by the thread that started it. It does not keep the process alive. */
 export interface Host {
-  /** Ends the thread at once. Resolves when it has ended. */
+  /** Only a thread of the kind "node" has certainly stopped when its end is reported; see threads/ending.ts. */
+  readonly kind: "node" | "deno" | "other";
+  /** True once the thread has ended by itself, or Bun has reported its end. */
+  hasExited: boolean;
+  /** Terminates the thread. Resolves when its end has been reported. */
   terminate(): Promise<void>;
 }
 
@@ -51,15 +63,16 @@ export function warnIfLimitsIgnored(): void {
 
 /**
  * Starts a thread that gets `initial` as its initial data and imports `initial.entry`. `onEnd` is called once, when
- * it has ended.
+ * it has ended. A Web Worker must then still be terminated.
  */
 export function startHost(
-  initial: StartData,
+  data: StartData,
   name: string,
   onEnd: (end: HostEnd) => void,
   limits?: ResourceLimits,
 ): Host {
   if (limits !== undefined) warnIfLimitsIgnored();
+  const initial = isNode ? data : { ...data, lockPrefix: lockPrefix() };
   const reportEnd = (end: HostEnd): void => {
     if (workerEnds.hasSubscribers) workerEnds.publish({ name, ...end });
     onEnd(end);
@@ -80,6 +93,7 @@ function portsOf({ lifeline, port }: StartData): Port[] {
 interface WebWorker extends ProgramWorker {
   onerror?: ((event: ErrorEvent) => void) | null;
   onmessage?: ((event: MessageEvent) => void) | null;
+  addEventListener?(name: "close", listener: () => void): void;
   unref?(): void;
 }
 
@@ -110,19 +124,27 @@ function sendStartData(worker: ProgramWorker, initial: StartData): void {
 
 function watchNodeWorker(worker: NodeWorker, onEnd: (end: HostEnd) => void): Host {
   let failure: unknown;
+  let isTerminated = false;
+  const host: Host = {
+    kind: isNode ? "node" : "Deno" in globalThis ? "deno" : "other",
+    hasExited: false,
+    terminate: async () => {
+      isTerminated = true;
+      await worker.terminate();
+    },
+  };
   worker.on("error", (error: unknown) => {
     failure = error;
   });
-  worker.on("exit", (status) => onEnd({ error: failure, status }));
+  worker.on("exit", (status) => {
+    host.hasExited = !(isTerminated && host.kind === "deno");
+    onEnd({ error: failure, status });
+  });
   // Watch the worker's standard error, unless the program started the worker in order to read that stream itself.
   if (attempt(() => worker.stderr.readableFlowing) === true)
     worker.stderr.on("data", noteWorkerOutput);
   worker.unref?.();
-  return {
-    terminate: async () => {
-      await worker.terminate();
-    },
-  };
+  return host;
 }
 
 /** The name of the property in which a Web Worker sends its exit status. worker.ts has it too. */
@@ -144,25 +166,32 @@ function beginWebWorker(
   const end = (error: unknown, status: number) => {
     if (hasEnded) return;
     hasEnded = true;
-    void worker.terminate();
     onEnd({ error, status });
   };
+  const host: Host = {
+    kind: "other",
+    hasExited: false,
+    terminate: async () => {
+      await worker.terminate();
+      end(undefined, 1);
+    },
+  };
+  worker.addEventListener?.("close", () => {
+    host.hasExited = true;
+  });
   worker.onerror = (event) => {
     event.preventDefault?.();
     end(event.error ?? new Error(event.message || unloaded), 1);
   };
   worker.onmessage = ({ data }) => {
     const status: unknown = data?.[EXIT_STATUS];
-    if (typeof status === "number") end(undefined, status);
+    if (typeof status !== "number") return;
+    host.hasExited = true;
+    end(undefined, status);
   };
   unref(worker);
-  sendStartData(worker, { ...initial, isWebWorker: true });
-  return {
-    terminate: async () => {
-      await worker.terminate();
-      end(undefined, 1);
-    },
-  };
+  sendStartData(worker, { ...initial, isWebWorker: true, lockPrefix: lockPrefix() });
+  return host;
 }
 
 /** Lets the process end while `worker` runs. A browser has no need for this. */

@@ -33,6 +33,8 @@ export interface StartData {
   readonly failureFlag: Int32Array;
   /** True if the starter holds a Web Worker, and so learns of this thread's end only from a message. */
   readonly isWebWorker?: boolean;
+  /** Set if this thread may run on after its termination; see life-lock.ts. */
+  readonly lockPrefix?: string;
 }
 
 /** Returns the initial data of this thread; undefined on the main thread. */

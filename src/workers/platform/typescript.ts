@@ -7,15 +7,13 @@
  */
 
 import { attempt } from "../../runtime/platform/host.ts";
-import { builtIn, node } from "./node.ts";
+import { builtIn, isNode, node } from "./node.ts";
 import { startData } from "./start-data.ts";
 
 /** The CommonJS build has a path here instead of a URL, and a bundle may have nothing. */
 const THIS_FILE: string = import.meta.url;
 
-/** Bun and Deno load TypeScript by themselves. */
-const isNode = node !== undefined && !("Deno" in globalThis || "Bun" in globalThis);
-
+/** Reports whether `module` is TypeScript that needs this file. Bun and Deno load it by themselves. */
 export function isTypeScript(module: string): boolean {
   return isNode && URL.canParse(module) && /\.[cm]?tsx?$/.test(new URL(module).pathname);
 }

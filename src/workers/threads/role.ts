@@ -12,17 +12,18 @@
  * - A started thread does not keep the process alive by itself.
  */
 
-import { sharedFailureFlag } from "../../runtime/platform/exit.ts";
+import { sharedFailureFlag, throwUncaught } from "../../runtime/platform/exit.ts";
 import { addChild, recoverChild } from "../memory/children.ts";
 import { enrol } from "../memory/heap.ts";
 import { markEnding, setParent } from "../memory/thread-records.ts";
 import { type Host, type HostEnd, type ResourceLimits, startHost } from "../platform/host.ts";
 import { urlOf } from "../platform/modules.ts";
 import { node, watchOtherEnd } from "../platform/node.ts";
-import { startData } from "../platform/start-data.ts";
+import { type StartData, startData } from "../platform/start-data.ts";
 import { loaderOf } from "../platform/typescript.ts";
 import { noteWaking } from "../waiting/parker.ts";
 import { currentAgent, currentTransfers } from "./current-agent.ts";
+import { Ending, prepareForEnd } from "./ending.ts";
 import { recoverFromDeath } from "./recovery.ts";
 
 const NO_PORTS =
@@ -32,7 +33,9 @@ const NO_PORTS =
 export interface StartedThread {
   /** The thread's number in the shared memory. */
   readonly number: number;
-  /** Ends the thread at once. Resolves when it has ended. */
+  /** True if the host may let it run for seconds after its termination. */
+  readonly stopsLate: boolean;
+  /** Ends the thread as soon as the host can. Resolves when it has ended. */
   terminate(): Promise<void>;
 }
 
@@ -42,7 +45,7 @@ export interface StartedThread {
  * @param argument passed to the role's function; structured clone must be able to copy it.
  * @param name the name of the thread, for debuggers.
  * @param onEnd called once, when the thread has ended.
- * @param onDeath called before `onEnd`, even if this thread is blocked at the time. Must not run user code.
+ * @param onDeath called after the clean-up, even if this thread is blocked at the time. Must not run user code.
  * @throws {TooManyThreadsError} if the shared memory has no record left for another thread.
  */
 export type Start<A> = (
@@ -71,7 +74,11 @@ export function role<A>(name: string, entry: string, run: (argument: A) => unkno
   if (initial?.role === name && !initial.isRoleTaken) {
     initial.isRoleTaken = true;
     // Wait until this module and those that import it have been evaluated.
-    setTimeout(() => run(initial.argument as A), 0);
+    setTimeout(() => {
+      const begin = (): unknown => run(initial.argument as A);
+      if (initial.lockPrefix === undefined) begin();
+      else prepareForEnd(initial).then(begin).catch(throwUncaught);
+    }, 0);
   }
   return (argument, threadName, onEnd, onDeath, limits) => {
     const { heap } = currentAgent();
@@ -79,55 +86,72 @@ export function role<A>(name: string, entry: string, run: (argument: A) => unkno
     noteWaking();
     const number = enrol(heap.words);
     setParent(heap.words, number, heap.threadNumber);
-    const memory = heap.words.buffer as SharedArrayBuffer;
+    const { port1: toThread, port2: port } = new MessageChannel();
+    currentTransfers().connect(number, toThread);
+    const { port1: line, port2: lifeline } = new MessageChannel();
     // Without `workersFrom`, the import of the stand-in fails, with the advice for bundles.
     const url = urlOf(entry) ?? "the bundled goroutine-kit";
-    const loader = loaderOf(url);
-    const transfers = currentTransfers();
-    const { port1: toThread, port2: port } = new MessageChannel();
-    transfers.connect(number, toThread);
-    const { port1: line, port2: lifeline } = new MessageChannel();
-    const hasEnded = watchOtherEnd(line);
-    addChild(number, {
-      hasEnded,
-      recover: () => {
-        transfers.remove(number);
-        recoverFromDeath(currentAgent(), number);
-        onDeath?.();
-      },
-    });
-    const argv = initial?.argv ?? node?.argv;
-    let host: Host;
-    try {
-      host = startHost(
-        {
-          memory,
-          number,
-          role: name,
-          entry: url,
-          loader,
-          port,
-          lifeline,
-          argument,
-          argv,
-          failureFlag: sharedFailureFlag(),
-        },
-        threadName,
-        (end) => {
-          recoverChild(number);
-          onEnd(end);
-        },
-        limits,
-      );
-    } catch (error) {
-      recoverChild(number); // it will never live
-      throw error;
-    }
-    const terminate = () => {
-      noteWaking();
-      markEnding(heap.words, number);
-      return host.terminate();
+    const data: StartData = {
+      memory: heap.words.buffer as SharedArrayBuffer,
+      number,
+      role: name,
+      entry: url,
+      loader: loaderOf(url),
+      port,
+      lifeline,
+      argument,
+      argv: initial?.argv ?? node?.argv,
+      failureFlag: sharedFailureFlag(),
     };
-    return { number, terminate };
+    const start = (ended: (end: HostEnd) => void): Host =>
+      startHost(data, threadName, ended, limits);
+    return supervise(number, watchOtherEnd(line), start, onEnd, onDeath);
   };
+}
+
+/** Starts the thread numbered `number`, and cleans up after it once it has stopped. */
+function supervise(
+  number: number,
+  hasEnded: () => boolean,
+  start: (onEnd: (end: HostEnd) => void) => Host,
+  onEnd: (end: HostEnd) => void,
+  onDeath?: () => void,
+): StartedThread {
+  const { words } = currentAgent().heap;
+  let host: Host;
+  let ending: Ending | undefined;
+  const endLate = (): Promise<void> => (ending ??= new Ending(words, number, host)).reported;
+  addChild(number, {
+    hasEnded: () => hasEnded() || ending?.advance() === true,
+    recover: () => {
+      currentTransfers().remove(number);
+      recoverFromDeath(currentAgent(), number);
+      onDeath?.();
+    },
+  });
+  const ended = (end: HostEnd): void => {
+    if (host.kind === "node") {
+      recoverChild(number);
+      onEnd(end);
+      return;
+    }
+    // In a microtask, because Deno reports the end from within `terminate`.
+    Promise.resolve()
+      .then(endLate)
+      .then(() => onEnd(end))
+      .catch(throwUncaught);
+  };
+  try {
+    host = start(ended);
+  } catch (error) {
+    recoverChild(number); // it will never live
+    throw error;
+  }
+  const stopsLate = host.kind !== "node";
+  const terminate = (): Promise<void> => {
+    noteWaking();
+    markEnding(words, number);
+    return stopsLate ? endLate() : host.terminate();
+  };
+  return { number, stopsLate, terminate };
 }

@@ -13,6 +13,7 @@
 import type { WaitQueue } from "../../runtime/waiter.ts";
 import type { RecordAddress, WaiterAddress } from "../memory/addresses.ts";
 import { recoverChildren } from "../memory/children.ts";
+import { haltIfClosed } from "../memory/gate.ts";
 import { AdaptiveSpin, LONG_SPIN_MS } from "./adaptive-spin.ts";
 import { endIfLost } from "./death.ts";
 import { hasReady, sleep, takeReady } from "./parker.ts";
@@ -126,6 +127,7 @@ export class Thread {
   }
 
   #sleep(maxMs: number): void {
+    haltIfClosed();
     const { sleeper } = this;
     const beganMs = performance.now();
     const isLimited = sleeper === null || maxMs < Number.POSITIVE_INFINITY;

@@ -2,7 +2,7 @@
 // is a process of Node that is changed before the package is imported. This file must not import the package.
 
 import process from "node:process";
-import { WebWorker } from "./web-worker.ts";
+import { locks, WebWorker } from "./web-worker.ts";
 
 export type Check =
   | "import"
@@ -16,6 +16,7 @@ export type Check =
   | "shared memory"
   | "transfers"
   | "deaths"
+  | "cancellations"
   | "shutdown";
 
 export interface Host {
@@ -47,7 +48,14 @@ function replace(owner: object, name: string, value: unknown): void {
 }
 
 function noWorkers(error: RegExp): Host["fails"] & object {
-  return { calls: error, "shared memory": error, transfers: error, deaths: error, shutdown: error };
+  return {
+    calls: error,
+    "shared memory": error,
+    transfers: error,
+    deaths: error,
+    cancellations: error,
+    shutdown: error,
+  };
 }
 
 /** Gives each message a task of its own, as browsers do. Node handles a thousand before its timers. */
@@ -69,6 +77,7 @@ function page(imitation?: () => unknown, more: () => void = ignore): Host {
       remove("setImmediate", "clearImmediate");
       replace(root, "process", imitation?.());
       replace(root, "Worker", WebWorker);
+      replace(root, "navigator", { locks });
       more();
     },
   };
@@ -137,6 +146,13 @@ export const hosts: Readonly<Record<string, Host>> = {
   "a page without Atomics.waitAsync": page(undefined, () =>
     replace(Atomics, "waitAsync", undefined),
   ),
+  "a page that is refused Web Locks": page(undefined, () =>
+    replace(locks, "request", () => Promise.reject(new Error("SecurityError"))),
+  ),
+  "a page whose busy workers never stop": {
+    ...page(undefined, () => replace(WebWorker.prototype, "terminate", ignore)),
+    fails: { cancellations: /the mutex is still held/ },
+  },
   "a page without Worker": {
     ...page(undefined, () => remove("Worker")),
     fails: noWorkers(/neither Worker nor node:worker_threads/),
@@ -172,7 +188,10 @@ export const hosts: Readonly<Record<string, Host>> = {
     fails: { ...frozenTime, ...noWorkers(/MessageChannel is not implemented/) },
   },
   "Bun and Deno, with Node's modules beside a Web Worker": {
-    prepare: () => replace(root, "Worker", WebWorker),
+    prepare() {
+      replace(root, "Worker", WebWorker);
+      replace(root, "navigator", { locks });
+    },
     hasWorkerScript: true,
   },
   "Jest's jsdom": { prepare: jsdom, fails: noPorts },

@@ -1,7 +1,7 @@
 // The functions that the checks run on worker threads.
 
 import process from "node:process";
-import { parallel } from "goroutine-kit/parallel";
+import { type AtomicInt32, parallel, type SharedMutex } from "goroutine-kit/parallel";
 
 export const square = parallel(import.meta.url, (n: number) => {
   // A message of the program's own is not the end of its worker.
@@ -23,3 +23,9 @@ export const crash = parallel(import.meta.url, () => {
 });
 
 export const exit = parallel(import.meta.url, (): void => process.exit(5));
+
+export const countForever = parallel(import.meta.url, (mutex: SharedMutex, count: AtomicInt32) => {
+  mutex.lockSync();
+  for (const nap = new Int32Array(new SharedArrayBuffer(4)); ; Atomics.wait(nap, 0, 0, 1))
+    count.add(1);
+});

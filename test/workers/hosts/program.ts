@@ -24,7 +24,7 @@ await import("goroutine-kit/raft/transport");
 const kit = await import("goroutine-kit");
 const { currentThread, Thread } = await import("goroutine-kit/threading");
 const { simulate } = await import("goroutine-kit/testing");
-const { shutdown, transfer } = await import("goroutine-kit/parallel");
+const { AtomicInt32, SharedMutex, shutdown, transfer } = await import("goroutine-kit/parallel");
 const { workersFrom } = await import("goroutine-kit/worker");
 const jobs = await import("./jobs.ts");
 host.afterImport?.();
@@ -109,6 +109,22 @@ const checks: Record<Check, () => Promise<unknown>> = {
     await jobs.square(1);
     await assert.rejects(jobs.crash(), /WorkerDiedError.*crashed/);
     if (!host.isPage) await assert.rejects(jobs.exit(), /WorkerDiedError.*5/);
+  },
+
+  // A cancelled worker keeps its mutex for as long as it runs.
+  async cancellations() {
+    await jobs.square(1);
+    const [mutex, count, stop] = [new SharedMutex(), new AtomicInt32(), new AbortController()];
+    const pause = () => new Promise((resolve) => setTimeout(resolve, 20));
+    const call = jobs.countForever.until(stop.signal, mutex, count);
+    while (count.load() === 0) await pause();
+    stop.abort(new Error("enough"));
+    await assert.rejects(call, /enough/);
+    await shutdown();
+    assert.ok(mutex.tryLock(), "the mutex is still held");
+    const last = count.load();
+    await pause();
+    assert.equal(count.load(), last);
   },
 
   async shutdown() {

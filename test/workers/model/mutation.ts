@@ -13,6 +13,7 @@ const files = [
   "channel/select",
   "memory/children",
   "memory/futex",
+  "memory/gate",
   "memory/thread-records",
   "sync/barrier",
   "sync/condition",

@@ -21,7 +21,7 @@ const holds = parallel(import.meta.url, (mutex: SharedMutex) => {
   sharedChan().recvSync();
 });
 const stream = parallel(import.meta.url, async function* () {
-  for (;;) yield await work();
+  for (let n = 0; n < 3; n++) yield await work();
 });
 
 main(async () => {
@@ -53,7 +53,10 @@ main(async () => {
     holds.until(stop.signal, held).catch(() => held.lock()),
   );
   await afterPause("an executor", () => executor.submit(work).result());
-  await afterPause("a thread", () => Promise.all([thread.start(), thread.join()]));
+  await afterPause("a thread", () => {
+    thread.start();
+    return thread.join();
+  });
   await afterPause("a warm-up", () => call.warmUp());
   await afterPause("a recycling", () => recycleWorkers());
   await afterPause("a shutdown", shutdown);

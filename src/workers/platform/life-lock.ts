@@ -1,0 +1,28 @@
+/** A Web Lock that a worker holds for life. The platform releases it when the worker has stopped. */
+
+import { attempt } from "../../runtime/platform/host.ts";
+import { startData } from "./start-data.ts";
+
+let prefix: string | undefined;
+
+/** Returns the start of this program's lock names. All tabs of an origin share their locks, so it is random. */
+export function lockPrefix(): string {
+  // The time is for programs that replace `Math.random` with a seeded one.
+  prefix ??= startData()?.lockPrefix ?? `goroutine-kit ${performance.timeOrigin} ${Math.random()}`;
+  return prefix;
+}
+
+/** Takes the lock of this thread. Resolves with false if the platform has no locks, or refuses them. */
+export function takeLifeLock(number: number): Promise<boolean> {
+  return new Promise((resolve) => {
+    const hold = (): Promise<never> => new Promise(() => resolve(true));
+    const held = attempt(() => navigator.locks.request(`${lockPrefix()} ${number}`, hold));
+    if (held === undefined) resolve(false);
+    else held.catch(() => resolve(false));
+  });
+}
+
+/** Reports whether a thread's lock is free. A request that waited for it would keep Deno's process alive. */
+export async function isLifeLockFree(number: number): Promise<boolean> {
+  return await navigator.locks.request(`${lockPrefix()} ${number}`, { ifAvailable: true }, Boolean);
+}
