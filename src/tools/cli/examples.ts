@@ -52,7 +52,7 @@ width.
   --lang    show these programs side by side instead:
 ${LANGUAGES.map((each) => `              ${each.name.padEnd(7)} ${titleWithStyle(each)}`).join("\n")}
   --source  print the whole sources, and run nothing
-  --output  print only the output
+  --output  print only the title and the output
   --json    print JSON
   --help    print this text
 `;

@@ -86,6 +86,7 @@ function renderTexts(beside: readonly Section[], cells: number, paint: Paint): s
 }
 
 function rule(label: string, cells: number, paint: Paint): string {
+  if (label === "") return paint.rule("─".repeat(cells));
   const [short = ""] = wrapLine(label, Math.max(1, cells - 4), "");
   const rest = "─".repeat(Math.max(0, cells - cellsOf(short) - 3));
   return `${paint.rule("─")} ${paint.label(short)} ${paint.rule(rest)}`;

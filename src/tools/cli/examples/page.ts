@@ -34,7 +34,7 @@ export function renderOverview(examples: readonly Example[], screen: Screen): st
     const names = examples.filter(({ chapter }) => chapter === title).map(({ name }) => name);
     return [paint.label(title), ...indented(names.join(", "), width)];
   });
-  return `${[chapters.join("\n"), ...renderPath(screen), wrapText(OVERVIEW_HINT, width)].join("\n\n")}\n`;
+  return pageOf([chapters.join("\n"), ...renderPath(screen), wrapText(OVERVIEW_HINT, width)]);
 }
 
 const OVERVIEW_HINT =
@@ -97,27 +97,31 @@ export interface View {
   readonly isChosen: boolean;
 }
 
-/** One example: how its styles differ, its programs and their output, and its remaining notes. */
+/** One example: how its styles differ, its programs and its remaining notes. The output comes last, to stay on the screen. */
 export function renderExample(example: Example, view: View, screen: Screen): string {
   const { number, title, shows, paper, folder } = example;
+  const heading = screen.paint.label(`${number} ${title}`);
+  if (view.part === "output") return pageOf([heading, ...renderOutputs(view.runs, screen)]);
   const wrapped = (text: string): string => wrapText(text, screen.width);
-  const [difference, ...notes] = example.notes.map((note) => wrapped(withPaths(note, folder)));
+  const [difference = "", ...notes] = example.notes.map((note) => wrapped(withPaths(note, folder)));
   const above = paper === undefined ? [shows] : [shows, `Paper: ${paper}`];
   // Programs of one style have no differences to select.
   const styles = new Set(view.runs.map(({ program }) => program.language.style));
   const isExcerpt = view.part === "all" && styles.size > 1 && isLong(view.steps);
   const steps = isExcerpt ? view.steps.filter(({ differs }) => differs) : view.steps;
-  const blocks = [
-    [screen.paint.label(`${number} ${title}`), ...above.map(wrapped)].join("\n"),
-    ...(difference === undefined ? [] : [difference]),
-    ...(view.part === "output" ? [] : renderSources({ ...view, steps }, isExcerpt, screen)),
-    ...(view.part === "source" ? [] : renderOutputs(view.runs, screen)),
+  return pageOf([
+    [heading, ...above.map(wrapped)].join("\n"),
+    difference,
+    ...renderSources({ ...view, steps }, isExcerpt, screen),
     ...notes,
-    ...(isExcerpt ? [wrapped(EXCERPT_HINT)] : []),
-    ...(view.isChosen ? [] : [wrapped(LANG_HINT)]),
-  ];
-  return `${blocks.map((block) => block.trimEnd()).join("\n\n")}\n`;
+    isExcerpt ? wrapped(EXCERPT_HINT) : "",
+    view.isChosen ? "" : wrapped(LANG_HINT),
+    ...(view.part === "source" ? [] : renderOutputs(view.runs, screen)),
+  ]);
 }
+
+const pageOf = (blocks: readonly string[]): string =>
+  `${blocks.flatMap((block) => block.trimEnd() || []).join("\n\n")}\n`;
 
 const EXCERPT_HINT =
   "The listings show only the parts in which the styles differ. To see the whole programs, add --source.";
@@ -184,9 +188,9 @@ function renderSteps(
   isStacked: boolean,
   { width, paint }: Screen,
 ): string[] {
-  return steps.flatMap(({ text, title, code }) => {
+  return steps.flatMap(({ text, title, code }, i) => {
     const sections = programs.map(({ file, source, language }) => ({
-      label: file,
+      label: isStacked || i === 0 ? file : "",
       text: (text === "" ? openingOf(source) : "") + (code[language.name] ?? ""),
     }));
     if (sections.every((section) => section.text === "")) return [];
@@ -228,9 +232,7 @@ function renderOutputs(runs: readonly ProgramRun[], { width, paint }: Screen): s
         { label: file, text: `(${why}, so this is the recorded output.)\n${recorded}` },
       ]);
   }
-  return [paint.label("== Output"), renderPanels(panels, width, paint), notes.join("\n")].filter(
-    Boolean,
-  );
+  return [paint.label("== Output"), renderPanels(panels, width, paint), notes.join("\n")];
 }
 
 /** Several file names would not fit a column, so a group of programs goes by the names that `--lang` takes. */

@@ -10,7 +10,7 @@
  */
 
 import { spawn } from "node:child_process";
-import { mkdir, mkdtemp, rm } from "node:fs/promises";
+import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import process from "node:process";
@@ -148,12 +148,6 @@ export class Runner implements AsyncDisposable {
 const onWindows = process.platform === "win32";
 const executable = (name: string): string => (onWindows ? `${name}.exe` : name);
 
-/** Returns true if `command` starts, succeeds and prints a text that begins with `start`. */
-async function prints(command: readonly string[], start: string): Promise<boolean> {
-  const ending = await execute(command, ROOT).catch(() => undefined);
-  return ending?.status === 0 && ending.stdout.startsWith(start);
-}
-
 /** Builds the Go programs of `examples` into a folder. Returns false if Go is not installed. */
 async function buildGo(
   root: string,
@@ -161,8 +155,8 @@ async function buildGo(
   into: string,
   onBuild?: () => void,
 ): Promise<boolean> {
-  if (!(await prints(["go", "version"], "go version"))) return false;
-  await mkdir(into, { recursive: true });
+  const version = await execute(["go", "version"], ROOT).catch(() => undefined);
+  if (version?.status !== 0 || !version.stdout.startsWith("go version")) return false;
   const packages = examples.map(({ folder }) => `./${folder}`);
   // Without -buildvcs=false Go runs git in the folder, which need not be a repository.
   const command = ["go", "build", "-buildvcs=false", "-o", `${into}/`, ...packages];

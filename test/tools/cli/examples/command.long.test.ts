@@ -146,6 +146,7 @@ describe("examples", () => {
     [120, [], ["ts|threads.ts", "go|py"]],
     [200, [], ["ts|threads.ts", "go|py"]],
     [120, ["--lang=ts,go"], ["ts|go"]],
+    [120, ["--lang=python,go"], ["go|py"]],
     [120, ["--lang=py,go,threads,ts"], ["ts|threads.ts", "go|py"]],
     [200, ["--lang=py,go,threads,ts"], ["ts|go|threads.ts|py"]],
     [119, [], ["ts", "threads.ts", "go", "py"]],
@@ -236,12 +237,18 @@ describe("examples", () => {
     );
   });
 
-  it("prints only the outputs with --output", async () => {
+  it("prints only the title and the outputs with --output", async () => {
     const { status, out } = await run("02", "--output", "--lang=ts");
     expect(status).toBe(0);
-    expect(out).toContain("─ operation-done.ts prints ─");
-    expect(out).toContain(outputOf02);
-    expect(out).not.toContain("import");
+    expect(out.replace(/─+/g, "─")).toBe(
+      `02 Operation done\n\n== Output\n\n─ operation-done.ts prints ─\n${outputOf02}`,
+    );
+  });
+
+  it("names the files once above their columns, and ends with the output", async () => {
+    const { out } = await run("02", "--lang=ts,threads");
+    expect(out.match(/operation-done\.ts/g)).toHaveLength(1);
+    expect(out).toMatch(/Our paper discusses .*\na = 4, b = 2\n$/s);
   });
 
   it("prints an example as JSON with --json", async () => {
