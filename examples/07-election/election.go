@@ -26,6 +26,7 @@ type message struct {
 type leadership struct {
 	term   int
 	leader *node
+	voters map[*node]bool // safe to share: each election has its own
 }
 
 func randomTimeout() time.Duration {
@@ -90,7 +91,7 @@ func (n *node) send(to *node, kind string) {
 }
 
 func (n *node) announce() {
-	trySend(n.elected, leadership{n.term, n})
+	trySend(n.elected, leadership{n.term, n, n.voters})
 }
 
 func trySend[T any](channel chan<- T, value T) {
@@ -175,11 +176,26 @@ func (n *node) sendHeartbeats() {
 	n.resetTimer(heartbeatEvery)
 }
 
+func show(won leadership, ids map[*node]int) {
+	say := func(n *node, what string) {
+		fmt.Printf("term %d: node %d %s\n", won.term, ids[n], what)
+	}
+	say(won.leader, "asks for votes")
+	for voter := range won.voters {
+		if voter != won.leader {
+			say(voter, "votes for it")
+		}
+	}
+	say(won.leader, fmt.Sprintf("leads with %d of %d votes", len(won.voters), nodeCount))
+}
+
 func main() {
 	elected := make(chan leadership, bufferSize)
 	nodes := make([]*node, nodeCount)
+	ids := map[*node]int{}
 	for i := range nodes {
 		nodes[i] = newNode(elected)
+		ids[nodes[i]] = i
 	}
 	for _, n := range nodes {
 		for _, peer := range nodes {
@@ -192,15 +208,15 @@ func main() {
 	fmt.Println("five nodes start")
 
 	first := <-elected
-	fmt.Println("a leader is elected")
+	show(first, ids)
 	first.leader.stop()
-	fmt.Println("the leader stops")
+	fmt.Println("node", ids[first.leader], "stops")
 
 	next := first
 	for next.leader == first.leader || next.term <= first.term {
 		next = <-elected
 	}
-	fmt.Println("another is elected, in a later term")
+	show(next, ids)
 
 	for _, n := range first.leader.peers {
 		n.stop()

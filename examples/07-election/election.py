@@ -29,6 +29,7 @@ class Message:
 class Leadership:
     term: int
     leader: Node
+    voters: list[Node]
 
 
 def random_timeout() -> float:
@@ -87,7 +88,7 @@ class Node:
         to.inbox.put(Message(kind, self.term, self))
 
     def announce(self) -> None:
-        self.elected.put(Leadership(self.term, self))
+        self.elected.put(Leadership(self.term, self, list(self.voters)))
 
     def on_timeout(self) -> None:
         if self.role == "leader":
@@ -147,6 +148,17 @@ class Node:
         self.reset_timer(HEARTBEAT)
 
 
+def show(won: Leadership, nodes: list[Node]) -> None:
+    def say(node: Node, what: str) -> None:
+        print(f"term {won.term}: node {nodes.index(node)} {what}")
+
+    say(won.leader, "asks for votes")
+    for voter in won.voters:
+        if voter is not won.leader:
+            say(voter, "votes for it")
+    say(won.leader, f"leads with {len(won.voters)} of {NODES} votes")
+
+
 def main() -> None:
     elected: SimpleQueue[Leadership] = SimpleQueue()
     nodes = [Node(elected) for _ in range(NODES)]
@@ -156,14 +168,14 @@ def main() -> None:
     print("five nodes start")
 
     first = elected.get()
-    print("a leader is elected")
+    show(first, nodes)
     first.leader.stop()
-    print("the leader stops")
+    print(f"node {nodes.index(first.leader)} stops")
 
     later = first
     while later.leader is first.leader or later.term <= first.term:
         later = elected.get()
-    print("another is elected, in a later term")
+    show(later, nodes)
 
     for node in first.leader.peers:
         node.stop()

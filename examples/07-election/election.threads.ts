@@ -17,6 +17,7 @@ interface Message {
 interface Leadership {
   term: number;
   leader: Node;
+  voters: Node[];
 }
 
 function randomTimeout(): number {
@@ -89,7 +90,7 @@ class Node {
   }
 
   #announce() {
-    this.#elected.put({ term: this.#term, leader: this });
+    this.#elected.put({ term: this.#term, leader: this, voters: [...this.#voters] });
   }
 
   #onTimeout() {
@@ -148,6 +149,16 @@ class Node {
   }
 }
 
+function show({ term, leader, voters }: Leadership, nodes: Node[]) {
+  const say = (node: Node, what: string) =>
+    console.log(`term ${term}: node ${nodes.indexOf(node)} ${what}`);
+  say(leader, "asks for votes");
+  for (const voter of voters) {
+    if (voter !== leader) say(voter, "votes for it");
+  }
+  say(leader, `leads with ${voters.length} of ${NODES} votes`);
+}
+
 main(async () => {
   const elected = new SimpleQueue<Leadership>();
   const nodes = Array.from({ length: NODES }, () => new Node(elected));
@@ -158,15 +169,15 @@ main(async () => {
   console.log("five nodes start");
 
   const first = await elected.get();
-  console.log("a leader is elected");
+  show(first, nodes);
   await first.leader.stop();
-  console.log("the leader stops");
+  console.log(`node ${nodes.indexOf(first.leader)} stops`);
 
   let next = first;
   while (next.leader === first.leader || next.term <= first.term) {
     next = await elected.get();
   }
-  console.log("another is elected, in a later term");
+  show(next, nodes);
 
   for (const node of first.leader.peers) await node.stop();
   console.log("all nodes have stopped");

@@ -18,6 +18,7 @@ interface Message {
 interface Leadership {
   term: number;
   leader: Node;
+  voters: Node[];
 }
 
 function randomTimeout(): number {
@@ -73,7 +74,7 @@ class Node {
   }
 
   #announce() {
-    this.#elected.trySend({ term: this.#term, leader: this });
+    this.#elected.trySend({ term: this.#term, leader: this, voters: [...this.#voters] });
   }
 
   #onTimeout() {
@@ -132,6 +133,16 @@ class Node {
   }
 }
 
+function show({ term, leader, voters }: Leadership, nodes: Node[]) {
+  const say = (node: Node, what: string) =>
+    console.log(`term ${term}: node ${nodes.indexOf(node)} ${what}`);
+  say(leader, "asks for votes");
+  for (const voter of voters) {
+    if (voter !== leader) say(voter, "votes for it");
+  }
+  say(leader, `leads with ${voters.length} of ${NODES} votes`);
+}
+
 main(async () => {
   const elected = chan<Leadership>(BUFFER_SIZE);
   const nodes = Array.from({ length: NODES }, () => new Node(elected));
@@ -143,14 +154,15 @@ main(async () => {
 
   const first = await elected.recv();
   if (!first) throw new Error("the channel is closed");
-  console.log("a leader is elected");
+  show(first, nodes);
   await first.leader.stop();
-  console.log("the leader stops");
+  console.log(`node ${nodes.indexOf(first.leader)} stops`);
 
   for await (const next of elected) {
-    if (next.leader !== first.leader && next.term > first.term) break;
+    if (next.leader === first.leader || next.term <= first.term) continue;
+    show(next, nodes);
+    break;
   }
-  console.log("another is elected, in a later term");
 
   for (const node of first.leader.peers) await node.stop();
   console.log("all nodes have stopped");

@@ -417,33 +417,49 @@ func (c *cluster) update(command string) int {
 }
 
 func main() {
-	var applied [3]chan string
-	c := newCluster(3, func(id, _ int, status string) { applied[id] <- status })
-	waitFor := func(status string, ids ...int) {
-		for _, id := range ids {
-			for <-applied[id] != status {
+	type report struct {
+		id, term int
+		status   string
+	}
+	applied := make(chan report, 64)
+	var c *cluster
+	c = newCluster(3, func(id, _ int, status string) {
+		applied <- report{id, c.disks[id].term, status}
+	})
+	var statuses [3]string
+	// Prints and returns the next node to reach the status.
+	showNext := func(verb, status string) int {
+		for {
+			if r := <-applied; r.status == status && statuses[r.id] != status {
+				statuses[r.id] = status
+				fmt.Printf("term %d: node %d %s %s\n", r.term, r.id, verb, status)
+				return r.id
 			}
 		}
 	}
-	for id := range applied {
-		applied[id] = make(chan string, 64)
+
+	for id := range statuses {
 		c.start(id)
 	}
 	fmt.Println("three nodes start")
-	first := c.update("green")
-	waitFor("green", 0, 1, 2)
-	fmt.Println("the status is green on all three")
+	fmt.Println("a client sets the status to green")
+	c.update("green")
+	// The first node to apply an entry is always the leader.
+	first := showNext("leads and commits", "green")
+	showNext("applies", "green")
+	showNext("applies", "green")
 
 	c.stop(first)
-	fmt.Println("the leader stops")
+	fmt.Println("node", first, "stops")
+	fmt.Println("a client sets the status to red")
 	c.update("red")
-	waitFor("red", (first+1)%3, (first+2)%3)
-	fmt.Println("the status is red on the other two")
+	showNext("leads and commits", "red")
+	showNext("applies", "red")
 
 	c.start(first)
-	waitFor("red", first)
-	fmt.Println("the old leader returns and catches up: red")
-	for id := range applied {
+	fmt.Println("node", first, "restarts")
+	showNext("catches up to", "red")
+	for id := range statuses {
 		c.stop(id)
 	}
 	fmt.Println("all nodes have stopped")

@@ -363,32 +363,43 @@ class Cluster:
 
 
 def main(cluster_type: type[Cluster] = Cluster) -> None:
-    applied: list[SimpleQueue[str]] = [SimpleQueue() for _ in range(3)]
-    cluster = cluster_type(3, lambda id, _index, status: applied[id].put(status))
+    applied: SimpleQueue[tuple[int, int, str]] = SimpleQueue()
 
-    def wait_for(status: str, *ids: int) -> None:
-        for id in ids:
-            while applied[id].get() != status:
-                pass
+    def report(id: int, _index: int, status: str) -> None:
+        applied.put((id, cluster.disks[id].term, status))
+
+    cluster = cluster_type(3, report)
+    statuses = ["", "", ""]
+
+    def show_next(verb: str, status: str) -> int:
+        """Prints and returns the next node to reach the status."""
+        while True:
+            id, term, reported = applied.get()
+            if reported == status and statuses[id] != status:
+                statuses[id] = status
+                print(f"term {term}: node {id} {verb} {status}")
+                return id
 
     for id in range(3):
         cluster.start(id)
     print("three nodes start")
-
-    first = cluster.update("green")
-    wait_for("green", 0, 1, 2)
-    print("the status is green on all three")
+    print("a client sets the status to green")
+    cluster.update("green")
+    # The first node to apply an entry is always the leader.
+    first = show_next("leads and commits", "green")
+    show_next("applies", "green")
+    show_next("applies", "green")
 
     cluster.stop(first)
-    print("the leader stops")
+    print(f"node {first} stops")
+    print("a client sets the status to red")
     cluster.update("red")
-    wait_for("red", (first + 1) % 3, (first + 2) % 3)
-    print("the status is red on the other two")
+    show_next("leads and commits", "red")
+    show_next("applies", "red")
 
     cluster.start(first)
-    wait_for("red", first)
-    print("the old leader returns and catches up: red")
-
+    print(f"node {first} restarts")
+    show_next("catches up to", "red")
     for id in range(3):
         cluster.stop(id)
     print("all nodes have stopped")

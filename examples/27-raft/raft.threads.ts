@@ -408,30 +408,41 @@ export class Cluster {
 }
 
 main(async () => {
-  const applied = Array.from({ length: 3 }, () => new SimpleQueue<string>());
-  const cluster = new Cluster(3, (id, _index, status) => applied[id]?.put(status));
-  const waitFor = async (status: string, ...ids: number[]) => {
-    for (const id of ids) {
-      while ((await applied[id]?.get()) !== status) {}
+  const applied = new SimpleQueue<{ id: number; term: number; status: string }>();
+  const cluster: Cluster = new Cluster(3, (id, _index, status) => {
+    applied.put({ id, term: (cluster.disks[id] as Disk).term, status });
+  });
+  const statuses = ["", "", ""];
+  // Prints and returns the next node to reach the status.
+  const showNext = async (verb: string, status: string) => {
+    for (;;) {
+      const report = await applied.get();
+      if (report.status !== status || statuses[report.id] === status) continue;
+      statuses[report.id] = status;
+      console.log(`term ${report.term}: node ${report.id} ${verb} ${status}`);
+      return report.id;
     }
   };
-  for (const id of applied.keys()) cluster.start(id);
-  console.log("three nodes start");
 
-  const first = await cluster.update("green");
-  await waitFor("green", 0, 1, 2);
-  console.log("the status is green on all three");
+  for (const id of statuses.keys()) cluster.start(id);
+  console.log("three nodes start");
+  console.log("a client sets the status to green");
+  await cluster.update("green");
+  // The first node to apply an entry is always the leader.
+  const first = await showNext("leads and commits", "green");
+  await showNext("applies", "green");
+  await showNext("applies", "green");
 
   await cluster.stop(first);
-  console.log("the leader stops");
+  console.log(`node ${first} stops`);
+  console.log("a client sets the status to red");
   await cluster.update("red");
-  await waitFor("red", (first + 1) % 3, (first + 2) % 3);
-  console.log("the status is red on the other two");
+  await showNext("leads and commits", "red");
+  await showNext("applies", "red");
 
   cluster.start(first);
-  await waitFor("red", first);
-  console.log("the old leader returns and catches up: red");
-
-  for (const id of applied.keys()) await cluster.stop(id);
+  console.log(`node ${first} restarts`);
+  await showNext("catches up to", "red");
+  for (const id of statuses.keys()) await cluster.stop(id);
   console.log("all nodes have stopped");
 });

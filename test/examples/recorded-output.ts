@@ -10,6 +10,7 @@ import {
 import { Runner, type TypeScriptStart } from "../../src/tools/cli/examples/runner.ts";
 import { ROOT } from "../../src/tools/root.ts";
 import { compiledFile } from "../compiled.ts";
+import { STORIES } from "./stories.ts";
 
 export const fromCompiled: TypeScriptStart = ({ folder }, { file }) => [
   process.execPath,
@@ -33,6 +34,7 @@ export function testRecordedOutput(...languages: LanguageName[]): void {
         if (outcome.kind === "not installed") return skip(`${outcome.what} is not installed`);
         const both = `printed:\n${outcome.text}recorded:\n${program.recorded}`;
         expect(isRecorded(program, outcome.text), both).toBe(true);
+        STORIES[example.name]?.(outcome.text);
       },
     );
   });

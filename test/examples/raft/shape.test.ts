@@ -14,10 +14,14 @@ function methods(source: string, pattern: RegExp): string[] {
     .filter((name) => name !== "constructor" && name !== "init");
 }
 
-it("has at most 450 lines in each program", () => {
+it("has at most 420 lines in each program, and 50 more in its main function", () => {
   expect(sources).toHaveLength(4);
-  for (const source of sources)
-    expect(source.trimEnd().split("\n").length).toBeLessThanOrEqual(450);
+  for (const source of sources) {
+    const lines = source.trimEnd().split("\n");
+    const main = lines.findIndex((line) => /^(func |def )?main\(/.test(line));
+    expect(main).toBeLessThanOrEqual(420);
+    expect(lines.length - main).toBeLessThanOrEqual(50);
+  }
 });
 
 it("matches method for method within an idiom", () => {

@@ -5,7 +5,7 @@
  * - The examples are in the folder `examples` at the root of the repository or of the installed package.
  * - An example is a folder `NN-name` with a README.md, the four sources `name` + extension, and their output:
  *   `<source>.out` if a source has its own, otherwise `name.out`. A line `(or)` separates the outcomes of a race,
- *   and a whole number followed by ` (varies)` stands for any whole number.
+ *   and a whole number followed by ` (varies)` stands for any whole number, as all do above a line `(the numbers vary)`.
  * - `chapters.json` lists them in reading order; those not in the list come last.
  */
 
@@ -160,8 +160,9 @@ export function isRecorded({ recorded }: Program, text: string): boolean {
 }
 
 function patternOf(outcome: string): RegExp {
-  const literals = outcome
-    .split(/\d+ \(varies\)/)
+  const text = outcome.replace("(the numbers vary)\n", "");
+  const literals = text
+    .split(text === outcome ? /\d+ \(varies\)/ : /\d+/)
     .map((part) => part.replace(/[$()*+.?[\\\]^{|}]/g, "\\$&"));
   return new RegExp(`^${literals.join("\\d+")}$`);
 }

@@ -116,6 +116,12 @@ describe("a recorded output", () => {
   ])("does not match %j", (text) => {
     expect(isRecorded(program, text)).toBe(false);
   });
+
+  it("may let all its numbers vary, but not its words", () => {
+    const varying = { recorded: "term 1: node 2 leads\n(the numbers vary)\n" } as Program;
+    expect(isRecorded(varying, "term 12: node 0 leads\n")).toBe(true);
+    expect(isRecorded(varying, "term 1: node 2 stops\n")).toBe(false);
+  });
 });
 
 describe("an example", () => {

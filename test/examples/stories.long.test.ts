@@ -1,0 +1,55 @@
+// The clusters report what really happened, and read their nodes' state without a data race.
+
+import { execFile, spawnSync } from "node:child_process";
+import { promisify } from "node:util";
+import { transform } from "esbuild";
+import { expect, it } from "vitest";
+import { compile } from "../../site/playground/program.ts";
+import { run } from "../../site/playground/run.ts";
+import { findPython } from "../../src/tools/python.ts";
+import { ROOT, readText } from "../../src/tools/root.ts";
+import { edited } from "./raft/edits.ts";
+import { checkElection, checkRaft } from "./stories.ts";
+
+/** Rejects unless the exit status is 0, which it is not after a data race. */
+async function outputOf(command: string, ...args: string[]): Promise<string> {
+  return (await promisify(execFile)(command, args, { cwd: `${ROOT}/examples` })).stdout;
+}
+
+it.for([
+  ["07-election/election.go", checkElection],
+  ["27-raft/raft.go", checkRaft],
+  ["27-raft/variants/raft_mutex.go", checkRaft],
+] as const)("%s has no data race", async ([file, check], { skip }) => {
+  const cgo = spawnSync("go", ["env", "CGO_ENABLED"], { encoding: "utf8" });
+  skip(
+    cgo.stdout?.trim() !== "1",
+    "Go or the C compiler that its race detector needs is not installed",
+  );
+  check(await outputOf("go", "run", "-race", file));
+});
+
+it("raft_queue.py tells the same story", async ({ skip }) => {
+  const python = (await findPython()) ?? skip("Python is not installed");
+  checkRaft(await outputOf(python, "-B", "27-raft/variants/raft_queue.py"));
+});
+
+it.each(["raft.ts", "raft.threads.ts"])(
+  "%s names the real leaders, although slow messages cause elections and retries",
+  async (file) => {
+    const source = edited(readText(`${ROOT}/examples/27-raft/${file}`), {
+      "const ELECTION": 'import { afterFunc } from "goroutine-kit";\nconst ELECTION',
+      "=> this.deliver(message)":
+        "=> afterFunc(300 * Math.random(), () => void this.deliver(message))",
+      "#becomeLeader() {": '#becomeLeader() { console.log("elected", this.#disk.term, this.#id);',
+    });
+    const program = compile((await transform(source, { loader: "ts", target: "es2022" })).code);
+    for (let seed = 0; seed < 30; seed++) {
+      const { lines } = await run(program, seed);
+      const text = lines.join("\n");
+      checkRaft(text);
+      for (const [, term, node] of text.matchAll(/term (\d+): node (\d) leads/g))
+        expect(lines, `seed ${seed}`).toContain(`elected ${term} ${node}`);
+    }
+  },
+);
