@@ -45,7 +45,7 @@ function declared(name: string): number {
   world.modules.set(first, first).set(add(), first);
   return first;
 }
-const [A, B, C] = [declared("a"), declared("b"), declared("c")];
+const [A, B] = [declared("a"), declared("b"), declared("c")];
 const FUNCTIONS = [...world.modules.keys()];
 
 /** The workers, each with its thread. */
