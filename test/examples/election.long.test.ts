@@ -5,7 +5,7 @@ import { expect, it } from "vitest";
 import { compile } from "../../site/playground/program.ts";
 import { run } from "../../site/playground/run.ts";
 import { ROOT, readText } from "../../src/tools/root.ts";
-import { checkElection } from "./stories.ts";
+import { expectElection } from "./stories.ts";
 
 const FILES = ["election.ts", "election.threads.ts"];
 
@@ -40,7 +40,7 @@ it.each(FILES)(
       const { lines } = await run(program, seed);
       expect(lines.at(-1), `seed ${seed}`).toBe("all nodes have stopped");
       expect(lines, `seed ${seed}`).toEqual([...new Set(lines)]);
-      checkElection(lines.join("\n"));
+      expectElection(lines.join("\n"));
     }
   },
 );

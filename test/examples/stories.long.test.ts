@@ -9,29 +9,31 @@ import { run } from "../../site/playground/run.ts";
 import { findPython } from "../../src/tools/python.ts";
 import { ROOT, readText } from "../../src/tools/root.ts";
 import { edited } from "./raft/edits.ts";
-import { checkElection, checkRaft } from "./stories.ts";
+import { expectElection, expectRaft } from "./stories.ts";
 
-/** Rejects unless the exit status is 0, which it is not after a data race. */
-async function outputOf(command: string, ...args: string[]): Promise<string> {
-  return (await promisify(execFile)(command, args, { cwd: `${ROOT}/examples` })).stdout;
-}
+const execute = (command: string, ...args: string[]) =>
+  promisify(execFile)(command, args, { cwd: `${ROOT}/examples` });
 
 it.for([
-  ["07-election/election.go", checkElection],
-  ["27-raft/raft.go", checkRaft],
-  ["27-raft/variants/raft_mutex.go", checkRaft],
-] as const)("%s has no data race", async ([file, check], { skip }) => {
+  ["07-election/election.go", expectElection],
+  ["27-raft/raft.go", expectRaft],
+  ["27-raft/variants/raft_mutex.go", expectRaft],
+] as const)("%s has no data race", async ([file, expectStory], { skip }) => {
   const cgo = spawnSync("go", ["env", "CGO_ENABLED"], { encoding: "utf8" });
   skip(
     cgo.stdout?.trim() !== "1",
     "Go or the C compiler that its race detector needs is not installed",
   );
-  check(await outputOf("go", "run", "-race", file));
+  const { stdout, stderr } = await execute("go", "run", "-race", file);
+  expect(stderr).not.toContain("DATA RACE");
+  expectStory(stdout);
 });
 
 it("raft_queue.py tells the same story", async ({ skip }) => {
   const python = (await findPython()) ?? skip("Python is not installed");
-  checkRaft(await outputOf(python, "-B", "27-raft/variants/raft_queue.py"));
+  const { stdout, stderr } = await execute(python, "-B", "27-raft/variants/raft_queue.py");
+  expect(stderr).toBe("");
+  expectRaft(stdout);
 });
 
 it.each(["raft.ts", "raft.threads.ts"])(
@@ -47,7 +49,7 @@ it.each(["raft.ts", "raft.threads.ts"])(
     for (let seed = 0; seed < 30; seed++) {
       const { lines } = await run(program, seed);
       const text = lines.join("\n");
-      checkRaft(text);
+      expectRaft(text);
       for (const [, term, node] of text.matchAll(/term (\d+): node (\d) leads/g))
         expect(lines, `seed ${seed}`).toContain(`elected ${term} ${node}`);
     }

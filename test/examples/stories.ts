@@ -13,7 +13,7 @@ const nodesIn = (text: string, what: string): number[] =>
   eventsIn(text, what).map(({ node }) => node);
 
 /** Checks that the first leader stops, and that another leads in a later term. Returns both. */
-function checkSuccession(text: string) {
+function expectSuccession(text: string) {
   const [first, second] = eventsIn(text, "leads");
   if (first === undefined || second === undefined)
     throw new Error(`expected two leaders in:\n${text}`);
@@ -24,8 +24,8 @@ function checkSuccession(text: string) {
   return [first, second] as const;
 }
 
-export function checkElection(text: string): void {
-  const leaders = checkSuccession(text);
+export function expectElection(text: string): void {
+  const leaders = expectSuccession(text);
   expect(eventsIn(text, "asks"), text).toEqual(leaders);
   expect(eventsIn(text, "leads with 3 of 5"), text).toEqual(leaders);
   for (const leader of leaders) {
@@ -34,8 +34,8 @@ export function checkElection(text: string): void {
   }
 }
 
-export function checkRaft(text: string): void {
-  const [green, red] = checkSuccession(text);
+export function expectRaft(text: string): void {
+  const [green, red] = expectSuccession(text);
   expect(nodesIn(text, "restarts|catches up"), text).toEqual([green.node, green.node]);
   for (const [status, leader] of Object.entries({ green, red })) {
     expect(
@@ -49,6 +49,6 @@ export function checkRaft(text: string): void {
 
 /** By the name of the example. */
 export const STORIES: Readonly<Record<string, (text: string) => void>> = {
-  election: checkElection,
-  raft: checkRaft,
+  election: expectElection,
+  raft: expectRaft,
 };

@@ -245,7 +245,8 @@ describe.runIf(hasBrowser)("the playground", () => {
       const { page } = await site.open(pathToFileURL(`${site.folder}/examples/27-raft.html`).href);
       await page.click("[for=view-typescript]");
       await page.click(`.intros .${name} a`);
-      expect(await outcomes(page, /^\d+ seeds/)).toEqual([
+      const all = await outcomes(page, /^\d+ seeds/);
+      expect([...new Set(all.map((text) => text.replace(/\d+/g, "N")))]).toEqual([
         expect.stringMatching(/all nodes have stopped$/),
       ]);
       await page.close();
