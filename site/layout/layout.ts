@@ -46,9 +46,6 @@ const SECTIONS = [
 
 export const SEARCH_PAGE = "search.html";
 
-/** The URL of the repository, for the navigation. Set it once the project has one. */
-const PUBLIC_ADDRESS: string | undefined = undefined;
-
 const MAX_OUTLINE = 30;
 
 /** Fonts to preload. */
@@ -113,7 +110,6 @@ export function siteHeader(file: string): string {
     const isHere = sectionOf(file) === sectionOf(target);
     return `<a href="${up(file)}${target}"${isHere ? ' aria-current="page"' : ""}>${title}</a>`;
   });
-  if (PUBLIC_ADDRESS !== undefined) links.push(`<a href="${PUBLIC_ADDRESS}">Source</a>`);
   const search = `<form role="search" action="${up(file)}${SEARCH_PAGE}"><input type="search" name="q" aria-label="Search the site" placeholder="Search" autocomplete="off" autocapitalize="off"></form>`;
   return `<a class="skip" href="#main-content">Skip to content</a>
 <header class="site">
@@ -131,7 +127,6 @@ export function siteFooter(file: string): string {
     `${license} licence`,
     `<a href="${up(file)}guides/changelog.html">Changelog</a>`,
     `<a href="${up(file)}guides/where-it-works.html#installing">Install</a>`,
-    ...(PUBLIC_ADDRESS === undefined ? [] : [`<a href="${PUBLIC_ADDRESS}">Source</a>`]),
   ];
   return `<footer class="site">${parts.join(" · ")}</footer>`;
 }
