@@ -249,7 +249,7 @@ class Clusters {
     const hint =
       node === inspected
         ? "Click a node to look inside it."
-        : `Node ${node} has no power, so this is node ${inspected}.`;
+        : `Showing node ${inspected} while node ${node} is off.`;
     set(byId("inspected"), "text", hint);
     this.#timeLine.draw(this.#playback, this.#actions);
     this.#drawControls(node, links, members);

@@ -77,6 +77,6 @@ const LEGEND = `<dl class="legend">
 </dl>`;
 
 const ABOUT = `<div class="about">
-<p>In a log, t2 marks an entry of term 2, · is the empty entry with which a leader begins its term, and ± is a membership change. The numbers above the timeline are new leaders; the marks below it are actions and commits.</p>
+<p>In a log, t2 marks an entry of term 2, · is the empty entry with which a leader begins its term, and ± is a membership change. The marks below the timeline are actions and commits.</p>
 <p>Click a link to cut it, or shift-click it to slow it down. Keys: <kbd>space</kbd> plays, <kbd>←</kbd> <kbd>→</kbd> step, <kbd>1</kbd> to <kbd>5</kbd> choose a node, <kbd>w</kbd> writes, <kbd>k</kbd> turns the node off or on, <kbd>c</kbd> cuts it off or reconnects it, <kbd>m</kbd> removes or adds it.</p>
 </div>`;

@@ -1,4 +1,4 @@
-/** A node in the ring: its disc, its election timer as an arc, its term and its log. */
+/** A node in the ring: its disc, its election timer as an arc, and its term. */
 
 import { set, svg } from "../browser/dom.ts";
 import type { Moment, NodeRole } from "./recording.ts";
@@ -9,14 +9,9 @@ export interface NodeView {
   readonly target: SVGGElement;
   readonly timer: SVGCircleElement;
   readonly term: SVGTextElement;
-  readonly cells: readonly { readonly group: SVGGElement; readonly text: SVGTextElement }[];
 }
 
 export const DISC = 24;
-
-/** The width of a log cell in pixels, and the number of cells shown. */
-const CELL = 16;
-const CELLS = 6;
 
 /** The timeout that a full arc stands for. */
 const LONGEST_TIMEOUT_MS = 600;
@@ -40,12 +35,9 @@ export function newNodeView(
     pathLength: 100,
     transform: "rotate(-90)",
   });
-  const term = svg("text");
-  const cells = Array.from({ length: CELLS }, () => {
-    const text = svg("text", { x: (CELL - 2) / 2, y: 10.8 });
-    const box = svg("rect", { width: CELL - 2, height: CELL - 2, rx: 2 });
-    return { group: svg("g", { class: "cell", visibility: "hidden" }, box, text), text };
-  });
+  // Below the top node, the term would cover its links.
+  const place = node === 1 ? { class: "term right", x: 40, y: 4 } : { class: "term", y: 52 };
+  const term = svg("text", place);
   // The button has an accessible name, so the visible texts stand beside it.
   const target = svg(
     "g",
@@ -59,7 +51,6 @@ export function newNodeView(
     { class: "texts", "aria-hidden": "true" },
     svg("text", { class: "number", y: 6.5 }, String(node)),
     term,
-    ...cells.map((cell) => cell.group),
   );
   const transform = `translate(${x.toFixed(1)} ${y.toFixed(1)})`;
   const group = svg("g", { class: "node", transform }, target, texts);
@@ -70,7 +61,7 @@ export function newNodeView(
     event.stopPropagation();
     pick();
   });
-  return { node, group, target, timer, term, cells };
+  return { node, group, target, timer, term };
 }
 
 export interface NodeLook {
@@ -84,7 +75,7 @@ export function drawNode(
   moment: Moment | undefined,
   { ms, chosen, member }: NodeLook,
 ): void {
-  const { group, target, timer } = view;
+  const { group, target, timer, term } = view;
   const role = moment?.role ?? "follower";
   set(group, "class", `node ${role}${chosen ? " chosen" : ""}${member ? "" : " outside"}`);
   set(target, "aria-pressed", String(chosen));
@@ -92,35 +83,7 @@ export function drawNode(
   const restMs = moment === undefined || !member ? 0 : Math.max(0, moment.due - ms);
   const arc = Math.min(restMs / LONGEST_TIMEOUT_MS, 1) * 100;
   set(timer, "stroke-dasharray", `${arc.toFixed(1)} 100`);
-  // Below the top node, a log would cover its links.
-  drawLog(view, moment, member, view.node === 1 ? "right" : "below");
-}
-
-function drawLog(
-  { term, cells }: NodeView,
-  moment: Moment | undefined,
-  member: boolean,
-  side: "right" | "below",
-) {
-  const log = moment?.log ?? [];
-  const hidden = Math.max(0, log.length - CELLS);
-  const width = Math.min(log.length, CELLS) * CELL - 2;
-  const left = side === "right" ? 38 : -width / 2;
-  const top = side === "below" ? 38 : 0;
   set(term, "text", termOf(moment, member));
-  set(term, "class", `term ${side}`);
-  set(term, "x", String(side === "right" ? 38 : 0));
-  const below = log.length === 0 ? 50 : 68;
-  set(term, "y", String(side === "below" ? below : log.length === 0 ? 4 : -6));
-  for (const [i, { group, text }] of cells.entries()) {
-    const cell = log[hidden + i];
-    set(group, "visibility", cell === undefined ? "hidden" : "visible");
-    if (cell === undefined) continue;
-    const committed = hidden + i + 1 <= (moment?.commit ?? 0);
-    set(group, "class", committed ? "cell committed" : "cell");
-    set(group, "transform", `translate(${(left + i * CELL).toFixed(1)} ${top})`);
-    set(text, "text", cell.text || "·");
-  }
 }
 
 function termOf(moment: Moment | undefined, member: boolean): string {
