@@ -28,10 +28,14 @@ export function homePage(
     body: `<div class="hero">
 <h1>Go’s concurrency for TypeScript, measured against <code>Thread</code> and <code>join</code></h1>
 <p class="lead">In Go’s model, known as communicating sequential processes (CSP), lightweight tasks called <em>goroutines</em> pass values over buffered or unbuffered <em>channels</em>. This library brings that model to async functions and worker threads. To compare it with Python-style threads, we wrote two versions of Raft, an algorithm that keeps several servers in agreement. <a href="examples/index.html">Paired examples</a> mirror a student’s paper on Go and Python.</p>
+<nav class="ways" aria-label="Where to start"><a href="guides/tutorial.html">Start the tutorial</a><a href="clusters.html">Watch Raft</a><a href="#faster">Run the benchmark</a></nav>
 </div>
+<a class="picture" href="clusters.html"><img src="guides/clusters.png" width="1440" height="822" alt="Two live Raft clusters. One leader waits in a single select, the other in several threads."></a>
+<p class="remark"><a href="clusters.html">Both Rafts run in your browser</a>, where you can cut a link or turn off a leader. Then <a href="guides/raft-exercises.html">break one yourself</a>.</p>
+<h2>One node in two styles</h2>
 ${comparison(results)}
 <h2>Use the channels in your own code</h2>
-<p>Coordinate async functions with backpressure, timeouts and cancellation, in Node, Bun, Deno and browsers. Deadlock reports show where each goroutine is stuck, and race conditions replay from a seed. <a href="guides/tutorial.html">Start the tutorial</a>.</p>
+<p>Coordinate async functions with backpressure, timeouts and cancellation, in Node, Bun, Deno and browsers. Deadlock reports show where each goroutine is stuck, and race conditions replay from a seed.</p>
 <section class="first" aria-label="A first program">
 <div class="tabs code">
 ${tab("ts", "TypeScript", source("site/front/first.ts"), "typescript", true)}
@@ -47,20 +51,6 @@ npx tsx site/front/first.ts</code></pre>
 <p class="note">The package is not on npm yet; <a href="guides/where-it-works.html#installing">pack it from a clone</a> to install it.</p>
 </div>
 </section>
-<nav class="ways" aria-label="Where to go next">
-${way("guides/tutorial.html", "Tutorial", "Goroutines, channels and select in fourteen short programs. You need only async and await.")}
-${way("playground.html", "Playground", "Edit a program in your browser, and see its outcomes under many schedules.")}
-${way("examples/index.html", "Learn by example", "From a first goroutine to a whole Raft cluster, in TypeScript, Go and Python side by side.")}
-${way("paper.html", "Channels or locks?", "One Raft cluster in three languages and both styles, compared by length, complexity and speed.")}
-${way("clusters.html", "Watch it work", "Two Raft clusters run in your browser, one with goroutines, one with threads. Kill a leader.")}
-${way("raft/index.html", "Read the two Rafts", "One proposal through both nodes, and their source files side by side.")}
-${way("guides/raft-exercises.html", "Break a Raft", "Remove a rule, predict what goes wrong, and let the checker find the failure.")}
-${way("guides/results.html", "Benchmarks", "Results for the two Rafts, and against Go, Python, etcd and other libraries.")}
-${way("api/index.html", "API", "Every export of the package, by import path.")}
-</nav>
-<h2>Watch both Rafts run</h2>
-<p class="remark"><a href="clusters.html">Two clusters run in your browser</a>, and show the line on which each goroutine and each thread is waiting.</p>
-<a class="picture" href="clusters.html"><img src="guides/clusters.png" width="1440" height="822" loading="lazy" alt="Two live Raft clusters. One leader waits in a single select, the other in several threads."></a>
 <div class="facts">
 <section>
 <h2>When not to use it</h2>
@@ -114,8 +104,4 @@ function tab(
   const code = source.replace(/^\/\/ .*\n\n/, "").trimEnd();
   return `<input type="radio" name="first" id="first-${id}"${isFirst ? " checked" : ""}><label for="first-${id}">${title}</label>
 <pre tabindex="0"><code>${highlighted(code, language)}</code></pre>`;
-}
-
-function way(file: string, title: string, text: string): string {
-  return `<a href="${file}"><b>${title}</b><span>${text}</span></a>`;
 }

@@ -1,5 +1,6 @@
 /** Whole source files side by side. A narrow screen shows one at a time, with a tab for each. */
 
+import { diffArrays } from "diff";
 import type { Language } from "../../bench/report/document/document.ts";
 import { highlighted } from "../../bench/report/document/highlight.ts";
 import { escapeHtml } from "./layout.ts";
@@ -19,10 +20,37 @@ export function sourceColumns(columns: readonly Column[]): string {
     ({ title }, i) =>
       `<input type="radio" name="side" id="side-${i}"${i === 0 ? " checked" : ""}><label for="side-${i}">${title}</label>`,
   );
-  const sections = columns.map(
-    ({ kind, title, path, source, language }) =>
-      `<section class="${kind}"><h2>${title} <small>${escapeHtml(path)}</small></h2><pre><code>${highlighted(source.trimEnd(), language)}</code></pre></section>`,
-  );
-  return `${columns.length > 1 ? `<div class="choice">${tabs.join("")}</div>` : ""}
-<div class="columns">${sections.join("")}</div>`;
+  const rows = alignedRows(columns);
+  const sections = columns.map(({ kind, title, path, source, language }, side) => {
+    const lines = highlighted(source.trimEnd(), language).split(/(?=<span class="line")/);
+    const parts = rows?.map(
+      ({ differs, lengths }) =>
+        `<code${differs ? ' class="differs"' : ""}>${lines.splice(0, lengths[side]).join("")}</code>`,
+    );
+    return `<section class="${kind}"><h2>${title} <small>${escapeHtml(path)}</small></h2><pre>${parts?.join("") ?? `<code>${lines.join("")}</code>`}</pre></section>`;
+  });
+  return `${rows ? "<p>The lines that differ are shaded.</p>" : ""}
+${columns.length > 1 ? `<div class="choice">${tabs.join("")}</div>` : ""}
+<div class="columns" style="--rows:${rows?.length ?? 1}">${sections.join("")}</div>`;
+}
+
+/** Lines that start level in both columns. `lengths` counts them on each side. */
+interface Row {
+  readonly differs: boolean;
+  readonly lengths: [number, number];
+}
+
+/** Splits a pair into equal and differing rows. Returns undefined unless most of each file is also in the other. */
+function alignedRows(columns: readonly Column[]): Row[] | undefined {
+  const [left = [], right = []] = columns.map(({ source }) => source.trimEnd().split("\n"));
+  const rows: Row[] = [];
+  let equal = 0;
+  for (const { added, removed, count } of diffArrays(left, right)) {
+    const previous = rows.at(-1);
+    const differs = added || removed;
+    if (!differs) equal += count;
+    if (added && previous?.differs) previous.lengths[1] = count;
+    else rows.push({ differs, lengths: [added ? 0 : count, removed ? 0 : count] });
+  }
+  return equal > Math.max(left.length, right.length) / 2 ? rows : undefined;
 }

@@ -15,19 +15,20 @@ export interface ReadyProgram {
 
 export const TUTORIAL_SOURCE = "docs/tutorial.md";
 
-const STARTERS: readonly Omit<ReadyProgram, "source">[] = [
+const STARTERS: readonly (Omit<ReadyProgram, "source"> & { readonly path?: string })[] = [
   { id: "two-tellers", title: "Two tellers", seed: 1 },
   { id: "first-answer", title: "First answer wins" },
   { id: "philosophers", title: "Philosophers", seed: 1 },
   { id: "worker-pool", title: "Worker pool" },
   { id: "lost-update", title: "Threads" },
+  { id: "paper", title: "The paper’s first program", path: "examples/01-goroutine/goroutine.ts" },
 ];
 
 /** The programs linked on the page. `source` reads a file of the repository. */
 export function starters(source: (path: string) => string): ReadyProgram[] {
-  return STARTERS.map((starter) => ({
+  return STARTERS.map(({ path, ...starter }) => ({
     ...starter,
-    source: source(`site/playground/programs/${starter.id}.ts`).replaceAll("\r\n", "\n"),
+    source: source(path ?? `site/playground/programs/${starter.id}.ts`).replaceAll("\r\n", "\n"),
   }));
 }
 

@@ -92,7 +92,7 @@ describe.runIf(hasBrowser)("the site", () => {
   }, 360_000);
 
   it.each([
-    ["index.html", ".lead, .halves pre, .halves .chart, .halves b, .ways b, .first .run pre"],
+    ["index.html", ".lead, .halves pre, .halves .chart, .halves b, .ways a, .first .run pre"],
     ["guides/index.html", "main li b, main li span"],
     ["guides/tutorial.html", "main > p, main h2, main pre"],
     ["examples/04-lock.html", ".lead, .step > pre.ts:not(.none), .prints .ts, .timeline .name"],
@@ -152,6 +152,18 @@ describe.runIf(hasBrowser)("the site", () => {
       await page.close();
     }
     expect(await readFile("README.md", "utf8")).toContain(ANSWER);
+  });
+
+  it("keeps the equal lines of the two Go Rafts level, and marks the others", async () => {
+    const { page } = await site.openWithFonts("examples/27-raft-go.html");
+    const unmarked = (side: string) =>
+      page.$$eval(`.columns .${side} code:not(.differs) .line`, (lines) =>
+        lines.map((line) => `${line.getBoundingClientRect().top} ${line.textContent}`),
+      );
+    const left = await unmarked("go");
+    expect(left.join()).toContain("func (n *node) onTimeout");
+    expect(await unmarked("threads")).toEqual(left);
+    await page.close();
   });
 
   it("shows the tables of the paper on a phone without scrolling", async () => {
