@@ -9,10 +9,11 @@ import topics from "./topics.json" with { type: "json" };
 const OPENING = `# Core API on one page
 
 This page describes everything that you can import from \`goroutine-kit\`, by topic. [The tutorial](tutorial.md) introduces the
-main parts. For the other entry points, see their guides, the comments that your editor shows, or the full API reference on the
-project's site, which \`npm run site -- --serve\` builds in a clone.
+main parts. For the other entry points, see their guides or the comments that your editor shows.
 
-In the examples, \`// =>\` gives the output. \`npm run generate\` writes this page from the comments in the source.`;
+In the examples, \`// =>\` gives the output.
+
+<!-- npm run generate writes this page from the comments in the source. -->`;
 
 /** The types that appear in signatures, but are not exported. */
 const HELPER_TYPES = `## Types in the signatures

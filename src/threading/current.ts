@@ -60,7 +60,7 @@ export function currentThread(): Thread {
 }
 
 /**
- * Returns the ident of the calling thread.
+ * Returns the ident of the calling thread, which may exceed 32 bits. It is unique, except in `parallel` functions.
  *
  * @throws {ThreadIdentityError} like `currentThread`.
  */

@@ -73,7 +73,7 @@ export class BrokenBarrierError extends RuntimeError {
 
 /**
  * Ends the thread that throws it without a report, like `sys.exit()` in Python. If it escapes the function
- * passed to `main`, it ends the process with `code`.
+ * passed to `main`, it ends the process with `code`. From a process pool, it arrives as an ordinary error.
  */
 export class SystemExit extends Error {
   override readonly name = "SystemExit";

@@ -11,7 +11,7 @@
  *   object.
  * - The cause is written before the counter becomes 0 and does not change after that.
  * - The deadline crosses with the context; values do not, since they may be anything and belong to their
- *   thread.
+ *   thread. A custom context's own error arrives as the cause of `Canceled`.
  * - A context ends on other threads only once its own thread has ended it, which is late if that thread is blocked. A
  *   goroutine that never pauses gets no wake-up, so every query of the received context, or of one derived from it,
  *   reads the counter.

@@ -11,7 +11,8 @@
  *   handed over, and that of `retry` when its attempt fails or takes too long.
  * - Otherwise it never ends. The caller's context keeps it alive only while something waits for it or listens to its signal.
  * - Many clients never remove their listeners, so a caller's context holds only the latest MOST_KEPT finished calls that
- *   have one. Beyond those, the result keeps its call alive, unless it is certain that nobody listens.
+ *   have one. Beyond those, the result keeps its call alive, unless it is certain that nobody listens. So a result also
+ *   keeps whatever a leftover listener refers to.
  */
 
 import { type Cancel, type CancelSignal, signalOf } from "../../runtime/cancellation/cancel.ts";
