@@ -118,8 +118,7 @@ for (const [name, argument] of Object.entries(${JSON.stringify(programs)})) {
 post(all);
 </script>`;
   await writeFile(join(folder, "index.html"), page);
-  for (const name of ["threads", "endings"])
-    await resolveImports(join(folder, `${name}.mjs`), imports);
+  await resolveImports(join(folder, "threads.mjs"), imports);
   const posts = new EventEmitter();
   const report = once(posts, "post").then(([request]) => json(request) as Promise<Report>);
   const server = await serveFolder(folder, {

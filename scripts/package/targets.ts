@@ -4,6 +4,7 @@
 import { chmod, mkdir, readdir, readFile, symlink, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { pathToFileURL } from "node:url";
+import { buildSync } from "esbuild";
 import { type Browser, findBrowser, runInBrowser, settingOf } from "../browser.ts";
 import type { Command } from "../command.ts";
 import { type Attempt, attempt, type Target } from "./attempts.ts";
@@ -138,6 +139,15 @@ function browser(kind: Browser["kind"]): Target {
     async *run({ folder, cancellations }) {
       const found = await findBrowser(kind);
       await symlink(join(folder, "../node_modules"), join(folder, "node_modules"), "junction");
+      // Bundled, or each of its many workers would fetch the library file by file.
+      const outfile = join(folder, "endings.mjs");
+      buildSync({
+        entryPoints: [outfile],
+        outfile,
+        allowOverwrite: true,
+        bundle: true,
+        format: "esm",
+      });
       for (const [name, isIsolated, programs] of [
         ["an isolated page", true, { smoke: null, threads: true }],
         ["a page that is not isolated", false, { smoke: null, threads: false }],
