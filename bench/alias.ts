@@ -7,6 +7,7 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import type { Output } from "../src/tools/benchmark/display.ts";
 import type { ResultSet } from "../src/tools/benchmark/results.ts";
+import { toJson } from "../src/tools/benchmark/saved-names.ts";
 import type { Suite } from "../src/tools/benchmark/suite.ts";
 import { invalidValue, runIfMain, type Values } from "../src/tools/cli/command-line.ts";
 import { selectRows } from "../src/tools/cli/compare/selection.ts";
@@ -82,7 +83,7 @@ async function run(
   const save = (results: ResultSet): string => {
     isTooSlow = name === "nats" && results.suites.some(({ rows }) => missesTarget(rows));
     mkdirSync(dirname(file), { recursive: true });
-    writeFileSync(file, `${JSON.stringify(results, null, 2)}\n`);
+    writeFileSync(file, toJson(results));
     return file;
   };
   const status = await runSession(

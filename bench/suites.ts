@@ -2,6 +2,7 @@
 
 import type { Suite } from "../src/tools/benchmark/suite.ts";
 import { functionSuite } from "./harness/function-suite.ts";
+import { upgraded } from "./harness/older-suite.ts";
 import { type Preset, presetRows, withPresets } from "./presets.ts";
 import { channelsSuite } from "./suites/channels/suite.ts";
 import { coresSuite } from "./suites/cores/suite.ts";
@@ -39,7 +40,7 @@ const LIST: readonly (Suite | string)[] = [
 
 export const SUITES: readonly Suite[] = await Promise.all(
   LIST.map(async (each) =>
-    withPresets(typeof each === "string" ? await functionSuite(each) : each),
+    withPresets(typeof each === "string" ? await functionSuite(each) : upgraded(each)),
   ),
 );
 

@@ -98,7 +98,7 @@ const results = await measureSuites(
     rounds,
     signal: terminal.interrupted,
     headlinesOf({ suites: [found] }) {
-      const [original = [], copy = [], planted = []] = (found?.rows[0]?.subjects ?? []).map(
+      const [original = [], copy = [], planted = []] = (found?.rows[0]?.programs ?? []).map(
         ({ outcome }) => (outcome.kind === "measured" ? outcome.samples : []),
       );
       const both = original.map((sample, i) => Math.sqrt(sample * (copy[i] ?? Number.NaN)));

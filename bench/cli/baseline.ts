@@ -112,7 +112,7 @@ export function withCommit(session: Session, ref: string, commit: string): Sessi
 /** Returns a session that builds both versions, and tells the suite the tree of each program. */
 export function interleaved({ suite, rows }: Session, commit: string, version: string): Session {
   const { hasBaseline = ({ side }) => side === "ours" } = suite;
-  if (!suite.plan("full", "all").some(({ subjects: programs }) => programs.some(hasBaseline)))
+  if (!suite.plan("full", "all").some(({ programs }) => programs.some(hasBaseline)))
     throw new UsageError(
       "--against: these programs are not built from a commit; compare with a saved run instead",
     );
@@ -120,18 +120,18 @@ export function interleaved({ suite, rows }: Session, commit: string, version: s
   const work: Tree = { folder: join(scratch.folder, "work"), commit: null };
   const base: Tree = { folder: join(scratch.folder, "base"), commit };
   const doubled = (row: RowPlan): RowPlan => {
-    const own = row.subjects.filter(hasBaseline);
+    const own = row.programs.filter(hasBaseline);
     if (own.length === 0) return row;
     const programs = own.flatMap((program) => [program, asBaseline(suite, program, version)]);
     return {
       ...row,
-      subjects: programs,
+      programs,
       pairs: own.map((program) => pairWithBaseline(program, "interleaved")),
     };
   };
   const placed = (program: ProgramPlan): ProgramPlan => {
     const original = rows
-      .flatMap(({ subjects: programs }) => programs)
+      .flatMap(({ programs }) => programs)
       .find(({ name }) => baselineName(name) === program.name);
     return original ? { ...program, name: original.name, tree: base } : { ...program, tree: work };
   };

@@ -73,7 +73,7 @@ export async function sessionOf(target: Target | undefined, values: Options): Pr
     settings,
     variants: values.all ? "all" : "usual",
   });
-  if (rows.every(({ subjects: programs }) => programs.length === 0))
+  if (rows.every(({ programs }) => programs.length === 0))
     throw new UsageError(`--peers: the selected rows do not measure ${values.peers}`);
   let session: Session = {
     suite,

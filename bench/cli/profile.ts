@@ -17,8 +17,8 @@ export function withProfiles(session: Session, runLength: RunLength, out: string
   const { suite, rows } = session;
   const programsOf = (row: RowPlan): readonly ProgramPlan[] =>
     isSpeed(row.unit) && suite.canProfile?.(row, rows)
-      ? row.subjects.filter(
-          ({ side, substrate: deployment = "event loop" }) =>
+      ? row.programs.filter(
+          ({ side, deployment = "event loop" }) =>
             side !== "language" && deployment === "event loop",
         )
       : [];

@@ -7,6 +7,7 @@
 
 import { comparedRow } from "../../src/tools/benchmark/report/comparisons.ts";
 import type { ResultSet, RowResult } from "../../src/tools/benchmark/results.ts";
+import { withCurrentNames } from "../../src/tools/benchmark/saved-names.ts";
 
 /** Throws unless a value has the expected form. `path` is its place in the file, such as `suites[0].name`. */
 type Check = (value: unknown, path: string) => void;
@@ -99,15 +100,16 @@ const run = object({
 export function parseResults(bytes: Buffer): ResultSet {
   // Windows PowerShell writes UTF-16 for `--json > run.json`. The decoder drops a byte order mark.
   const encoding = bytes[0] === 0xff && bytes[1] === 0xfe ? "utf-16le" : "utf-8";
-  const results = JSON.parse(new TextDecoder(encoding).decode(bytes)) as ResultSet;
-  if (results?.format !== 2) throw new Error("it is not a saved run in results format 2");
-  run(results, "");
+  const saved = JSON.parse(new TextDecoder(encoding).decode(bytes)) as ResultSet;
+  if (saved?.format !== 2) throw new Error("it is not a saved run in results format 2");
+  run(saved, "");
+  const results = withCurrentNames(saved);
   const suites = results.suites.map((suite) => ({ ...suite, rows: suite.rows.map(withMeans) }));
   return { ...results, suites };
 }
 
 /** Reports show each program's mean, which runs saved by versions up to 0.4.0 lack. This computes it for them. */
 function withMeans(row: RowResult): RowResult {
-  const isOld = row.subjects.some(({ summary }) => summary && summary.mean === undefined);
-  return isOld ? { ...row, subjects: comparedRow(row, []).subjects } : row;
+  const isOld = row.programs.some(({ summary }) => summary && summary.mean === undefined);
+  return isOld ? { ...row, programs: comparedRow(row, []).programs } : row;
 }

@@ -52,7 +52,7 @@ export function savedRows(
         sideBySide && row.metric === undefined ? withParameters(row, suite) : row,
       ),
     )
-    .filter(({ subjects: programs }) =>
+    .filter(({ programs }) =>
       programs.some(
         ({ outcome }) =>
           outcome.kind === "measured" && outcome.samples.length >= Math.min(2, rounds),
@@ -105,7 +105,7 @@ export function withSavedRun(
   const before = new Map(savedRows(saved, suite).map((row) => [keyOf(row), row]));
   const refusal = (reason: string): UsageError =>
     new UsageError(`--against: ${saved.file} ${reason}`);
-  if (saved.effort === "quick") throw refusal("is a --quick run, which measures nothing");
+  if (saved.runLength === "quick") throw refusal("is a --quick run, which measures nothing");
   if (before.size === 0)
     throw refusal(`has no measurement of ${suite.name} with at least 2 rounds`);
   // For a Raft suite, any row with a matching setting is enough, since `--only` may select a row that the saved run
@@ -120,7 +120,7 @@ export function withSavedRun(
     baseline: saved.file,
     remarks: [...remarks, `Comparing with the run saved at ${saved.startedAt}.`],
     amend(results) {
-      if (results.effort === "quick") return results;
+      if (results.runLength === "quick") return results;
       const [here, there] = [results, saved].map(environmentOf);
       return {
         ...results,
@@ -147,16 +147,16 @@ function earlierVersion(
   row: RowResult,
   before: RowResult | undefined,
 ): ProgramResult | undefined {
-  const saved = before?.subjects ?? [];
+  const saved = before?.programs ?? [];
   if (!isOwnFile(program)) return saved.find(({ name }) => name === program.name);
   const files = saved.filter((each) => isOwnFile(each) && !each.name.endsWith(baselineName("")));
-  const isOnly = files.length === 1 && row.subjects.filter(isOwnFile).length === 1;
+  const isOnly = files.length === 1 && row.programs.filter(isOwnFile).length === 1;
   return files.find(({ title }) => isOnly || title === program.title);
 }
 
 /** Adds the saved figures to a row as baselines, and compares each program with its own. */
 function compared(suite: Suite, row: RowResult, before: RowResult | undefined): RowResult {
-  const baselines = row.subjects.flatMap((program) => {
+  const baselines = row.programs.flatMap((program) => {
     const earlier = earlierVersion(program, row, before);
     const { outcome, title = program.title } = earlier ?? {};
     const named = isOwnFile(program) ? { ...program, title, shortTitle: title } : program;
@@ -169,15 +169,15 @@ function compared(suite: Suite, row: RowResult, before: RowResult | undefined): 
     return comparedRow(
       {
         ...row,
-        subjects: [{ ...plan, outcome: outcome?.kind === "measured" ? outcome : missing }],
+        programs: [{ ...plan, outcome: outcome?.kind === "measured" ? outcome : missing }],
       },
       [],
-    ).subjects;
+    ).programs;
   });
-  const programs = [...row.subjects, ...baselines];
-  const { answers: comparisons } = comparedRow(
-    { ...row, subjects: programs },
-    row.subjects.map((program) => pairWithBaseline(program, "saved")),
+  const programs = [...row.programs, ...baselines];
+  const { comparisons } = comparedRow(
+    { ...row, programs },
+    row.programs.map((program) => pairWithBaseline(program, "saved")),
   );
-  return withSoundComparisons(suite, { ...row, subjects: programs, answers: comparisons });
+  return withSoundComparisons(suite, { ...row, programs, comparisons });
 }

@@ -37,7 +37,7 @@ export async function functionSuite(name: string): Promise<Suite> {
   const pairs = names.slice(1).map((other) => ({ one: names[0] as string, other }));
   const startOf = (program: ProgramPlan): Command =>
     nodeStart(program, "../harness/function-child.js", [name, program.name]);
-  const cpu: RowPlan = { ...row, name: "time", better: "lower", subjects: plans, pairs };
+  const cpu: RowPlan = { ...row, name: "time", better: "lower", programs: plans, pairs };
   return {
     name,
     title,

@@ -175,7 +175,7 @@ function rowOf<Name extends string>(
     ...(scale && { scale }),
     ...(note && { note }),
     ...(workload.isDistribution && { needsWholeMachine: true }),
-    subjects: programs,
+    programs,
     pairs: spec.pairsOf(programs).filter(({ one, other }) => has(one) && has(other)),
   };
 }

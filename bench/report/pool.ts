@@ -27,7 +27,7 @@ export function objectionsToPooling(runs: readonly ResultSet[]): readonly string
     machines: ({ machine }: ResultSet) => machine,
     versions: ({ versions }: ResultSet) => versions,
     programs: (run: ResultSet) =>
-      rowsOf(run).map(({ name, subjects: programs }) => [
+      rowsOf(run).map(({ name, programs }) => [
         name,
         programs.map((program) => [program.name, program.outcome.kind]),
       ]),
@@ -66,21 +66,21 @@ export function pooled(runs: readonly ResultSet[]): ResultSet {
 }
 
 function pooledRow(rows: readonly RowResult[]): RowResult {
-  const { answers: comparisons, subjects: programs, ...plan } = rows[0] as RowResult;
+  const { comparisons, programs, ...plan } = rows[0] as RowResult;
   const joinedPrograms = programs.map(({ summary: _summary, ...program }, i) => ({
     ...program,
-    outcome: rows.map((row) => row.subjects[i]?.outcome as Outcome).reduce(joined),
+    outcome: rows.map((row) => row.programs[i]?.outcome as Outcome).reduce(joined),
   }));
   const pairs = comparisons.map(pairOf);
   const roundsOfRuns = rows.map((row) => roundsOfPrograms(row)[0] ?? 0);
-  return comparedRow({ ...plan, subjects: joinedPrograms, roundsOfRuns }, pairs);
+  return comparedRow({ ...plan, programs: joinedPrograms, roundsOfRuns }, pairs);
 }
 
 function joined(before: Outcome, now: Outcome): Outcome {
   return before.kind === "measured" && now.kind === "measured" ? measuredJoined(before, now) : now;
 }
 
-function roundsOfPrograms({ subjects: programs }: RowResult): readonly number[] {
+function roundsOfPrograms({ programs }: RowResult): readonly number[] {
   return programs.flatMap(({ outcome }) =>
     outcome.kind === "measured" ? outcome.samples.length : [],
   );
@@ -97,7 +97,7 @@ export function objectionsTo(
     suites.flatMap((suite) => suite.rows.map((row) => [`${suite.name}/${row.name}`, row])),
   );
   const present = [...rows.keys()].map((name) => plainName({ name }));
-  const isSound = (id: string, { outcome }: RowResult["subjects"][number]): boolean =>
+  const isSound = (id: string, { outcome }: RowResult["programs"][number]): boolean =>
     outcome.kind === "measured"
       ? outcome.samples.length >= MIN_ROUNDS || exact.some((suite) => id.startsWith(`${suite}/`))
       : outcome.kind !== "failed";
@@ -105,7 +105,7 @@ export function objectionsTo(
     ...(ended === "early" ? ["it ended early"] : []),
     ...needed.filter((name) => !present.includes(name)).map((name) => `${name} is missing`),
     ...[...rows]
-      .filter(([id, { subjects: programs }]) => !programs.every((program) => isSound(id, program)))
+      .filter(([id, { programs }]) => !programs.every((program) => isSound(id, program)))
       .map(([name]) => `${name} has a failure or fewer than ${MIN_ROUNDS} rounds`),
   ];
 }

@@ -2,12 +2,13 @@
 
 import { join } from "node:path";
 import type { ResultSet, RowResult, Run } from "../../src/tools/benchmark/results.ts";
+import { withCurrentNames, withSavedNames } from "../../src/tools/benchmark/saved-names.ts";
 import { ROOT, readText } from "../../src/tools/root.ts";
 
 export const REFERENCE_RUN = "site/reference-run.json";
 
 export function readReferenceRun(root: string = ROOT): ResultSet {
-  return JSON.parse(readText(join(root, REFERENCE_RUN))) as ResultSet;
+  return withCurrentNames(JSON.parse(readText(join(root, REFERENCE_RUN))));
 }
 
 /** Returns JSON with a line for each suite, row, program and comparison. Their samples stay on that line. */
@@ -23,7 +24,7 @@ export function recordsOnLines(results: ResultSet): string {
       });
     return `{${fields.join()}}`;
   };
-  return `${write(results, "  ")}\n`;
+  return `${write(withSavedNames(results), "  ")}\n`;
 }
 
 /** Returns the rows of a suite from this run, or else from the published one, with a label that says so. */

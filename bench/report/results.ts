@@ -74,7 +74,7 @@ function againstEach(suite: string, heading = "goroutine-kit"): Sections[string]
     for (const {
       name,
       title,
-      subjects: [ours, ...others],
+      programs: [ours, ...others],
     } of rowsOf(results, suite)) {
       for (const other of others.filter(({ summary }) => summary)) {
         const line: Line = [title, `${suite}/${name}`, ours?.name ?? "", other.name];
@@ -148,7 +148,7 @@ const OPERATIONS = [
 function operationsTable({ suites }: ResultSet): string {
   const figure = (name: string): string => {
     const row = rowIn(suites, `micro/${name}`);
-    return (row && figureOf(row, row.subjects[0]).replace(" ", "\u00a0")) || "not measured";
+    return (row && figureOf(row, row.programs[0]).replace(" ", "\u00a0")) || "not measured";
   };
   return markdownTable({
     head: ["Operation (wall time)", "Async function", "Generator"],
@@ -303,7 +303,7 @@ export const RESULTS_PAGES: Readonly<Record<string, Sections>> = {
 /** A run records every installed package, including those that it does not measure. */
 function measuredVersions({ suites, versions }: ResultSet): readonly string[] {
   const titles = suites.flatMap(({ rows }) =>
-    rows.flatMap(({ subjects }) => subjects.map(({ title }) => title.toLowerCase())),
+    rows.flatMap(({ programs }) => programs.map(({ title }) => title.toLowerCase())),
   );
   const isMeasured = (name: string): boolean =>
     ["Node", "V8"].includes(name) || titles.some((title) => title.includes(name.toLowerCase()));

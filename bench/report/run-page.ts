@@ -139,7 +139,7 @@ function tableBlock(source: Table): Block {
 }
 
 function coloursOf(findings: Findings): ReturnType<typeof distinctColours> {
-  const programs = findings.rows.flatMap((row) => row.subjects);
+  const programs = findings.rows.flatMap((row) => row.programs);
   return distinctColours(programs, (program) => findings.nameOf(program));
 }
 
@@ -169,16 +169,13 @@ function figureCharts(findings: Findings, metric: Metric): readonly Block[] {
   const what = metric.legend?.(first) ?? `${capitalized(first.operation || first.title)}.`;
   if (metric.rows.length > 1)
     return sweepCharts(findings, metric, what).flatMap((chart) => lineChart(findings, chart));
-  const programs = first.subjects.map((program) => ({
+  const programs = first.programs.map((program) => ({
     ...program,
     title: findings.nameOf(program),
   }));
   const colourOf = coloursOf(findings);
-  const bars = barsChart(
-    slug(metric.name),
-    metric.title,
-    { ...first, subjects: programs },
-    (program) => colour(colourOf(program)),
+  const bars = barsChart(slug(metric.name), metric.title, { ...first, programs }, (program) =>
+    colour(colourOf(program)),
   );
   // The heading of the section is its title.
   return withLink(findings, what, bars && { ...bars, title: "" });
@@ -195,7 +192,7 @@ function ratioChart(
     rows
       .filter(({ unit }) => isSpeed(unit))
       .flatMap((row) =>
-        row.answers.flatMap((comparison): Line[] => {
+        row.comparisons.flatMap((comparison): Line[] => {
           const [{ ratio, verdict }, [one, other]] = [comparison, programsOf(row, comparison)];
           if (ratio === undefined || one === undefined || !findings.hasLine(comparison)) return [];
           const match = matches?.find(

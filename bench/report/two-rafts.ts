@@ -86,7 +86,7 @@ interface Clause {
 
 function clauseOf(row: RowResult | undefined, where: string): Clause {
   const isOurs = (name: string): boolean => /^(csp|threads)-/.test(name);
-  const { verdict, ratio } = row?.answers.find(({ one }) => isOurs(one)) ?? {};
+  const { verdict, ratio } = row?.comparisons.find(({ one }) => isOurs(one)) ?? {};
   if (ratio !== undefined && (verdict === "better" || verdict === "worse")) {
     const end = `${timeInWords(1 / ratio.mean)} ${where}`;
     return { start: "the goroutines take", end, conjunction: "and" };
@@ -105,7 +105,7 @@ function clauseOf(row: RowResult | undefined, where: string): Clause {
   if (verdict === "noisy")
     return { start: "the result is undecided", end: where, conjunction: "and" };
   // Figures have no verdict after a single round, or if comparing them would mislead.
-  const hasFigures = row?.subjects.some(({ name, summary }) => isOurs(name) && summary);
+  const hasFigures = row?.programs.some(({ name, summary }) => isOurs(name) && summary);
   const start = hasFigures ? "there is no verdict" : "nothing was measured";
   return { start, end: where, conjunction: "or" };
 }

@@ -13,7 +13,7 @@ export interface Pair {
 }
 
 interface Side {
-  readonly idiom: "go" | "threads";
+  readonly style: "go" | "threads";
   readonly label: string;
   readonly value: number;
   readonly shown: number;
@@ -33,9 +33,9 @@ export function complexityChart(
     (a, b) => metric(b.go) + metric(b.threads) - metric(a.go) - metric(a.threads),
   );
   const sides = sorted.flatMap(({ label, go, threads }): Side[] => [
-    { idiom: "go", label, value: metric(go), shown: -metric(go), colour: colour("go") },
+    { style: "go", label, value: metric(go), shown: -metric(go), colour: colour("go") },
     {
-      idiom: "threads",
+      style: "threads",
       label,
       value: metric(threads),
       shown: metric(threads),
@@ -63,7 +63,7 @@ export function complexityChart(
       Plot.ruleX([0], { stroke: colour("ink") }),
       ...(["go", "threads"] as const).map((style) =>
         Plot.text(
-          sides.filter((side) => side.idiom === style),
+          sides.filter((side) => side.style === style),
           {
             y: "label",
             x: "shown",

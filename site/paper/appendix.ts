@@ -26,7 +26,7 @@ import { detailsOf } from "./run-details.ts";
 
 export function appendix(facts: Facts): readonly Block[] {
   const { results } = facts.pageData;
-  const { headlines, effort: runLength } = results;
+  const { headlines, runLength } = results;
   const title = heading(2, "Appendix: your run");
   if (runLength === "quick") return [title, ...detailsOf(results)];
   return [
@@ -56,7 +56,7 @@ function libraries({ suites }: Run): readonly Block[] {
     .filter(({ name }) => LIBRARY_SUITES.includes(name))
     .flatMap(({ name, rows }) =>
       rows
-        .filter(({ answers: comparisons }) => comparisons.length > 0)
+        .filter(({ comparisons }) => comparisons.length > 0)
         .map((row) => barsChart(`${name}-${row.name}`, capitalized(row.title), row)),
     );
   return charts(
@@ -113,8 +113,8 @@ function sweeps(run: Run): readonly Block[] {
 function everything({ suites }: Run): readonly Block[] {
   const comparisons = suites.flatMap(({ name: suite, rows }) =>
     rows.flatMap((row) =>
-      row.answers.map(({ one, words }) => {
-        const program = row.subjects.find(({ name }) => name === one)?.title ?? one;
+      row.comparisons.map(({ one, words }) => {
+        const program = row.programs.find(({ name }) => name === one)?.title ?? one;
         return [`${suite}: ${withClock(row.title, row)}`, program, words].map(escaped);
       }),
     ),

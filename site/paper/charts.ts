@@ -58,7 +58,7 @@ function smallRaft(name: string, facts: Facts): Chart | undefined {
   return barsChart(
     name,
     withClock("Small Raft throughput", row),
-    { ...row, subjects: programs },
+    { ...row, programs },
     styleColourOf,
   );
 }

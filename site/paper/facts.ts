@@ -54,7 +54,7 @@ export class Facts {
 
   /** The full Rafts on one event loop go by "csp" and "threads", like the small ones. */
   program(row: string, programName: string): ProgramResult | undefined {
-    return this.row(row)?.subjects.find(
+    return this.row(row)?.programs.find(
       ({ name }) => name === programName || name === `${programName}-event-loop`,
     );
   }

@@ -29,7 +29,7 @@ export function paperWithOwnRun(pageData: PageData): Document {
   const { results } = pageData;
   const reference = readReferenceRun();
   // The figures of a quick run must not be compared with anything.
-  const comparable = results.effort === "quick" ? { ...results, suites: [] } : results;
+  const comparable = results.runLength === "quick" ? { ...results, suites: [] } : results;
   const { title, blocks } = textOf({
     published: new Facts({ ...pageData, results: reference }),
     own: new Facts({ ...pageData, results: comparable }),

@@ -56,7 +56,7 @@ const FORMATS: Readonly<Record<string, Format>> = {
   },
   messages: (facts, row) =>
     rangeOf(
-      facts.row(row)?.subjects.flatMap((program) => medianLimit(program)?.messages ?? []) ?? [],
+      facts.row(row)?.programs.flatMap((program) => medianLimit(program)?.messages ?? []) ?? [],
     ),
   finding: (_facts) => ANSWER,
   version: ({ pageData }, name) => pageData.results.versions[name],

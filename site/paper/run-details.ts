@@ -20,14 +20,9 @@ const RUN_LENGTHS = {
   full: "full",
 } as const;
 
-export function warningsAbout({
-  effort: runLength,
-  ended,
-  suites,
-  notices,
-}: ResultSet): readonly Block[] {
+export function warningsAbout({ runLength, ended, suites, notices }: ResultSet): readonly Block[] {
   const failed = suites
-    .flatMap(({ rows }) => rows.flatMap(({ subjects: programs }) => programs))
+    .flatMap(({ rows }) => rows.flatMap(({ programs }) => programs))
     .filter(({ outcome }) => outcome.kind === "failed").length;
   return [
     runLength === "quick" &&
@@ -55,7 +50,7 @@ export function detailsOf(results: ResultSet): readonly Block[] {
           ["system", escaped(`${machine.platform} ${machine.arch}`)],
           ["started", results.startedAt],
           ["duration", `${Math.round(results.lastedMs / 1_000)} s`],
-          ["run length", RUN_LENGTHS[results.effort]],
+          ["run length", RUN_LENGTHS[results.runLength]],
           ["commit", commit === null ? "unknown: not a repository" : commit.slice(0, 12)],
           ...Object.entries(versions).map(([name, version]) => [escaped(name), escaped(version)]),
         ],
@@ -68,7 +63,7 @@ export function detailsOf(results: ResultSet): readonly Block[] {
 /** Every missing result with its reason. */
 function leftOut({ suites }: ResultSet): readonly Block[] {
   const reasons = suites.flatMap(({ rows }) =>
-    rows.flatMap(({ title, subjects: programs }) =>
+    rows.flatMap(({ title, programs }) =>
       programs.flatMap((program) => {
         const why = reasonOf(program);
         if (why === "") return [];

@@ -50,7 +50,7 @@ describe("the default run", () => {
       const { rows, shownMs } = await runAt(slowness);
       expect(shownMs[0]).toBeLessThan(45_000);
       expect(shownMs.at(-1)).toBeLessThan(LIMIT_MS);
-      const rounds = rows.flatMap(({ subjects: programs }) =>
+      const rounds = rows.flatMap(({ programs }) =>
         programs.map(({ outcome }) => (outcome.kind === "measured" ? outcome.samples.length : 0)),
       );
       expect(Math.min(...rounds)).toBeGreaterThanOrEqual(3);
@@ -64,7 +64,7 @@ describe("the default run", () => {
         Object.keys(brief).map((row) => `${name}/${row}`),
       ),
     );
-    expect(rows[0]?.answers[0]?.ratio?.rounds).toBeGreaterThanOrEqual(10);
+    expect(rows[0]?.comparisons[0]?.ratio?.rounds).toBeGreaterThanOrEqual(10);
   });
 
   it.each([
@@ -72,11 +72,11 @@ describe("the default run", () => {
     ["commit-throughput-disk", "event-loop"],
     ["commit-throughput-workers", "worker-threads"],
     ["commit-latency", "event-loop"],
-  ])("compares the two Rafts in %s", async (name, substrate) => {
+  ])("compares the two Rafts in %s", async (name, deployment) => {
     const row = (await runAt(1)).rows.find(({ id }) => id === `raft/${name}`);
-    expect(row?.answers[0]).toMatchObject({
-      one: `csp-${substrate}`,
-      other: `threads-${substrate}`,
+    expect(row?.comparisons[0]).toMatchObject({
+      one: `csp-${deployment}`,
+      other: `threads-${deployment}`,
     });
   });
 
@@ -85,7 +85,7 @@ describe("the default run", () => {
     ["raft/commit-throughput", undefined],
     ["small-raft/commit-throughput", undefined],
   ])("in %s, gives a ratio in spite of different work: %s", async (name, isSameJob) => {
-    const comparisons = (await runAt(1)).rows.find(({ id }) => id === name)?.answers;
+    const comparisons = (await runAt(1)).rows.find(({ id }) => id === name)?.comparisons;
     expect(new Set(comparisons?.map((comparison) => comparison.isSameJob))).toEqual(
       new Set([isSameJob]),
     );
@@ -101,9 +101,7 @@ describe("the default run", () => {
   });
 
   it("has ts-chan in each row of channels", async () => {
-    for (const { subjects: programs } of (await runAt(1)).rows.filter(({ id }) =>
-      id.startsWith("channels/"),
-    ))
+    for (const { programs } of (await runAt(1)).rows.filter(({ id }) => id.startsWith("channels/")))
       expect(programs.map(({ name }) => name)).toContain("ts-chan-unsafe");
   });
 });

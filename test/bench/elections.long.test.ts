@@ -62,7 +62,7 @@ describe("the report", () => {
       comparedRow(
         {
           ...row,
-          subjects: row.subjects.map((program) => ({
+          programs: row.programs.map((program) => ({
             ...program,
             outcome: outcomeOf(downtimes, 171),
           })),
@@ -120,7 +120,7 @@ it("every parameter reaches the measured trials", { timeout: 300_000 }, async ()
   const rows = planOf({ timeout: "100-170ms", delay: "3ms", sync: "2ms", trials: "2" });
   const row = rows[0] as RowPlan;
   await electionsSuite.prepare(rows, signal);
-  const outcomes = await electionsSuite.measure("brief", rows)(row, row.subjects, signal, 0);
+  const outcomes = await electionsSuite.measure("brief", rows)(row, row.programs, signal, 0);
   for (const [i, preVote] of [false, true].entries()) {
     const trial = (seed: number) =>
       runTrial(newNode, { minMs: 100, maxMs: 170, delayMs: 3, syncMs: 2, preVote }, seed);

@@ -58,7 +58,7 @@ describe("the CSV file", () => {
         Number(own?.[column]).toPrecision(3),
       ),
     ).toEqual([6_000, 2_850, 12_600, 6, 2.85, 12.6].map((each) => each.toPrecision(3)));
-    expect(Number(own?.["ratio_low"])).toBe(findings.rows[0]?.answers[0]?.ratio?.low);
+    expect(Number(own?.["ratio_low"])).toBe(findings.rows[0]?.comparisons[0]?.ratio?.low);
     expect(others.map(({ metric, value, unit }) => [metric, value, unit])).toEqual([
       ["latency-p99", "2.5", "ms"],
       ["messages-per-commit", "4", ""],
@@ -106,7 +106,7 @@ describe("the CSV file", () => {
     const report = savedReport("site/reference-run.json", {});
     const verdicts = parseCsv(toCsv(report)).filter(({ verdict }) => verdict);
     expect(verdicts).toHaveLength(
-      report.flatMap(({ rows }) => rows.flatMap(({ answers: comparisons }) => comparisons)).length,
+      report.flatMap(({ rows }) => rows.flatMap(({ comparisons }) => comparisons)).length,
     );
     expect(verdicts).toContainEqual(
       expect.objectContaining({ program: "Go with channels", baseline: "Python with a lock" }),
@@ -137,7 +137,7 @@ describe("an open-loop load", () => {
       "achieved-rate": "20000",
       "lateness-p99": "0.03",
     });
-    expect(findings.results.suites[0]?.rows.at(-1)?.answers).toEqual([]);
+    expect(findings.results.suites[0]?.rows.at(-1)?.comparisons).toEqual([]);
   });
 
   it("shows the floor, and has no winner within it", async () => {

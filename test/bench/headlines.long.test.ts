@@ -7,13 +7,14 @@ import { stylesCaption, stylesTable } from "../../bench/report/headlines/small-r
 import { headlinesOf } from "../../bench/report/headlines.ts";
 import { renderDecided, renderSummary } from "../../src/tools/benchmark/report/summary.ts";
 import type { ResultSet } from "../../src/tools/benchmark/results.ts";
+import { withCurrentNames } from "../../src/tools/benchmark/saved-names.ts";
 import { ROOT, readText } from "../../src/tools/root.ts";
 import { wrapText } from "../../src/tools/wrap.ts";
 import { folderWith } from "../temporary-folder.ts";
 import { resultsOf } from "../tools/benchmark/results.ts";
 
 const read = (path: string) => readText(join(ROOT, path));
-const reference = JSON.parse(read("site/reference-run.json")) as ResultSet;
+const reference = withCurrentNames<ResultSet>(JSON.parse(read("site/reference-run.json")));
 
 afterEach(() => void vi.unstubAllEnvs());
 

@@ -9,7 +9,7 @@ async function measured(setting: Setting) {
   const rows = lossSuite.plan("brief", "usual", [setting]);
   const row = rows[0] as RowPlan;
   await lossSuite.prepare(rows, signal);
-  const outcomes = await lossSuite.measure("brief", rows)(row, row.subjects, signal, 0);
+  const outcomes = await lossSuite.measure("brief", rows)(row, row.programs, signal, 0);
   const installed = outcomes.filter(({ kind }) => kind !== "not installed");
   expect(installed.length).toBeGreaterThanOrEqual(2);
   return installed.map((outcome) => {

@@ -10,7 +10,7 @@ describe("the target of the NATS suite", () => {
     operation: "",
     unit: "ns",
     better: "lower",
-    subjects: Object.entries(samples).map(([program, values]) => ({
+    programs: Object.entries(samples).map(([program, values]) => ({
       name: program,
       title: program,
       side: "library",

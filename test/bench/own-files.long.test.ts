@@ -6,6 +6,7 @@ import { sessionOf } from "../../bench/cli/options.ts";
 import { measureSuites } from "../../src/tools/benchmark/measure-suites.ts";
 import { toCsv } from "../../src/tools/benchmark/report/csv.ts";
 import type { MeasureRound } from "../../src/tools/benchmark/row.ts";
+import { toJson } from "../../src/tools/benchmark/saved-names.ts";
 import { folderWith } from "../temporary-folder.ts";
 import { costing, parseCsv, syntheticRun } from "./synthetic-run.ts";
 
@@ -19,7 +20,7 @@ function session(names: readonly string[], options = {}) {
 
 async function savedRun(names: readonly string[]): Promise<string> {
   const { findings } = await syntheticRun(await session(names), costing({ yours: [2] }));
-  return join(folderWith({ "run.json": JSON.stringify(findings.results) }), "run.json");
+  return join(folderWith({ "run.json": toJson(findings.results) }), "run.json");
 }
 
 it.each([
@@ -43,7 +44,7 @@ it.each([
 
 it("--lang adds examples, and files of one name are told apart by their paths", async () => {
   const { rows } = await session(["x/raft.ts", "y/raft.ts", "b.ts"], { lang: "ts" });
-  expect(rows[0]?.subjects.map(({ title }) => title)).toEqual([
+  expect(rows[0]?.programs.map(({ title }) => title)).toEqual([
     expect.stringMatching(/x.raft\.ts$/),
     expect.stringMatching(/y.raft\.ts$/),
     "b.ts",
@@ -92,7 +93,7 @@ it.each([
 
 it.each([{}, { lang: "ts" }])("--style gives several files one example, with %j", async (more) => {
   const { rows } = await session(["a.ts", "b.ts"], { style: "locks", ...more });
-  expect(rows[0]?.subjects.map(({ name }) => name)).toEqual(["yours", "yours2", "threads"]);
+  expect(rows[0]?.programs.map(({ name }) => name)).toEqual(["yours", "yours2", "threads"]);
 });
 
 it("--style needs a known style, and files", async () => {
@@ -115,6 +116,6 @@ it.each([
     [{ suite: { ...suite, prepare: async () => {}, measure: () => measure }, rows }],
     { round: ({ round }) => round > finished && stop.abort() },
   );
-  expect(suites[0]?.rows[0]?.subjects[0]?.summary?.rounds).toBe(finished);
+  expect(suites[0]?.rows[0]?.programs[0]?.summary?.rounds).toBe(finished);
   expect(notices[0]).toMatch(notice);
 });

@@ -36,7 +36,7 @@ async function settingsFor(options: Options, only = "throughput"): Promise<Clust
     only,
   });
   for (const row of rows)
-    await suite.measure("quick", rows)(row, row.subjects, new AbortController().signal, 0);
+    await suite.measure("quick", rows)(row, row.programs, new AbortController().signal, 0);
   return readFlags(args).settings;
 }
 

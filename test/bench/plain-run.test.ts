@@ -105,8 +105,8 @@ it("exports its further rows after the others, each with its own setting", async
 describe("the finding", () => {
   const measured = { name: GOROUTINES, summary: {} };
   const compared = (verdict: string, mean: number, low = mean, high = mean) => ({
-    subjects: [measured],
-    answers: [{ one: GOROUTINES, verdict, ratio: { mean, low, high } }],
+    programs: [measured],
+    comparisons: [{ one: GOROUTINES, verdict, ratio: { mean, low, high } }],
   });
   const OUTCOMES = {
     wins: compared("better", 1.1),
@@ -116,8 +116,8 @@ describe("the finding", () => {
     noisy: compared("noisy", 1.5, 0.9, 2.5),
     "may lose": compared("noisy", 0.95, 0.84, 1.07),
     "may win": compared("noisy", 1.05, 0.98, 1.121),
-    "one round": { subjects: [measured], answers: [] },
-    skipped: { subjects: [{ name: GOROUTINES }], answers: [] },
+    "one round": { programs: [measured], comparisons: [] },
+    skipped: { programs: [{ name: GOROUTINES }], comparisons: [] },
   };
   const findingFor = (outcomes: readonly (keyof typeof OUTCOMES)[]): string =>
     findingOf(

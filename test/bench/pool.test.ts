@@ -27,7 +27,7 @@ const comparisonIn = (results: ResultSet, one: string, other: string) => {
 describe("pooled runs", () => {
   it("have all rounds, and a headline with their pooled ratio", async () => {
     const results = pooled(await runsWith(4.8, 6.3, 5.2));
-    expect(rowIn(results.suites, ROW)?.subjects[1]?.summary).toMatchObject({
+    expect(rowIn(results.suites, ROW)?.programs[1]?.summary).toMatchObject({
       rounds: 9,
       min: 4.8,
       max: 6.3,
@@ -72,7 +72,7 @@ describe("runs are not pooled", () => {
 
   it("if their samples would fall out of step", async () => {
     const runs = await runsWith(1, 2, 3);
-    const outcome = rowIn(runs[0]?.suites ?? [], ROW)?.subjects[0]?.outcome;
+    const outcome = rowIn(runs[0]?.suites ?? [], ROW)?.programs[0]?.outcome;
     Object.assign(outcome ?? {}, { samples: [1, 1, 1, 1] });
     expect(objectionsToPooling(runs)).toEqual([
       "the programs of a row have different numbers of rounds",

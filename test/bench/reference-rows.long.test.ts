@@ -19,7 +19,7 @@ function find(id: string, variants: VariantSet = "usual") {
   const [suiteName, name = ""] = id.split("/");
   const suite = SUITES.find((each) => each.name === suiteName) as Suite;
   const row = suite.plan("brief", variants).find((each) => each.name === name);
-  return { suite, name, row, subjects: row?.subjects.map((program) => program.name) };
+  return { suite, name, row, programs: row?.programs.map((program) => program.name) };
 }
 
 /** Measures one round, and returns the outcomes of a row by program. Those that are not installed are missing. */
@@ -30,7 +30,7 @@ async function measured(id: string, names: readonly string[], beside: readonly s
     { runLength: "brief", rounds: 1, only, peers: names.join(), signal },
     SUITES,
   );
-  const programs = suites[0]?.rows.find(({ name }) => name === find(id).name)?.subjects ?? [];
+  const programs = suites[0]?.rows.find(({ name }) => name === find(id).name)?.programs ?? [];
   const installed = programs.filter(({ outcome }) => outcome.kind !== "not installed");
   for (const { outcome } of installed) expect(outcome).toMatchObject({ kind: "measured" });
   return installed.map(({ outcome }) => outcome as Measured);
@@ -63,7 +63,7 @@ describe("the reference run", { timeout: 300_000 }, () => {
       suites,
     );
     const rounds = results.suites.flatMap((suite) =>
-      suite.rows.map(({ name, subjects: programs }) => {
+      suite.rows.map(({ name, programs }) => {
         const counts = programs.map((program) => program.summary?.rounds ?? 0);
         return [`${suite.name}/${name}`, Math.min(...counts)] as const;
       }),
@@ -83,8 +83,8 @@ describe("the reference run", { timeout: 300_000 }, () => {
   it("has the rules alone, unlike the default run", async () => {
     const rules = ["go-rules", "python-rules"];
     const id = "small-raft/commit-throughput";
-    expect(find(id).subjects?.slice(-2)).toEqual(rules);
-    expect(find(id, "main").subjects?.filter((name) => rules.includes(name))).toEqual([]);
+    expect(find(id).programs?.slice(-2)).toEqual(rules);
+    expect(find(id, "main").programs?.filter((name) => rules.includes(name))).toEqual([]);
     for (const { work } of await measured(id, rules))
       expect(work.find(({ what }) => what === MESSAGES)?.samples).toEqual([4]);
   });
@@ -112,7 +112,7 @@ describe("a published row", () => {
   it("is measured again as SUITE/ROW, with the same programs", async () => {
     for (const { suite, row } of published)
       expect((await sessionOf(`${suite}/${row.name}`, {})).rows).toMatchObject([
-        { name: row.name, subjects: row.subjects.map(({ name }) => ({ name })) },
+        { name: row.name, programs: row.programs.map(({ name }) => ({ name })) },
       ]);
   });
 

@@ -14,6 +14,7 @@ import { toLatex, toMarkdown } from "../../src/tools/benchmark/report/exports.ts
 import type { Findings } from "../../src/tools/benchmark/report/findings.ts";
 import { estimateText, ProgressBar } from "../../src/tools/benchmark/report/progress.ts";
 import { tablesOf } from "../../src/tools/benchmark/report/tables.ts";
+import { toJson, withSavedNames } from "../../src/tools/benchmark/saved-names.ts";
 import {
   type Ratio,
   ratioOf,
@@ -82,7 +83,7 @@ it.each(
   const session = planned(suite);
   const { findings } = await syntheticRun(session);
   const figures = parseCsv(toCsv([findings])).filter(({ metric }) => !metric?.endsWith("-ratio"));
-  expect(figures).toHaveLength(session.rows.flatMap(({ subjects: programs }) => programs).length);
+  expect(figures).toHaveLength(session.rows.flatMap(({ programs }) => programs).length);
   const drawn = chartsOf(runDocument([findings]));
   expect(new Set(drawn.map(({ name }) => name)).size).toBe(drawn.length);
   expect(
@@ -169,10 +170,10 @@ describe("a comparison with a baseline", () => {
     const { suite, rows } = interleaved(planned(spy), "abc", "HEAD");
     const [row, { signal }] = [rows[0] as (typeof rows)[number], new AbortController()];
     await suite.prepare(rows, signal);
-    const outcomes = await suite.measure("brief", rows)(row, row.subjects, signal, 0);
+    const outcomes = await suite.measure("brief", rows)(row, row.programs, signal, 0);
     await suite.close?.();
     expect(built).toEqual([null, "abc"]);
-    expect(row.subjects.map(({ title }, i) => [title, outcomes[i]])).toMatchObject([
+    expect(row.programs.map(({ title }, i) => [title, outcomes[i]])).toMatchObject([
       ["goroutines, event loop", { reason: "csp-event-loop null" }],
       ["goroutines (HEAD)", { reason: "csp-event-loop abc" }],
       ["threads, event loop", { reason: "threads-event-loop null" }],
@@ -199,7 +200,7 @@ describe("a comparison with a baseline", () => {
         "HEAD",
       );
       const { findings } = await syntheticRun(session, costing({ ours: [cost] }));
-      expect(findings.rows[0]?.answers).toMatchObject([{ verdict }]);
+      expect(findings.rows[0]?.comparisons).toMatchObject([{ verdict }]);
     },
   );
 
@@ -240,7 +241,7 @@ describe("a comparison with a baseline", () => {
   it("measures a row that the saved run lacks, and says that it has no baseline", async () => {
     const { results } = (await syntheticRun(await raft({ only: "raft/commit-throughput" })))
       .findings;
-    const against = join(folderWith({ "run.json": JSON.stringify(results) }), "run.json");
+    const against = join(folderWith({ "run.json": toJson(results) }), "run.json");
     const { screen } = await syntheticRun(await raft({ against, only: "raft/failover" }));
     expect(screen).toMatch(/240 ms +n\/a/);
     expect(screen).toContain("Failover: the saved run has no matching measurement.");
@@ -250,7 +251,7 @@ describe("a comparison with a baseline", () => {
     "reads a saved run without the fields %j, and warns of drift",
     async (missing: string[]) => {
       const { results } = (await syntheticRun(await raft({ nodes: "5", clients: "16" }))).findings;
-      const text = JSON.stringify(results, (key, value) =>
+      const text = JSON.stringify(withSavedNames(results), (key, value) =>
         missing.includes(key) ? undefined : value,
       );
       const against = join(folderWith({ "run.json": text }), "run.json");

@@ -5,7 +5,12 @@ import { join } from "node:path";
 import { expect, it } from "vitest";
 import { sessionOf } from "../../bench/cli/options.ts";
 import { readSavedRun } from "../../bench/cli/saved-run.ts";
+import { upgraded } from "../../bench/harness/older-suite.ts";
+import { withSavedNames } from "../../src/tools/benchmark/saved-names.ts";
+import { type Suite } from "../../src/tools/benchmark/suite.ts";
+import { selectRows } from "../../src/tools/cli/compare/selection.ts";
 import { folderWith } from "../temporary-folder.ts";
+import { syntheticRun } from "./synthetic-run.ts";
 
 const TEXT = readFileSync(join(import.meta.dirname, "fixtures", "sweep-0.6.0.json"), "utf8");
 const PROGRAM = "suites[0].rows[1].subjects[1]";
@@ -46,9 +51,9 @@ it("names the row and the program of a bad sample, also for --against", async ()
 });
 
 it.each(["utf8", "utf16le"] as const)("reads %s with a byte order mark", (encoding) => {
-  expect(readSavedRun(fileOf(Buffer.from(`\ufeff${TEXT}`, encoding)))).toMatchObject(
-    JSON.parse(TEXT),
-  );
+  expect(
+    withSavedNames(readSavedRun(fileOf(Buffer.from(`\ufeff${TEXT}`, encoding)))),
+  ).toMatchObject(JSON.parse(TEXT));
 });
 
 it("computes the means that a run of 0.4.0 lacks", () => {
@@ -56,8 +61,29 @@ it("computes the means that a run of 0.4.0 lacks", () => {
     key === "summary" ? { ...value, mean: undefined, rounds: undefined } : value,
   );
   const meansIn = (text: string) =>
-    readSavedRun(fileOf(text)).suites[0]?.rows[0]?.subjects.map(({ summary }) =>
+    readSavedRun(fileOf(text)).suites[0]?.rows[0]?.programs.map(({ summary }) =>
       summary?.mean.toFixed(),
     );
   expect(meansIn(old)).toEqual(["131204", "157219"]);
+});
+
+it("runs a suite that has the names of saved runs, and leaves its parameters alone", async () => {
+  const subjects = ["a", "b"].map((name) => ({ name, title: name, side: "ours", idiom: "go" }));
+  const parameters = { style: 1, effort: 2 };
+  const row = { name: "row", title: "row", unit: "ns", parameters, subjects, pairs: [] };
+  const suite = upgraded({
+    name: "older",
+    title: "older",
+    plan: () => [row],
+    tables: (rows: (typeof row)[]) =>
+      rows.map((each) => ({
+        head: ["", ""],
+        rows: each.subjects.map(({ name, idiom }) => [name, idiom]),
+      })),
+  } as unknown as Suite);
+  const rows = selectRows(suite, { runLength: "brief", peers: "b" });
+  const { findings, screen } = await syntheticRun({ suite, rows });
+  expect(screen.match(/^\w +go$/gm)).toEqual(["b  go"]);
+  expect(findings.rows).toMatchObject([{ parameters, programs: [{ name: "b", style: "go" }] }]);
+  expect(withSavedNames(findings.rows)).toMatchObject([{ parameters, subjects: [subjects[1]] }]);
 });

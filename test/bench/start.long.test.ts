@@ -7,6 +7,7 @@ import { pathToFileURL } from "node:url";
 import { afterAll, describe, expect, it } from "vitest";
 import { start } from "../../scripts/start.ts";
 import type { ResultSet } from "../../src/tools/benchmark/results.ts";
+import { withCurrentNames } from "../../src/tools/benchmark/saved-names.ts";
 import { runCaptured } from "../run-captured.ts";
 import { folderWith } from "../temporary-folder.ts";
 
@@ -52,8 +53,10 @@ describe("a quick run", () => {
     expect(ended.err).toBe("");
     expect(ended.status).toBe(0);
     expect(ended.out).toContain("\nAll 2 programs gave the right answer.\n\nReport: file:///");
-    const results = JSON.parse(readFileSync(join(out, "results.json"), "utf8")) as ResultSet;
-    expect(results.effort).toBe("quick");
+    const results = withCurrentNames<ResultSet>(
+      JSON.parse(readFileSync(join(out, "results.json"), "utf8")),
+    );
+    expect(results.runLength).toBe("quick");
     for (const page of ["paper.html", "paper.md"]) {
       expect(readFileSync(join(out, page), "utf8")).toContain(
         "A quick run: every program ran once",
@@ -86,7 +89,7 @@ describe("a quick run", () => {
     const out = join(folder, "json");
     const ended = await run(["--quick", "--json", "--only", "threading/lock", "--out", out]);
     expect(ended.status).toBe(0);
-    const { suites } = JSON.parse(ended.out) as ResultSet;
+    const { suites } = withCurrentNames<ResultSet>(JSON.parse(ended.out));
     expect(suites.map(({ rows }) => rows.map(({ name }) => name))).toEqual([["lock"]]);
     expect(ended.err).toContain("Report: ");
   }, 60_000);

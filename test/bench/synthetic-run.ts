@@ -10,6 +10,7 @@ import type {
   RowPlan,
   SideBySide,
 } from "../../src/tools/benchmark/row.ts";
+import { withCurrentNames } from "../../src/tools/benchmark/saved-names.ts";
 import { ONE_OPERATION } from "../../src/tools/benchmark/work.ts";
 import { runSession, type Session } from "../../src/tools/cli/compare/session.ts";
 import { runCaptured } from "../run-captured.ts";
@@ -60,7 +61,7 @@ export async function syntheticRun(
       { ...output, isTerminal: false, width: 80, interrupted: new AbortController().signal },
     ),
   );
-  const results = JSON.parse(out);
+  const results = withCurrentNames(JSON.parse(out));
   return { findings: new Findings(results, results.suites[0], suite), screen: err };
 }
 

@@ -14,6 +14,7 @@ import { Findings } from "../../src/tools/benchmark/report/findings.ts";
 import { layoutOf, type Table } from "../../src/tools/benchmark/report/table.ts";
 import { tablesOf } from "../../src/tools/benchmark/report/tables.ts";
 import type { ResultSet } from "../../src/tools/benchmark/results.ts";
+import { toJson } from "../../src/tools/benchmark/saved-names.ts";
 import { folderWith } from "../temporary-folder.ts";
 import {
   GOROUTINES,
@@ -52,7 +53,7 @@ function verdictsOf(findings: Findings): string {
 }
 
 function saved(results: ResultSet): string {
-  return join(folderWith({ "run.json": JSON.stringify(results) }), "run.json");
+  return join(folderWith({ "run.json": toJson(results) }), "run.json");
 }
 
 it.each<[Latency, string, string]>([
@@ -79,8 +80,8 @@ describe("an uneven median", () => {
       expect(text).not.toMatch(/faster|\dx/);
     }
     expect(findings.results.suites[0]?.rows[0]).toMatchObject({
-      answers: [],
-      subjects: [{ isUneven: true }, { name: "yours2" }],
+      comparisons: [],
+      programs: [{ isUneven: true }, { name: "yours2" }],
     });
     const records = parseCsv(toCsv([findings]));
     expect(records.filter(({ verdict, ratio }) => verdict || ratio)).toEqual([]);
@@ -101,7 +102,7 @@ describe("an uneven median", () => {
   it("keeps the status of a quick run", async () => {
     const { findings } = await syntheticRun(await files(), serving(STARVING));
     const quick = new Findings(
-      { ...findings.results, effort: "quick" },
+      { ...findings.results, runLength: "quick" },
       findings.suite,
       findings.presentation,
     );
@@ -138,7 +139,7 @@ describe("an uneven median", () => {
         ? { ...value, samples: value.samples.map((each: number) => each / 10) }
         : value;
     }) as ResultSet;
-    expect(old.suites[0]?.rows[0]?.answers).toMatchObject([{ verdict: "better" }]);
+    expect(old.suites[0]?.rows[0]?.comparisons).toMatchObject([{ verdict: "better" }]);
     const [findings] = savedReport(saved(old), {}) as [Findings];
     expect(verdictsOf(findings)).toBe("uneven");
     expect(findings.notes[0]).toContain("a median of 90 µs but a mean of 1.45 ms");

@@ -98,7 +98,7 @@ describe.each([
       : [],
   );
 
-  it.each(fixed)("fails for $name, $effort, if it ran another size", (asked) => {
+  it.each(fixed)("fails for $name, $runLength, if it ran another size", (asked) => {
     const workload = (workloads as Record<string, Workload>)[asked.name] as Workload;
     const line = (size: number): Line<string> => {
       const answer = workload.expected(size);
@@ -117,7 +117,7 @@ describe.each(SUITES.map((suite) => suite.named ?? suite))(
   "the comparisons of $name",
   ({ plan }) => {
     it.each(efforts)("are between programs of the same row, %s", (runLength) => {
-      for (const { subjects: programs, pairs } of plan(runLength, "all")) {
+      for (const { programs, pairs } of plan(runLength, "all")) {
         const names = programs.map(({ name }) => name);
         for (const { one, other } of pairs) {
           expect(one).not.toBe(other);

@@ -14,12 +14,12 @@ const MAX_OF_MEDIAN = 6;
 /** Draws the programs from the best to the worst. */
 export function rankedBarsChart(name: string, title: string, row: RowResult): Chart | undefined {
   const meanOf = (program: ProgramResult | undefined): number => program?.summary?.mean ?? 0;
-  const programs = row.subjects
+  const programs = row.programs
     .filter(({ summary }) => summary)
     .sort((a, b) => meanOf(a) - meanOf(b));
   const longest = MAX_OF_MEDIAN * meanOf(programs[programs.length >> 1]);
   if (row.better === "higher") programs.reverse();
-  return barsChart(name, title, { ...row, subjects: programs }, colourOf, longest);
+  return barsChart(name, title, { ...row, programs }, colourOf, longest);
 }
 
 /** Undefined if fewer than two programs have a figure. A bar beyond `longest` is cut off, and drawn with a break. */
@@ -30,7 +30,7 @@ export function barsChart(
   colourFor: typeof colourOf = colourOf,
   longest: number = Number.POSITIVE_INFINITY,
 ): Chart | undefined {
-  const { subjects: programs, unit, better } = row;
+  const { programs, unit, better } = row;
   const bars = programs.flatMap((program) => {
     // Bars with the same rounded figure get the same length.
     const mean = programs.find((each) => figureOf(row, each) === figureOf(row, program))?.summary

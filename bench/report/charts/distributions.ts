@@ -38,7 +38,7 @@ function distributionOf({ outcome }: MeasuredProgram): Distribution {
 
 /** Undefined if fewer than two programs have a distribution. */
 export function distributionsChart(name: string, row: Row): Chart | undefined {
-  const boxes = row.subjects.flatMap((program): Box[] => {
+  const boxes = row.programs.flatMap((program): Box[] => {
     const distribution = distributionOf(program);
     if (distribution.length === 0) return [];
     const at = (share: number) => Math.max(SHORTEST, quantileAt(distribution, share));

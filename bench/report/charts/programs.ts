@@ -11,7 +11,7 @@ export function colourOf(program: MeasuredProgram): string {
 }
 
 /** The colour of its style, in any language. */
-export function styleColourOf({ idiom: style }: MeasuredProgram): string {
+export function styleColourOf({ style }: MeasuredProgram): string {
   return colour(style ?? "go");
 }
 
@@ -47,7 +47,7 @@ export function distinctColours(
   return (program) => given.get(nameOf(program)) ?? colourNameOf(program);
 }
 
-function colourNameOf({ name, side, idiom: style, title }: MeasuredProgram): ColourName {
+function colourNameOf({ name, side, style, title }: MeasuredProgram): ColourName {
   if (name.startsWith("yours")) return "leader";
   if (side === "language" && title.startsWith("Python")) return "python";
   if (side !== "ours") return side;

@@ -22,7 +22,7 @@ const COLOURS = ["ink", "threads", "python", "leader", "keyword", "go"] as const
 /** Returns a table for each timing: the paper's medians beside ours. */
 export function electionTables(rows: readonly RowResult[]): readonly Table[] {
   return byTiming(rows).map(([timing, own]) => {
-    const programs = own.flatMap((row) => row.subjects);
+    const programs = own.flatMap((row) => row.programs);
     const limitMs = figureOf(programs, "limit");
     const isUnstable = programs.some((program) => figureOf([program], "unstable"));
     const notes = [
@@ -37,9 +37,9 @@ export function electionTables(rows: readonly RowResult[]): readonly Table[] {
     return {
       title: `Downtime in ms: ${timing}`,
       head: ["election", "timeout", "paper's median", "median", "p90", "no leader", "unstable"],
-      rows: (own[0] as RowResult).subjects.flatMap(({ name }) =>
+      rows: (own[0] as RowResult).programs.flatMap(({ name }) =>
         own.flatMap((row) =>
-          row.subjects
+          row.programs
             .filter((program) => program.name === name)
             .map((program) => cellsOf(row, program)),
         ),
@@ -54,11 +54,11 @@ export function electionTables(rows: readonly RowResult[]): readonly Table[] {
 export function medianTables(rows: readonly RowResult[]): readonly Table[] {
   return byTiming(rows).map(([timing, own]) => ({
     title: `Median downtime in ms: ${timing}`,
-    head: ["timeout", "Raft paper", ...(own[0] as RowResult).subjects.map(({ title }) => title)],
+    head: ["timeout", "Raft paper", ...(own[0] as RowResult).programs.map(({ title }) => title)],
     rows: own.map((row) => [
       rangeOf(row),
-      whole(figureOf(row.subjects, "paper")),
-      ...row.subjects.map((program) =>
+      whole(figureOf(row.programs, "paper")),
+      ...row.programs.map((program) =>
         program.outcome.kind === "measured" ? timeOf(program, program.outcome.samples[0]) : "-",
       ),
     ]),
@@ -77,7 +77,7 @@ function timeOf(program: ProgramResult, ms = 0): string {
 
 function cellsOf(row: RowResult, program: ProgramResult): readonly string[] {
   const { title, outcome } = program;
-  const labels = [title, rangeOf(row), whole(figureOf(row.subjects, "paper"))];
+  const labels = [title, rangeOf(row), whole(figureOf(row.programs, "paper"))];
   if (outcome.kind !== "measured") return [...labels, "-", "-", "-", ""];
   const own = (name: keyof typeof FIGURES): number => figureOf([program], name) ?? 0;
   return [
@@ -93,7 +93,7 @@ function cellsOf(row: RowResult, program: ProgramResult): readonly string[] {
 export function electionCharts(rows: readonly RowResult[]): readonly LineChart[] {
   return byTiming(rows).flatMap(([timing, own], i, timings) =>
     panelsOf(own).flatMap(([panel, ranges]) =>
-      (ranges[0]?.subjects ?? []).map(
+      (ranges[0]?.programs ?? []).map(
         ({ name, title }): LineChart => ({
           name: `elections-${panel}-${name}${timings.length > 1 ? `-${i + 1}` : ""}`,
           title: `Downtime ${title} for each election timeout`,
@@ -105,7 +105,7 @@ export function electionCharts(rows: readonly RowResult[]): readonly LineChart[]
             label: `${rangeOf(row)} ms`,
             // Counted from the end, so that 150-300 ms has the same colour in both of the paper's panels.
             colour: COLOURS.at((at - ranges.length) % COLOURS.length) ?? "ink",
-            points: row.subjects
+            points: row.programs
               .filter((program) => program.name === name)
               .flatMap((program) => curveOf(row, program)),
           })),

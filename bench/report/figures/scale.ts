@@ -101,7 +101,7 @@ const roughly = (value: number, unit: Unit): string => amount(Number(value.toPre
 
 /** Returns two tables for each row: the largest sizes that passed, and the smallest that failed. */
 export function scaleTables(rows: readonly RowResult[]): readonly Table[] {
-  return rows.flatMap(({ title, subjects: programs }): Table[] => {
+  return rows.flatMap(({ title, programs }): Table[] => {
     const found = programs.flatMap((program) => {
       const limit = medianLimit(program);
       return limit === undefined ? [] : { program: program.title, ...limit };

@@ -32,7 +32,7 @@ const WINDOWS = { go: "winget install GoLang.Go", python: "winget install Python
 
 /** Returns the sentences that compare Go with Python: the run's own, or else the published one, marked as such. */
 export function languagesOrPublished(run: Run): readonly string[] {
-  const programs = rowIn(run.suites, SMALL_RAFT)?.subjects ?? [];
+  const programs = rowIn(run.suites, SMALL_RAFT)?.programs ?? [];
   const missing = (["go", "python"] as const).flatMap((language) => {
     const outcome = programs.find(({ name }) => name === language)?.outcome;
     return outcome?.kind === "not installed" ? { language, what: outcome.what } : [];

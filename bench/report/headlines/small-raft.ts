@@ -9,7 +9,7 @@ import { LANGUAGES, ratioIn, SMALL_RAFT } from "./sentences.ts";
 /** The caption of `stylesTable`, which mentions only the languages that ran. */
 export function stylesCaption({ suites }: Run): string {
   const ran = (program: string): boolean =>
-    rowIn(suites, SMALL_RAFT)?.subjects.some(
+    rowIn(suites, SMALL_RAFT)?.programs.some(
       ({ name, summary }) => name === program && summary !== undefined,
     ) ?? false;
   return [
@@ -22,9 +22,9 @@ export function stylesCaption({ suites }: Run): string {
 /** Returns the lines of a table of three languages by two styles, its head first; none if the row has no comparisons. */
 export function stylesTable({ suites }: Run): readonly (readonly string[])[] {
   const row = rowIn(suites, SMALL_RAFT);
-  if (row === undefined || row.answers.length === 0) return [];
+  if (row === undefined || row.comparisons.length === 0) return [];
   const cellOf = (program: string): string => {
-    const found = row.subjects.find(({ name }) => name === program);
+    const found = row.programs.find(({ name }) => name === program);
     return found?.summary === undefined ? (found?.outcome.kind ?? "") : figureOf(row, found);
   };
   const lines = LANGUAGES.map(({ language, channels, lock }) => {

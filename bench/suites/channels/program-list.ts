@@ -11,7 +11,7 @@ export const REFERENCE = "go-1";
 
 function node(program: ProgramPlan, packageName: string): ProgramEntry {
   return {
-    program: { ...program, substrate: "event loop" },
+    program: { ...program, deployment: "event loop" },
     runtime: { kind: "node", packageName },
   };
 }
@@ -30,7 +30,7 @@ function go(maxProcs: number, title: string): ProgramEntry {
       name: `go-${maxProcs}`,
       title: `Go, ${title}`,
       side: "language",
-      substrate: "goroutines",
+      deployment: "goroutines",
       ...(maxProcs > 1 && { hasManyCores: true }),
     },
     runtime: { kind: "go", maxProcs },
@@ -42,8 +42,8 @@ const python: ProgramEntry = {
     name: "python",
     title: "Python, threading",
     side: "language",
-    idiom: "threads",
-    substrate: "OS threads",
+    style: "threads",
+    deployment: "OS threads",
   },
   runtime: { kind: "python" },
   limits: { sieve: 200, memory: 10_000 },

@@ -49,7 +49,7 @@ function isUsual(program: string, name: WorkloadName, runLength: RunLength): boo
  * same kind: the one that tries each operation first, or the one that always awaits it.
  */
 function pairsOf(programs: readonly ProgramPlan[]): readonly Pair[] {
-  return programs.flatMap(({ name, side, substrate: deployment }): Pair[] => {
+  return programs.flatMap(({ name, side, deployment }): Pair[] => {
     if (side === "ours") return [{ one: name, other: REFERENCE, isClose: true }];
     if (deployment === "goroutines") return [];
     return [{ one: name, other: name.endsWith("-try") ? "ours-async-try" : "ours-async" }];

@@ -60,16 +60,16 @@ const SLICES: Readonly<Record<RunLength, number>> = { quick: 1, brief: 2, full: 
 
 /** A program, and the unit that it splits the work into. */
 const PROGRAMS = [
-  { name: "go", title: "Go", unit: "goroutine", side: "language", idiom: "go" },
-  { name: "event-loop", title: "the event loop", unit: "goroutine", side: "ours", idiom: "go" },
-  { name: "workers", title: "goroutine-kit", unit: "worker thread", side: "ours", idiom: "go" },
-  { name: "python", title: "Python", unit: "thread", side: "language", idiom: "threads" },
+  { name: "go", title: "Go", unit: "goroutine", side: "language", style: "go" },
+  { name: "event-loop", title: "the event loop", unit: "goroutine", side: "ours", style: "go" },
+  { name: "workers", title: "goroutine-kit", unit: "worker thread", side: "ours", style: "go" },
+  { name: "python", title: "Python", unit: "thread", side: "language", style: "threads" },
   {
     name: "free-python",
     title: "free-threaded Python",
     unit: "thread",
     side: "language",
-    idiom: "threads",
+    style: "threads",
   },
 ] as const;
 
@@ -83,7 +83,7 @@ const ROW: RowPlan = {
   note: "The limit is 120,000 in Python, 1,200,000 in TypeScript and 1,400,000 in Go, so compare each program only with itself.",
   unit: "ms",
   better: "lower",
-  subjects: PROGRAMS.flatMap(({ name, title, unit, ...rest }): ProgramPlan[] => [
+  programs: PROGRAMS.flatMap(({ name, title, unit, ...rest }): ProgramPlan[] => [
     { ...rest, name, title: `${title} with 1 ${unit}`, hasManyCores: true },
     { ...rest, name: splitName(name), title: `${title} with 2 ${unit}s`, hasManyCores: true },
   ]),
@@ -93,7 +93,7 @@ const ROW: RowPlan = {
 /** The default run leaves out the event loop, which has no second core to gain from. */
 const MAIN_ROW: RowPlan = {
   ...ROW,
-  subjects: ROW.subjects.filter(({ name }) => !name.startsWith("event-loop")),
+  programs: ROW.programs.filter(({ name }) => !name.startsWith("event-loop")),
   pairs: ROW.pairs.filter(({ other }) => other !== "event-loop"),
 };
 

@@ -73,7 +73,7 @@ const DOWNTIME: RowPlan = {
   unit: "ms",
   better: "lower",
   clock: "virtual",
-  subjects: [
+  programs: [
     { name: "no-pre-vote", title: "without pre-vote", side: "ours" },
     { name: "pre-vote", title: "with pre-vote", side: "ours" },
   ],

@@ -8,12 +8,12 @@ import { programsOf, WORKLOADS } from "./workload.ts";
 function entry(name: string, packageName: string, more: Partial<ProgramPlan> = {}): ProgramEntry {
   const side = packageName === "goroutine-kit" ? "ours" : "library";
   return {
-    program: { name, title: packageName, side, substrate: "event loop", ...more },
+    program: { name, title: packageName, side, deployment: "event loop", ...more },
     runtime: { kind: "node", packageName },
   };
 }
 
-const threads = { substrate: "worker threads" } as const;
+const threads = { deployment: "worker threads" } as const;
 
 export const everydaySuite: Suite = programSuite({
   name: "everyday",

@@ -15,7 +15,7 @@ const ROWS = [...CASES].map(
     operation: title,
     unit: "ns",
     better: "lower",
-    subjects: [{ name: "ours", title: "goroutine-kit", side: "ours" }],
+    programs: [{ name: "ours", title: "goroutine-kit", side: "ours" }],
     pairs: [],
   }),
 );
@@ -42,5 +42,5 @@ export const microSuite: Suite = {
       signal,
     ),
   roundMs: (row, rows, runLength) =>
-    row.subjects.length * withSharedRows(row, rows).length * (runLength === "quick" ? 20 : 500),
+    row.programs.length * withSharedRows(row, rows).length * (runLength === "quick" ? 20 : 500),
 };

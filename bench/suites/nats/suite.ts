@@ -133,7 +133,7 @@ const rowOf = (name: keyof Times): RowPlan => ({
   unit: "us",
   better: "lower",
   needsWholeMachine: true,
-  subjects: [
+  programs: [
     { name: "ours", title: "goroutine-kit", side: "ours" },
     { name: "plain", title: "the plain client", side: "library" },
   ],
@@ -168,7 +168,7 @@ export const NO_SERVER = natsServer === null ? "nats-server is not installed" : 
 
 /** Returns our time over the plain client's, for each row that has both. */
 function slowdowns(rows: readonly Row[]): readonly (readonly [title: string, factor: number])[] {
-  return rows.flatMap(({ title, subjects: programs }) => {
+  return rows.flatMap(({ title, programs }) => {
     const [own = [], other = []] = ["ours", "plain"].map((side) => {
       const outcome = programs.find(({ name }) => name === side)?.outcome;
       return outcome?.kind === "measured" ? outcome.samples : [];

@@ -43,7 +43,7 @@ function planOf(name: string): RowPlan {
     unit,
     better: "lower",
     clock: repeats || name.startsWith("store/") ? "processor" : "wall",
-    subjects: within?.map((title) => ({ ...common, name: title, title })) ?? [
+    programs: within?.map((title) => ({ ...common, name: title, title })) ?? [
       { ...common, name: "ours", title: "goroutine-kit" },
     ],
     pairs: within ? [{ one: within[0], other: within[1] }] : [],
@@ -80,6 +80,6 @@ export const operationsSuite: Suite = {
       programs.map((program) => startOf(row.name, program, runLength, lane)),
       signal,
     ),
-  roundMs: ({ subjects: programs }, _rows, runLength) =>
+  roundMs: ({ programs }, _rows, runLength) =>
     programs.length * (runLength === "quick" ? 300 : 1_500),
 };

@@ -7,12 +7,12 @@ import type { ProgramEntry, Runtime } from "../../harness/program-suite.ts";
 export const REFERENCE = "message-port";
 
 function entry(program: ProgramPlan, runtime: Runtime): ProgramEntry {
-  return { program: { substrate: "worker threads", ...program, hasManyCores: true }, runtime };
+  return { program: { deployment: "worker threads", ...program, hasManyCores: true }, runtime };
 }
 
 function ours(name: string, title: string): ProgramEntry {
   return entry(
-    { name, title: `goroutine-kit, ${title}`, side: "ours", idiom: "go" },
+    { name, title: `goroutine-kit, ${title}`, side: "ours", style: "go" },
     { kind: "node", packageName: "goroutine-kit" },
   );
 }
@@ -24,8 +24,8 @@ function library(name: string, preload?: string): ProgramEntry {
   );
 }
 
-const go = { side: "language", idiom: "go" } as const;
-const python = { side: "language", idiom: "threads" } as const;
+const go = { side: "language", style: "go" } as const;
+const python = { side: "language", style: "threads" } as const;
 
 export const PROGRAM_LIST: readonly ProgramEntry[] = [
   ours("ours-async", "await"),
@@ -39,15 +39,15 @@ export const PROGRAM_LIST: readonly ProgramEntry[] = [
   library("comlink"),
   library("multithreading", "standard.js"),
   entry(
-    { ...go, name: "go-free", title: "Go, two cores", substrate: "goroutines" },
+    { ...go, name: "go-free", title: "Go, two cores", deployment: "goroutines" },
     { kind: "go", maxProcs: 2 },
   ),
   entry(
-    { ...go, name: "go-locked", title: "Go, locked to threads", substrate: "OS threads" },
+    { ...go, name: "go-locked", title: "Go, locked to threads", deployment: "OS threads" },
     { kind: "go", maxProcs: 2, flags: ["-locked"] },
   ),
   entry(
-    { ...python, name: "python-threads", title: "Python, threading", substrate: "OS threads" },
+    { ...python, name: "python-threads", title: "Python, threading", deployment: "OS threads" },
     { kind: "python", flags: ["--on", "threads"] },
   ),
   entry(
@@ -55,7 +55,7 @@ export const PROGRAM_LIST: readonly ProgramEntry[] = [
       ...python,
       name: "python-processes",
       title: "Python, multiprocessing",
-      substrate: "processes",
+      deployment: "processes",
     },
     { kind: "python", flags: ["--on", "processes"] },
   ),

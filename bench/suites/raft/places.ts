@@ -7,17 +7,17 @@ import type { RowPlan, Setting } from "../../../src/tools/benchmark/row.ts";
 /** By the value of `--on`. */
 export const PLACES = {
   loop: {
-    substrate: "event-loop",
+    deployment: "event-loop",
     phrase: "on one event loop",
     caveat: "On the loop, all nodes share one OS thread, and a Thread is cooperative.",
   },
   workers: {
-    substrate: "worker-threads",
+    deployment: "worker-threads",
     phrase: "on worker threads",
     caveat: "On workers, each node has an OS thread, and messages cross shared memory.",
   },
   tcp: {
-    substrate: "tcp",
+    deployment: "tcp",
     phrase: "over TCP",
     caveat: "On tcp, each node is a process, and messages cross the loopback interface.",
   },

@@ -40,7 +40,7 @@ export class ProcessesCluster implements Cluster {
   }
 
   async start(): Promise<void> {
-    const { nodes, folder, idiom: style } = this.settings;
+    const { nodes, folder, style } = this.settings;
     const addresses = (await freePorts(nodes)).map((port) => `127.0.0.1:${port}`);
     const peers = addresses.map((address, i) => `${i + 1}=${address}`).join(",");
     this.#processes = addresses.map((_, i) => {

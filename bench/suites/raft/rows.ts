@@ -215,11 +215,7 @@ function programsOf(config: ClusterConfig): readonly ProgramPlan[] {
  * row, and compares only the one with goroutines with etcd's server. It has etcd's raft in the rows with the usual
  * number of nodes, except for failover, unless only the main variants are asked for.
  */
-function isUsual(
-  { name, substrate: deployment }: ProgramPlan,
-  row: RowSpec,
-  variants: VariantSet,
-): boolean {
+function isUsual({ name, deployment }: ProgramPlan, row: RowSpec, variants: VariantSet): boolean {
   const isOnCurve = row.config.nodes === USUAL.nodes && row.name !== "failover";
   if (deployment === "goroutines") return name === "etcd-raft" && isOnCurve && variants !== "main";
   if (deployment === "processes") return name !== "threads-processes";
@@ -227,7 +223,7 @@ function isUsual(
 }
 
 function isSame(one: RaftRow, other: RaftRow): boolean {
-  return (["unit", "config", "subjects"] as const).every((key) =>
+  return (["unit", "config", "programs"] as const).every((key) =>
     isDeepStrictEqual(one[key], other[key]),
   );
 }

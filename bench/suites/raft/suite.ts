@@ -46,7 +46,7 @@ const common = {
   async prepare(rows, signal, tree) {
     await buildPrograms(signal, tree);
     await buildLibraries(
-      rows.flatMap(({ subjects: programs }) => programs),
+      rows.flatMap(({ programs }) => programs),
       signal,
     );
   },
@@ -60,7 +60,7 @@ const sweep: Suite = raftSweep({
   refuse,
   programsOf: (setting) =>
     (["csp", "threads"] as const).map((style) =>
-      fullRaftProgram(style, placeOf(setting).substrate),
+      fullRaftProgram(style, placeOf(setting).deployment),
     ),
   caveats(settings) {
     const places = [...new Set(settings.map(placeOf))];
@@ -86,7 +86,7 @@ export const raftSuite: Suite = {
     // The throughputs that need the whole machine are those with a disk.
     coresOf: (row) => (row.needsWholeMachine && row.unit === "1/s" ? "all" : undefined),
     roundMs: (row, _rows, runLength) =>
-      row.subjects.length *
+      row.programs.length *
       (configIn(row).where === "processes" && runLength !== "quick"
         ? 40_000
         : { quick: 700, brief: 3_000, full: 6_000 }[runLength]),

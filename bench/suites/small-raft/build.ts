@@ -118,13 +118,13 @@ export function smallRaftBuilds(sources: typeof PROGRAMS = PROGRAMS): Builds {
       return compilePython(python, file, signal).then(() => python, failureOf);
     }
     const bundle = join(folder, `${name}.bundle.mjs`);
-    const command = ["--idiom", program.idiom === "go" ? "csp" : "threads", "--bundle", bundle];
+    const command = ["--idiom", program.style === "go" ? "csp" : "threads", "--bundle", bundle];
     return bundleRaft(source, bundle).then(() => ({ command, version: "" }), failureOf);
   };
   return {
     async prepare(rows, signal, tree) {
       const programs = rows
-        .flatMap((row) => row.subjects)
+        .flatMap((row) => row.programs)
         .filter((program) => nameOf(program) in sources);
       if (tree !== undefined || programs.some(({ side }) => side === "ours"))
         await buildPrograms(signal, tree);
@@ -195,7 +195,7 @@ function startOf(
 export function phasesOf(usual: PhaseLengths, row: RowPlan): PhaseLengths {
   const { mayWait, delayMs } = configIn(row);
   const phases: PhaseLengths = mayWait || delayMs > 0 ? { ...usual, hasEqualTime: true } : usual;
-  if (row.subjects.every(({ side }) => side !== "ours")) return phases;
+  if (row.programs.every(({ side }) => side !== "ours")) return phases;
   const [many, one] = phases.compileCommits;
   return { ...phases, compileCommits: [many / 2, one / 2], runMs: phases.runMs * 1.2 };
 }

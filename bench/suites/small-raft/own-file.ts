@@ -70,7 +70,7 @@ export async function ownRafts(
   const rafts = smallRafts(languages);
   const added = rafts
     .programsOf({})
-    .filter(({ idiom }) => style === undefined || idiom === (style === "csp" ? "go" : "threads"));
+    .filter((each) => style === undefined || each.style === (style === "csp" ? "go" : "threads"));
   const needsExample = (own.length === 1 || style !== undefined) && !added.includes(example);
   const others = [
     ...own.slice(1).map(({ program }) => program),
@@ -80,7 +80,7 @@ export async function ownRafts(
     ...added,
   ];
   const isPlain = needsExample && others.length === 1;
-  const styleName = example.idiom === "go" ? "channel" : "lock";
+  const styleName = example.style === "go" ? "channel" : "lock";
   const { isBuilt, ...builds } = smallRaftBuilds({
     ...PROGRAMS,
     ...Object.fromEntries(own.map(({ program, path }) => [program.name, { file: path }])),

@@ -14,16 +14,16 @@ import {
 } from "../../../src/tools/benchmark/raft/rows.ts";
 import { type Pair, type ProgramPlan, type VariantSet } from "../../../src/tools/benchmark/row.ts";
 
-const ours = { side: "ours", substrate: "event loop" } as const;
-const go = { side: "language", idiom: "go", substrate: "goroutines" } as const;
-const python = { side: "language", idiom: "threads", substrate: "OS threads" } as const;
+const ours = { side: "ours", deployment: "event loop" } as const;
+const go = { side: "language", style: "go", deployment: "goroutines" } as const;
+const python = { side: "language", style: "threads", deployment: "OS threads" } as const;
 
 export const CELLS: readonly ProgramPlan[] = [
   { ...go, name: "go", title: "Go with channels" },
-  { ...go, name: "go-mutex", title: "Go with a mutex", idiom: "threads" },
-  { ...ours, name: "csp", title: "TypeScript with channels", idiom: "go" },
-  { ...ours, name: "threads", title: "TypeScript with a lock", idiom: "threads" },
-  { ...python, name: "python-queue", title: "Python with a queue", idiom: "go" },
+  { ...go, name: "go-mutex", title: "Go with a mutex", style: "threads" },
+  { ...ours, name: "csp", title: "TypeScript with channels", style: "go" },
+  { ...ours, name: "threads", title: "TypeScript with a lock", style: "threads" },
+  { ...python, name: "python-queue", title: "Python with a queue", style: "go" },
   { ...python, name: "python", title: "Python with a lock" },
 ];
 
@@ -34,8 +34,8 @@ const OTHER_THREADS: readonly ProgramPlan[] = [
     ...python,
     name: "python-asyncio",
     title: "Python on asyncio",
-    idiom: "go",
-    substrate: "event loop",
+    style: "go",
+    deployment: "event loop",
   },
 ];
 

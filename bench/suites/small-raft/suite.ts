@@ -126,7 +126,7 @@ export const smallRaftSuite: Suite = {
             ),
     canProfile: ({ name }) => name !== "failover",
     coresOf: (_row, { hasManyCores }) => (hasManyCores ? 2 : 1),
-    roundMs: ({ subjects: programs }, _rows, runLength) =>
+    roundMs: ({ programs }, _rows, runLength) =>
       programs.length * { quick: 500, brief: 1_500, full: 3_000 }[runLength],
   },
 };

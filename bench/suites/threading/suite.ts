@@ -4,7 +4,7 @@ import type { Suite } from "../../../src/tools/benchmark/suite.ts";
 import { programSuite } from "../../harness/program-suite.ts";
 import { WORKLOADS } from "./workload.ts";
 
-const ours = { side: "ours", substrate: "event loop" } as const;
+const ours = { side: "ours", deployment: "event loop" } as const;
 const node = { kind: "node", packageName: null } as const;
 
 export const threadingSuite: Suite = programSuite({
@@ -16,11 +16,11 @@ export const threadingSuite: Suite = programSuite({
   sized: { rows: ["start", "memory"], most: 10_000 },
   programList: [
     {
-      program: { ...ours, name: "ours-thread", title: "goroutine-kit, threads", idiom: "threads" },
+      program: { ...ours, name: "ours-thread", title: "goroutine-kit, threads", style: "threads" },
       runtime: node,
     },
     {
-      program: { ...ours, name: "ours-async", title: "goroutine-kit, goroutines", idiom: "go" },
+      program: { ...ours, name: "ours-async", title: "goroutine-kit, goroutines", style: "go" },
       runtime: node,
     },
     {
@@ -28,8 +28,8 @@ export const threadingSuite: Suite = programSuite({
         name: "python",
         title: "Python, threading",
         side: "language",
-        idiom: "threads",
-        substrate: "OS threads",
+        style: "threads",
+        deployment: "OS threads",
       },
       runtime: { kind: "python" },
     },

@@ -19,7 +19,7 @@ function planOf({ name, title, unit, subjects: programs }: WeightRow): RowPlan {
     better: "lower",
     // The programs share their files, and a worker needs the second core.
     needsWholeMachine: true,
-    subjects: names.map((name) => ({
+    programs: names.map((name) => ({
       name,
       title: name,
       side: name === OURS ? "ours" : "library",

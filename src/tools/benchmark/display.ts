@@ -11,6 +11,7 @@ import { renderFailures, renderSummary, renderWarnings } from "./report/summary.
 import { capitalized } from "./report/words.ts";
 import type { ResultSet, RowResult } from "./results.ts";
 import type { RunLength } from "./row.ts";
+import { toJson } from "./saved-names.ts";
 import type { Suite } from "./suite.ts";
 
 /** The terminal, and the signal that ends the run early. */
@@ -95,7 +96,7 @@ export class Display implements Listener {
     const { out, err, interrupted } = this.#output;
     const failures = renderFailures(results);
     for (const line of failures) err(`${line}\n`);
-    if (this.#options.json) out(`${JSON.stringify(results, null, 2)}\n`);
+    if (this.#options.json) out(toJson(results));
     if (interrupted.aborted) return STATUS_INTERRUPTED;
     return failures.length === 0 ? 0 : 1;
   }

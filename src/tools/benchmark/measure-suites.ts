@@ -150,7 +150,7 @@ export async function measureSuites(
   const { node, v8 } = process.versions;
   return {
     format: 2,
-    effort: runLength,
+    runLength,
     ended: signal.aborted ? "early" : "complete",
     startedAt: startedAt.toISOString(),
     lastedMs: Date.now() - startedAt.getTime(),
@@ -169,7 +169,7 @@ export async function measureSuites(
 }
 
 /** States the rounds of the row during which a run was stopped, unless it has none. */
-function keptRounds({ title, subjects: programs }: RowResult): readonly string[] {
+function keptRounds({ title, programs }: RowResult): readonly string[] {
   const counts = programs.flatMap(({ outcome }) =>
     outcome.kind === "measured" ? outcome.samples.length : [],
   );
@@ -247,13 +247,13 @@ async function profiled(
   signal: AbortSignal,
 ): Promise<RowResult> {
   if (profile === undefined || signal.aborted) return row;
-  const measured = row.subjects.filter(({ summary }) => summary !== undefined);
-  const profiles = await profile({ ...plan, subjects: measured }, signal);
-  const programs = row.subjects.map((program) => {
+  const measured = row.programs.filter(({ summary }) => summary !== undefined);
+  const profiles = await profile({ ...plan, programs: measured }, signal);
+  const programs = row.programs.map((program) => {
     const own = profiles.get(program.name);
     return own === undefined ? program : { ...program, profile: own };
   });
-  return { ...row, subjects: programs };
+  return { ...row, programs };
 }
 
 /**
@@ -293,9 +293,9 @@ function outcomeIn(row: RowPlan, found: Outcome = { kind: "not reached" }): Outc
 
 function rowWith(plan: RowPlan, outcomes: Outcomes, runLength: RunLength): RowResult {
   const { pairs, sameAs: _sameAs, cost: _cost, rounds: _rounds, config: _config, ...row } = plan;
-  const programs = row.subjects.map((program) => ({
+  const programs = row.programs.map((program) => ({
     ...program,
     outcome: outcomeIn(plan, outcomes.get(program.name)),
   }));
-  return comparedRow({ ...row, subjects: programs }, runLength === "quick" ? [] : pairs);
+  return comparedRow({ ...row, programs }, runLength === "quick" ? [] : pairs);
 }

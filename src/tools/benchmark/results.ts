@@ -1,5 +1,5 @@
 /**
- * The format of a run's JSON results, from which `npm start` writes the charts and the paper. This file also finds the
+ * The results of a run, from which `npm start` writes the charts and the paper. This file also finds the
  * machine and the commit that the results record.
  */
 
@@ -42,10 +42,10 @@ export interface Comparison extends Pair {
   readonly words: string;
 }
 
-export type RowResult = Omit<Row, "subjects" | "pairs"> & {
-  readonly subjects: readonly ProgramResult[];
-  /** A comparison for each pair with figures for both programs. Saved runs have them under this key. */
-  readonly answers: readonly Comparison[];
+export type RowResult = Omit<Row, "programs" | "pairs"> & {
+  readonly programs: readonly ProgramResult[];
+  /** A comparison for each pair with figures for both programs. */
+  readonly comparisons: readonly Comparison[];
 };
 
 export interface SuiteResult {
@@ -56,12 +56,11 @@ export interface SuiteResult {
   readonly rows: readonly RowResult[];
 }
 
-/** The JSON of a run. */
+/** The results of a run. saved-names.ts turns them into JSON. */
 export interface ResultSet {
   /** The version of this format. */
   readonly format: 2;
-  /** The length of the run. Saved runs have it under this key. */
-  readonly effort: RunLength;
+  readonly runLength: RunLength;
   readonly ended: "complete" | "early";
   readonly startedAt: string;
   readonly lastedMs: number;

@@ -75,7 +75,7 @@ export async function measureRow(
   return joined(found);
 }
 
-export function needsAllCores({ needsWholeMachine, subjects: programs }: RowPlan): boolean {
+export function needsAllCores({ needsWholeMachine, programs }: RowPlan): boolean {
   return needsWholeMachine ?? programs.some(({ hasManyCores }) => hasManyCores);
 }
 
@@ -100,7 +100,7 @@ export function failureOf(error: unknown): Extract<Outcome, { kind: "failed" }> 
 }
 
 function dueIn(
-  { subjects: programs, pairs }: RowPlan,
+  { programs, pairs }: RowPlan,
   isForAll: boolean,
   outcomes: Outcomes,
 ): readonly ProgramPlan[] {

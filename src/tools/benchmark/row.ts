@@ -38,8 +38,7 @@ export interface RowPlan {
   readonly parameters?: Setting;
   /** Set if the row has a fixed setting of its own, which is not one of those that the run compares. */
   readonly isExtra?: true;
-  /** The programs. Saved runs have them under this key. */
-  readonly subjects: readonly ProgramPlan[];
+  readonly programs: readonly ProgramPlan[];
   /** The pairs of programs to compare. */
   readonly pairs: readonly Pair[];
   /**
@@ -134,11 +133,9 @@ export interface ProgramPlan {
   /** "ours" is compared with the others. */
   readonly side: "ours" | "library" | "language";
   /** The channel style ("go") or the lock style ("threads"); missing if it is irrelevant. */
-  readonly idiom?: "go" | "threads";
-  /**
-   * The deployment: what it runs on. Figures are comparable only if they differ in style or in deployment, not both.
-   */
-  readonly substrate?: "event loop" | "worker threads" | "goroutines" | "OS threads" | "processes";
+  readonly style?: "go" | "threads";
+  /** What it runs on. Figures are comparable only if they differ in style or in deployment, not both. */
+  readonly deployment?: "event loop" | "worker threads" | "goroutines" | "OS threads" | "processes";
   /** Set if it runs on more than one core. */
   readonly hasManyCores?: true;
   /** The version to start, if a round measures two. It is not in the results. */
@@ -213,8 +210,8 @@ export type MeasuredProgram = ProgramPlan & {
   readonly profile?: Profile;
 };
 
-export type Row = Omit<RowPlan, "subjects" | "pairs" | "sameAs" | "cost" | "rounds" | "config"> & {
-  readonly subjects: readonly MeasuredProgram[];
+export type Row = Omit<RowPlan, "programs" | "pairs" | "sameAs" | "cost" | "rounds" | "config"> & {
+  readonly programs: readonly MeasuredProgram[];
   /** If the samples come from several runs, one after another: the number of rounds of each. */
   readonly roundsOfRuns?: readonly number[];
 };

@@ -9,6 +9,7 @@
 import { existsSync, mkdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { ResultSet } from "../benchmark/results.ts";
+import { toJson, withCurrentNames } from "../benchmark/saved-names.ts";
 import { UsageError } from "./command-line.ts";
 import { openFolder } from "./run-options.ts";
 
@@ -31,7 +32,7 @@ export function openHistory(path: string): string {
 
 /** Saves a run, and returns the path of its file in `runs`. */
 export function saveRun(folder: string, results: ResultSet): string {
-  const text = `${JSON.stringify(results, null, 2)}\n`;
+  const text = toJson(results);
   const file = archive(folder, { text, startedAt: new Date(results.startedAt) });
   const previous = latestIn(folder);
   if (previous === "foreign") return file;
@@ -53,7 +54,7 @@ function latestIn(folder: string): StoredRun | "none" | "foreign" {
     const text = readFileSync(file, "utf8");
     // A shell creates an empty file for `--json > results.json`.
     if (text === "") return "none";
-    const { suites, effort: runLength, startedAt } = JSON.parse(text) as ResultSet;
+    const { suites, runLength, startedAt } = withCurrentNames<ResultSet>(JSON.parse(text));
     const isRun = Array.isArray(suites) && runLength !== undefined && Date.parse(startedAt) > 0;
     return isRun ? { text, startedAt: new Date(startedAt) } : "foreign";
   } catch {

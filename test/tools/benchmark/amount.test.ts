@@ -57,11 +57,11 @@ it("a noisy figure keeps its third digit beside a ratio", () => {
     name: "threads",
     title: "threads",
     side: "ours",
-    substrate: "event loop",
+    deployment: "event loop",
     outcome: { kind: "measured", samples: [1.26e6, 1.36e6, 1.47e6], work: [] },
     summary: { mean: 1.36e6, median: 1.36e6, rounds: 3, min: 1.26e6, max: 1.47e6 },
   };
   const comparison = { ratio: { mean: 0.97, low: 0.95, high: 0.99, rounds: 3 } } as Comparison;
-  expect(figureOf({ unit: "1/s", answers: [comparison] }, program)).toBe("1.36 M/s");
-  expect(figureOf({ unit: "1/s", answers: [] }, program)).toBe("1.4 M/s");
+  expect(figureOf({ unit: "1/s", comparisons: [comparison] }, program)).toBe("1.36 M/s");
+  expect(figureOf({ unit: "1/s", comparisons: [] }, program)).toBe("1.4 M/s");
 });

@@ -31,16 +31,16 @@ it("the figures of a row come from the same rounds, so a machine that speeds up 
     },
   ];
   const row = comparedRow(
-    { name: "a", title: "a", operation: "a", unit: "ms", better: "lower", subjects: programs },
+    { name: "a", title: "a", operation: "a", unit: "ms", better: "lower", programs },
     [],
   );
-  expect(row.subjects.map(({ summary }) => summary?.median)).toEqual([20, 10, undefined]);
-  expect(row.subjects.map(({ summary }) => summary?.mean.toFixed(6))).toEqual([
+  expect(row.programs.map(({ summary }) => summary?.median)).toEqual([20, 10, undefined]);
+  expect(row.programs.map(({ summary }) => summary?.mean.toFixed(6))).toEqual([
     "40.000000",
     "10.000000",
     undefined,
   ]);
-  expect(row.subjects.map(besideInWords)).toEqual(["p99 40 ms", "p99 10 ms", ""]);
+  expect(row.programs.map(besideInWords)).toEqual(["p99 40 ms", "p99 10 ms", ""]);
 });
 
 it("the quotient of two figures is their ratio, so that a table and a sentence never name different winners", () => {
@@ -63,12 +63,12 @@ it("the quotient of two figures is their ratio, so that a table and a sentence n
           operation: "a",
           unit: "1/s",
           better: "higher",
-          subjects: programs,
+          programs,
         },
         [{ one: "0", other: "1" }],
       );
-      const [one = 0, other = 0] = row.subjects.map(({ summary }) => summary?.mean);
-      expect(one / other / (row.answers[0]?.ratio?.mean ?? 0)).toBeCloseTo(1, 9);
+      const [one = 0, other = 0] = row.programs.map(({ summary }) => summary?.mean);
+      expect(one / other / (row.comparisons[0]?.ratio?.mean ?? 0)).toBeCloseTo(1, 9);
     }),
   );
 });
@@ -76,5 +76,5 @@ it("the quotient of two figures is their ratio, so that a table and a sentence n
 it("a figure whose samples are not all positive is their median", () => {
   const programs = [measured("memory", [-8, 0, 24])];
   const plan = { name: "a", title: "a", operation: "a", unit: "B", better: "lower" } as const;
-  expect(comparedRow({ ...plan, subjects: programs }, []).subjects[0]?.summary?.mean).toBe(0);
+  expect(comparedRow({ ...plan, programs }, []).programs[0]?.summary?.mean).toBe(0);
 });

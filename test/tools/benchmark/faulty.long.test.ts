@@ -31,7 +31,7 @@ class Observed extends FaultyCluster {
 
 async function started(differs: Partial<ClusterSettings>): Promise<Observed> {
   const cluster = new Observed({
-    idiom: "csp",
+    style: "csp",
     storage: "memory",
     nodes: 3,
     clients: 4,
@@ -51,8 +51,8 @@ async function started(differs: Partial<ClusterSettings>): Promise<Observed> {
 
 it.each(["csp", "threads"] as const)(
   "%s: counts a leader change, and applies retried commands once",
-  async (idiom) => {
-    const cluster = await started({ idiom });
+  async (style) => {
+    const cluster = await started({ style });
     await cluster.load({ isMeasured: false, clients: 4, each: 1 });
     const { elections = 0 } = await cluster.traffic();
     // The followers get the next commands, but the leader never learns of it.

@@ -29,8 +29,8 @@ it.each([
     ({
       title,
       clock,
-      answers: [],
-      subjects: [{ outcome: { kind: "measured", samples: [1], coreShares: [share] } }],
+      comparisons: [],
+      programs: [{ outcome: { kind: "measured", samples: [1], coreShares: [share] } }],
     }) as unknown as RowResult;
   const rows = [rowOf("fast", 1), rowOf("slow", 0.25), rowOf("fast", 1)];
   expect(machineNotices({ ...machine(), canPin: true }, rows)).toEqual(notices);
@@ -41,8 +41,8 @@ it.each([
   ["noisy", 1.1, []],
   ["worse", 1.5, []],
 ])("mentions a drift only beside an undecided row: %s, factor %d", (verdict, last, notices) => {
-  const subjects = [{ outcome: { kind: "measured", samples: [1, last], coreShares: [1] } }];
-  const row = { subjects, answers: [{ verdict }] } as unknown as RowResult;
+  const programs = [{ outcome: { kind: "measured", samples: [1, last], coreShares: [1] } }];
+  const row = { programs, comparisons: [{ verdict }] } as unknown as RowResult;
   expect(machineNotices({ ...machine(), canPin: true }, [row])).toEqual(notices);
 });
 
@@ -54,7 +54,7 @@ it.each([
   const [plain] = suitesOf(found) as [Suite];
   const rows = plain.plan(runLength, "all").map((row) => ({
     ...row,
-    subjects: row.subjects.map((each) =>
+    programs: row.programs.map((each) =>
       each.name === "go-2" ? { ...each, hasManyCores: true as const } : each,
     ),
   }));
@@ -67,7 +67,7 @@ it.each([
   const { suites } = await runSuites({ ...request, machine: { ...machine(), cores } }, [
     { ...plain, plan: () => rows },
   ]);
-  expect(suites[0]?.rows[0]?.subjects.map(({ outcome }) => outcome.kind)).toEqual([
+  expect(suites[0]?.rows[0]?.programs.map(({ outcome }) => outcome.kind)).toEqual([
     "measured",
     kind,
   ]);

@@ -25,25 +25,20 @@ async function resultsOf(found: Outcomes, changes: Partial<SuitesRequest & Selec
 
 describe("a comparison", () => {
   it("contains the results of each suite, with medians, ranges and comparisons", async () => {
-    const {
-      suites,
-      versions,
-      ended,
-      effort: runLength,
-    } = await resultsOf({
+    const { suites, versions, ended, runLength } = await resultsOf({
       "channels/ping-pong": { ours: [3, 1, 2], "go-1": [6, 2, 4] },
       "raft/failover": { ours: [7, 7, 7] },
     });
     expect(suites.map(({ name }) => name)).toEqual(["channels", "raft"]);
     const [row] = suites[0]?.rows ?? [];
-    expect(row?.subjects[0]?.summary).toEqual({
+    expect(row?.programs[0]?.summary).toEqual({
       mean: expect.closeTo(Math.cbrt(6)),
       median: 2,
       rounds: 3,
       min: 1,
       max: 3,
     });
-    expect(row?.answers).toEqual([
+    expect(row?.comparisons).toEqual([
       {
         one: "ours",
         other: "go-1",
@@ -65,7 +60,7 @@ describe("a comparison", () => {
     const { suites } = await resultsOf({
       "raft/commits": { ours: measured(10, 2), theirs: measured(50, 7) },
     });
-    expect(suites[0]?.rows[0]?.answers).toEqual([
+    expect(suites[0]?.rows[0]?.comparisons).toEqual([
       {
         one: "ours",
         other: "theirs",
@@ -82,7 +77,7 @@ describe("a comparison", () => {
         "go-1": { kind: "not installed", what: "Go", debian: "golang" },
       },
     });
-    expect(suites[0]?.rows[0]?.answers).toEqual([]);
+    expect(suites[0]?.rows[0]?.comparisons).toEqual([]);
   });
 
   it("returns partial results if it is interrupted, and says so", async () => {
@@ -92,7 +87,7 @@ describe("a comparison", () => {
       { "channels/ping-pong": { ours: [1] } },
       { signal: controller.signal },
     );
-    expect(suites[0]?.rows[0]?.subjects[0]?.outcome).toEqual({ kind: "not reached" });
+    expect(suites[0]?.rows[0]?.programs[0]?.outcome).toEqual({ kind: "not reached" });
     expect(ended).toBe("early");
   });
 
@@ -104,7 +99,7 @@ describe("a comparison", () => {
     };
     const rowsOf = async (changes: Partial<SuitesRequest & Selection>) =>
       (await resultsOf(found, changes)).suites.flatMap((suite) =>
-        suite.rows.map((row) => `${suite.name}/${row.name}: ${row.subjects.length}`),
+        suite.rows.map((row) => `${suite.name}/${row.name}: ${row.programs.length}`),
       );
     expect(await rowsOf({ only: "raft" })).toEqual(["raft/failover: 1"]);
     expect(await rowsOf({ only: "channels/spawn" })).toEqual(["channels/spawn: 1"]);
@@ -121,7 +116,7 @@ describe("a comparison", () => {
     };
     const medianOf = async (only?: string) => {
       const { suites } = await runSuites({ ...request, only }, [{ ...(suite as Suite), plan }]);
-      return suites[0]?.rows.at(-1)?.subjects[0]?.summary?.median;
+      return suites[0]?.rows.at(-1)?.programs[0]?.summary?.median;
     };
     expect(await medianOf()).toBe(1);
     expect(await medianOf("raft/same")).toBe(5);
@@ -142,7 +137,7 @@ describe("a comparison", () => {
         ],
       },
     ]);
-    expect(suites[0]?.rows.map(({ subjects: programs }) => programs[0]?.outcome)).toEqual([
+    expect(suites[0]?.rows.map(({ programs }) => programs[0]?.outcome)).toEqual([
       { kind: "measured", samples: [1, 2, 3], work: [] },
       { kind: "measured", samples: [10, 20, 30], work: [] },
     ]);
@@ -153,7 +148,7 @@ describe("a comparison", () => {
       { "channels/ping-pong": { "ours-async": [1], "go-1": [1_000] } },
       { runLength: "quick" },
     );
-    expect(suites[0]?.rows[0]?.answers).toEqual([]);
+    expect(suites[0]?.rows[0]?.comparisons).toEqual([]);
     expect([...headlines, ...notices]).toEqual([]);
   });
 
@@ -185,7 +180,7 @@ describe("the results of a run", () => {
   const two = () =>
     suitesOf({ "raft/a": { ours: [1], etcd: [2] }, "channels/b": { ours: [1] } }) as [Suite, Suite];
   const outcomesOf = ({ suites }: ResultSet) =>
-    suites.map(({ rows }) => rows[0]?.subjects[0]?.outcome);
+    suites.map(({ rows }) => rows[0]?.programs[0]?.outcome);
 
   it("are shown row by row, before the next suite is built", async () => {
     const events: string[] = [];
@@ -255,7 +250,7 @@ describe("the results of a run", () => {
           })),
       };
       const { suites } = await runSuites(request, [counted]);
-      expect(suites[0]?.rows[0]?.answers[0]?.words).toBe(
+      expect(suites[0]?.rows[0]?.comparisons[0]?.words).toBe(
         `0.33x the speed of etcd (0.33 to 0.33)${says}`,
       );
     },

@@ -17,10 +17,10 @@ const row: RowPlan = {
   operation: "",
   unit: "ns",
   better: "lower",
-  subjects: programs,
+  programs,
   pairs: [{ one: "ours", other: "other", isClose: true }],
 };
-const alone: RowPlan = { ...row, subjects: programs.slice(0, 1), pairs: [] };
+const alone: RowPlan = { ...row, programs: programs.slice(0, 1), pairs: [] };
 
 const measured = (sample: number): Measured => ({
   kind: "measured",
@@ -131,7 +131,7 @@ describe("the rounds of a row", () => {
     expect(await lanesOf(row)).toBe(2);
     expect(await lanesOf({ ...row, needsWholeMachine: true })).toBe(1);
     expect(
-      await lanesOf({ ...row, subjects: programs.map((one) => ({ ...one, hasManyCores: true })) }),
+      await lanesOf({ ...row, programs: programs.map((one) => ({ ...one, hasManyCores: true })) }),
     ).toBe(1);
   });
 

@@ -24,7 +24,7 @@ const row: RowPlan = {
   operation: "a number is sent and returned",
   unit: "ns",
   better: "lower",
-  subjects: [one, other],
+  programs: [one, other],
   pairs: [{ one: "one", other: "other", isClose: true }],
 };
 

@@ -90,7 +90,7 @@ function rowOf(
     ...(scale === null
       ? {}
       : { scale: { series: `${scale[1]}`, axis: `${scale[3]}`, at: Number(scale[2]) } }),
-    subjects: programs.map((program) => ({
+    programs: programs.map((program) => ({
       name: program,
       title: program,
       side:

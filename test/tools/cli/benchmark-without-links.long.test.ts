@@ -25,8 +25,8 @@ it.each(["ENOTSUP", "EPERM"])(
     await weightSuite.prepare(rows, signal);
     const [row] = rows;
     if (row === undefined) throw new Error("the suite has no rows");
-    expect(await weightSuite.measure("quick", rows)(row, row.subjects, signal, 0)).toEqual(
-      row.subjects.map(() => ({ kind: "cannot", reason: expect.stringContaining("link") })),
+    expect(await weightSuite.measure("quick", rows)(row, row.programs, signal, 0)).toEqual(
+      row.programs.map(() => ({ kind: "cannot", reason: expect.stringContaining("link") })),
     );
   },
 );

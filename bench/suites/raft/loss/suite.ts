@@ -41,7 +41,7 @@ const PARAMETERS = [
 ];
 
 const FULL_RAFTS = [fullRaftProgram("csp", "event-loop"), fullRaftProgram("threads", "event-loop")];
-const ETCD: ProgramPlan = { name: "etcd-raft", title: "etcd's raft", side: "library", idiom: "go" };
+const ETCD: ProgramPlan = { name: "etcd-raft", title: "etcd's raft", side: "library", style: "go" };
 
 const WRITE: RowPlan = {
   name: "write-time",
@@ -50,7 +50,7 @@ const WRITE: RowPlan = {
   unit: "ms",
   better: "lower",
   clock: "virtual",
-  subjects: [...FULL_RAFTS, ETCD],
+  programs: [...FULL_RAFTS, ETCD],
   pairs: FULL_RAFTS.map(({ name }) => ({ one: name, other: ETCD.name, isSameJob: true })),
 };
 
@@ -66,7 +66,7 @@ export const lossSuite: Suite = {
   async prepare(rows, signal, tree) {
     await buildPrograms(signal, tree);
     await buildLibraries(
-      rows.flatMap(({ subjects: programs }) => programs),
+      rows.flatMap(({ programs }) => programs),
       signal,
     );
   },
@@ -118,7 +118,7 @@ async function outcomeOf(
 
 function startOf(program: ProgramPlan, conditions: string): Command | Unavailable {
   if (program.side === "ours")
-    return nodeStart(program, "raft/loss/child.js", [`${program.idiom}`, conditions]);
+    return nodeStart(program, "raft/loss/child.js", [`${program.style}`, conditions]);
   const start = (PROGRAM_LIST.find(({ name }) => name === program.name) as ProgramEntry).start();
   if ("kind" in start) return start;
   return { ...start, command: [...start.command, "-measure", "loss", "-conditions", conditions] };

@@ -43,7 +43,7 @@ const common = {
   unit: "",
   better: "higher",
   needsWholeMachine: true,
-  subjects: CELLS,
+  programs: CELLS,
   pairs: [],
 } as const;
 
@@ -81,7 +81,7 @@ export const scaleSuite: Suite = {
   rounds: 1,
   ...builds,
   plan: (_runLength, _variants, settings) => sweep(PARAMETERS, settings, () => ROWS),
-  roundMs: ({ subjects: programs, parameters }, _rows, runLength) =>
+  roundMs: ({ programs, parameters }, _rows, runLength) =>
     programs.length * (runLength === "quick" || parameters?.["size"] ? 4_000 : 25_000),
   measure: (runLength) => async (row, programs, signal) => {
     const outcomes: Outcome[] = [];

@@ -16,7 +16,7 @@ export type StorageKind = "memory" | "disk";
 export type Batching = "on" | "off";
 
 export interface ClusterSettings {
-  readonly idiom: Style;
+  readonly style: Style;
   readonly storage: StorageKind;
   readonly nodes: number;
   readonly clients: number;

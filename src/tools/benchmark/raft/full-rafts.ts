@@ -35,7 +35,7 @@ export function fullRafts(childOf: (program: ProgramPlan) => Command = ownChild)
         return { kind: "cannot", reason: `a failover needs ${FAILOVER_NODES} nodes` };
       return withFlags(childOf(program), {
         ...flags,
-        idiom: program.idiom === "go" ? "csp" : "threads",
+        idiom: program.style === "go" ? "csp" : "threads",
       });
     },
   };

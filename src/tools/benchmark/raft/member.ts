@@ -40,7 +40,7 @@ export async function newMember(
     settings.loss !== undefined,
   ),
 ): Promise<Member> {
-  const { idiom: style, nodes, batching, electionTimeoutMs } = settings;
+  const { style, nodes, batching, electionTimeoutMs } = settings;
   const newNode = await newNodeOf(style);
   const counted = new CountedTransport(transport);
   const node = newNode({

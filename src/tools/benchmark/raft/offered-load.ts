@@ -48,7 +48,7 @@ export function offeredLoadTable(
 ): Table {
   const others = otherAxes(rows, parameters);
   const lines = loadedRows(rows, rows[0]?.metric).flatMap((row) =>
-    row.subjects.flatMap((program) => {
+    row.programs.flatMap((program) => {
       const [achieved, lateness] = [
         samplesBeside(program, ACHIEVED),
         samplesBeside(program, LATENESS),
@@ -79,7 +79,7 @@ export function offeredLoadTable(
     folds: [[...others.keys()]],
     note:
       "Latency runs from the time a command was due. Lateness is the part of it that passes before the load generator sends the command; the generator shares the leader's thread. " +
-      (floorOf(rows.flatMap(({ subjects: programs }) => programs)) > 0
+      (floorOf(rows.flatMap(({ programs }) => programs)) > 0
         ? "The floor is the latency of the same load without a Raft, and a smaller difference has no winner. "
         : "") +
       "Each client has one command in flight, so more --clients may raise the achieved rate.",
@@ -108,7 +108,7 @@ export function latencyCharts(
     }));
     const points = [...new Set(own.map(rateOf))]
       .map((x) => {
-        const programs = own.filter((row) => rateOf(row) === x).flatMap((row) => row.subjects);
+        const programs = own.filter((row) => rateOf(row) === x).flatMap((row) => row.programs);
         return { x, y: floorOf(programs.filter((program) => !isSaturated(program))) };
       })
       .filter(({ y }) => y > 0);

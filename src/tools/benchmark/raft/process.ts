@@ -30,7 +30,7 @@ type Measures = Readonly<Record<string, (newCluster: () => Cluster) => Promise<o
 
 interface Task {
   readonly measure: string;
-  readonly substrate: Deployment;
+  readonly deployment: Deployment;
   readonly settings: ClusterSettings;
   readonly alone: LoadAlone;
 }
@@ -58,7 +58,7 @@ export function readFlags(args: readonly string[]): Task {
     },
   });
   const settings: ClusterSettings = {
-    idiom: values.idiom as Style,
+    style: values.idiom as Style,
     storage: values.storage as StorageKind,
     nodes: Number(values.nodes),
     clients: Number(values.clients),
@@ -73,19 +73,14 @@ export function readFlags(args: readonly string[]): Task {
   };
   const [warmMs, runMs] = [Number(values["warm-ms"]), Number(values["run-ms"])];
   const alone = { clients: settings.clients, warmMs, runMs };
-  return { measure: values.measure, substrate: values.substrate as Deployment, settings, alone };
+  return { measure: values.measure, deployment: values.substrate as Deployment, settings, alone };
 }
 
 export async function measureAndExit(
   clusterOn: (deployment: Deployment) => Promise<NewCluster>,
   more: Measures = {},
 ): Promise<void> {
-  const {
-    measure: name,
-    substrate: deployment,
-    settings,
-    alone,
-  } = readFlags(process.argv.slice(2));
+  const { measure: name, deployment, settings, alone } = readFlags(process.argv.slice(2));
   const newCluster = await clusterOn(deployment);
   const measures: Measures = {
     commits: (cluster) => measureCommits(cluster(), alone),

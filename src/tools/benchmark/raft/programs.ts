@@ -10,15 +10,15 @@ const DEPLOYMENTS = {
   "worker-threads": "worker threads",
   tcp: "processes",
   processes: "processes",
-} as const satisfies Readonly<Record<Deployment, ProgramPlan["substrate"]>>;
+} as const satisfies Readonly<Record<Deployment, ProgramPlan["deployment"]>>;
 
 export function fullRaftProgram(style: Style, deployment: Deployment): ProgramPlan {
   return {
     name: `${style}-${deployment}`,
     title: `${style === "csp" ? "goroutines" : "threads"}, ${DEPLOYMENTS[deployment]}`,
     side: "ours",
-    idiom: style === "csp" ? "go" : "threads",
-    substrate: DEPLOYMENTS[deployment],
+    style: style === "csp" ? "go" : "threads",
+    deployment: DEPLOYMENTS[deployment],
     ...(deployment !== "event-loop" && { hasManyCores: true }),
   };
 }
@@ -41,7 +41,7 @@ export const FAILOVER_NOTE =
  * Returns a line for each answer about the two Rafts: "Goroutines, commits, 256 clients: 0.96x the speed of threads".
  */
 export function fullRaftsInWords(rows: readonly RowResult[]): readonly string[] {
-  return rows.flatMap(({ title, answers: comparisons }) =>
+  return rows.flatMap(({ title, comparisons }) =>
     comparisons
       .filter(({ one }) => FULL_RAFT_PAIRS.some((pair) => pair.one === one))
       .map(({ words }) => `Goroutines, ${title}: ${words}.`),

@@ -86,7 +86,7 @@ export function withFlags({ command, env }: Command, flags: Flags): Command {
 /** Returns the function that measures a round. A row's processes also measure the rows of `wanted` that share them. */
 export function measureClusters(wanted: readonly RowPlan[], clusters: Clusters): MeasureRound {
   return (row, programs, signal, lane) =>
-    runRound({ ...row, subjects: programs }, wanted, clusters, { lane, signal });
+    runRound({ ...row, programs }, wanted, clusters, { lane, signal });
 }
 
 /** Returns the numbers of clients that a round measures, in rising order, and the lengths of its phases. */
@@ -98,7 +98,7 @@ function scheduleOf(
   const clients = withSharedRows(row, wanted).map((each) => configIn(each).clients);
   return {
     loads: [...new Set(clients)].sort((a, b) => a - b),
-    phases: phasesOf(configIn(row), row.subjects, adapt(PHASES[runLength], row)),
+    phases: phasesOf(configIn(row), row.programs, adapt(PHASES[runLength], row)),
   };
 }
 
@@ -112,7 +112,7 @@ async function runRound(
   clusters: Clusters,
   { lane, signal }: { readonly lane: number; readonly signal: AbortSignal },
 ): Promise<readonly Outcome[]> {
-  const [config, { subjects: programs }] = [configIn(row), row];
+  const [config, { programs }] = [configIn(row), row];
   const { loads, phases } = scheduleOf(row, wanted, clusters);
   const folder =
     config.storage === "disk" ? await mkdtemp(join(clusters.scratch, "goroutine-kit-logs-")) : null;
@@ -195,7 +195,7 @@ async function probed(
 ): Promise<number | undefined> {
   const config = configIn(row);
   const isNeeded =
-    config.measure === "commits" && row.subjects.some((each) => mayIdle(config, each));
+    config.measure === "commits" && row.programs.some((each) => mayIdle(config, each));
   if (!isNeeded || runLength === "quick") return undefined;
   return probeCores(needsAllCores(row) ? [...new Array(LANES).keys()] : [lane], signal);
 }
@@ -233,7 +233,7 @@ export function estimateRoundMs(
   wanted: readonly RowPlan[],
   clusters: Clusters,
 ): number {
-  const [config, { subjects: programs }] = [configIn(row), row];
+  const [config, { programs }] = [configIn(row), row];
   if (config.measure !== "commits")
     return programs.length * (START_MS + 2.5 * Number(flagsOf(config, 1)["election-ms"]));
   const { loads, phases } = scheduleOf(row, wanted, clusters);

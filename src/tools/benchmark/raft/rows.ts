@@ -53,7 +53,7 @@ export const USUAL: ClusterConfig = {
 };
 
 /** A row before its programs are chosen. */
-export type RowSpec = Omit<RaftRow, "subjects" | "pairs">;
+export type RowSpec = Omit<RaftRow, "programs" | "pairs">;
 
 /** True if a cluster waits for a disk, a network, an election or its load, and so is measured by wall time. */
 export function waits({ storage, delayMs, loss, rate }: ClusterConfig): boolean {
@@ -108,7 +108,7 @@ export function rowOf(
     // The timing of a disk or a network decides the size of a batch, and so the number of messages.
     .map((pair): Pair => (waits(config) ? { ...pair, isSameJob: true } : pair));
   const shared = config.storage === "disk" || config.measure === "stable";
-  return { ...spec, ...(shared && { needsWholeMachine: true }), subjects: programs, pairs: asked };
+  return { ...spec, ...(shared && { needsWholeMachine: true }), programs, pairs: asked };
 }
 
 /** Returns the cluster of a row that `rowOf` has made. */

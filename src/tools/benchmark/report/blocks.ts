@@ -26,7 +26,7 @@ interface Line {
 
 /** Returns the block of a row; empty if none of its programs was reached. */
 export function renderRow(row: Row, width: number): string {
-  const lines = row.subjects.flatMap((program) => lineOf(row, program));
+  const lines = row.programs.flatMap((program) => lineOf(row, program));
   if (lines.length === 0) return "";
   const cells = Math.min(width, MAX_CELLS);
   const labels = Math.max(...lines.map(({ label }) => label.length));
@@ -45,7 +45,7 @@ export function renderRow(row: Row, width: number): string {
 
 /** For example "Prime sieve, 200 primes found (CPU time, lower is better)". */
 function headingOf(row: Row): string {
-  const size = sizeOf(row.subjects);
+  const size = sizeOf(row.programs);
   const how = [clockInWords(row), `${row.better} is better`].filter((part) => part !== "");
   return `${capitalized(row.title)}${size === "" ? "" : `, ${size}`} (${how.join(", ")})`;
 }
@@ -66,7 +66,7 @@ function lineOf(row: Row, program: MeasuredProgram): readonly Line[] {
   if (outcome.kind === "failed") return [{ label, figure: "FAILED", remarks: [] }];
   if (outcome.kind === "cannot") return [{ label, figure: "", remarks: [outcome.reason] }];
   if (summary === undefined) return [];
-  const comparisons = row.answers.flatMap((comparison) =>
+  const comparisons = row.comparisons.flatMap((comparison) =>
     comparison.one === name ? comparison.words : [],
   );
   const floor = floorOf([program]);

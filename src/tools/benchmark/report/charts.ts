@@ -56,7 +56,7 @@ export function lineCharts(
     const panel = settingText(row.parameters, others);
     const lines = panels.get(panel) ?? new Map<string, Series>();
     panels.set(panel, lines);
-    for (const program of row.subjects) {
+    for (const program of row.programs) {
       const { outcome, summary } = program;
       if (outcome.kind !== "measured" || summary === undefined) continue;
       const { label, ...place } = placeOf(row, program);

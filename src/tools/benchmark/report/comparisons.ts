@@ -21,14 +21,14 @@ import { comparisonInWords, differenceInWords, shortTitle } from "./words.ts";
 export function comparedRow(row: Row, pairs: readonly Pair[]): RowResult {
   const comparisons = pairs.flatMap((pair) => comparisonOf(row, pair) ?? []);
   const rounds = Math.min(
-    ...row.subjects.flatMap(({ outcome }) =>
+    ...row.programs.flatMap(({ outcome }) =>
       outcome.kind === "measured" ? outcome.samples.length : [],
     ),
   );
   return {
     ...row,
-    subjects: row.subjects.map((program) => summed(program, rounds)),
-    answers: comparisons,
+    programs: row.programs.map((program) => summed(program, rounds)),
+    comparisons,
   };
 }
 
@@ -46,7 +46,7 @@ export function comparisonBetween(
   one: string,
   other: string,
 ): Comparison | undefined {
-  const asked = row.answers.find(
+  const asked = row.comparisons.find(
     (comparison) =>
       (comparison.one === one && comparison.other === other) ||
       (comparison.one === other && comparison.other === one),
@@ -93,7 +93,7 @@ function summed(program: MeasuredProgram, rounds: number): ProgramResult {
 /** Returns the comparison for a pair; undefined if one of the two has no figures, or too few for a ratio. */
 function comparisonOf(row: Row, pair: Pair): Comparison | undefined {
   const [one, other] = [pair.one, pair.other].map((name) =>
-    row.subjects.find((program) => program.name === name),
+    row.programs.find((program) => program.name === name),
   );
   if (one?.outcome.kind !== "measured" || other?.outcome.kind !== "measured") return undefined;
   const differences = differencesInWork(one.outcome, other.outcome).filter(

@@ -13,7 +13,7 @@ interface Measurements {
 }
 
 /** Every suite sets GOMAXPROCS for Go, so that limit holds even where a process cannot be pinned. */
-const isGo = ({ substrate: deployment }: ProgramPlan): boolean => deployment === "goroutines";
+const isGo = ({ deployment }: ProgramPlan): boolean => deployment === "goroutines";
 
 /**
  * Returns undefined for virtual time, which no core affects, and for a run from before 0.4.0, which did not record it.
@@ -34,7 +34,7 @@ export function coresOf(
 export function coresInWords(machine: Machine, suites: readonly Measurements[]): string {
   const all = suites.flatMap(({ presentation, rows }) =>
     rows.flatMap((row) =>
-      row.subjects.flatMap((program) => {
+      row.programs.flatMap((program) => {
         const cores = coresOf(machine, presentation, row, program);
         return cores && program.outcome.kind === "measured" ? { row, program, cores } : [];
       }),
@@ -53,7 +53,7 @@ export function coresInWords(machine: Machine, suites: readonly Measurements[]):
   const exceptions = more.map((cores) => {
     const own = all.filter((each) => each.cores === cores);
     if (own.every(({ row }) => row.isExtra)) {
-      const deployments = new Set(own.map(({ program }) => program.substrate));
+      const deployments = new Set(own.map(({ program }) => program.deployment));
       return ` Those with ${[...deployments].join(" or ")} could use ${inWords(cores)}.`;
     }
     // If a program has a different number of cores in other rows, name the row instead of the program.

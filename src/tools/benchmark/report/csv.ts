@@ -55,7 +55,7 @@ function suiteRecords(findings: Findings): readonly CsvRecord[] {
   // Rows that share their processes can report the same figure. A row's own record has the ratio, so it wins.
   const records = new Map<string, CsvRecord>();
   for (const row of findings.rows)
-    for (const record of row.subjects.flatMap((program) => recordsOf(findings, row, program))) {
+    for (const record of row.programs.flatMap((program) => recordsOf(findings, row, program))) {
       const key = JSON.stringify([
         row.parameters,
         record["metric"],
@@ -99,7 +99,7 @@ function recordsOf(
     program: findings.nameOf(program),
     status: statusOf(findings, program),
   };
-  const comparisons = row.answers.filter(({ one }) => one === program.name);
+  const comparisons = row.comparisons.filter(({ one }) => one === program.name);
   const main = comparisons.find((comparison) => findings.hasLine(comparison));
   return [
     {
@@ -155,7 +155,7 @@ function statusOf(
   if (kind !== "measured") return kind === "cannot" ? "not applicable" : kind;
   const caveat = caveatsOf(presentation, program).find((each) => each !== UNEVEN);
   if (caveat && !caveat.isOfProgram) return caveat.status;
-  return results.effort === "quick" ? "quick" : ((ofRecord ?? caveat)?.status ?? kind);
+  return results.runLength === "quick" ? "quick" : ((ofRecord ?? caveat)?.status ?? kind);
 }
 
 function comparisonRecord(findings: Findings, row: RowResult, comparison: Comparison): CsvRecord {

@@ -73,9 +73,7 @@ export class Findings {
   }
 
   get hasFigures(): boolean {
-    return this.rows.some(({ subjects: programs }) =>
-      programs.some(({ summary }) => summary !== undefined),
-    );
+    return this.rows.some(({ programs }) => programs.some(({ summary }) => summary !== undefined));
   }
 
   /** False if the suite's own tables and charts are the whole report. */
@@ -98,13 +96,13 @@ export class Findings {
 
   /** Explains the ratio, the interval and the verdicts. */
   get legend(): string {
-    if (this.results.effort === "quick")
+    if (this.results.runLength === "quick")
       return "A quick run only checks correctness. Do not quote its figures.";
     const [one, other] = this.sideBySide?.sides ?? ["a program", "the other"];
     const compared = this.hasUsualReport
-      ? this.rows.filter(({ answers: comparisons }) => comparisons.length > 0)
+      ? this.rows.filter(({ comparisons }) => comparisons.length > 0)
       : [];
-    const comparisons = compared.flatMap((row) => row.answers);
+    const comparisons = compared.flatMap((row) => row.comparisons);
     const rule = comparisons.some(({ baseline }) => baseline)
       ? `99% confidence interval; a change counts only if all of it is more than ${Math.round(100 * (NOISE - 1))}% from 1`
       : "95% confidence interval; there is a winner only if it excludes 1";
@@ -125,7 +123,7 @@ export class Findings {
   /** Says what to do about an undecided comparison; empty if there is none. */
   get advice(): string {
     return this.rows
-      .flatMap((row) => row.answers)
+      .flatMap((row) => row.comparisons)
       .some(({ verdict, isWithinFloor }) => verdict === "noisy" && !isWithinFloor)
       ? '"Undecided" needs more --rounds or a quieter machine.'
       : "";
@@ -134,7 +132,7 @@ export class Findings {
   /** The reasons why extra rows could not run, for a quick run. Other runs have them among their `notes`. */
   get skipped(): readonly string[] {
     return this.metrics.flatMap(({ title, rows: [row] }) => {
-      const outcome = row?.isExtra ? row.subjects[0]?.outcome : undefined;
+      const outcome = row?.isExtra ? row.programs[0]?.outcome : undefined;
       return outcome?.kind === "cannot" ? `${title}: ${outcome.reason}.` : [];
     });
   }
@@ -142,9 +140,7 @@ export class Findings {
   /** The caveats about whole programs, which a chart must state too. */
   get programNotes(): readonly string[] {
     const notes = this.rows
-      .flatMap(({ subjects: programs }) =>
-        programs.flatMap((each) => caveatsOf(this.presentation, each)),
-      )
+      .flatMap(({ programs }) => programs.flatMap((each) => caveatsOf(this.presentation, each)))
       .flatMap(({ isOfProgram, note }) => (isOfProgram ? `${note}.` : []));
     return [...new Set(notes)];
   }
@@ -155,10 +151,13 @@ export class Findings {
   get notes(): readonly string[] {
     const notes = this.metrics.flatMap(({ title, label, axes, rows }, index) =>
       rows.flatMap((row) => {
-        const where = [row.answers.length > 0 ? label : title, settingText(row.parameters, axes)]
+        const where = [
+          row.comparisons.length > 0 ? label : title,
+          settingText(row.parameters, axes),
+        ]
           .filter(Boolean)
           .join(", ");
-        const reasons = row.subjects.flatMap((program) => {
+        const reasons = row.programs.flatMap((program) => {
           // The table marks a figure without a ratio, so one note below explains them all.
           if (program.outcome.kind !== "cannot")
             return caveatsOf(this.presentation, program).map((caveat) =>
@@ -168,7 +167,7 @@ export class Findings {
             );
           return `${this.sideBySide ? "" : `${program.title}: `}${program.outcome.reason}`;
         });
-        const comparisons = row.answers.filter((comparison) =>
+        const comparisons = row.comparisons.filter((comparison) =>
           this.hasLine(comparison) ? comparison.verdict === "different work" : index === 0,
         );
         return [
@@ -182,7 +181,7 @@ export class Findings {
         ];
       }),
     );
-    const caveats = this.rows.flatMap(({ subjects: programs }) =>
+    const caveats = this.rows.flatMap(({ programs }) =>
       programs.flatMap((program) => caveatsOf(this.presentation, program)),
     );
     return [
@@ -210,8 +209,7 @@ export class Findings {
 
 function withMeanIfUneven(median: Metric): readonly Metric[] {
   const { name, title, axes, rows } = median;
-  if (!rows.some(({ subjects: programs }) => programs.some(({ isUneven }) => isUneven)))
-    return [median];
+  if (!rows.some(({ programs }) => programs.some(({ isUneven }) => isUneven))) return [median];
   const own = title.replace(/^((median|commit) )?latency/i, "Mean latency");
   const mean: Metric = {
     name: `${name}-mean`,
@@ -239,7 +237,7 @@ export function withSoundComparisons(presentation: Presentation, measured: RowRe
   const isSound = (comparison: Comparison): boolean =>
     (comparison.baseline !== undefined || !presentation.metrics?.[metricOf(row)]?.hasNoWinner) &&
     reasonForNoRatio(presentation, row, comparison) === undefined;
-  return { ...row, answers: row.answers.filter(isSound) };
+  return { ...row, comparisons: row.comparisons.filter(isSound) };
 }
 
 /** Returns the caveat, if any, that keeps the figures of a pair from being compared. */
@@ -255,7 +253,7 @@ export function reasonForNoRatio(
 
 /** Matches each program with its earlier version. Undefined if the rows have none. */
 function beforeAndAfter(rows: readonly RowResult[]): SideBySide | undefined {
-  const all = rows.flatMap((row) => row.subjects);
+  const all = rows.flatMap((row) => row.programs);
   // Only a baseline that has a figure knows the name of its file.
   const programs = new Map(
     [...all, ...all.filter(({ summary }) => summary)].map((each) => [each.name, each]),
@@ -297,7 +295,7 @@ export function verdictText(
 }
 
 export function programsOf(
-  { subjects: programs }: RowResult,
+  { programs }: RowResult,
   { one, other }: Pair,
 ): readonly (ProgramResult | undefined)[] {
   return [one, other].map((name) => programs.find((program) => program.name === name));

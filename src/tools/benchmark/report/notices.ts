@@ -31,8 +31,8 @@ export function machineNotices({ canPin }: Machine, rows: readonly RowResult[]):
     sharingInWords(measured, "a typical program") ??
     (disturbed && sharingInWords(measuredIn([disturbed]), `in “${disturbed.title}”, a program`));
   // A drift affects both programs of a round alike, so it matters only if it has left a ratio open.
-  const isUndecided = rows.some(({ answers }) =>
-    answers.some(({ verdict }) => verdict === "noisy"),
+  const isUndecided = rows.some(({ comparisons }) =>
+    comparisons.some(({ verdict }) => verdict === "noisy"),
   );
   const notice = sharing
     ? `The machine was busy during the run: ${sharing}. A quiet machine decides more comparisons.`
@@ -41,7 +41,7 @@ export function machineNotices({ canPin }: Machine, rows: readonly RowResult[]):
 }
 
 function measuredIn(rows: readonly Row[]): readonly Measured[] {
-  return rows.flatMap(({ subjects: programs }) =>
+  return rows.flatMap(({ programs }) =>
     programs.flatMap(({ outcome }) => (outcome.kind === "measured" ? outcome : [])),
   );
 }

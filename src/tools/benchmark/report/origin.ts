@@ -14,7 +14,7 @@ const MAX_METRICS = 6;
 export function roundsInWords(findings: Findings): string {
   const roundsOf = ({ rows }: Pick<Metric, "rows">): string =>
     rangeText(
-      rows.flatMap(({ subjects: programs }) =>
+      rows.flatMap(({ programs }) =>
         programs.flatMap(({ outcome }) =>
           outcome.kind === "measured" ? outcome.samples.length : [],
         ),
@@ -80,7 +80,7 @@ export function derivedSettings({ rows, metrics }: Findings): readonly string[] 
   });
 }
 
-function derivedIn({ subjects: programs }: RowResult): readonly Figure[] {
+function derivedIn({ programs }: RowResult): readonly Figure[] {
   return programs.flatMap(({ outcome }) =>
     outcome.kind === "measured" ? (outcome.derived ?? []) : [],
   );

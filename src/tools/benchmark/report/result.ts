@@ -14,7 +14,7 @@ const MAX_PAIRS = 3;
 
 /** Returns the suite's own finding. By default, describes the first metric that has a comparison, or else a figure. */
 export function resultInWords(findings: Findings): string {
-  if (findings.results.effort === "quick")
+  if (findings.results.runLength === "quick")
     return "A quick run only checks answers, and has no winner.";
   const sentences = [
     findings.hasFigures &&
@@ -26,19 +26,25 @@ export function resultInWords(findings: Findings): string {
 }
 
 function comparisonsInWords(findings: Findings, { label, rows }: Metric): string {
-  const pairs = new Map<string, { one: string; other: string; answers: Comparison[] }>();
+  const pairs = new Map<string, { one: string; other: string; comparisons: Comparison[] }>();
   for (const row of rows)
-    for (const comparison of row.answers.filter((each) => each.ratio && findings.hasLine(each))) {
+    for (const comparison of row.comparisons.filter(
+      (each) => each.ratio && findings.hasLine(each),
+    )) {
       const [one = "", other = ""] = programsOf(row, comparison).map((each) =>
         nameIn(findings, row, each),
       );
       const key = JSON.stringify([one, other]);
-      pairs.set(key, { one, other, answers: [...(pairs.get(key)?.answers ?? []), comparison] });
+      pairs.set(key, {
+        one,
+        other,
+        comparisons: [...(pairs.get(key)?.comparisons ?? []), comparison],
+      });
     }
   if (pairs.size === 0) return "";
   const clauses = [...pairs.values()]
     .slice(0, MAX_PAIRS)
-    .map(({ one, other, answers: comparisons }) =>
+    .map(({ one, other, comparisons }) =>
       rows.length === 1
         ? verdictInWords(rows[0] as RowResult, one, other, comparisons[0] as Comparison)
         : tallyInWords(rows, one, other, comparisons),
@@ -53,7 +59,7 @@ function comparisonsInWords(findings: Findings, { label, rows }: Metric): string
 function nameIn(findings: Findings, row: RowResult, program: ProgramResult | undefined): string {
   const name = findings.nameOf(program);
   if (program === undefined || !name.includes(",")) return name;
-  const namesakes = row.subjects.filter((each) => shortTitle(each) === shortTitle(program));
+  const namesakes = row.programs.filter((each) => shortTitle(each) === shortTitle(program));
   return findings.sideBySide || namesakes.length > 1 ? `“${name}”` : shortTitle(program);
 }
 
@@ -108,7 +114,7 @@ function tallyInWords(
  * is used.
  */
 function figuresInWords(findings: Findings, { label, axes, rows }: Metric): string {
-  const all = rows.flatMap((row) => row.subjects.map((program) => ({ row, program })));
+  const all = rows.flatMap((row) => row.programs.map((program) => ({ row, program })));
   if (all.some(({ program }) => program.isUneven)) return "";
   const measured = all
     .filter(({ program }) => program.summary)

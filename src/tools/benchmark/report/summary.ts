@@ -17,7 +17,7 @@ export function renderWarnings(
 
 /** Returns the sentences of the summary: the findings first. */
 export function renderSummary(results: ResultSet): readonly string[] {
-  const tally = results.effort === "quick" ? renderRight(results) : renderDecided(results);
+  const tally = results.runLength === "quick" ? renderRight(results) : renderDecided(results);
   return [...results.headlines, tally].filter(Boolean);
 }
 
@@ -26,9 +26,7 @@ function renderUnreached({ ended, suites }: ResultSet, nameOf: RowName): string 
   if (ended === "complete") return "";
   const rows = suites.flatMap((suite) =>
     suite.rows
-      .filter(({ subjects: programs }) =>
-        programs.some(({ outcome }) => outcome.kind === "not reached"),
-      )
+      .filter(({ programs }) => programs.some(({ outcome }) => outcome.kind === "not reached"))
       .map((row) => ({ isSwept: row.name.includes("@"), name: nameOf(suite, row) })),
   );
   const swept = rows.filter(({ isSwept }) => isSwept).length;
@@ -39,7 +37,7 @@ function renderUnreached({ ended, suites }: ResultSet, nameOf: RowName): string 
 
 /** The number of decided comparisons, and the reasons for the others. */
 export function renderDecided({ suites }: ResultSet): string {
-  const comparisons = suites.flatMap(({ rows }) => rows.flatMap((row) => row.answers));
+  const comparisons = suites.flatMap(({ rows }) => rows.flatMap((row) => row.comparisons));
   if (comparisons.length === 0) return "";
   const count = (verdict: Comparison["verdict"]) =>
     comparisons.filter((comparison) => comparison.verdict === verdict).length;
@@ -58,7 +56,7 @@ export function renderDecided({ suites }: ResultSet): string {
 /** One line for each failure. A failed build fails many measurements, so a reason of several lines is printed once. */
 export function renderFailures({ suites }: ResultSet): string[] {
   const failures = suites.flatMap(({ rows }) =>
-    rows.flatMap(({ title, subjects: programs }) =>
+    rows.flatMap(({ title, programs }) =>
       programs.flatMap(({ title: program, outcome }) =>
         outcome.kind === "failed"
           ? { what: printable(`${title}, ${program}`), reason: outcome.reason }
@@ -83,7 +81,7 @@ export function renderRight({ suites }: ResultSet): string {
   const kinds = suites.flatMap(({ rows }) =>
     rows
       .filter(({ metric }) => !metric?.startsWith("throughput-"))
-      .flatMap(({ subjects: programs }) => programs.map(({ outcome }) => outcome.kind)),
+      .flatMap(({ programs }) => programs.map(({ outcome }) => outcome.kind)),
   );
   const count = (kind: string) => kinds.filter((each) => each === kind).length;
   const [right, failed] = [count("measured"), count("failed")];
@@ -95,7 +93,7 @@ export function renderRight({ suites }: ResultSet): string {
 /** Programs that are not installed, with the command to install them; empty if there are none. */
 export function renderMissing({ suites }: ResultSet): string {
   const outcomes = suites
-    .flatMap(({ rows }) => rows.flatMap(({ subjects: programs }) => programs))
+    .flatMap(({ rows }) => rows.flatMap(({ programs }) => programs))
     .flatMap(({ outcome }) => (outcome.kind === "not installed" ? [outcome] : []));
   if (outcomes.length === 0) return "";
   const distinct = (names: readonly string[]) => [...new Set(names)];

@@ -85,14 +85,14 @@ function listTable(findings: Findings): Table {
     findings.nameOf(program).replace(/^goroutine-kit, /, "our ");
   const rows = findings.metrics.flatMap((metric) =>
     metric.rows.flatMap((row) =>
-      row.subjects.flatMap((program) => {
+      row.programs.flatMap((program) => {
         const own = [
           metric.label,
           ...settingCells(findings, metric, row),
           ours(program),
           figureCell(row, program),
         ];
-        const lines = row.answers
+        const lines = row.comparisons
           .filter(({ one }) => one === program.name)
           .map((comparison) => [
             ...own,
@@ -142,7 +142,7 @@ function pairedTable(findings: Findings, { sides, verdicts, matches }: SideBySid
     );
   const figures = (row: RowResult, pair: Pair): readonly string[] => {
     const caveat = reasonForNoRatio(findings.presentation, row, pair);
-    const comparison = row.answers.find(
+    const comparison = row.comparisons.find(
       ({ one, other }) => one === pair.one && other === pair.other,
     );
     const floor = floorOf(programsOf(row, pair));
@@ -187,7 +187,7 @@ function leaderChanges(row: RowResult, pair: Pair): readonly string[] | undefine
 function profileTables({ metrics }: Findings): readonly Table[] {
   return metrics.flatMap(({ title, axes, rows }) =>
     rows.flatMap((row) => {
-      const profiled = row.subjects.filter(({ profile }) => profile?.functions.length);
+      const profiled = row.programs.filter(({ profile }) => profile?.functions.length);
       const where = [title, settingText(row.parameters, axes)].filter(Boolean).join(", ");
       return profiled.flatMap((_, i) =>
         i % 2 === 0 ? profileTable(where, profiled.slice(i, i + 2)) : [],

@@ -31,24 +31,24 @@ const MAX_RELATIVE_SKEW = 1.5;
 /** Marks the programs whose median misleads, if the row's figure is the median latency of a closed loop. */
 export function withUnevenMarked(saved: RowResult): RowResult {
   if (saved.unit !== "ms") return saved;
-  const row = { ...saved, subjects: saved.subjects.map((each) => withMean(saved, each)) };
-  const flattered = row.answers.map((comparison) => flatteredIn(row, comparison));
-  const programs = row.subjects.map((program) =>
+  const row = { ...saved, programs: saved.programs.map((each) => withMean(saved, each)) };
+  const flattered = row.comparisons.map((comparison) => flatteredIn(row, comparison));
+  const programs = row.programs.map((program) =>
     skewOf(program) > MAX_SKEW || flattered.includes(program)
       ? { ...program, isUneven: true as const }
       : program,
   );
-  return { ...row, subjects: programs };
+  return { ...row, programs };
 }
 
 /** Returns the program of a pair whose median makes it look better than its mean does, if that changes the verdict. */
 function flatteredIn(row: RowResult, comparison: Comparison): ProgramResult | undefined {
-  const [even, skewed] = row.subjects
+  const [even, skewed] = row.programs
     .filter(({ name }) => name === comparison.one || name === comparison.other)
     .sort((a, b) => skewOf(a) - skewOf(b));
   if (!(even && skewed && skewOf(skewed) > MAX_RELATIVE_SKEW * skewOf(even))) return undefined;
   if (comparison.ratio === undefined || comparison.verdict === "noisy") return undefined;
-  const [byMeans] = comparedRow(rowOfMeans(row), [pairOf(comparison)]).answers;
+  const [byMeans] = comparedRow(rowOfMeans(row), [pairOf(comparison)]).comparisons;
   return byMeans?.verdict === comparison.verdict ? undefined : skewed;
 }
 
@@ -86,7 +86,7 @@ export function hasUnevenMedian(program: ProgramResult): boolean {
 
 /** Returns a row of median latencies with the means in their place, and without comparisons. */
 export function rowOfMeans(row: RowResult): RowResult {
-  const programs = row.subjects.map(({ summary: _summary, isUneven: _isUneven, ...program }) => {
+  const programs = row.programs.map(({ summary: _summary, isUneven: _isUneven, ...program }) => {
     const { outcome } = program;
     if (outcome.kind !== "measured") return program;
     const samples = besideOf(outcome, MEAN_LATENCY)?.map((us) => us / 1_000);
@@ -95,7 +95,7 @@ export function rowOfMeans(row: RowResult): RowResult {
       outcome: samples ? { ...outcome, samples, beside: [] } : ({ kind: "not reached" } as const),
     };
   });
-  return comparedRow({ ...row, subjects: programs }, []);
+  return comparedRow({ ...row, programs }, []);
 }
 
 export const UNEVEN: Caveat = {

@@ -185,11 +185,7 @@ export function estimateOf(samples: readonly number[], unit: Unit): string {
  * ratios can be recomputed.
  */
 export function figureOf(
-  {
-    unit,
-    roundsOfRuns,
-    answers: comparisons,
-  }: Pick<RowResult, "unit" | "roundsOfRuns" | "answers">,
+  { unit, roundsOfRuns, comparisons }: Pick<RowResult, "unit" | "roundsOfRuns" | "comparisons">,
   program: ProgramResult | undefined,
 ): string {
   if (program?.summary === undefined || program.outcome.kind !== "measured") return "";
@@ -209,7 +205,7 @@ export function digits(value: number): string {
 /** Names the clock of a row's figures; empty if they are neither times nor rates. */
 export function clockInWords(row: RowResult): string {
   if (!isSpeed(row.unit)) return "";
-  const clocks = new Set(row.subjects.map((program) => clockOf(row, program)));
+  const clocks = new Set(row.programs.map((program) => clockOf(row, program)));
   if (clocks.size > 1) return "CPU time on one core, else wall time";
   if (clocks.has("virtual")) return "virtual time";
   return clocks.has("processor") ? "CPU time" : "wall time";

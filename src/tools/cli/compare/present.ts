@@ -56,7 +56,7 @@ export async function present(report: readonly Findings[], outlets: Outlets): Pr
   const { results, presentation } = report[0] as Findings;
   const due = report.some(({ hasFigures }) => hasFigures) ? exports : [];
   const written = due.filter((file) => writeExport(file, report, output));
-  const isQuick = results.effort === "quick";
+  const isQuick = results.runLength === "quick";
   if (isQuick) display.block(renderRight(results));
   else for (const findings of report) print(findings, outlets, findings === report[0]);
   display.lines([
@@ -67,7 +67,7 @@ export async function present(report: readonly Findings[], outlets: Outlets): Pr
     ...renderWarnings(results),
   ]);
   const status = display.finish(results);
-  const programs = report.flatMap(({ rows }) => rows.flatMap((row) => row.subjects));
+  const programs = report.flatMap(({ rows }) => rows.flatMap((row) => row.programs));
   const advice = programs.map((program) => {
     const { title, outcome, profile } = program;
     return outcome.kind === "failed"
@@ -112,7 +112,7 @@ function print(
   if (hasBlocks && !isStreamed) for (const row of rows) display.row(row);
   for (const table of tablesOf(findings, hasUsualReport && !hasBlocks))
     display.block(renderTable(table, output.width));
-  if (hasTargets || results.effort === "full") display.block(presentation.targets?.(rows) ?? "");
+  if (hasTargets || results.runLength === "full") display.block(presentation.targets?.(rows) ?? "");
   const { hasFigures, legend, cores, advice } = findings;
   if (hasFigures && sideBySide) display.paragraph(resultInWords(findings));
   const brief = hasFigures && presentation.summaryOf?.(rows, results.machine)?.method;

@@ -62,12 +62,12 @@ export function selectRows(
   if (reason !== undefined) throw new UsageError(reason);
   return rows.map((row) => ({
     ...row,
-    subjects: row.subjects.filter(({ name }) => programs?.includes(name) ?? true),
+    programs: row.programs.filter(({ name }) => programs?.includes(name) ?? true),
   }));
 }
 
 export function programNames(suite: Suite, settings?: readonly Setting[]): readonly string[] {
-  const programs = suite.plan("full", "all", settings).flatMap((row) => row.subjects);
+  const programs = suite.plan("full", "all", settings).flatMap((row) => row.programs);
   return [...new Set(programs.map(({ name }) => name))];
 }
 

@@ -150,7 +150,7 @@ function stepsOf({ suite, rows }: Session, request: SuitesRequest): readonly num
   for (const [i, row] of rows.entries()) {
     const isShared = rows.some(({ name }) => name === row.sameAs?.name);
     const roundMs =
-      suite.roundMs?.(row, rows, runLength) ?? row.subjects.length * PROGRAM_MS[runLength];
+      suite.roundMs?.(row, rows, runLength) ?? row.programs.length * PROGRAM_MS[runLength];
     const { most } = roundsFor(request, suite, row);
     const ms = isShared ? 0 : roundMs * Math.ceil(most / (needsAllCores(row) ? 1 : LANES));
     stepsMs.push(budgetMs ? Math.min(ms, shareMs(budgetMs, sum(stepsMs), costs, i)) : ms);
