@@ -22,5 +22,7 @@ export function upgraded(suite: Suite): Suite {
 /** The suite may pass a row or a program on to the harness, which needs the current names. */
 function withBothNames(arg: unknown): unknown {
   if (Array.isArray(arg)) return arg.map(withBothNames);
-  return arg instanceof Object && "title" in arg ? { ...arg, ...withSavedNames(arg) } : arg;
+  return typeof arg === "object" && arg && "title" in arg
+    ? { ...arg, ...withSavedNames(arg) }
+    : arg;
 }

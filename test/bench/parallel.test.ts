@@ -36,7 +36,7 @@ describe("a program set", () => {
     expect(programs["ping-pong"]).toEqual({ cannot: "no channels" });
   });
 
-  it("gets capacities, payloads and numbers of workers from the names of the workloads", async () => {
+  it("gets capacities, payloads and numbers of workers from the workloads", async () => {
     const asked: unknown[] = [];
     const note = (...what: unknown[]) => {
       asked.push(what);

@@ -2,7 +2,7 @@
 
 import { existsSync } from "node:fs";
 import { describe, expect, it } from "vitest";
-import { PROGRAM_LIST, REFERENCE, VARIANTS } from "../../bench/suites/channels/program-list.ts";
+import { PROGRAM_LIST, REFERENCE } from "../../bench/suites/channels/program-list.ts";
 import { WORKLOADS } from "../../bench/suites/channels/workload.ts";
 
 const libraries = PROGRAM_LIST.flatMap(({ program: { name }, runtime }) =>
@@ -36,7 +36,7 @@ describe("the roster", () => {
 
   it("contains our async and our generator programs in their usual style", () => {
     const usual = PROGRAM_LIST.filter(
-      ({ program }) => program.side === "ours" && !VARIANTS.includes(program.name),
+      ({ program, role }) => program.side === "ours" && role !== "variant",
     );
     expect(usual.map(({ program }) => program.name)).toEqual(["ours-async", "ours-generator"]);
   });

@@ -16,7 +16,7 @@ import {
 import type { Cannot } from "../../harness/program.ts";
 import { measureLatency } from "./latency.ts";
 import { type ProgramSet, programOf } from "./program-set.ts";
-import { type LatencyName, WORKLOAD_NAMES, WORKLOADS, type WorkloadName } from "./workload.ts";
+import { WORKLOAD_NAMES, WORKLOADS, type WorkloadName } from "./workload.ts";
 
 async function measure(
   programSet: ProgramSet,
@@ -29,11 +29,9 @@ async function measure(
   if (workload.kind === "latency") {
     if ("cannot" in programSet.pingPongUntil) return programSet.pingPongUntil;
     await HERE.nextSlice();
-    return measureLatency(name as LatencyName, programSet.pingPongUntil, size, () =>
-      performance.now(),
-    );
+    return measureLatency(name, programSet.pingPongUntil, size, () => performance.now());
   }
-  if (workload.kind === "parked") {
+  if (workload.task === undefined) {
     if ("cannot" in programSet.park) return programSet.park;
     await HERE.nextSlice();
     if (name === "memory")
@@ -46,8 +44,7 @@ async function measure(
       phases,
     );
   }
-  const program = programOf(programSet, name);
-  if (program === undefined) throw new Error(`the library has no program for ${name}`);
+  const program = programOf(programSet, workload.task);
   if ("cannot" in program) return program;
   if (runLength === "quick") return measureOnce(program, workload, size, HERE.clock);
   return measureSpeed(program, workload, size, phases, HERE);

@@ -10,7 +10,7 @@ import { stat } from "node:fs";
 import { quantile } from "../../../src/tools/benchmark/statistics.ts";
 import { LATENCY_SHARES, type Measurement } from "../../harness/measure.ts";
 import type { EndlessProgram } from "./program-set.ts";
-import type { LatencyName } from "./workload.ts";
+import type { WorkloadName } from "./workload.ts";
 
 /** The number of round trips between two readings of the clock. */
 const ROUND_TRIPS_PER_CLOCK_READ = 256;
@@ -21,7 +21,7 @@ export type ClockMs = () => number;
 
 /** Runs the ping-pong for `durationMs` and returns the 99th percentile of the latencies. */
 export async function measureLatency(
-  name: LatencyName,
+  name: WorkloadName,
   pingPongUntil: EndlessProgram,
   durationMs: number,
   clock: ClockMs,

@@ -1,17 +1,11 @@
 /** Uses `select` in many ways, as a real program does, so that V8 cannot specialise it for the measured loop. */
 
 import { after, chan, recv, select, send } from "goroutine-kit";
-import type { Program } from "../../harness/program.ts";
 
 let used: Promise<void> | undefined;
 
-/** Returns `program`, preceded by the mixed use in its first run, which is part of the warm-up. */
-export function afterMixedUse(program: Program): Program {
-  return async (size) => {
-    await (used ??= useSelect());
-    return program(size);
-  };
-}
+/** Only the first call does anything, and that is part of the warm-up. */
+export const mixedUse = (): Promise<void> => (used ??= useSelect());
 
 async function useSelect(): Promise<void> {
   const [wake, quiet] = [chan<number>(), chan<number>()];

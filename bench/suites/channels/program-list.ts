@@ -1,8 +1,8 @@
-/** The programs of the channel suite. */
+/** The programs of the channel suite, and the rows in which each takes part. */
 
 import type { ProgramPlan } from "../../../src/tools/benchmark/row.ts";
 import type { ProgramEntry as Entry } from "../../harness/program-suite.ts";
-import type { WorkloadName } from "./workload.ts";
+import type { Kind, WorkloadName } from "./workload.ts";
 
 type ProgramEntry = Entry<WorkloadName>;
 
@@ -20,8 +20,9 @@ function ours(name: string, title: string): ProgramEntry {
   return node({ name, title: `goroutine-kit, ${title}`, side: "ours" }, "goroutine-kit");
 }
 
-function library(name: string, title: string, packageName: string): ProgramEntry {
-  return node({ name, title, side: "library" }, packageName);
+/** The title starts with the name of the package. */
+function library(name: string, title: string = name): ProgramEntry {
+  return node({ name, title, side: "library" }, title.replace(/,.*/, "").toLowerCase());
 }
 
 function go(maxProcs: number, title: string): ProgramEntry {
@@ -49,30 +50,40 @@ const python: ProgramEntry = {
   limits: { sieve: 200, memory: 10_000 },
 };
 
-export const PROGRAM_LIST: readonly ProgramEntry[] = [
-  ours("ours-async", "await"),
-  ours("ours-async-try", "try first"),
-  ours("ours-generator", "generators"),
-  ours("ours-generator-try", "generators that try first"),
-  go(1, "one core"),
-  go(2, "two cores"),
-  python,
-  // By default, every ts-chan operation may take an iteration of the event loop; its unsafe mode avoids that.
-  library("ts-chan-unsafe", "ts-chan, unsafe", "ts-chan"),
-  library("ts-chan", "ts-chan", "ts-chan"),
-  library("ts-chan-try", "ts-chan, unsafe, try first", "ts-chan"),
-  library("js-csp", "js-csp", "js-csp"),
-  library("js-csp-try", "js-csp, offer and poll first", "js-csp"),
-  library("thi-ng-csp", "@thi.ng/csp", "@thi.ng/csp"),
-  library("thi-ng-csp-try", "@thi.ng/csp, try first", "@thi.ng/csp"),
-  library("medium", "medium", "medium"),
-  library("csp-ts", "csp-ts", "csp-ts"),
-  library("effect", "Effect", "effect"),
-  library("async-mutex", "async-mutex", "async-mutex"),
-  library("p-limit", "p-limit", "p-limit"),
-];
+const CHANNELS: readonly Kind[] = ["ping-pong", "buffered", "unbuffered", "parked", "latency"];
+const NO_SPAWN: readonly Kind[] = [...CHANNELS, "lock"];
+const BASIC: readonly Kind[] = [...NO_SPAWN, "spawn"];
+const ALL: readonly Kind[] = [...BASIC, "use"];
 
-/** The programs that use their library in a way that few users would. Most rows have them only with `--all`. */
-export const VARIANTS: readonly string[] = PROGRAM_LIST.map(({ program }) => program.name).filter(
-  (name) => name.endsWith("-try") || name === "go-2" || name === "ts-chan",
-);
+interface Participant extends ProgramEntry {
+  /** The rows that it takes part in with `--all` or `--peers`. */
+  readonly rows: readonly Kind[];
+  /** Those of a brief run, which to save time has the slowest libraries in only a few. */
+  readonly brief: readonly Kind[];
+  /** `npm start` has only the main programs. Few users would write a variant, so longer runs give it no more rows. */
+  readonly role?: "main" | "variant";
+}
+
+// biome-ignore format: one program on each line
+export const PROGRAM_LIST: readonly Participant[] = [
+  { ...ours("ours-async", "await"), rows: ALL, brief: ALL, role: "main" },
+  { ...ours("ours-async-try", "try first"), rows: BASIC, brief: ["buffered"], role: "variant" },
+  { ...ours("ours-generator", "generators"), rows: ALL, brief: ALL, role: "main" },
+  { ...ours("ours-generator-try", "generators that try first"), rows: BASIC, brief: [], role: "variant" },
+  { ...go(1, "one core"), rows: ALL, brief: ALL, role: "main" },
+  { ...go(2, "two cores"), rows: ALL, brief: [], role: "variant" },
+  { ...python, rows: BASIC, brief: ["ping-pong"], role: "main" },
+  // By default, every ts-chan operation may take an iteration of the event loop; its unsafe mode avoids that.
+  { ...library("ts-chan-unsafe", "ts-chan, unsafe"), rows: ALL, brief: ALL, role: "main" },
+  { ...library("ts-chan"), rows: ALL, brief: [], role: "variant" },
+  { ...library("ts-chan-try", "ts-chan, unsafe, try first"), rows: BASIC, brief: [], role: "variant" },
+  { ...library("js-csp"), rows: BASIC, brief: ["ping-pong"] },
+  { ...library("js-csp-try", "js-csp, offer and poll first"), rows: BASIC, brief: [], role: "variant" },
+  { ...library("thi-ng-csp", "@thi.ng/csp"), rows: BASIC, brief: NO_SPAWN },
+  { ...library("thi-ng-csp-try", "@thi.ng/csp, try first"), rows: ["buffered"], brief: ["buffered"], role: "variant" },
+  { ...library("medium"), rows: BASIC, brief: NO_SPAWN },
+  { ...library("csp-ts"), rows: BASIC, brief: NO_SPAWN },
+  { ...library("effect", "Effect"), rows: BASIC, brief: ["ping-pong", "spawn"] },
+  { ...library("async-mutex"), rows: BASIC, brief: ["lock"] },
+  { ...library("p-limit"), rows: NO_SPAWN, brief: ["lock"] },
+];

@@ -1,12 +1,10 @@
 /**
- * The programs of a library, one for each workload, or the reason why there is none.
+ * The programs of a library. It provides each task once, and the rows of workload.ts supply the parameters.
  *
- * Invariants: a set has an entry for every workload of its rows, so none is omitted silently; each run of a
- * program creates new channels and returns the answer that workload.ts expects.
+ * Invariant: each run of a program creates new channels, and returns the answer that workload.ts expects.
  */
 
 import { type Cannot, cannot, type ParkProgram, type Program } from "../../harness/program.ts";
-import type { SpeedName, UseName, WorkloadName } from "./workload.ts";
 
 /**
  * Shared by the goroutines of a prime sieve, which end with the search. If they went on sending numbers, they would
@@ -22,44 +20,61 @@ export interface Search {
  */
 export type EndlessProgram = (stop: () => boolean) => Promise<number>;
 
-export interface ProgramSet {
-  readonly programs: Readonly<Record<SpeedName, Program | Cannot>>;
-  readonly uses?: Readonly<Record<UseName, Program | Cannot>>;
+/** Each channel of a select has its own sender, or one sender visits them in turn. */
+export type Senders = "each" | "in turn";
+
+/** The parameters of each task, after its size. The cases of a select are written out, so only some widths exist. */
+interface Tasks {
+  pingPong: [];
+  stream: [capacity: number];
+  selecting: [width: 2 | 16, senders: Senders];
+  spawn: [];
+  sieve: [];
+  mutexUncontended: [];
+  mutexContended: [];
+}
+
+/** The tasks that only some libraries take part in. */
+interface Uses {
+  pingPongWithContext: [];
+  pingPongWithSignal: [];
+  request: [];
+  forSelect: [width: 2 | 15];
+  spawnInGroups: [group: number];
+}
+
+type All = Tasks & Uses;
+type ProgramsFor<Names extends keyof All> = {
+  readonly [Name in Names]: ((size: number, ...args: All[Name]) => Promise<number>) | Cannot;
+};
+
+/** A task with its arguments, such as `["stream", 128]`. */
+export type Task = { [Name in keyof All]: readonly [Name, ...All[Name]] }[keyof All];
+
+export interface ProgramSet extends ProgramsFor<keyof Tasks>, Partial<ProgramsFor<keyof Uses>> {
   readonly park: ParkProgram | Cannot;
   readonly pingPongUntil: EndlessProgram | Cannot;
 }
 
-/** Returns a library's program for a workload that is measured by time. */
-export function programOf(
-  { programs, uses }: ProgramSet,
-  name: WorkloadName,
-): Program | Cannot | undefined {
-  const all: Partial<Record<WorkloadName, Program | Cannot>> = { ...programs, ...uses };
-  return all[name];
+export function programOf(programSet: ProgramSet, [name, ...args]: Task): Program | Cannot {
+  const program = programSet[name];
+  if (program === undefined) throw new Error(`the library has no program for ${name}`);
+  const run = program as (size: number, ...args: unknown[]) => Promise<number>;
+  return "cannot" in program ? program : (size) => run(size, ...args);
 }
 
-/** Returns the programs of a library with locks but no channels. */
-export function locksOnly(
-  libraryName: string,
-  uncontended: Program,
-  contended: Program,
-): ProgramSet {
-  const noChannels = cannot(`${libraryName} has no channels`);
+/** Returns a set without any program, for a library that has only a few. */
+export function lacking(reason: string): ProgramSet {
+  const none = cannot(reason);
   return {
-    programs: {
-      "ping-pong": noChannels,
-      "stream-0": noChannels,
-      "stream-128": noChannels,
-      "select-2": noChannels,
-      "select-16": noChannels,
-      "select-2-one-sender": noChannels,
-      "select-16-one-sender": noChannels,
-      spawn: cannot(`${libraryName} cannot start tasks`),
-      sieve: noChannels,
-      mutex: uncontended,
-      "mutex-contended": contended,
-    },
-    park: noChannels,
-    pingPongUntil: noChannels,
+    pingPong: none,
+    stream: none,
+    selecting: none,
+    spawn: none,
+    sieve: none,
+    mutexUncontended: none,
+    mutexContended: none,
+    park: none,
+    pingPongUntil: none,
   };
 }

@@ -4,15 +4,16 @@ import { type Chan, type RecvCase, recv } from "goroutine-kit";
 
 export type Channels = readonly Chan<number>[];
 
-export type TwoCases = Readonly<Record<"first" | "second", RecvCase<number>>>;
+type Cases = Readonly<Record<string, RecvCase<number>>>;
 
-export function twoCases([first, second]: Channels): TwoCases {
+/** By the number of channels. */
+export const CASES = { 2: twoCases, 15: fifteenCases, 16: sixteenCases };
+
+function twoCases([first, second]: Channels): Cases {
   return { first: recv(first), second: recv(second) };
 }
 
-export type ReceiveCases = Readonly<Record<string, RecvCase<number>>>;
-
-export function fifteenCases(channels: Channels): ReceiveCases {
+function fifteenCases(channels: Channels): Cases {
   return {
     c0: recv(channels[0]),
     c1: recv(channels[1]),
@@ -32,9 +33,7 @@ export function fifteenCases(channels: Channels): ReceiveCases {
   };
 }
 
-export type SixteenCases = Readonly<Record<`c${number}`, RecvCase<number>>>;
-
-export function sixteenCases(channels: Channels): SixteenCases {
+function sixteenCases(channels: Channels): Cases {
   return {
     c0: recv(channels[0]),
     c1: recv(channels[1]),

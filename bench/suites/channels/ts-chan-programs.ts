@@ -75,15 +75,14 @@ export function tsChanPrograms(safety: Safety): ProgramSet {
       return { wait: () => select.wait(), value: (index: number) => selected(select, index) };
     },
   );
-  const uses = {
-    "ping-pong-context": cannot("ts-chan has no contexts"),
-    "ping-pong-signal": (size: number) => pingPongUnder(new AbortController().signal, size, safety),
-    request: (size: number) => request(size, safety),
-    "for-select-2": (size: number) => forSelect(2, size, safety),
-    "for-select-15": (size: number) => forSelect(15, size, safety),
-    "spawn-100": cannot("ts-chan has no goroutines"),
+  return {
+    ...programSet,
+    pingPongWithContext: cannot("ts-chan has no contexts"),
+    pingPongWithSignal: (size) => pingPongUnder(new AbortController().signal, size, safety),
+    request: (size) => request(size, safety),
+    forSelect: (size, width) => forSelect(width, size, safety),
+    spawnInGroups: programSet.spawn,
   };
-  return { ...programSet, uses };
 }
 
 async function pingPongUnder(signal: AbortSignal, size: number, safety: Safety): Promise<number> {

@@ -4,17 +4,32 @@
  * Invariant: `expected` and `operations` are pure.
  */
 
-import { type Workload as Judged, oneEach, type Size, sumBelow } from "../../harness/size.ts";
+import {
+  count,
+  type Workload as Judged,
+  oneEach,
+  SIZE_STEP,
+  type Size,
+  sumBelow,
+} from "../../harness/size.ts";
+import type { Senders, Task } from "./program-set.ts";
 import { firstPrimes, handOvers } from "./sieve.ts";
 
-/**
- * Every library has a program for each workload of the kind "speed", and only some for those of the kind "use". The others
- * park goroutines first, or watch the event loop while two goroutines ping-pong.
- */
-type Kind = "speed" | "use" | "parked" | "latency";
+/** Decides which libraries take part in a row; see program-list.ts. */
+export type Kind =
+  | "ping-pong"
+  | "buffered"
+  | "unbuffered"
+  | "spawn"
+  | "lock"
+  | "use"
+  | "parked"
+  | "latency";
 
-export interface Workload<K extends Kind = Kind> extends Judged {
-  readonly kind: K;
+export interface Workload extends Judged {
+  readonly kind: Kind;
+  /** Missing if the row parks goroutines, or watches the event loop while two goroutines ping-pong. */
+  readonly task?: Task;
   /** The number of operations in a run of the given size. */
   operations(size: number): number;
 }
@@ -22,175 +37,140 @@ export interface Workload<K extends Kind = Kind> extends Judged {
 /** The number of goroutines that contend for a mutex. */
 export const CONTENDERS = 10;
 
-/** The number of goroutines that `spawn-100` starts before it waits for them. */
-export const GROUP = 100;
-
 /** By default, a workload sends the numbers below its size, and finds that size itself. */
-function workload<K extends Kind>(
-  kind: K,
+function workload(
+  kind: Kind,
   title: string,
-  operation: string,
-  differs: Partial<Omit<Workload, "kind">> = {},
-): Workload<K> {
-  const size: Size = { kind: "calibrated", quick: 80 };
-  const clock = kind === "speed" || kind === "use" ? "processor" : "wall";
-  return {
-    kind,
-    title,
-    operation,
-    unit: "ns",
-    clock,
-    size,
-    operations: oneEach,
-    expected: sumBelow,
-    ...differs,
-  };
+  own: Pick<Workload, "operation"> & Partial<Workload>,
+): Workload {
+  const size: Size = { kind: "calibrated", quick: SIZE_STEP };
+  const clock = own.task ? "processor" : "wall";
+  return { kind, title, unit: "ns", clock, size, operations: oneEach, expected: sumBelow, ...own };
 }
 
 function fixed(full: number, brief: number, quick: number, of: string): Size {
   return { kind: "fixed", full, brief, quick, of };
 }
 
-const plusOneEach = { expected: (size: number): number => sumBelow(size) + size };
+const plusOneEach = (size: number): number => sumBelow(size) + size;
+
+/** Go and Python read the capacity from the row's name, which must be `stream-CAPACITY`. */
+function stream(capacity: number): Workload {
+  return workload("buffered", `stream, buffer of ${capacity}`, {
+    task: ["stream", capacity],
+    operation: `a number goes from sender to receiver through a buffer of ${capacity}`,
+    // Even the shortest run fills the buffer three times.
+    size: { kind: "calibrated", quick: SIZE_STEP * (1 + Math.ceil((3 * capacity) / SIZE_STEP)) },
+  });
+}
+
+function select(width: 2 | 16, senders: Senders): Workload {
+  const how = senders === "each" ? ", each with its own sender" : " that one sender visits in turn";
+  return workload("unbuffered", `select over ${width}${senders === "each" ? "" : ", one sender"}`, {
+    task: ["selecting", width, senders],
+    operation: `a select receives a number from one of ${width} channels${how}`,
+  });
+}
+
+function forSelect(width: 2 | 15): Workload {
+  return workload("use", `for-select loop, ${width} cases`, {
+    task: ["forSelect", width],
+    operation: `a request wakes a server that blocks in a select over ${width} channels, and the reply comes back`,
+  });
+}
+
+function wake(parked: number, quick: number): Workload {
+  return workload("parked", `wake one of ${count(parked)} goroutines`, {
+    operation: `a number is sent to one of ${count(parked)} goroutines parked on one channel`,
+    size: fixed(parked, parked, quick, "waiting"),
+  });
+}
 
 /** The size is the duration of the ping-pong, and the answer is the number of wrong replies. */
-const watched = {
-  unit: "ms",
-  size: fixed(1_500, 200, 25, "ms watched"),
-  operations: (): number => 1,
-  expected: (): number => 0,
-  isDistribution: true,
-} as const;
+function latency(title: string, wait: string): Workload {
+  return workload("latency", `${title} latency, p99`, {
+    operation: `${wait} while two goroutines ping-pong`,
+    unit: "ms",
+    size: fixed(1_500, 200, 25, "ms watched"),
+    operations: () => 1,
+    expected: () => 0,
+    isDistribution: true,
+  });
+}
 
 export const WORKLOADS = {
-  "ping-pong": workload(
-    "speed",
-    "ping-pong",
-    "a number goes to the other goroutine and back: two hand-overs",
-    plusOneEach,
-  ),
-  "ping-pong-context": workload(
-    "use",
-    "ping-pong with a context",
-    "two hand-overs, in which a context can cancel every wait",
-    plusOneEach,
-  ),
-  "ping-pong-signal": workload(
-    "use",
-    "ping-pong with a signal",
-    "two hand-overs, in which an AbortSignal can cancel every wait; a context in Go",
-    plusOneEach,
-  ),
-  request: workload(
-    "use",
-    "request with a reply channel",
-    "a number goes to a server with a new channel of capacity 1, over which it comes back",
-    plusOneEach,
-  ),
-  "stream-0": workload("speed", "stream, unbuffered", "a number is handed from sender to receiver"),
-  "stream-128": workload(
-    "speed",
-    "stream, buffer of 128",
-    "a number goes from sender to receiver through a buffer of 128",
-    { size: { kind: "calibrated", quick: 480 } },
-  ),
-  "select-2": workload(
-    "speed",
-    "select over 2",
-    "a select receives a number from one of 2 channels, each with its own sender",
-  ),
-  "select-16": workload(
-    "speed",
-    "select over 16",
-    "a select receives a number from one of 16 channels, each with its own sender",
-  ),
-  "select-2-one-sender": workload(
-    "speed",
-    "select over 2, one sender",
-    "a select receives a number from one of 2 channels that one sender visits in turn",
-  ),
-  "select-16-one-sender": workload(
-    "speed",
-    "select over 16, one sender",
-    "a select receives a number from one of 16 channels that one sender visits in turn",
-  ),
-  "for-select-2": workload(
-    "use",
-    "for-select loop, 2 cases",
-    "a request wakes a server that blocks in a select over 2 channels, and the reply comes back",
-  ),
-  "for-select-15": workload(
-    "use",
-    "for-select loop, 15 cases",
-    "a request wakes a server that blocks in a select over 15 channels, and the reply comes back",
-  ),
+  "ping-pong": workload("ping-pong", "ping-pong", {
+    task: ["pingPong"],
+    operation: "a number goes to the other goroutine and back: two hand-overs",
+    expected: plusOneEach,
+  }),
+  "ping-pong-context": workload("use", "ping-pong with a context", {
+    task: ["pingPongWithContext"],
+    operation: "two hand-overs, in which a context can cancel every wait",
+    expected: plusOneEach,
+  }),
+  "ping-pong-signal": workload("use", "ping-pong with a signal", {
+    task: ["pingPongWithSignal"],
+    operation: "two hand-overs, in which an AbortSignal can cancel every wait; a context in Go",
+    expected: plusOneEach,
+  }),
+  request: workload("use", "request with a reply channel", {
+    task: ["request"],
+    operation:
+      "a number goes to a server with a new channel of capacity 1, over which it comes back",
+    expected: plusOneEach,
+  }),
+  "stream-0": workload("unbuffered", "stream, unbuffered", {
+    task: ["stream", 0],
+    operation: "a number is handed from sender to receiver",
+  }),
+  "stream-128": stream(128),
+  "select-2": select(2, "each"),
+  "select-16": select(16, "each"),
+  "select-2-one-sender": select(2, "in turn"),
+  "select-16-one-sender": select(16, "in turn"),
+  "for-select-2": forSelect(2),
+  "for-select-15": forSelect(15),
   // The size is fixed, since the cost of a goroutine in Go grows with the number alive.
-  spawn: workload(
-    "speed",
-    "spawn + WaitGroup",
-    "start a goroutine that adds a number, and wait for it",
-    { size: fixed(100_000, 10_000, 80, "at once") },
-  ),
-  "spawn-100": workload(
-    "use",
-    `spawn + WaitGroup, in groups of ${GROUP}`,
-    `start a goroutine that adds a number, and wait for it with the rest of its group of ${GROUP}`,
-    { size: fixed(100_000, 10_000, 200, "in all") },
-  ),
-  sieve: workload("speed", "prime sieve", "a number is handed to the next filter", {
+  spawn: workload("spawn", "spawn + WaitGroup", {
+    task: ["spawn"],
+    operation: "start a goroutine that adds a number, and wait for it",
+    size: fixed(100_000, 10_000, 80, "at once"),
+  }),
+  "spawn-100": workload("use", "spawn + WaitGroup, in groups of 100", {
+    task: ["spawnInGroups", 100],
+    operation:
+      "start a goroutine that adds a number, and wait for it with the rest of its group of 100",
+    size: fixed(100_000, 10_000, 200, "in all"),
+  }),
+  sieve: workload("unbuffered", "prime sieve", {
+    task: ["sieve"],
+    operation: "a number is handed to the next filter",
     size: fixed(2_000, 200, 20, "primes found"),
     operations: handOvers,
     expected: (size) => firstPrimes(size).reduce((sum, prime) => sum + prime, 0),
   }),
-  mutex: workload("speed", "mutex, uncontended", "one goroutine locks, adds one and unlocks", {
+  mutex: workload("lock", "mutex, uncontended", {
+    task: ["mutexUncontended"],
+    operation: "one goroutine locks, adds one and unlocks",
     expected: oneEach,
   }),
-  "mutex-contended": workload(
-    "speed",
-    "mutex, contended",
-    `one of ${CONTENDERS} goroutines locks, reads, yields once, writes and unlocks`,
-    { expected: oneEach },
-  ),
-  memory: workload(
-    "parked",
-    "memory per parked goroutine",
-    "resident bytes per goroutine parked in a receive, after a garbage collection",
-    { unit: "B", size: fixed(100_000, 20_000, 100, "parked") },
-  ),
-  "wake-1000": workload(
-    "parked",
-    "wake one of 1,000 goroutines",
-    "a number is sent to one of 1,000 goroutines parked on one channel",
-    { size: fixed(1_000, 1_000, 100, "waiting") },
-  ),
-  "wake-100000": workload(
-    "parked",
-    "wake one of 100,000 goroutines",
-    "a number is sent to one of 100,000 goroutines parked on one channel",
-    { size: fixed(100_000, 100_000, 200, "waiting") },
-  ),
-  "timer-latency": workload(
-    "latency",
-    "timer latency, p99",
-    "delay of a 1 ms timer while two goroutines ping-pong",
-    watched,
-  ),
-  "stat-latency": workload(
-    "latency",
-    "file stat latency, p99",
-    "duration of a file stat while two goroutines ping-pong",
-    watched,
-  ),
+  "mutex-contended": workload("lock", "mutex, contended", {
+    task: ["mutexContended"],
+    operation: `one of ${CONTENDERS} goroutines locks, reads, yields once, writes and unlocks`,
+    expected: oneEach,
+  }),
+  memory: workload("parked", "memory per parked goroutine", {
+    operation: "resident bytes per goroutine parked in a receive, after a garbage collection",
+    unit: "B",
+    size: fixed(100_000, 20_000, 100, "parked"),
+  }),
+  "wake-1000": wake(1_000, 100),
+  "wake-100000": wake(100_000, 200),
+  "timer-latency": latency("timer", "delay of a 1 ms timer"),
+  "stat-latency": latency("file stat", "duration of a file stat"),
 } as const;
 
 export type WorkloadName = keyof typeof WORKLOADS;
 
 export const WORKLOAD_NAMES = Object.keys(WORKLOADS) as readonly WorkloadName[];
-
-type NameOf<K extends Kind> = {
-  [Name in WorkloadName]: (typeof WORKLOADS)[Name]["kind"] extends K ? Name : never;
-}[WorkloadName];
-
-export type SpeedName = NameOf<"speed">;
-export type UseName = NameOf<"use">;
-export type LatencyName = NameOf<"latency">;

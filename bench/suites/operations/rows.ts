@@ -19,9 +19,9 @@ const THREADS = 10_000;
 function channelRow(programSet: ProgramSet, name: WorkloadName): Row | null {
   const workload = WORKLOADS[name];
   const size = workload.size.kind === "fixed" ? workload.size.brief : SIZE;
-  if (workload.kind === "speed" || workload.kind === "use") {
-    const program = programOf(programSet, name);
-    if (program === undefined || "cannot" in program) return null;
+  if (workload.task !== undefined) {
+    const program = programOf(programSet, workload.task);
+    if ("cannot" in program) return null;
     const [operations, expected] = [workload.operations(size), workload.expected(size)];
     return timed(program, { size, operations, expected });
   }

@@ -7,7 +7,14 @@
 
 import { type Cannot, cannot, type Program } from "../../harness/program.ts";
 import type { Payload } from "./payload.ts";
-import { BATCH, CPU_PARTS, SHORT_CALLS, WORKLOAD_NAMES, type WorkloadName } from "./workload.ts";
+import {
+  BATCH,
+  CPU_PARTS,
+  SHORT_CALLS,
+  WORKLOAD_NAMES,
+  WORKLOADS,
+  type WorkloadName,
+} from "./workload.ts";
 
 export interface ProgramSet {
   readonly programs: Readonly<Record<WorkloadName, Program | Cannot>>;
@@ -33,42 +40,9 @@ export interface Abilities {
 export function programSetOf(abilities: Abilities, reason: string): ProgramSet {
   const programs = WORKLOAD_NAMES.map((name): [WorkloadName, Program | Cannot] => [
     name,
-    programOf(abilities, name) ?? cannot(reason),
+    WORKLOADS[name].programIn(abilities) ?? cannot(reason),
   ]);
   return { programs: Object.fromEntries(programs) as ProgramSet["programs"] };
-}
-
-function programOf(abilities: Abilities, name: WorkloadName): Program | Cannot | undefined {
-  const [shape, parameter, payload] = partsOf(name);
-  switch (shape) {
-    case "ping-pong":
-      return abilities.pingPong;
-    case "stream":
-      if (payload === "batches") return abilities.batches;
-      return abilities.stream?.(Number(parameter) as Capacity, payload as Payload);
-    case "fan-out":
-      return abilities.fanOut?.(Number(parameter));
-    case "select":
-      return abilities.select?.(payload === "0" ? 0 : 32);
-    case "cpu":
-      return abilities.cpu?.(Number(parameter));
-    case "uneven":
-      return abilities.uneven;
-    case "call":
-      return parameter === undefined ? abilities.call : abilities.calls;
-    default:
-      // "start" is the first call of a process. It differs only in how it is measured.
-      return abilities.call && ((size) => (abilities.call as Program)(size));
-  }
-}
-
-// Splits a name: "stream-128-bytes-64" is a stream with a buffer of 128 and the payload bytes-64.
-function partsOf(
-  name: WorkloadName,
-): [shape: string, parameter: string | undefined, payload: string | undefined] {
-  const [, shape = "", parameter, payload] =
-    /^(ping-pong|fan-out|[a-z]+)(?:-(\d+))?(?:-(.+))?$/.exec(name) ?? [];
-  return [shape, parameter, payload];
 }
 
 /** Returns its argument from another thread. */

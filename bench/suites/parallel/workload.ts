@@ -1,34 +1,19 @@
 /**
- * A thread workload: its name, its operation, its size for each run length, and the right answer, which the
+ * A thread workload: its program, its operation, its size for each run length, and the right answer, which the
  * runner checks here for all languages.
  *
  * Invariants: `expected` is pure; a calibrated size is a multiple of SELECT_CHANNELS; the last batch may be
  * incomplete.
  */
 
-import { type Workload as Judged, SIZE_STEP, type Size } from "../../harness/size.ts";
+import type { Cannot, Program } from "../../harness/program.ts";
+import { type Workload as Judged, SIZE_STEP, type Size, sumBelow } from "../../harness/size.ts";
 import { PAYLOADS, type Payload, weightOf } from "./payload.ts";
-
-/** A stream of one kind of payload, unbuffered or through a buffer of 128. */
-export type StreamName = `stream-${0 | 128}-${Payload}`;
-
-export type WorkloadName =
-  | "ping-pong"
-  | StreamName
-  | "stream-128-batches"
-  | "fan-out-2"
-  | "fan-out-4"
-  | "select-4-0"
-  | "select-4-128"
-  | "cpu-1"
-  | "cpu-2"
-  | "uneven"
-  | "call"
-  | "call-64"
-  | "start";
+import type { Abilities, Capacity } from "./program-set.ts";
 
 export interface Workload extends Judged {
-  readonly name: WorkloadName;
+  /** Picks a library's program for the row, if it has one. */
+  readonly programIn: (library: Abilities) => Program | Cannot | undefined;
 }
 
 /** The number of values per batch, and of concurrent calls. */
@@ -50,17 +35,14 @@ export const CPU_PARTS = 16;
 /** In the uneven job, each long call is followed by this many short ones, whose limit is a tenth of its own. */
 export const SHORT_CALLS = 3;
 
-function speed(
-  name: WorkloadName,
+/** By default, a workload sends the numbers below its size, and finds that size itself. */
+function workload(
   title: string,
-  operation: string,
-  expected: (size: number) => number,
+  own: Pick<Workload, "operation" | "programIn"> & Partial<Workload>,
 ): Workload {
   const size: Size = { kind: "calibrated", quick: 4 * SIZE_STEP };
-  return { name, title, operation, unit: "ns", size, expected };
+  return { title, unit: "ns", size, expected: sumBelow, ...own };
 }
-
-const sumBelow = (size: number) => weightOf("int", size);
 
 const PAYLOAD_TITLES: Readonly<Record<Payload, string>> = {
   int: "a number",
@@ -70,98 +52,90 @@ const PAYLOAD_TITLES: Readonly<Record<Payload, string>> = {
   mixed: "an object of one of four shapes",
 };
 
-function stream(capacity: 0 | 128, payload: Payload): Workload {
-  const what = PAYLOAD_TITLES[payload];
-  const how = capacity === 0 ? "unbuffered" : "buffer of 128";
-  return speed(
-    `stream-${capacity}-${payload}`,
-    `stream between threads, ${how}, ${what}`,
-    `${what} goes from one thread to another, ${how}`,
-    (size) => weightOf(payload, size),
-  );
+/** Returns a row for each kind of payload. */
+function streams<C extends Capacity>(capacity: C): Record<`stream-${C}-${Payload}`, Workload> {
+  const how = capacity === 0 ? "unbuffered" : `buffer of ${capacity}`;
+  const rowOf = (payload: Payload): Workload =>
+    workload(`stream between threads, ${how}, ${PAYLOAD_TITLES[payload]}`, {
+      programIn: ({ stream }) => stream?.(capacity, payload),
+      operation: `${PAYLOAD_TITLES[payload]} goes from one thread to another, ${how}`,
+      expected: (size) => weightOf(payload, size),
+    });
+  const rows = PAYLOADS.map((payload) => [`stream-${capacity}-${payload}`, rowOf(payload)]);
+  return Object.fromEntries(rows);
 }
 
-const all: readonly Workload[] = [
-  speed(
-    "ping-pong",
-    "ping-pong between threads",
-    "a number goes to the other thread and back: two hand-overs",
-    (size) => sumBelow(size) + size,
-  ),
-  ...([0, 128] as const).flatMap((capacity) => PAYLOADS.map((p) => stream(capacity, p))),
-  speed(
-    "stream-128-batches",
-    "stream between threads, numbers in batches",
-    `a number goes from one thread to another in a batch of ${BATCH}, through a buffer of ${BATCHES} batches`,
-    sumBelow,
-  ),
-  ...([2, 4] as const).map((workers) => ({
+function fanOutTo(workers: number): Workload {
+  return workload(`fan-out to ${workers} threads`, {
+    programIn: ({ fanOut }) => fanOut?.(workers),
+    operation: `a number goes to any of ${workers} threads through a buffer of 128`,
     scale: { series: "fan-out", axis: "workers", at: workers },
-    ...speed(
-      `fan-out-${workers}`,
-      `fan-out to ${workers} threads`,
-      `a number goes to any of ${workers} threads through a buffer of 128`,
-      sumBelow,
-    ),
-  })),
-  speed(
-    "select-4-0",
-    "select over 4 between threads, unbuffered",
-    "a select receives a number from one of 4 channels; another thread sends to each in turn",
-    sumBelow,
-  ),
-  speed(
-    "select-4-128",
-    "select over 4 between threads, buffers of 32",
-    "the same where each channel has a buffer of 32",
-    sumBelow,
-  ),
-  ...([1, 2] as const).map(
-    (workers): Workload => ({
-      name: `cpu-${workers}`,
-      title: `CPU-bound, ${workers} worker${workers === 1 ? "" : "s"}`,
-      operation: `count primes by trial division, in ${CPU_PARTS} parts, on ${workers} worker${workers === 1 ? "" : "s"}`,
-      unit: "ms",
-      size: { kind: "fixed", full: 4_000_000, brief: 1_000_000, quick: 10_000, of: "numbers" },
-      scale: { series: "a CPU-bound job", axis: "workers", at: workers },
-      expected: primesBelow,
-    }),
-  ),
-  {
-    name: "uneven",
-    title: "uneven calls, 2 workers",
+  });
+}
+
+function primesOn(workers: number): Workload {
+  const pool = `${workers} worker${workers === 1 ? "" : "s"}`;
+  return workload(`CPU-bound, ${pool}`, {
+    programIn: ({ cpu }) => cpu?.(workers),
+    operation: `count primes by trial division, in ${CPU_PARTS} parts, on ${pool}`,
+    unit: "ms",
+    size: { kind: "fixed", full: 4_000_000, brief: 1_000_000, quick: 10_000, of: "numbers" },
+    scale: { series: "a CPU-bound job", axis: "workers", at: workers },
+    expected: primesBelow,
+  });
+}
+
+export const WORKLOADS = {
+  "ping-pong": workload("ping-pong between threads", {
+    programIn: ({ pingPong }) => pingPong,
+    operation: "a number goes to the other thread and back: two hand-overs",
+    expected: (size) => sumBelow(size) + size,
+  }),
+  ...streams(0),
+  ...streams(128),
+  "stream-128-batches": workload("stream between threads, numbers in batches", {
+    programIn: ({ batches }) => batches,
+    operation: `a number goes from one thread to another in a batch of ${BATCH}, through a buffer of ${BATCHES} batches`,
+  }),
+  "fan-out-2": fanOutTo(2),
+  "fan-out-4": fanOutTo(4),
+  "select-4-0": workload("select over 4 between threads, unbuffered", {
+    programIn: ({ select }) => select?.(0),
+    operation:
+      "a select receives a number from one of 4 channels; another thread sends to each in turn",
+  }),
+  "select-4-128": workload("select over 4 between threads, buffers of 32", {
+    programIn: ({ select }) => select?.(32),
+    operation: "the same where each channel has a buffer of 32",
+  }),
+  "cpu-1": primesOn(1),
+  "cpu-2": primesOn(2),
+  uneven: workload("uneven calls, 2 workers", {
+    programIn: ({ uneven }) => uneven,
     operation: `count primes in ${CPU_PARTS} long and ${CPU_PARTS * SHORT_CALLS} short calls, all submitted at once`,
     unit: "ms",
     size: { kind: "fixed", full: 2_000_000, brief: 1_000_000, quick: 10_000, of: "numbers" },
     expected: (limit) => primesBelow(limit) + SHORT_CALLS * primesBelow(limit / 10),
-  },
-  speed(
-    "call",
-    "call to a warm worker",
-    "call a function on a warm worker and wait for its result",
-    sumBelow,
-  ),
-  speed(
-    "call-64",
-    "calls to a warm worker, 64 at a time",
-    "the same with 64 concurrent calls",
-    sumBelow,
-  ),
-  {
-    name: "start",
-    title: "first call, starting a worker",
+  }),
+  call: workload("call to a warm worker", {
+    programIn: ({ call }) => call,
+    operation: "call a function on a warm worker and wait for its result",
+  }),
+  "call-64": workload("calls to a warm worker, 64 at a time", {
+    programIn: ({ calls }) => calls,
+    operation: "the same with 64 concurrent calls",
+  }),
+  start: workload("first call, starting a worker", {
+    programIn: ({ call }) => call,
     operation: "time from the first call in a process to its result, with the library loaded",
     unit: "ms",
     size: { kind: "fixed", full: 1, brief: 1, quick: 1, of: "call" },
-    expected: () => 0,
-  },
-];
+  }),
+};
 
-export const WORKLOADS = Object.fromEntries(
-  all.map((workload) => [workload.name, workload]),
-) as Readonly<Record<WorkloadName, Workload>>;
+export type WorkloadName = keyof typeof WORKLOADS;
 
-export const WORKLOAD_NAMES: readonly WorkloadName[] = all.map(({ name }) => name);
+export const WORKLOAD_NAMES = Object.keys(WORKLOADS) as readonly WorkloadName[];
 
 /** Counts the primes below `limit` with a sieve, independently of the programs. */
 function primesBelow(limit: number): number {

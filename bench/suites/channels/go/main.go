@@ -35,8 +35,6 @@ var workloads = []workload{
 	{name: "ping-pong-context", operations: oneEach, program: pingPongWithContext},
 	{name: "ping-pong-signal", operations: oneEach, program: pingPongWithContext},
 	{name: "request", operations: oneEach, program: request},
-	{name: "stream-0", operations: oneEach, program: stream(0)},
-	{name: "stream-128", operations: oneEach, program: stream(128)},
 	{name: "select-2", operations: oneEach, program: selectTwo(oneSenderEach)},
 	{name: "select-16", operations: oneEach, program: selectSixteen(oneSenderEach)},
 	{name: "select-2-one-sender", operations: oneEach, program: selectTwo(oneSenderInTurn)},
@@ -70,6 +68,10 @@ func main() {
 }
 
 func workloadNamed(name string) workload {
+	var capacity int
+	if _, err := fmt.Sscanf(name, "stream-%d", &capacity); err == nil {
+		return workload{name: name, operations: oneEach, program: stream(capacity)}
+	}
 	for _, w := range workloads {
 		if w.name == name {
 			return w

@@ -2,13 +2,13 @@
 
 import { Mutex } from "async-mutex";
 import { type Program } from "../../../harness/program.ts";
-import { locksOnly, type ProgramSet } from "../program-set.ts";
+import { lacking, type ProgramSet } from "../program-set.ts";
 import { CONTENDERS } from "../workload.ts";
 
 /** Yields once when awaited. */
 const resolved = Promise.resolve();
 
-const uncontended: Program = async (size) => {
+const mutexUncontended: Program = async (size) => {
   const mutex = new Mutex();
   let counter = 0;
   for (let i = 0; i < size; i++) {
@@ -19,7 +19,7 @@ const uncontended: Program = async (size) => {
   return counter;
 };
 
-const contended: Program = async (size) => {
+const mutexContended: Program = async (size) => {
   const mutex = new Mutex();
   let counter = 0;
   const contender = async () => {
@@ -35,4 +35,8 @@ const contended: Program = async (size) => {
   return counter;
 };
 
-export const programSet: ProgramSet = locksOnly("async-mutex", uncontended, contended);
+export const programSet: ProgramSet = {
+  ...lacking("async-mutex has no channels or goroutines"),
+  mutexUncontended,
+  mutexContended,
+};

@@ -6,7 +6,7 @@
 import { Effect, Fiber, Queue, Semaphore } from "effect";
 import type { ParkProgram, Program } from "../../../harness/program.ts";
 import { allStarted } from "../../../harness/started.ts";
-import type { EndlessProgram, ProgramSet, Search } from "../program-set.ts";
+import type { EndlessProgram, ProgramSet, Search, Senders } from "../program-set.ts";
 import { CONTENDERS } from "../workload.ts";
 
 const pingPong: Program = (size) =>
@@ -31,27 +31,23 @@ function sendEvery(queue: Queue.Queue<number>, first: number, step: number, end:
   });
 }
 
-function stream(capacity: number): Program {
-  return (size) =>
-    Effect.gen(function* () {
-      const numbers = yield* Queue.bounded<number>(capacity);
-      yield* Effect.forkChild(sendEvery(numbers, 0, 1, size));
-      let sum = 0;
-      for (let i = 0; i < size; i++) sum += yield* Queue.take(numbers);
-      return sum;
-    }).pipe(Effect.runPromise);
-}
+const stream = (size: number, capacity: number): Promise<number> =>
+  Effect.gen(function* () {
+    const numbers = yield* Queue.bounded<number>(capacity);
+    yield* Effect.forkChild(sendEvery(numbers, 0, 1, size));
+    let sum = 0;
+    for (let i = 0; i < size; i++) sum += yield* Queue.take(numbers);
+    return sum;
+  }).pipe(Effect.runPromise);
 
-type Senders = (queues: readonly Queue.Queue<number>[], size: number) => Effect.Effect<unknown>;
-
-const oneSenderEach: Senders = (queues, size) =>
+const oneSenderEach = (queues: readonly Queue.Queue<number>[], size: number) =>
   Effect.forEach(
     queues,
     (queue, first) => Effect.forkChild(sendEvery(queue, first, queues.length, size)),
     { discard: true },
   );
 
-const oneSenderInTurn: Senders = (queues, size) =>
+const oneSenderInTurn = (queues: readonly Queue.Queue<number>[], size: number) =>
   Effect.forkChild(
     Effect.gen(function* () {
       for (let i = 0; i < size; ) {
@@ -60,18 +56,16 @@ const oneSenderInTurn: Senders = (queues, size) =>
     }),
   );
 
-function selecting(width: number, senders: Senders): Program {
-  return (size) =>
-    Effect.gen(function* () {
-      const queues: Queue.Queue<number>[] = [];
-      for (let i = 0; i < width; i++) queues.push(yield* Queue.bounded<number>(0));
-      yield* senders(queues, size);
-      const select = Effect.raceAllFirst(queues.map((queue) => Queue.take(queue)));
-      let sum = 0;
-      for (let i = 0; i < size; i++) sum += yield* select;
-      return sum;
-    }).pipe(Effect.runPromise);
-}
+const selecting = (size: number, width: number, senders: Senders): Promise<number> =>
+  Effect.gen(function* () {
+    const queues: Queue.Queue<number>[] = [];
+    for (let i = 0; i < width; i++) queues.push(yield* Queue.bounded<number>(0));
+    yield* (senders === "each" ? oneSenderEach : oneSenderInTurn)(queues, size);
+    const select = Effect.raceAllFirst(queues.map((queue) => Queue.take(queue)));
+    let sum = 0;
+    for (let i = 0; i < size; i++) sum += yield* select;
+    return sum;
+  }).pipe(Effect.runPromise);
 
 const spawn: Program = (size) =>
   Effect.gen(function* () {
@@ -196,19 +190,13 @@ const pingPongUntil: EndlessProgram = (stop) =>
   }).pipe(Effect.runPromise);
 
 export const programSet: ProgramSet = {
-  programs: {
-    "ping-pong": pingPong,
-    "stream-0": stream(0),
-    "stream-128": stream(128),
-    "select-2": selecting(2, oneSenderEach),
-    "select-16": selecting(16, oneSenderEach),
-    "select-2-one-sender": selecting(2, oneSenderInTurn),
-    "select-16-one-sender": selecting(16, oneSenderInTurn),
-    spawn,
-    sieve,
-    mutex: mutexUncontended,
-    "mutex-contended": mutexContended,
-  },
+  pingPong,
+  stream,
+  selecting,
+  spawn,
+  sieve,
+  mutexUncontended,
+  mutexContended,
   park,
   pingPongUntil,
 };

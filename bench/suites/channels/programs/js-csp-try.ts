@@ -2,9 +2,8 @@
 
 import csp, { type Channel } from "js-csp";
 import type { Program } from "../../../harness/program.ts";
-import { type Goroutine, run } from "../js-csp-programs.ts";
 import type { ProgramSet, Search } from "../program-set.ts";
-import { programSet as plain } from "./js-csp.ts";
+import { type Goroutine, programSet as plain, run } from "./js-csp.ts";
 
 /** `poll`, with undefined in place of js-csp's marker for an empty channel. */
 function poll(channel: Channel<number>): number | undefined {
@@ -31,23 +30,21 @@ const pingPong: Program = (size) =>
     return sum;
   });
 
-function stream(capacity: number): Program {
-  return (size) =>
-    run(function* () {
-      const numbers = csp.chan<number>(capacity);
-      csp.go(function* (): Goroutine<void> {
-        for (let i = 0; i < size; i++) {
-          if (!csp.offer(numbers, i)) yield csp.put(numbers, i);
-        }
-      });
-      let sum = 0;
+const stream = (size: number, capacity: number): Promise<number> =>
+  run(function* () {
+    const numbers = csp.chan<number>(capacity);
+    csp.go(function* (): Goroutine<void> {
       for (let i = 0; i < size; i++) {
-        const value: number = poll(numbers) ?? (yield csp.take(numbers));
-        sum += value;
+        if (!csp.offer(numbers, i)) yield csp.put(numbers, i);
       }
-      return sum;
     });
-}
+    let sum = 0;
+    for (let i = 0; i < size; i++) {
+      const value: number = poll(numbers) ?? (yield csp.take(numbers));
+      sum += value;
+    }
+    return sum;
+  });
 
 function* count(out: Channel<number>, search: Search): Goroutine<void> {
   for (let n = 2; !search.ended; n++) {
@@ -84,13 +81,4 @@ const sieve: Program = (size) =>
     return sum;
   });
 
-export const programSet: ProgramSet = {
-  ...plain,
-  programs: {
-    ...plain.programs,
-    "ping-pong": pingPong,
-    "stream-0": stream(0),
-    "stream-128": stream(128),
-    sieve,
-  },
-};
+export const programSet: ProgramSet = { ...plain, pingPong, stream, sieve };

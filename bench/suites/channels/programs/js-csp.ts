@@ -1,18 +1,100 @@
-/** js-csp 1.0: `yield put(ch, v)` and `yield take(ch)` in generators, `alts` for select. */
+/**
+ * js-csp 1.0: `yield put(ch, v)` and `yield take(ch)` in generators, `alts` for select. Goroutines resume by
+ * setImmediate, so each yield takes one iteration of the event loop.
+ */
 
-import csp, { type Channel } from "js-csp";
-import type { Program } from "../../../harness/program.ts";
-import {
-  type Goroutine,
-  NO_MUTEX,
-  oneSenderEach,
-  oneSenderInTurn,
-  park,
-  run,
-  selecting,
-  spawn,
-} from "../js-csp-programs.ts";
-import type { EndlessProgram, ProgramSet, Search } from "../program-set.ts";
+import csp, { type AltResult, type Channel, type Instruction } from "js-csp";
+import { cannot, type ParkProgram, type Program } from "../../../harness/program.ts";
+import { allStarted } from "../../../harness/started.ts";
+import type { EndlessProgram, ProgramSet, Search, Senders } from "../program-set.ts";
+
+export type Goroutine<Result> = Generator<Instruction, Result, never>;
+
+/** At most this many goroutines can wait on a channel, so more are spread over several. */
+const MAX_QUEUE_SIZE = 1024;
+
+/** Runs the main goroutine of a program to its end. */
+export function run(start: () => Goroutine<number>): Promise<number> {
+  return new Promise((resolve) => {
+    csp.go(function* (): Goroutine<void> {
+      resolve(yield* start());
+    });
+  });
+}
+
+const selecting = (size: number, width: number, senders: Senders): Promise<number> =>
+  run(function* () {
+    const channels = Array.from({ length: width }, () => csp.chan<number>());
+    (senders === "each" ? oneSenderEach : oneSenderInTurn)(channels, size);
+    let sum = 0;
+    for (let i = 0; i < size; i++) {
+      const result: AltResult<number> = yield csp.alts(channels);
+      sum += result.value;
+    }
+    return sum;
+  });
+
+function oneSenderEach(channels: readonly Channel<number>[], size: number): void {
+  for (const [first, channel] of channels.entries()) {
+    csp.go(function* (): Goroutine<void> {
+      for (let i = first; i < size; i += channels.length) yield csp.put(channel, i);
+    });
+  }
+}
+
+function oneSenderInTurn(channels: readonly Channel<number>[], size: number): void {
+  csp.go(function* (): Goroutine<void> {
+    for (let i = 0; i < size; ) {
+      for (const channel of channels) yield csp.put(channel, i++);
+    }
+  });
+}
+
+function spawn(size: number): Promise<number> {
+  return run(function* () {
+    let sum = 0;
+    const ends: Channel<unknown>[] = [];
+    for (let i = 0; i < size; i++) {
+      ends.push(
+        // oxlint-disable-next-line require-yield -- js-csp starts nothing but generators.
+        csp.go(function* (): Goroutine<void> {
+          sum += i;
+        }),
+      );
+    }
+    for (const end of ends) yield csp.take(end);
+    return sum;
+  });
+}
+
+const park: ParkProgram = async (size) => {
+  const channels: Channel<number>[] = [];
+  let started = 0;
+  let sum = 0;
+  let woken = 0;
+  let channel = csp.chan<number>();
+  for (let i = 0; i < size; i++) {
+    if (i % MAX_QUEUE_SIZE === 0) channel = csp.chan();
+    channels.push(channel);
+    csp.go(
+      function* (parkedOn: Channel<number>): Goroutine<void> {
+        started++;
+        const value: number = yield csp.take(parkedOn);
+        sum += value;
+        woken++;
+      },
+      [channel],
+    );
+  }
+  await allStarted(() => started, size);
+  return async () => {
+    csp.go(function* (): Goroutine<void> {
+      for (const [i, parkedOn] of channels.entries()) yield csp.put(parkedOn, i);
+    });
+    await allStarted(() => woken, size);
+    return sum;
+  };
+};
 
 const pingPong: Program = (size) =>
   run(function* () {
@@ -33,21 +115,19 @@ const pingPong: Program = (size) =>
     return sum;
   });
 
-function stream(capacity: number): Program {
-  return (size) =>
-    run(function* () {
-      const numbers = csp.chan<number>(capacity);
-      csp.go(function* (): Goroutine<void> {
-        for (let i = 0; i < size; i++) yield csp.put(numbers, i);
-      });
-      let sum = 0;
-      for (let i = 0; i < size; i++) {
-        const value: number = yield csp.take(numbers);
-        sum += value;
-      }
-      return sum;
+const stream = (size: number, capacity: number): Promise<number> =>
+  run(function* () {
+    const numbers = csp.chan<number>(capacity);
+    csp.go(function* (): Goroutine<void> {
+      for (let i = 0; i < size; i++) yield csp.put(numbers, i);
     });
-}
+    let sum = 0;
+    for (let i = 0; i < size; i++) {
+      const value: number = yield csp.take(numbers);
+      sum += value;
+    }
+    return sum;
+  });
 
 function* count(out: Channel<number>, search: Search): Goroutine<void> {
   for (let n = 2; !search.ended; n++) yield csp.put(out, n);
@@ -102,19 +182,13 @@ const pingPongUntil: EndlessProgram = (stop) =>
   });
 
 export const programSet: ProgramSet = {
-  programs: {
-    "ping-pong": pingPong,
-    "stream-0": stream(0),
-    "stream-128": stream(128),
-    "select-2": selecting(2, oneSenderEach),
-    "select-16": selecting(16, oneSenderEach),
-    "select-2-one-sender": selecting(2, oneSenderInTurn),
-    "select-16-one-sender": selecting(16, oneSenderInTurn),
-    spawn,
-    sieve,
-    mutex: NO_MUTEX,
-    "mutex-contended": NO_MUTEX,
-  },
+  pingPong,
+  stream,
+  selecting,
+  spawn,
+  sieve,
+  mutexUncontended: cannot("js-csp has no mutex"),
+  mutexContended: cannot("js-csp has no mutex"),
   park,
   pingPongUntil,
 };

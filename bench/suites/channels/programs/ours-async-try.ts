@@ -4,10 +4,16 @@
  */
 
 import { type Chan, chan, Gosched, go, Mutex, select, trySelect, WaitGroup } from "goroutine-kit";
-import { cannot, type Program } from "../../../harness/program.ts";
+import type { Program } from "../../../harness/program.ts";
 import { open } from "../open.ts";
-import { type EndlessProgram, type ProgramSet, type Search } from "../program-set.ts";
-import { type Channels, sixteenCases, twoCases } from "../select-cases.ts";
+import {
+  type EndlessProgram,
+  lacking,
+  type ProgramSet,
+  type Search,
+  type Senders,
+} from "../program-set.ts";
+import { CASES, type Channels } from "../select-cases.ts";
 import { CONTENDERS } from "../workload.ts";
 import { run } from "./ours-async.ts";
 
@@ -29,29 +35,20 @@ const pingPong: Program = (size) =>
     return sum;
   });
 
-function stream(capacity: number): Program {
-  return (size) =>
-    run(async () => {
-      const numbers = chan<number>(capacity);
-      go(async () => {
-        for (let i = 0; i < size; i++) {
-          if (!numbers.trySend(i)) await numbers.send(i);
-        }
-      });
-      let sum = 0;
-      for (let i = 0; i < size; i++) sum += open(numbers.tryRecv() ?? (await numbers.recv()));
-      return sum;
+const stream = (size: number, capacity: number): Promise<number> =>
+  run(async () => {
+    const numbers = chan<number>(capacity);
+    go(async () => {
+      for (let i = 0; i < size; i++) {
+        if (!numbers.trySend(i)) await numbers.send(i);
+      }
     });
-}
+    let sum = 0;
+    for (let i = 0; i < size; i++) sum += open(numbers.tryRecv() ?? (await numbers.recv()));
+    return sum;
+  });
 
-function makeChannels(width: number): Channels {
-  return Array.from({ length: width }, () => chan<number>());
-}
-
-/** Starts senders of the numbers below `size` over the channels. */
-type Senders = (channels: Channels, size: number) => void;
-
-const oneSenderEach: Senders = (channels, size) => {
+function oneSenderEach(channels: Channels, size: number): void {
   for (const [first, channel] of channels.entries()) {
     go(async () => {
       for (let i = first; i < size; i += channels.length) {
@@ -59,9 +56,9 @@ const oneSenderEach: Senders = (channels, size) => {
       }
     });
   }
-};
+}
 
-const oneSenderInTurn: Senders = (channels, size) => {
+function oneSenderInTurn(channels: Channels, size: number): void {
   go(async () => {
     for (let i = 0; i < size; ) {
       for (const channel of channels) {
@@ -70,37 +67,20 @@ const oneSenderInTurn: Senders = (channels, size) => {
       }
     }
   });
-};
-
-function selectTwo(senders: Senders): Program {
-  return (size) =>
-    run(async () => {
-      const channels = makeChannels(2);
-      senders(channels, size);
-      const cases = twoCases(channels);
-      let sum = 0;
-      for (let i = 0; i < size; i++) {
-        const { value } = trySelect(cases) ?? (await select(cases));
-        sum += open(value);
-      }
-      return sum;
-    });
 }
 
-function selectSixteen(senders: Senders): Program {
-  return (size) =>
-    run(async () => {
-      const channels = makeChannels(16);
-      senders(channels, size);
-      const cases = sixteenCases(channels);
-      let sum = 0;
-      for (let i = 0; i < size; i++) {
-        const { value } = trySelect(cases) ?? (await select(cases));
-        sum += open(value);
-      }
-      return sum;
-    });
-}
+const selecting = (size: number, width: 2 | 16, senders: Senders): Promise<number> =>
+  run(async () => {
+    const channels = Array.from({ length: width }, () => chan<number>());
+    (senders === "each" ? oneSenderEach : oneSenderInTurn)(channels, size);
+    const cases = CASES[width](channels);
+    let sum = 0;
+    for (let i = 0; i < size; i++) {
+      const { value } = trySelect(cases) ?? (await select(cases));
+      sum += open(value);
+    }
+    return sum;
+  });
 
 async function count(out: Chan<number>, search: Search): Promise<void> {
   for (let n = 2; !search.ended; n++) {
@@ -192,19 +172,12 @@ const pingPongUntil: EndlessProgram = (stop) =>
   });
 
 export const programSet: ProgramSet = {
-  programs: {
-    "ping-pong": pingPong,
-    "stream-0": stream(0),
-    "stream-128": stream(128),
-    "select-2": selectTwo(oneSenderEach),
-    "select-16": selectSixteen(oneSenderEach),
-    "select-2-one-sender": selectTwo(oneSenderInTurn),
-    "select-16-one-sender": selectSixteen(oneSenderInTurn),
-    spawn: cannot("starting, parking and waking have no try operation"),
-    sieve,
-    mutex: mutexUncontended,
-    "mutex-contended": mutexContended,
-  },
-  park: cannot("starting, parking and waking have no try operation"),
+  ...lacking("starting, parking and waking have no try operation"),
+  pingPong,
+  stream,
+  selecting,
+  sieve,
+  mutexUncontended,
+  mutexContended,
   pingPongUntil,
 };

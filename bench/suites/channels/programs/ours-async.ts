@@ -4,17 +4,11 @@ import { type Cancel, type Chan, chan, Gosched, go, Mutex, select, WaitGroup } f
 import type { ParkProgram, Program } from "../../../harness/program.ts";
 import { allStarted } from "../../../harness/started.ts";
 import { withContext } from "../context.ts";
-import { afterMixedUse } from "../mixed-use.ts";
+import { mixedUse } from "../mixed-use.ts";
 import { open } from "../open.ts";
-import type { EndlessProgram, ProgramSet, Search } from "../program-set.ts";
-import {
-  type Channels,
-  fifteenCases,
-  type ReceiveCases,
-  sixteenCases,
-  twoCases,
-} from "../select-cases.ts";
-import { CONTENDERS, GROUP } from "../workload.ts";
+import type { EndlessProgram, ProgramSet, Search, Senders } from "../program-set.ts";
+import { CASES, type Channels } from "../select-cases.ts";
+import { CONTENDERS } from "../workload.ts";
 
 /** Runs the main goroutine of a program to its end. */
 export function run(program: () => Promise<number>): Promise<number> {
@@ -72,96 +66,69 @@ const request: Program = (size) =>
     return sum;
   });
 
-function stream(capacity: number): Program {
-  return (size) =>
-    run(async () => {
-      const numbers = chan<number>(capacity);
-      go(async () => {
-        for (let i = 0; i < size; i++) await numbers.send(i);
-      });
-      let sum = 0;
-      for (let i = 0; i < size; i++) sum += open(await numbers.recv());
-      return sum;
+const stream = (size: number, capacity: number): Promise<number> =>
+  run(async () => {
+    const numbers = chan<number>(capacity);
+    go(async () => {
+      for (let i = 0; i < size; i++) await numbers.send(i);
     });
-}
+    let sum = 0;
+    for (let i = 0; i < size; i++) sum += open(await numbers.recv());
+    return sum;
+  });
 
-function makeChannels(width: number): Channels {
-  return Array.from({ length: width }, () => chan<number>());
-}
-
-/** Starts senders of the numbers below `size` over the channels. */
-type Senders = (channels: Channels, size: number) => void;
-
-const oneSenderEach: Senders = (channels, size) => {
+function oneSenderEach(channels: Channels, size: number): void {
   for (const [first, channel] of channels.entries()) {
     go(async () => {
       for (let i = first; i < size; i += channels.length) await channel.send(i);
     });
   }
-};
+}
 
-const oneSenderInTurn: Senders = (channels, size) => {
+function oneSenderInTurn(channels: Channels, size: number): void {
   go(async () => {
     for (let i = 0; i < size; ) {
       for (const channel of channels) await channel.send(i++);
     }
   });
-};
-
-function selectTwo(senders: Senders): Program {
-  return (size) =>
-    run(async () => {
-      const channels = makeChannels(2);
-      senders(channels, size);
-      const cases = twoCases(channels);
-      let sum = 0;
-      for (let i = 0; i < size; i++) {
-        const { value } = await select(cases);
-        sum += open(value);
-      }
-      return sum;
-    });
 }
+
+const selecting = (size: number, width: 2 | 16, senders: Senders): Promise<number> =>
+  run(async () => {
+    const channels = Array.from({ length: width }, () => chan<number>());
+    (senders === "each" ? oneSenderEach : oneSenderInTurn)(channels, size);
+    const cases = CASES[width](channels);
+    let sum = 0;
+    for (let i = 0; i < size; i++) {
+      const { value } = await select(cases);
+      sum += open(value);
+    }
+    return sum;
+  });
 
 /** The server builds its cases in every iteration. The buffers always have room, so `trySend` cannot fail. */
-function forSelect(width: number, casesOf: (channels: Channels) => ReceiveCases): Program {
-  return (size) =>
-    run(async () => {
-      const channels = Array.from({ length: width }, () => chan<number>(1));
-      const requests = channels[width >> 1] as Chan<number>;
-      const replies = chan<number>(1);
-      go(async () => {
-        for (let i = 0; i < size; i++) {
-          const { value } = await select(casesOf(channels));
-          replies.trySend(open(value));
-        }
-      });
-      let sum = 0;
+const forSelect = (size: number, width: 2 | 15): Promise<number> =>
+  run(async () => {
+    const channels = Array.from({ length: width }, () => chan<number>(1));
+    const requests = channels[width >> 1] as Chan<number>;
+    const casesOf = CASES[width];
+    const replies = chan<number>(1);
+    go(async () => {
       for (let i = 0; i < size; i++) {
-        requests.trySend(i);
-        sum += open(await replies.recv());
+        const { value } = await select(casesOf(channels));
+        replies.trySend(open(value));
       }
-      return sum;
     });
-}
-
-function selectSixteen(senders: Senders): Program {
-  return (size) =>
-    run(async () => {
-      const channels = makeChannels(16);
-      senders(channels, size);
-      const cases = sixteenCases(channels);
-      let sum = 0;
-      for (let i = 0; i < size; i++) {
-        const { value } = await select(cases);
-        sum += open(value);
-      }
-      return sum;
-    });
-}
+    let sum = 0;
+    for (let i = 0; i < size; i++) {
+      requests.trySend(i);
+      sum += open(await replies.recv());
+    }
+    return sum;
+  });
 
 /** Starts goroutines, and waits for them after each `group`. */
-const spawn = (size: number, group: number): Promise<number> =>
+const spawn = (size: number, group: number = size): Promise<number> =>
   run(async () => {
     const all = new WaitGroup();
     let sum = 0;
@@ -283,27 +250,18 @@ const pingPongUntil: EndlessProgram = (stop) =>
   });
 
 export const programSet: ProgramSet = {
-  programs: {
-    "ping-pong": pingPong,
-    "stream-0": stream(0),
-    "stream-128": stream(128),
-    "select-2": selectTwo(oneSenderEach),
-    "select-16": selectSixteen(oneSenderEach),
-    "select-2-one-sender": selectTwo(oneSenderInTurn),
-    "select-16-one-sender": selectSixteen(oneSenderInTurn),
-    spawn: (size) => spawn(size, size),
-    sieve,
-    mutex: mutexUncontended,
-    "mutex-contended": mutexContended,
-  },
-  uses: {
-    "ping-pong-context": (size) => withContext((ctx) => pingPongUnder(ctx, size)),
-    "ping-pong-signal": (size) => pingPongUnder(new AbortController().signal, size),
-    request,
-    "for-select-2": afterMixedUse(forSelect(2, twoCases)),
-    "for-select-15": afterMixedUse(forSelect(15, fifteenCases)),
-    "spawn-100": (size) => spawn(size, GROUP),
-  },
+  pingPong,
+  stream,
+  selecting,
+  spawn,
+  sieve,
+  mutexUncontended,
+  mutexContended,
   park,
   pingPongUntil,
+  pingPongWithContext: (size) => withContext((ctx) => pingPongUnder(ctx, size)),
+  pingPongWithSignal: (size) => pingPongUnder(new AbortController().signal, size),
+  request,
+  forSelect: (size, width) => mixedUse().then(() => forSelect(size, width)),
+  spawnInGroups: spawn,
 };

@@ -5,10 +5,16 @@
 
 import { type Chan, chan, go, Mutex, trySelect, WaitGroup } from "goroutine-kit";
 import { Gosched, lock, recv, select, send, wait } from "goroutine-kit/gen";
-import { cannot, type Program } from "../../../harness/program.ts";
+import type { Program } from "../../../harness/program.ts";
 import { open } from "../open.ts";
-import { type EndlessProgram, type ProgramSet, type Search } from "../program-set.ts";
-import { type Channels, sixteenCases, twoCases } from "../select-cases.ts";
+import {
+  type EndlessProgram,
+  lacking,
+  type ProgramSet,
+  type Search,
+  type Senders,
+} from "../program-set.ts";
+import { CASES, type Channels } from "../select-cases.ts";
 import { CONTENDERS } from "../workload.ts";
 import { type Goroutine, run } from "./ours-generator.ts";
 
@@ -30,29 +36,20 @@ const pingPong: Program = (size) =>
     done(sum);
   });
 
-function stream(capacity: number): Program {
-  return (size) =>
-    run(function* (done) {
-      const numbers = chan<number>(capacity);
-      go(function* () {
-        for (let i = 0; i < size; i++) {
-          if (!numbers.trySend(i)) yield* send(numbers, i);
-        }
-      });
-      let sum = 0;
-      for (let i = 0; i < size; i++) sum += open(numbers.tryRecv() ?? (yield* recv(numbers)));
-      done(sum);
+const stream = (size: number, capacity: number): Promise<number> =>
+  run(function* (done) {
+    const numbers = chan<number>(capacity);
+    go(function* () {
+      for (let i = 0; i < size; i++) {
+        if (!numbers.trySend(i)) yield* send(numbers, i);
+      }
     });
-}
+    let sum = 0;
+    for (let i = 0; i < size; i++) sum += open(numbers.tryRecv() ?? (yield* recv(numbers)));
+    done(sum);
+  });
 
-function makeChannels(width: number): Channels {
-  return Array.from({ length: width }, () => chan<number>());
-}
-
-/** Starts senders of the numbers below `size` over the channels. */
-type Senders = (channels: Channels, size: number) => void;
-
-const oneSenderEach: Senders = (channels, size) => {
+function oneSenderEach(channels: Channels, size: number): void {
   for (const [first, channel] of channels.entries()) {
     go(function* () {
       for (let i = first; i < size; i += channels.length) {
@@ -60,9 +57,9 @@ const oneSenderEach: Senders = (channels, size) => {
       }
     });
   }
-};
+}
 
-const oneSenderInTurn: Senders = (channels, size) => {
+function oneSenderInTurn(channels: Channels, size: number): void {
   go(function* () {
     for (let i = 0; i < size; ) {
       for (const channel of channels) {
@@ -71,37 +68,20 @@ const oneSenderInTurn: Senders = (channels, size) => {
       }
     }
   });
-};
-
-function selectTwo(senders: Senders): Program {
-  return (size) =>
-    run(function* (done) {
-      const channels = makeChannels(2);
-      senders(channels, size);
-      const cases = twoCases(channels);
-      let sum = 0;
-      for (let i = 0; i < size; i++) {
-        const { value } = trySelect(cases) ?? (yield* select(cases));
-        sum += open(value);
-      }
-      done(sum);
-    });
 }
 
-function selectSixteen(senders: Senders): Program {
-  return (size) =>
-    run(function* (done) {
-      const channels = makeChannels(16);
-      senders(channels, size);
-      const cases = sixteenCases(channels);
-      let sum = 0;
-      for (let i = 0; i < size; i++) {
-        const { value } = trySelect(cases) ?? (yield* select(cases));
-        sum += open(value);
-      }
-      done(sum);
-    });
-}
+const selecting = (size: number, width: 2 | 16, senders: Senders): Promise<number> =>
+  run(function* (done) {
+    const channels = Array.from({ length: width }, () => chan<number>());
+    (senders === "each" ? oneSenderEach : oneSenderInTurn)(channels, size);
+    const cases = CASES[width](channels);
+    let sum = 0;
+    for (let i = 0; i < size; i++) {
+      const { value } = trySelect(cases) ?? (yield* select(cases));
+      sum += open(value);
+    }
+    done(sum);
+  });
 
 function* count(out: Chan<number>, search: Search): Goroutine<void> {
   for (let n = 2; !search.ended; n++) {
@@ -193,19 +173,12 @@ const pingPongUntil: EndlessProgram = (stop) =>
   });
 
 export const programSet: ProgramSet = {
-  programs: {
-    "ping-pong": pingPong,
-    "stream-0": stream(0),
-    "stream-128": stream(128),
-    "select-2": selectTwo(oneSenderEach),
-    "select-16": selectSixteen(oneSenderEach),
-    "select-2-one-sender": selectTwo(oneSenderInTurn),
-    "select-16-one-sender": selectSixteen(oneSenderInTurn),
-    spawn: cannot("starting, parking and waking have no try operation"),
-    sieve,
-    mutex: mutexUncontended,
-    "mutex-contended": mutexContended,
-  },
-  park: cannot("starting, parking and waking have no try operation"),
+  ...lacking("starting, parking and waking have no try operation"),
+  pingPong,
+  stream,
+  selecting,
+  sieve,
+  mutexUncontended,
+  mutexContended,
   pingPongUntil,
 };

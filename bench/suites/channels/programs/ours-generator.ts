@@ -5,17 +5,11 @@ import { Gosched, lock, recv, select, send, wait } from "goroutine-kit/gen";
 import type { ParkProgram, Program } from "../../../harness/program.ts";
 import { allStarted } from "../../../harness/started.ts";
 import { withContext } from "../context.ts";
-import { afterMixedUse } from "../mixed-use.ts";
+import { mixedUse } from "../mixed-use.ts";
 import { open } from "../open.ts";
-import type { EndlessProgram, ProgramSet, Search } from "../program-set.ts";
-import {
-  type Channels,
-  fifteenCases,
-  type ReceiveCases,
-  sixteenCases,
-  twoCases,
-} from "../select-cases.ts";
-import { CONTENDERS, GROUP } from "../workload.ts";
+import type { EndlessProgram, ProgramSet, Search, Senders } from "../program-set.ts";
+import { CASES, type Channels } from "../select-cases.ts";
+import { CONTENDERS } from "../workload.ts";
 
 export type Goroutine<Result> = Generator<Parked, Result, unknown>;
 
@@ -77,96 +71,69 @@ const request: Program = (size) =>
     done(sum);
   });
 
-function stream(capacity: number): Program {
-  return (size) =>
-    run(function* (done) {
-      const numbers = chan<number>(capacity);
-      go(function* () {
-        for (let i = 0; i < size; i++) yield* send(numbers, i);
-      });
-      let sum = 0;
-      for (let i = 0; i < size; i++) sum += open(yield* recv(numbers));
-      done(sum);
+const stream = (size: number, capacity: number): Promise<number> =>
+  run(function* (done) {
+    const numbers = chan<number>(capacity);
+    go(function* () {
+      for (let i = 0; i < size; i++) yield* send(numbers, i);
     });
-}
+    let sum = 0;
+    for (let i = 0; i < size; i++) sum += open(yield* recv(numbers));
+    done(sum);
+  });
 
-function makeChannels(width: number): Channels {
-  return Array.from({ length: width }, () => chan<number>());
-}
-
-/** Starts senders of the numbers below `size` over the channels. */
-type Senders = (channels: Channels, size: number) => void;
-
-const oneSenderEach: Senders = (channels, size) => {
+function oneSenderEach(channels: Channels, size: number): void {
   for (const [first, channel] of channels.entries()) {
     go(function* () {
       for (let i = first; i < size; i += channels.length) yield* send(channel, i);
     });
   }
-};
+}
 
-const oneSenderInTurn: Senders = (channels, size) => {
+function oneSenderInTurn(channels: Channels, size: number): void {
   go(function* () {
     for (let i = 0; i < size; ) {
       for (const channel of channels) yield* send(channel, i++);
     }
   });
-};
-
-function selectTwo(senders: Senders): Program {
-  return (size) =>
-    run(function* (done) {
-      const channels = makeChannels(2);
-      senders(channels, size);
-      const cases = twoCases(channels);
-      let sum = 0;
-      for (let i = 0; i < size; i++) {
-        const { value } = yield* select(cases);
-        sum += open(value);
-      }
-      done(sum);
-    });
 }
+
+const selecting = (size: number, width: 2 | 16, senders: Senders): Promise<number> =>
+  run(function* (done) {
+    const channels = Array.from({ length: width }, () => chan<number>());
+    (senders === "each" ? oneSenderEach : oneSenderInTurn)(channels, size);
+    const cases = CASES[width](channels);
+    let sum = 0;
+    for (let i = 0; i < size; i++) {
+      const { value } = yield* select(cases);
+      sum += open(value);
+    }
+    done(sum);
+  });
 
 /** The server builds its cases in every iteration. The buffers always have room, so `trySend` cannot fail. */
-function forSelect(width: number, casesOf: (channels: Channels) => ReceiveCases): Program {
-  return (size) =>
-    run(function* (done) {
-      const channels = Array.from({ length: width }, () => chan<number>(1));
-      const requests = channels[width >> 1] as Chan<number>;
-      const replies = chan<number>(1);
-      go(function* () {
-        for (let i = 0; i < size; i++) {
-          const { value } = yield* select(casesOf(channels));
-          replies.trySend(open(value));
-        }
-      });
-      let sum = 0;
+const forSelect = (size: number, width: 2 | 15): Promise<number> =>
+  run(function* (done) {
+    const channels = Array.from({ length: width }, () => chan<number>(1));
+    const requests = channels[width >> 1] as Chan<number>;
+    const casesOf = CASES[width];
+    const replies = chan<number>(1);
+    go(function* () {
       for (let i = 0; i < size; i++) {
-        requests.trySend(i);
-        sum += open(yield* recv(replies));
+        const { value } = yield* select(casesOf(channels));
+        replies.trySend(open(value));
       }
-      done(sum);
     });
-}
-
-function selectSixteen(senders: Senders): Program {
-  return (size) =>
-    run(function* (done) {
-      const channels = makeChannels(16);
-      senders(channels, size);
-      const cases = sixteenCases(channels);
-      let sum = 0;
-      for (let i = 0; i < size; i++) {
-        const { value } = yield* select(cases);
-        sum += open(value);
-      }
-      done(sum);
-    });
-}
+    let sum = 0;
+    for (let i = 0; i < size; i++) {
+      requests.trySend(i);
+      sum += open(yield* recv(replies));
+    }
+    done(sum);
+  });
 
 /** Starts goroutines, and waits for them after each `group`. */
-const spawn = (size: number, group: number): Promise<number> =>
+const spawn = (size: number, group: number = size): Promise<number> =>
   run(function* (done) {
     const all = new WaitGroup();
     let sum = 0;
@@ -293,27 +260,18 @@ const pingPongUntil: EndlessProgram = (stop) =>
   });
 
 export const programSet: ProgramSet = {
-  programs: {
-    "ping-pong": pingPong,
-    "stream-0": stream(0),
-    "stream-128": stream(128),
-    "select-2": selectTwo(oneSenderEach),
-    "select-16": selectSixteen(oneSenderEach),
-    "select-2-one-sender": selectTwo(oneSenderInTurn),
-    "select-16-one-sender": selectSixteen(oneSenderInTurn),
-    spawn: (size) => spawn(size, size),
-    sieve,
-    mutex: mutexUncontended,
-    "mutex-contended": mutexContended,
-  },
-  uses: {
-    "ping-pong-context": (size) => withContext((ctx) => pingPongUnder(ctx, size)),
-    "ping-pong-signal": (size) => pingPongUnder(new AbortController().signal, size),
-    request,
-    "for-select-2": afterMixedUse(forSelect(2, twoCases)),
-    "for-select-15": afterMixedUse(forSelect(15, fifteenCases)),
-    "spawn-100": (size) => spawn(size, GROUP),
-  },
+  pingPong,
+  stream,
+  selecting,
+  spawn,
+  sieve,
+  mutexUncontended,
+  mutexContended,
   park,
   pingPongUntil,
+  pingPongWithContext: (size) => withContext((ctx) => pingPongUnder(ctx, size)),
+  pingPongWithSignal: (size) => pingPongUnder(new AbortController().signal, size),
+  request,
+  forSelect: (size, width) => mixedUse().then(() => forSelect(size, width)),
+  spawnInGroups: spawn,
 };

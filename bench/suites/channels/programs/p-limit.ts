@@ -2,13 +2,13 @@
 
 import pLimit from "p-limit";
 import { type Program } from "../../../harness/program.ts";
-import { locksOnly, type ProgramSet } from "../program-set.ts";
+import { lacking, type ProgramSet } from "../program-set.ts";
 import { CONTENDERS } from "../workload.ts";
 
 /** Yields once when awaited. */
 const resolved = Promise.resolve();
 
-const uncontended: Program = async (size) => {
+const mutexUncontended: Program = async (size) => {
   const exclusive = pLimit(1);
   let counter = 0;
   const addOne = () => {
@@ -18,7 +18,7 @@ const uncontended: Program = async (size) => {
   return counter;
 };
 
-const contended: Program = async (size) => {
+const mutexContended: Program = async (size) => {
   const exclusive = pLimit(1);
   let counter = 0;
   const addOne = async () => {
@@ -33,4 +33,8 @@ const contended: Program = async (size) => {
   return counter;
 };
 
-export const programSet: ProgramSet = locksOnly("p-limit", uncontended, contended);
+export const programSet: ProgramSet = {
+  ...lacking("p-limit has no channels or goroutines"),
+  mutexUncontended,
+  mutexContended,
+};

@@ -5,8 +5,8 @@ import { open } from "../open.ts";
 import type { ProgramSet } from "../program-set.ts";
 import { programSet as awaiting } from "./thi-ng-csp.ts";
 
-async function bufferedStream(size: number): Promise<number> {
-  const numbers = channel<number>(128);
+async function stream(size: number, capacity: number): Promise<number> {
+  const numbers = channel<number>(capacity);
   const produce = async () => {
     for (let i = 0; i < size; i++) {
       if (!numbers.offer(i)) await numbers.write(i);
@@ -19,7 +19,4 @@ async function bufferedStream(size: number): Promise<number> {
   return sum;
 }
 
-export const programSet: ProgramSet = {
-  ...awaiting,
-  programs: { ...awaiting.programs, "stream-128": bufferedStream },
-};
+export const programSet: ProgramSet = { ...awaiting, stream };

@@ -25,5 +25,5 @@ export const programSet: ProgramSet = promiseChannelPrograms<Channel<number>, nu
       value: (selected: [number | undefined]) => open(selected[0]),
     };
   },
-  { waitersAChannel: MAX_READS },
+  MAX_READS,
 );

@@ -1,7 +1,6 @@
 /** ts-chan 0.6 in unsafe mode, trying each operation before awaiting it: the fastest way to use it. */
 
-import type { Program } from "../../../harness/program.ts";
-import type { ProgramSet, Search } from "../program-set.ts";
+import type { ProgramSet, Search, Senders } from "../program-set.ts";
 import { type Chan, makeChan, makeSelect, selected, tsChanPrograms } from "../ts-chan-programs.ts";
 
 const make = (capacity: number) => makeChan(capacity, "unsafe");
@@ -25,15 +24,13 @@ async function pingPong(size: number): Promise<number> {
   return sum;
 }
 
-function stream(capacity: number): Program {
-  return async (size) => {
-    const numbers = make(capacity);
-    const producing = sendEvery(numbers, 0, 1, size);
-    let sum = 0;
-    for (let i = 0; i < size; i++) sum += (numbers.tryRecv() ?? (await numbers.recv())).value;
-    await producing;
-    return sum;
-  };
+async function stream(size: number, capacity: number): Promise<number> {
+  const numbers = make(capacity);
+  const producing = sendEvery(numbers, 0, 1, size);
+  let sum = 0;
+  for (let i = 0; i < size; i++) sum += (numbers.tryRecv() ?? (await numbers.recv())).value;
+  await producing;
+  return sum;
 }
 
 async function sendEvery(channel: Chan, first: number, step: number, end: number): Promise<void> {
@@ -51,19 +48,17 @@ async function sendInTurn(channels: readonly Chan[], size: number): Promise<void
   }
 }
 
-function selecting(width: number, senders: "each" | "in turn"): Program {
-  return async (size) => {
-    const channels = Array.from({ length: width }, () => make(0));
-    const sending =
-      senders === "each"
-        ? Promise.all(channels.map((channel, first) => sendEvery(channel, first, width, size)))
-        : sendInTurn(channels, size);
-    const select = makeSelect(channels, "unsafe");
-    let sum = 0;
-    for (let i = 0; i < size; i++) sum += selected(select, select.poll() ?? (await select.wait()));
-    await sending;
-    return sum;
-  };
+async function selecting(size: number, width: number, senders: Senders): Promise<number> {
+  const channels = Array.from({ length: width }, () => make(0));
+  const sending =
+    senders === "each"
+      ? Promise.all(channels.map((channel, first) => sendEvery(channel, first, width, size)))
+      : sendInTurn(channels, size);
+  const select = makeSelect(channels, "unsafe");
+  let sum = 0;
+  for (let i = 0; i < size; i++) sum += selected(select, select.poll() ?? (await select.wait()));
+  await sending;
+  return sum;
 }
 
 async function count(out: Chan, search: Search): Promise<void> {
@@ -96,19 +91,10 @@ async function sieve(size: number): Promise<number> {
   return sum;
 }
 
-const unsafe = tsChanPrograms("unsafe");
-
 export const programSet: ProgramSet = {
-  ...unsafe,
-  programs: {
-    ...unsafe.programs,
-    "ping-pong": pingPong,
-    "stream-0": stream(0),
-    "stream-128": stream(128),
-    "select-2": selecting(2, "each"),
-    "select-16": selecting(16, "each"),
-    "select-2-one-sender": selecting(2, "in turn"),
-    "select-16-one-sender": selecting(16, "in turn"),
-    sieve,
-  },
+  ...tsChanPrograms("unsafe"),
+  pingPong,
+  stream,
+  selecting,
+  sieve,
 };

@@ -19,8 +19,6 @@ import programs
 # name: (operations per run, measurement, program)
 WORKLOADS = {
     "ping-pong": (measure.one_each, measure.speed, programs.ping_pong),
-    "stream-0": (measure.one_each, measure.speed, programs.stream(1)),
-    "stream-128": (measure.one_each, measure.speed, programs.stream(128)),
     "spawn": (measure.one_each, measure.speed, programs.spawn),
     "sieve": (programs.hand_overs, measure.speed, programs.sieve),
     "mutex": (measure.one_each, measure.speed, programs.mutex_uncontended),
@@ -47,6 +45,9 @@ def main() -> None:
     options = parser.parse_args()
 
     for name, size, may_grow in options.asked:
+        if name.startswith("stream-"):
+            capacity = max(1, int(name.removeprefix("stream-")))
+            WORKLOADS[name] = (measure.one_each, measure.speed, programs.stream(capacity))
         if name in CANNOT:
             line = {"cannot": CANNOT[name]}
         else:
