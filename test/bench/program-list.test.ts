@@ -41,3 +41,18 @@ describe("the roster", () => {
     expect(usual.map(({ program }) => program.name)).toEqual(["ours-async", "ours-generator"]);
   });
 });
+
+it.each(libraries.filter(({ name }) => name.endsWith("-try")))(
+  "$name borrows no program that does not try first",
+  async ({ name }) => {
+    const sourcesOf = async (file: string): Promise<string[]> => {
+      const { programSet } = await import(`../../bench/suites/channels/programs/${file}.ts`);
+      return Object.values(programSet)
+        .filter((each) => typeof each === "function")
+        .map(String);
+    };
+    const [own, plain] = [await sourcesOf(name), await sourcesOf(name.replace("-try", ""))];
+    expect(own).not.toEqual([]);
+    expect(own.filter((source) => plain.includes(source))).toEqual([]);
+  },
+);

@@ -2,8 +2,8 @@
 
 import csp, { type Channel } from "js-csp";
 import type { Program } from "../../../harness/program.ts";
-import type { ProgramSet, Search } from "../program-set.ts";
-import { type Goroutine, programSet as plain, run } from "./js-csp.ts";
+import { lacking, type ProgramSet, type Search } from "../program-set.ts";
+import { type Goroutine, run } from "./js-csp.ts";
 
 /** `poll`, with undefined in place of js-csp's marker for an empty channel. */
 function poll(channel: Channel<number>): number | undefined {
@@ -81,4 +81,9 @@ const sieve: Program = (size) =>
     return sum;
   });
 
-export const programSet: ProgramSet = { ...plain, pingPong, stream, sieve };
+export const programSet: ProgramSet = {
+  ...lacking("has no program that tries first"),
+  pingPong,
+  stream,
+  sieve,
+};

@@ -2,8 +2,7 @@
 
 import { channel } from "@thi.ng/csp";
 import { open } from "../open.ts";
-import type { ProgramSet } from "../program-set.ts";
-import { programSet as awaiting } from "./thi-ng-csp.ts";
+import { lacking, type ProgramSet } from "../program-set.ts";
 
 async function stream(size: number, capacity: number): Promise<number> {
   const numbers = channel<number>(capacity);
@@ -19,4 +18,4 @@ async function stream(size: number, capacity: number): Promise<number> {
   return sum;
 }
 
-export const programSet: ProgramSet = { ...awaiting, stream };
+export const programSet: ProgramSet = { ...lacking("has no program that tries first"), stream };

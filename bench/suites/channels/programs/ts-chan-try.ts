@@ -1,7 +1,7 @@
 /** ts-chan 0.6 in unsafe mode, trying each operation before awaiting it: the fastest way to use it. */
 
-import type { ProgramSet, Search, Senders } from "../program-set.ts";
-import { type Chan, makeChan, makeSelect, selected, tsChanPrograms } from "../ts-chan-programs.ts";
+import { lacking, type ProgramSet, type Search, type Senders } from "../program-set.ts";
+import { type Chan, makeChan, makeSelect, selected } from "../ts-chan-programs.ts";
 
 const make = (capacity: number) => makeChan(capacity, "unsafe");
 
@@ -92,7 +92,7 @@ async function sieve(size: number): Promise<number> {
 }
 
 export const programSet: ProgramSet = {
-  ...tsChanPrograms("unsafe"),
+  ...lacking("has no program that tries first"),
   pingPong,
   stream,
   selecting,
