@@ -182,7 +182,7 @@ export function judge<Name extends string>(
   line: Line<Name>,
   workload: Workload,
   runLength: RunLength,
-  program: Pick<ProgramPlan, "hasManyCores"> = {},
+  program: Pick<ProgramPlan, "hasManyCores" | "deployment"> = {},
 ): Outcome {
   if ("cannot" in line) return { kind: "cannot", reason: line.cannot };
   const { workload: name, size, answer, value, processorValue = value, batches } = line;
@@ -206,7 +206,7 @@ export function judge<Name extends string>(
       ...measured,
       sharedResults: { [workload.wallRow]: { ...measured, samples: [value] } },
     };
-  return clockOf(workload, program) === "processor"
+  return clockOf(workload, program) === "processor" && program.deployment !== "worker threads"
     ? { ...measured, coreShares: [processorValue / value] }
     : measured;
 }

@@ -54,6 +54,14 @@ describe("judge", () => {
     });
   });
 
+  it("does not take a wait for a worker thread for a busy machine", () => {
+    const found = { ...line("stream-0", 80, sumBelow(80)), processorValue: 3 };
+    expect(judge(found)).toMatchObject({ coreShares: [0.25] });
+    expect(
+      judgeLine(found, WORKLOADS["stream-0"], "quick", { deployment: "worker threads" }),
+    ).not.toHaveProperty("coreShares");
+  });
+
   it("passes on the reason why a library cannot run a workload", () => {
     const reason = "it has no select";
     expect(judge({ workload: "select-2", cannot: reason })).toEqual({ kind: "cannot", reason });

@@ -4,7 +4,8 @@
  * (slices.ts). bench/harness has the same for Go and Python.
  *
  * Invariant: the processor time of a load runs from its first measured slice to its report, so it includes what a
- * cluster and its garbage collector do between slices.
+ * cluster and its garbage collector do between slices. Its wall time is that of the slices alone, so their quotient is
+ * not a share of the core.
  */
 
 import { isAlone, nextSlice, peakBytes, processorMs } from "../processes/slice.ts";

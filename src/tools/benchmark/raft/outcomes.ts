@@ -21,7 +21,7 @@ import {
 } from "../work.ts";
 import { type CommitsLine, LATENCY_SHARES } from "./load.ts";
 import type { FailoverLine, MemoryLine } from "./process.ts";
-import { type ClusterConfig, configIn, waits } from "./rows.ts";
+import { type ClusterConfig, configIn } from "./rows.ts";
 
 export const P99_LATENCY = "p99 latency";
 export const OFFERED = "offered rate";
@@ -42,18 +42,11 @@ export function outcomeOf(row: RowPlan, program: ProgramPlan, lines: readonly ob
     ({ clients }) => clients === config.clients,
   ) as CommitsLine;
   if (row.unit === "B") return ofPeakMemory(line);
-  return config.rate
-    ? ofOpenLoop(line, config)
-    : ofCommits(line, row.unit, clockOf(row, program), mayIdle(config, program));
-}
-
-/** True if a cluster may leave a core idle, so that its CPU time says nothing about other load on the machine. */
-export function mayIdle(config: ClusterConfig, { hasManyCores }: ProgramPlan): boolean {
-  return config.mayWait ?? hasManyCores ?? waits(config);
+  return config.rate ? ofOpenLoop(line, config) : ofCommits(line, row.unit, clockOf(row, program));
 }
 
 /** Returns the outcome in a row of commits a second, or in one of the median latency. */
-export function ofCommits(line: CommitsLine, unit: Unit, clock: Clock, mayWait = false): Measured {
+export function ofCommits(line: CommitsLine, unit: Unit, clock: Clock): Measured {
   const { commits, commitsASecond, processorMs, messages, drops, bytes, latencyUs } = line;
   const usAt = (share: number): number => latencyUs[LATENCY_SHARES.indexOf(share)] as number;
   const latency = (what: string, share: number): Figure => workOf(what, usAt(share), "us");
@@ -73,20 +66,17 @@ export function ofCommits(line: CommitsLine, unit: Unit, clock: Clock, mayWait =
     line.elections === undefined
       ? []
       : [workOf(LEADER_CHANGES, line.elections), workOf(STALLS, line.hasStalled ? 1 : 0)];
-  const share = !mayWait && { coreShares: [(commitsASecond * processorMs) / (1_000 * commits)] };
   if (unit === "1/s")
     return {
       kind: "measured",
       samples: [rate],
       work,
-      ...share,
       beside: [latency(MEDIAN_LATENCY, 0.5), p99, ...changes, mean],
     };
   return {
     kind: "measured",
     samples: [usAt(0.5) / 1_000],
     work,
-    ...share,
     distribution: LATENCY_SHARES.map((share) => ({ share, value: usAt(share) / 1_000 })),
     beside: [p99, ...changes, mean],
   };
@@ -96,7 +86,7 @@ export function ofOpenLoop(
   line: CommitsLine,
   { rate = 0, quantile = 0.5 }: Pick<ClusterConfig, "rate" | "quantile">,
 ): Measured {
-  const { work, beside = [], ...outcome } = ofCommits(line, "ms", "wall", true);
+  const { work, beside = [], ...outcome } = ofCommits(line, "ms", "wall");
   return {
     ...outcome,
     samples: [(line.latencyUs[LATENCY_SHARES.indexOf(quantile)] as number) / 1_000],

@@ -22,7 +22,7 @@ import {
 } from "../row.ts";
 import { sum } from "../statistics.ts";
 import { workOf } from "../work.ts";
-import { mayIdle, outcomeOf, QUEUED } from "./outcomes.ts";
+import { outcomeOf, QUEUED } from "./outcomes.ts";
 import { PHASES, phasesOf } from "./phases.ts";
 import { type ClusterConfig, configIn } from "./rows.ts";
 import { type Part, type PhaseLengths, runMsOf, slicesOf } from "./slices.ts";
@@ -186,17 +186,14 @@ async function runRound(
   }
 }
 
-/** Returns the share of a round's cores that was free, if its own programs cannot tell. */
+/** Returns the share of a round's cores that was free. */
 async function probed(
   row: RowPlan,
   { runLength }: Clusters,
   lane: number,
   signal: AbortSignal,
 ): Promise<number | undefined> {
-  const config = configIn(row);
-  const isNeeded =
-    config.measure === "commits" && row.programs.some((each) => mayIdle(config, each));
-  if (!isNeeded || runLength === "quick") return undefined;
+  if (configIn(row).measure !== "commits" || runLength === "quick") return undefined;
   return probeCores(needsAllCores(row) ? [...new Array(LANES).keys()] : [lane], signal);
 }
 

@@ -27,7 +27,7 @@ export interface ClusterConfig {
   readonly quantile?: number;
   /** The number of commands of each client, if that is fixed in place of the duration. */
   readonly commandsEach?: number;
-  /** Set if a program may wait for timers of its own, so that an idle core says nothing about the machine. */
+  /** Set if a program may wait for timers of its own. */
   readonly mayWait?: true;
   /** One process for the whole cluster, or one for each node. */
   readonly where: "one process" | "processes";
