@@ -9,7 +9,7 @@ import type { Output } from "../src/tools/benchmark/display.ts";
 import type { ResultSet } from "../src/tools/benchmark/results.ts";
 import { toJson } from "../src/tools/benchmark/saved-names.ts";
 import type { Suite } from "../src/tools/benchmark/suite.ts";
-import { invalidValue, runIfMain, type Values } from "../src/tools/cli/command-line.ts";
+import { invalidValue, runAndExitIfMain, type Values } from "../src/tools/cli/command-line.ts";
 import { selectRows } from "../src/tools/cli/compare/selection.ts";
 import { runBenchmarkCommand, runSession } from "../src/tools/cli/compare/session.ts";
 import { npmCommand } from "../src/tools/cli/run-options.ts";
@@ -99,4 +99,4 @@ async function run(
   return isTooSlow ? 1 : status;
 }
 
-await runIfMain(import.meta.url, alias);
+await runAndExitIfMain(import.meta.url, alias);

@@ -11,7 +11,7 @@
 
 import { parseArgs } from "node:util";
 import type { Output } from "../src/tools/benchmark/display.ts";
-import { runIfMain, UsageError } from "../src/tools/cli/command-line.ts";
+import { runAndExitIfMain, UsageError } from "../src/tools/cli/command-line.ts";
 import {
   replay,
   runBenchmarkCommand,
@@ -83,4 +83,4 @@ function suiteIn(args: readonly string[]): string | undefined {
     : positionals.map((each) => each.split("/")[0]).find(suiteNamed);
 }
 
-await runIfMain(import.meta.url, bench);
+await runAndExitIfMain(import.meta.url, bench);

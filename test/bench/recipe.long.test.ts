@@ -23,14 +23,21 @@ it("one file and one line add a suite, which checks its answers", { timeout: 240
     [];
   writeFileSync(
     join(cwd, "bench/suites/buffers.ts"),
-    `${source}Object.assign(programs, { wrong: async (size) => 1 + (await sendAll(size, 1)) });`,
+    // The timer must not keep the command from ending.
+    `${source}setInterval(() => {}, 1000); Object.assign(programs, { wrong: async (size) => 1 + (await sendAll(size, 1)) });`,
   );
   writeFileSync(
     join(cwd, "bench/suites.ts"),
     readText("bench/suites.ts").replace("\n];", `${line}];`),
   );
   const args = ["--import", "tsx", "bench/bench.ts", "buffers", "--rounds", "2", "--csv", "-"];
-  const { stdout, stderr } = spawnSync(process.execPath, args, { cwd, encoding: "utf8" });
+  const { stdout, stderr, status } = spawnSync(process.execPath, args, {
+    cwd,
+    encoding: "utf8",
+    timeout: 230_000,
+    killSignal: "SIGKILL",
+  });
+  expect(status).toBe(1);
   expect(parseCsv(stdout), stderr).toMatchObject([
     {
       program: "buffered",

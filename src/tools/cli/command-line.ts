@@ -219,6 +219,16 @@ export async function runIfMain(
     process.exitCode = await run(args, terminalOf(process));
 }
 
+/** Like `runIfMain`, but then ends the process, since a user's suite may have left a timer or a socket open. */
+export const runAndExitIfMain: typeof runIfMain = (url, run) =>
+  runIfMain(url, async (args, terminal) => {
+    const status = await run(args, terminal);
+    // An exit discards what a pipe has not yet accepted.
+    for (const stream of [process.stdout, process.stderr])
+      await new Promise((resolve) => stream.write("", resolve));
+    return process.exit(status);
+  });
+
 /** @throws {UsageError} unless `text` is an integer from `least` to `most`. */
 export function wholeNumber(
   what: string,
