@@ -1,6 +1,5 @@
 /** The programs of a suite in other languages, built or located before a run. */
 
-import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { Command } from "../../src/tools/benchmark/processes/cores.ts";
@@ -11,6 +10,7 @@ import {
   buildGo,
   buildPrograms,
   builtWithGo,
+  findFreePython,
   findPython,
   NO_FREE_PYTHON,
   NO_GO,
@@ -57,18 +57,20 @@ export function nodeStart(
   };
 }
 
-/** Builds the package, the benchmark and the suite's Go program, and locates Python. */
+/** Builds the package and the benchmark, and prepares the suite's programs in the languages that are `needed`. */
 export async function prepareLanguages(
   suite: string,
   signal: AbortSignal,
-  tree?: Tree,
+  tree: Tree | undefined,
+  needed: readonly string[],
 ): Promise<Languages> {
   await buildPrograms(signal, tree);
   const folder = fileURLToPath(new URL(`../suites/${suite}`, import.meta.url));
+  const script = join(folder, "python", "main.py");
   return {
-    go: existsSync(join(folder, "go")) ? await buildGo(join(folder, "go"), suite, signal) : NO_GO,
-    python: await findPython(join(folder, "python", "main.py")),
-    freePython: NO_FREE_PYTHON,
+    go: needed.includes("go") ? await buildGo(join(folder, "go"), suite, signal) : NO_GO,
+    python: needed.includes("python") ? await findPython(script) : NO_PYTHON,
+    freePython: needed.includes("free-python") ? await findFreePython(script) : NO_FREE_PYTHON,
   };
 }
 

@@ -120,8 +120,12 @@ export function programSuite<Name extends string>(spec: ProgramSuite<Name>): Sui
         ? undefined
         : `--size must be a multiple of ${step}, but got ${size}`,
     canProfile: () => true,
-    async prepare(_rows, signal, tree) {
-      languages = await prepareLanguages(suite.name, signal, tree);
+    async prepare(rows, signal, tree) {
+      const running = rows.flatMap((row) => row.programs.map(({ name }) => name));
+      const needed = programList.flatMap(({ program, runtime }) =>
+        running.includes(program.name) ? runtime.kind : [],
+      );
+      languages = await prepareLanguages(suite.name, signal, tree, needed);
     },
     plan(runLength, variants, settings) {
       const rowsAt = (setting?: Setting): readonly RowPlan[] => {

@@ -3,7 +3,6 @@
  * the job whole and running it in two parts, so it gives the figures of two programs, such as "go" and "go-2".
  */
 
-import { fileURLToPath } from "node:url";
 import { type Command, onTwoCores } from "../../../src/tools/benchmark/processes/cores.ts";
 import {
   type Ended,
@@ -21,7 +20,6 @@ import type {
 import { geometricMean } from "../../../src/tools/benchmark/statistics.ts";
 import type { Suite } from "../../../src/tools/benchmark/suite.ts";
 import { ONE_OPERATION } from "../../../src/tools/benchmark/work.ts";
-import { findFreePython } from "../../build.ts";
 import {
   type Languages,
   languageNotices,
@@ -107,11 +105,9 @@ let languages: Languages = NO_LANGUAGES;
 export const coresSuite: Suite = {
   name: "cores",
   title: "one computation on two cores",
-  async prepare(_rows, signal, tree) {
-    const freePython = await findFreePython(
-      fileURLToPath(new URL("python/main.py", import.meta.url)),
-    );
-    languages = { ...(await prepareLanguages("cores", signal, tree)), freePython };
+  async prepare(rows, signal, tree) {
+    const needed = rows.flatMap((row) => row.programs.map(({ name }) => name.replace(/-2$/, "")));
+    languages = await prepareLanguages("cores", signal, tree, needed);
   },
   plan: (_runLength, variants) => [variants === "main" ? MAIN_ROW : ROW],
   measure,
