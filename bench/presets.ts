@@ -91,6 +91,13 @@ export const REFERENCE: Preset<number> = {
   ),
 };
 
+/** Returns the rows of a preset as `suite/row`. */
+export function rowsIn(preset: Preset): readonly string[] {
+  return Object.entries(preset).flatMap(([suite, rows]) =>
+    Object.keys(rows).map((row) => `${suite}/${row}`),
+  );
+}
+
 /** Returns the `defaultRows` by which a brief run measures the rows of a preset. */
 export function presetRows(preset: Preset, { name }: Suite): NonNullable<Suite["defaultRows"]> {
   return (runLength) =>

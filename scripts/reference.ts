@@ -5,9 +5,14 @@ import { once } from "node:events";
 import { readdir, readFile, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { readSavedRun } from "../bench/cli/saved-run.ts";
-import { REFERENCE } from "../bench/presets.ts";
-import { headlinesOf } from "../bench/report/headlines.ts";
-import { MIN_RUNS, objectionsTo, objectionsToPooling, pooled } from "../bench/report/pool.ts";
+import { REFERENCE, rowsIn } from "../bench/presets.ts";
+import {
+  judgedAgain,
+  MIN_RUNS,
+  objectionsTo,
+  objectionsToPooling,
+  pooled,
+} from "../bench/report/pool.ts";
 import { INTRODUCTIONS } from "../bench/report/readme.ts";
 import { REFERENCE_RUN, recordsOnLines } from "../bench/report/reference-run.ts";
 import { RESULTS_PAGES, resultCharts } from "../bench/report/results.ts";
@@ -19,7 +24,7 @@ import { markdownFiles } from "../site/report.ts";
 import { reportPaths } from "../site/report-folder.ts";
 import type { Output } from "../src/tools/benchmark/display.ts";
 import type { ResultSet } from "../src/tools/benchmark/results.ts";
-import { runCommand, runIfMain } from "../src/tools/cli/command-line.ts";
+import { runAndExitIfMain, runCommand } from "../src/tools/cli/command-line.ts";
 import { ROOT } from "../src/tools/root.ts";
 
 const HELP = `usage: npm run reference -- [--from FILE,...]
@@ -56,10 +61,8 @@ async function publish(from: string | undefined, output: Output): Promise<number
     return 1;
   }
   const runs = files.map(readSavedRun).map(({ file: _file, ...run }): ResultSet => run);
-  const needed = Object.entries(REFERENCE).flatMap(([suite, rows]) =>
-    Object.keys(rows).map((row) => `${suite}/${row}`),
-  );
-  const exact = SUITES.filter(({ rounds }) => rounds !== undefined).map(({ name }) => name);
+  const needed = rowsIn(REFERENCE);
+  const exact = SUITES.filter(({ rounds }) => rounds === 1).map(({ name }) => name);
   const given = runs.length === 1 && runs[0]?.runs !== undefined ? runs[0] : undefined;
   // A published run may predate some of the rows.
   const objections = new Set([
@@ -70,9 +73,7 @@ async function publish(from: string | undefined, output: Output): Promise<number
     output.err(`Nothing was published: ${[...objections].join("; ")}.\n`);
     return 1;
   }
-  await writePages(
-    given === undefined ? pooled(runs) : { ...given, headlines: headlinesOf(given) },
-  );
+  await writePages(given === undefined ? pooled(runs) : judgedAgain(given));
   output.out(`Wrote ${REFERENCE_RUN}, and the figures in README.md and docs.\n`);
   return 0;
 }
@@ -94,7 +95,7 @@ async function writePages(results: ResultSet): Promise<void> {
     await writeFile(join(docs, path), content);
 }
 
-await runIfMain(import.meta.url, (args, terminal) =>
+await runAndExitIfMain(import.meta.url, (args, terminal) =>
   runCommand(
     { name: "reference", help: HELP, options: { from: "string" } },
     args,

@@ -7,7 +7,7 @@
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { missingLanguages } from "../bench/harness/languages.ts";
-import { BUDGET_MS, LIMIT_MS, REFERENCE, START } from "../bench/presets.ts";
+import { BUDGET_MS, LIMIT_MS, REFERENCE, rowsIn, START } from "../bench/presets.ts";
 import { stylesCaption, stylesTable } from "../bench/report/headlines/small-raft.ts";
 import { headlinesOf } from "../bench/report/headlines.ts";
 import { SUITES, suitesOf } from "../bench/suites.ts";
@@ -17,7 +17,12 @@ import { Display, type Output } from "../src/tools/benchmark/display.ts";
 import { columns } from "../src/tools/benchmark/report/blocks.ts";
 import { coresInWords } from "../src/tools/benchmark/report/cores.ts";
 import type { ResultSet } from "../src/tools/benchmark/results.ts";
-import { runCommand, runIfMain, UsageError, type Values } from "../src/tools/cli/command-line.ts";
+import {
+  runAndExitIfMain,
+  runCommand,
+  UsageError,
+  type Values,
+} from "../src/tools/cli/command-line.ts";
 import { execute } from "../src/tools/cli/compare/run.ts";
 import { selectPlan } from "../src/tools/cli/compare/selection.ts";
 import {
@@ -37,8 +42,8 @@ figures beside the published ones. Takes at most four minutes. Ctrl-C keeps the
 results so far. For a quick comparison, a parameter sweep or the effect of an
 edit, use npm run bench.
 
-  --quick      run every program once on a small input to check its answer;
-               compares nothing
+  --quick      run each program once on a small input to check its answer;
+               compares nothing. With --all, checks every published suite
   --reference  one run of the published figures, with more rows and programs;
                takes about 25 minutes
   --full       measure everything at full size; takes hours
@@ -75,9 +80,14 @@ async function run(
   const { runLength, rounds } = readRunLength(values);
   if (reference && runLength !== "brief")
     throw new UsageError(`--reference and --${runLength} cannot be combined`);
-  const isDefault = runLength === "brief" && !reference && only === undefined;
+  const isDefault =
+    (runLength === "brief" || (runLength === "quick" && !all)) && !reference && only === undefined;
   const variants = all ? "all" : isDefault ? "main" : "usual";
-  const plan = selectPlan(suitesOf(isDefault ? START : REFERENCE), { runLength, only, variants });
+  const plan = selectPlan(suitesOf(isDefault ? START : REFERENCE), {
+    runLength,
+    only: isDefault ? rowsIn(START).join() : only,
+    variants,
+  });
   const time = runLength === "brief" &&
     !reference &&
     !all && { budgetMs: BUDGET_MS, limitMs: rounds === null ? LIMIT_MS : undefined };
@@ -143,4 +153,4 @@ async function writePaper(
   return status;
 }
 
-await runIfMain(import.meta.url, start);
+await runAndExitIfMain(import.meta.url, start);

@@ -12,12 +12,12 @@ import { TCP_ROW, WORKERS_ROW } from "./two-rafts.ts";
 
 /** What recurs from run to run, unlike the exact ratios. A test checks it against the reference run. */
 export const ANSWER =
-  "Under load, the two Rafts are within about a tenth of each other. A lone client on one event loop waits about a third longer with goroutines, which is a few microseconds.";
+  "At full load, the throughputs of the two Rafts are within about a tenth of each other. On one event loop, a lone client waits about a third longer with goroutines, but that is only a few microseconds.";
 
 /** Its cause and our advice, in Markdown. */
 export const EXPLANATION =
-  "The goroutines pay for a wide `select` at every event, while the threads' lock is nearly always free. " +
-  "Since a disk or a network hides that cost, choose `select` for code that waits for many kinds of event, and a lock for brief changes to shared state.";
+  "The goroutines pay for a `select` with many cases at every event, while the threads' lock is nearly always free. " +
+  "A disk or a network hides that cost, so choose by the shape of your code: `select` if it waits for many kinds of event, and a lock for brief changes to shared state.";
 
 /**
  * A node in each style, abridged from the small Raft. Apart from the comments, each line is one of that file's, without
@@ -82,7 +82,7 @@ export function raftsChart({ suites }: ResultSet): Chart {
 /** Says how to read that chart, and where it was measured. */
 export function raftsCaption({ machine, versions }: ResultSet): string {
   return (
-    "A dot is the goroutines' speed relative to the threads', with its 95% confidence interval; 0.75x means a third longer. " +
+    "A dot is the goroutines' speed relative to the threads', with its 95% confidence interval; below 1x, the goroutines are slower. " +
     `We ran three nodes with Node ${versions["Node"]} on ${machine.cores} cores of an ${machine.cpu.replaceAll("(R)", "")}.`
   );
 }

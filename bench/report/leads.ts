@@ -2,17 +2,16 @@
 
 import { comparisonBetween, rowIn } from "../../src/tools/benchmark/report/comparisons.ts";
 import type { Comparison } from "../../src/tools/benchmark/results.ts";
-import { isClose, isTie } from "./figures/tie.ts";
-import type { Line, Rival, Sections } from "./tables.ts";
+import type { Line, Sections } from "./tables.ts";
 
 const LIST = new Intl.ListFormat("en-GB");
 
-function speedInWords(comparison: Comparison | undefined, rival: Rival): string {
+function speedInWords(comparison: Comparison | undefined): string {
   if (comparison?.ratio === undefined) return "not measured";
-  if (rival === "library" && isClose(comparison.ratio, comparison.verdict)) return "close";
+  if (comparison.verdict === "close") return "close in speed";
   if (comparison.verdict === "noisy") return "not clearly faster or slower";
   const { mean } = comparison.ratio;
-  if (comparison.verdict === "same" || isTie(mean)) return "about as fast";
+  if (comparison.verdict === "same") return "about as fast";
   const factor = Number(Math.max(mean, 1 / mean).toPrecision(2));
   if (factor >= 2)
     return `${factor === 2 ? "twice" : `${factor} times`} as ${mean > 1 ? "fast" : "slow"}`;
@@ -20,12 +19,12 @@ function speedInWords(comparison: Comparison | undefined, rival: Rival): string 
 }
 
 /** Continues `opening` with the speed in each line, whose label is a phrase such as "with one client". */
-export function lead(opening: string, rival: Rival, lines: readonly Line[]): Sections[string] {
+export function lead(opening: string, lines: readonly Line[]): Sections[string] {
   return ({ suites }) => {
     const phrases = new Map<string, readonly string[]>();
     for (const [phrase, id, one, other] of lines) {
       const row = rowIn(suites, id);
-      const speed = speedInWords(row && comparisonBetween(row, one, other), rival);
+      const speed = speedInWords(row && comparisonBetween(row, one, other));
       phrases.set(speed, [...(phrases.get(speed) ?? []), phrase]);
     }
     const clauses = [...phrases].map(([speed, own]) => `${speed} ${LIST.format(own)}`);
@@ -41,36 +40,36 @@ const STORES = ["csp-processes", "etcd-server"] as const;
 const CHANNELS = ["ours-async", "go-1"] as const;
 
 export const ETCD_LEADS: Sections = {
-  "etcd lead": lead("Compared with etcd's Raft library, our goroutines are", "library", [
+  "etcd lead": lead("Compared with etcd's Raft library, our goroutines are", [
     ["with one client", "raft/throughput-1-clients", ...ETCD],
-    ["with 256", FULL, ...ETCD],
+    ["with 256 clients", FULL, ...ETCD],
     ["when each command is allocated separately", `${FULL}-128-bytes-plain`, ...ETCD],
   ]),
-  "store lead": lead("Compared with etcd's server, our store is", "library", [
+  "store lead": lead("Compared with etcd's server, our store is", [
     ["with one client", `${FULL}-processes-1`, ...STORES],
     ["with 256", `${FULL}-processes-256`, ...STORES],
   ]),
 };
 
 export const LANGUAGE_LEADS: Sections = {
-  "styles lead": lead("In throughput, channels are", "own", [
+  "styles lead": lead("In throughput, channels are", [
     ["in Go", SMALL, "go", "go-mutex"],
     ["in TypeScript", SMALL, "csp", "threads"],
     ["in Python", SMALL, "python-queue", "python"],
   ]),
-  "languages lead": lead("In the lock style, Go is", "own", [
+  "languages lead": lead("In the lock style, Go is", [
     ["when messages arrive at once", SMALL, "go-mutex", "python"],
     ["when they take 5 ms", `${SMALL}-delay-5ms`, "go-mutex", "python"],
   ]),
 };
 
 export const LIBRARY_LEADS: Sections = {
-  "channels lead": lead("Compared with Go on one core, async functions are", "library", [
+  "channels lead": lead("Compared with Go on one core, async functions are", [
     ["in ping-pong", "channels/ping-pong", ...CHANNELS],
     ["in a for-select loop", "channels/for-select-2", ...CHANNELS],
     ["in a buffered stream", "channels/stream-128", ...CHANNELS],
   ]),
-  "everyday lead": lead("Compared with p-map, our `map` is", "library", [
+  "everyday lead": lead("Compared with p-map, our `map` is", [
     ["on a long stream", "everyday/map-source", "ours", "p-map"],
     ["on four items", "everyday/map-small", "ours", "p-map"],
   ]),

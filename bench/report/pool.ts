@@ -6,11 +6,17 @@
  */
 
 import { isDeepStrictEqual } from "node:util";
-import { comparedRow, pairOf, rowIn } from "../../src/tools/benchmark/report/comparisons.ts";
+import {
+  comparedRow,
+  pairOf,
+  rejudged,
+  rowIn,
+} from "../../src/tools/benchmark/report/comparisons.ts";
 import type { ResultSet, RowResult } from "../../src/tools/benchmark/results.ts";
 import { MIN_ROUNDS, measuredJoined } from "../../src/tools/benchmark/rounds.ts";
 import { type Outcome, plainName } from "../../src/tools/benchmark/row.ts";
 import { sum } from "../../src/tools/benchmark/statistics.ts";
+import { ruleOf } from "../../src/tools/benchmark/verdicts.ts";
 import { headlinesOf } from "./headlines.ts";
 
 /** The fewest runs whose results may be published. */
@@ -63,6 +69,16 @@ export function pooled(runs: readonly ResultSet[]): ResultSet {
     notices: [...new Set(runs.flatMap(({ notices }) => notices))],
     headlines: headlinesOf(run),
   };
+}
+
+/** Returns a run with the verdicts and headlines of today's rules. */
+export function judgedAgain(run: ResultSet): ResultSet {
+  const judge = (row: RowResult) => ({
+    ...row,
+    comparisons: row.comparisons.map((each) => rejudged(row, each)),
+  });
+  const suites = run.suites.map((suite) => ({ ...suite, rows: suite.rows.map(judge) }));
+  return { ...run, suites, rule: ruleOf("library"), headlines: headlinesOf(run) };
 }
 
 function pooledRow(rows: readonly RowResult[]): RowResult {

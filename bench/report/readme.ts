@@ -4,7 +4,8 @@ import { renderTable } from "../../src/tools/benchmark/report/table.ts";
 import { tablesOf } from "../../src/tools/benchmark/report/tables.ts";
 import type { ResultSet } from "../../src/tools/benchmark/results.ts";
 import { ANSWER, EXPLANATION, NODES, raftsCaption, raftsChart } from "./answer.ts";
-import { type Line, pairTable, type Sections } from "./tables.ts";
+import { LIBRARIES } from "./libraries.ts";
+import { type Line, pairTable, type Sections, withCommands } from "./tables.ts";
 import { plainRunIn } from "./two-rafts.ts";
 
 const TERMINAL_COLUMNS = 80;
@@ -29,34 +30,16 @@ function answer(results: ResultSet): string {
   return [`**${ANSWER}** ${EXPLANATION}`, chart, raftsCaption(results)].join("\n\n");
 }
 
-const LIBRARIES: readonly Line[] = [
-  ["Round trip, against ts-chan", "channels/ping-pong", "ours-async", "ts-chan-unsafe"],
-  ["`select`, against ts-chan", "channels/select-2", "ours-async", "ts-chan-unsafe"],
-  ["Call under a concurrency limit, against p-limit", "everyday/limit", "ours", "p-limit"],
-  ["Map of 4 items, against p-map", "everyday/map-small", "ours", "p-map"],
-  [
-    "1 MB transferred to a worker and back, against piscina",
-    "everyday/echo-transfer",
-    "ours-worker",
-    "piscina-worker",
-  ],
-  [
-    "Gzipped bundle with `select`, against ts-chan",
-    "weight/bundle-select",
-    "goroutine-kit",
-    "ts-chan",
-  ],
-];
-
-const README_SECTIONS: Sections = {
-  nodes: nodesSideBySide,
-  answer,
-  figures: (results) =>
-    pairTable(results, ["Benchmark", "goroutine-kit", "The other library"], LIBRARIES, "library"),
-};
+function figures(results: ResultSet): string {
+  const lines = LIBRARIES.map(
+    ([rival, , title, ...rest]): Line => [`${title}, against ${rival}`, ...rest],
+  );
+  const head = ["Benchmark", "goroutine-kit", "The other library"];
+  return withCommands(pairTable(results, head, lines), ["libraries"]);
+}
 
 /** The generated parts of the pages that introduce the benchmark, by their paths. */
 export const INTRODUCTIONS: Readonly<Record<string, Sections>> = {
-  "README.md": README_SECTIONS,
+  "README.md": { nodes: nodesSideBySide, answer, figures },
   "docs/benchmarks.md": { rafts: benchOutput },
 };

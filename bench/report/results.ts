@@ -1,7 +1,6 @@
 /** The tables and charts of the pages of results. */
 
-import { rowIn } from "../../src/tools/benchmark/report/comparisons.ts";
-import { programsOf } from "../../src/tools/benchmark/report/findings.ts";
+import { programsOf, rowIn } from "../../src/tools/benchmark/report/comparisons.ts";
 import { renderMissing } from "../../src/tools/benchmark/report/summary.ts";
 import { markdownTable, type Table } from "../../src/tools/benchmark/report/table.ts";
 import {
@@ -18,7 +17,7 @@ import { sweepChart } from "./charts/sweep.ts";
 import { electionCharts, medianTables } from "./figures/elections.ts";
 import { scaleTables } from "./figures/scale.ts";
 import { ETCD_LEADS, LANGUAGE_LEADS, LIBRARY_LEADS } from "./leads.ts";
-import { type Line, pairTable, type Sections } from "./tables.ts";
+import { type Line, pairTable, type Sections, withCommands } from "./tables.ts";
 
 const [GOROUTINES, THREADS] = ["csp-event-loop", "threads-event-loop"];
 
@@ -67,26 +66,21 @@ function between(suite: string, one: string, other: string, wanted: RegExp = /./
       );
 }
 
-/** A table for each program with which a suite compares its first one, which is ours. */
-function againstEach(suite: string, heading = "goroutine-kit"): Sections[string] {
-  return (results) => {
-    const byRival = new Map<string, readonly Line[]>();
-    for (const {
-      name,
-      title,
-      programs: [ours, ...others],
-    } of rowsOf(results, suite)) {
-      for (const other of others.filter(({ summary }) => summary)) {
-        const line: Line = [title, `${suite}/${name}`, ours?.name ?? "", other.name];
-        byRival.set(shortTitle(other), [...(byRival.get(shortTitle(other)) ?? []), line]);
-      }
-    }
-    return [...byRival]
-      .map(([rival, lines]) =>
-        (rival.startsWith("our ") ? table : libraryTable)(heading, rival, () => lines)(results),
-      )
-      .join("\n\n");
-  };
+/** A line for each program with which a suite compares its first one, which is ours. */
+function againstEach(suite: string, wanted: RegExp = /./): Lines {
+  return (results) =>
+    rowsOf(results, suite).flatMap(({ name, title, programs: [ours, ...others] }) =>
+      others
+        .filter(({ summary }) => summary && wanted.test(name))
+        .map(
+          (other): Line => [
+            `${title}, against ${shortTitle(other)}`,
+            `${suite}/${name}`,
+            ours?.name ?? "",
+            other.name,
+          ],
+        ),
+    );
 }
 
 /** A line for each of these rows and pairs, by their labels. */
@@ -100,24 +94,34 @@ function grid(
     );
 }
 
+const idsOf = (lines: readonly Line[]): readonly string[] => lines.map(([, id]) => id);
+
 function table(one: string, other: string, ...parts: readonly Lines[]): Sections[string] {
-  return (results) =>
-    pairTable(
-      results,
-      ["Benchmark", one, other, "Ratio", "Floor"],
-      parts.flatMap((lines) => lines(results)),
-    );
+  return (results) => {
+    const lines = parts.flatMap((part) => part(results));
+    const head = ["Benchmark", one, other, "Ratio", "Floor"];
+    return withCommands(pairTable(results, head, lines), idsOf(lines));
+  };
 }
 
-function libraryTable(ours: string, library: string, lines: Lines): Sections[string] {
-  return (results) =>
-    pairTable(results, ["Benchmark", ours, library, "Ratio"], lines(results), "library");
+function channelsTable(results: ResultSet): string {
+  const lines = between("channels", "ours-async", "go-1")(results);
+  const head = ["Benchmark", "Async functions", "Go", "Ratio", "Generators"];
+  return withCommands(pairTable(results, head, lines, "ours-generator"), idsOf(lines));
 }
 
-function titled(tables: readonly Table[]): string {
-  return tables
-    .map((each) => [`**${each.title}**`, markdownTable(each), each.note ?? []].flat().join("\n\n"))
-    .join("\n\n");
+/** The tables that a suite makes of its own rows, or of one of them. */
+function ownTables(
+  id: string,
+  tablesOf: (rows: readonly RowResult[]) => readonly Table[],
+): Sections[string] {
+  return (results) => {
+    const row = rowIn(results.suites, id);
+    const blocks = tablesOf(row ? [row] : rowsOf(results, id))
+      .filter(({ head, rows }) => rows.length > 0 && !head.includes("failed at"))
+      .flatMap((each) => [`**${each.title}**`, markdownTable(each), each.note ?? []].flat());
+    return withCommands(blocks.join("\n\n"), [id]);
+  };
 }
 
 /** Single operations, by their rows in the suite `micro`: in an async function, and in a generator. */
@@ -150,11 +154,13 @@ function operationsTable({ suites }: ResultSet): string {
     const row = rowIn(suites, `micro/${name}`);
     return (row && figureOf(row, row.programs[0]).replace(" ", "\u00a0")) || "not measured";
   };
-  return markdownTable({
+  const text = markdownTable({
     head: ["Operation (wall time)", "Async function", "Generator"],
     rows: OPERATIONS.map(([label, ...names]) => [label, ...names.map(figure)]),
     holds: "figures",
   });
+  const ids = OPERATIONS.flatMap(([, ...names]) => names.map((name) => `micro/${name}`));
+  return withCommands(text, ids);
 }
 
 const SMALL = { commits: "small-raft/commit-throughput" };
@@ -196,13 +202,13 @@ const RAFT_SECTIONS: Sections = {
 
 const OTHER_RAFT_SECTIONS: Sections = {
   ...ETCD_LEADS,
-  etcd: libraryTable(
+  etcd: table(
     "Goroutines",
     "etcd's raft",
     between("raft", GOROUTINES, "etcd-raft", /(?<!nodes|unbatched)$/),
   ),
-  store: libraryTable("Our store", "etcd", between("raft", "csp-processes", "etcd-server")),
-  elections: (results) => titled(medianTables(rowsOf(results, "elections"))),
+  store: table("Our store", "etcd", between("raft", "csp-processes", "etcd-server")),
+  elections: ownTables("elections", medianTables),
   "downtime chart": (results) => downtimeChart(results).map(imageOf).join(),
 };
 
@@ -240,22 +246,15 @@ const LANGUAGE_SECTIONS: Sections = {
       { TypeScript: ["csp", "threads"] },
     ),
   ),
-  runtimes: (results) =>
-    [
-      table("Go", "Python", grid(SMALL, { "the rules alone": ["go-rules", "python-rules"] })),
-      table(
-        "OS threads",
-        "Goroutines",
-        grid(SMALL, { "Go with a lock": ["go-os-threads", "go-mutex"] }),
-      ),
-      table(
-        "asyncio",
-        "OS threads",
-        grid(SMALL, { "Python with a queue": ["python-asyncio", "python-queue"] }),
-      ),
-    ]
-      .map((write) => write(results))
-      .join("\n\n"),
+  runtimes: table(
+    "First",
+    "Second",
+    grid(SMALL, {
+      "the rules alone: Go against Python": ["go-rules", "python-rules"],
+      "Go with a lock: OS threads against goroutines": ["go-os-threads", "go-mutex"],
+      "Python with a queue: asyncio against OS threads": ["python-asyncio", "python-queue"],
+    }),
+  ),
   cores: table(
     "Two cores",
     "One core",
@@ -269,27 +268,33 @@ const LANGUAGE_SECTIONS: Sections = {
       },
     ),
   ),
-  scale: (results) =>
-    titled(scaleTables(rowsOf(results, "scale")).filter(({ head }) => !head.includes("failed at"))),
+  "one cluster": ownTables("scale/one-cluster", scaleTables),
+  "many clusters": ownTables("scale/many-clusters", scaleTables),
 };
 
 const LIBRARY_SECTIONS: Sections = {
   ...LIBRARY_LEADS,
-  "async goroutines": libraryTable(
-    "Async functions",
-    "Go",
-    between("channels", "ours-async", "go-1"),
+  "async goroutines": channelsTable,
+  "channel libraries": (results) => {
+    const charts = libraryCharts(results).map((chart) => `**${chart.title}**\n\n${imageOf(chart)}`);
+    return withCommands(charts.join("\n\n"), DRAWN);
+  },
+  parallel: table("goroutine-kit", "The other", againstEach("parallel")),
+  threading: table("Our threads", "The other", againstEach("threading")),
+  everyday: table(
+    "goroutine-kit",
+    "The other",
+    againstEach("everyday", /^(?!sparse|small|echo|jobs)/),
   ),
-  generators: libraryTable("Generators", "Go", between("channels", "ours-generator", "go-1")),
-  "channel libraries": (results) =>
-    libraryCharts(results)
-      .map((chart) => `**${chart.title}**\n\n${imageOf(chart)}`)
-      .join("\n\n"),
-  parallel: againstEach("parallel"),
-  threading: againstEach("threading", "our threads"),
-  everyday: againstEach("everyday"),
+  workers: table(
+    "goroutine-kit",
+    "piscina",
+    ...["sparse", "worker", "pool"].map((kind) =>
+      between("everyday", `ours-${kind}`, `piscina-${kind}`),
+    ),
+  ),
   operations: operationsTable,
-  weight: againstEach("weight"),
+  weight: table("goroutine-kit", "The other", againstEach("weight", /^(?!require)/)),
 };
 
 /** The generated parts of each page of results, by its path. */

@@ -4,11 +4,8 @@ import { existsSync, mkdirSync, mkdtempSync, writeFileSync } from "node:fs";
 import { join, relative, sep } from "node:path";
 import { settingText } from "../../src/tools/benchmark/parameters.ts";
 import { sweepCharts } from "../../src/tools/benchmark/report/charts.ts";
-import {
-  type Findings,
-  type Metric,
-  programsOf,
-} from "../../src/tools/benchmark/report/findings.ts";
+import { programsOf } from "../../src/tools/benchmark/report/comparisons.ts";
+import { type Findings, type Metric } from "../../src/tools/benchmark/report/findings.ts";
 import { derivedSettings, originOf } from "../../src/tools/benchmark/report/origin.ts";
 import type { LineChart } from "../../src/tools/benchmark/report/presentation.ts";
 import { resultInWords } from "../../src/tools/benchmark/report/result.ts";

@@ -4,22 +4,33 @@
  */
 
 import { caveatOf } from "../../src/tools/benchmark/raft/metrics.ts";
-import { comparisonBetween, floorOf, rowIn } from "../../src/tools/benchmark/report/comparisons.ts";
-import { programsOf, verdictText } from "../../src/tools/benchmark/report/findings.ts";
+import {
+  comparisonBetween,
+  floorOf,
+  programsOf,
+  rowIn,
+} from "../../src/tools/benchmark/report/comparisons.ts";
+import {
+  caveatsOf,
+  OTHER_MESSAGES,
+  verdictText,
+  winnerOf,
+  winsWithOtherMessages,
+  withSoundComparisons,
+} from "../../src/tools/benchmark/report/findings.ts";
 import { markdownTable } from "../../src/tools/benchmark/report/table.ts";
 import {
   amount,
   capitalized,
   figureOf,
   isSpeed,
-  NO_WINNER,
   ratioText,
   shownRatio,
   times,
   withClock,
 } from "../../src/tools/benchmark/report/words.ts";
 import type { Comparison, ResultSet, RowResult } from "../../src/tools/benchmark/results.ts";
-import { isClose, isTie } from "./figures/tie.ts";
+import { plainName } from "../../src/tools/benchmark/row.ts";
 
 /** The generated parts of a page, by the names in their markers. */
 export type Sections = Readonly<Record<string, (results: ResultSet) => string>>;
@@ -42,73 +53,70 @@ export function withSections(page: string, sections: Sections, results: ResultSe
 /** A line of a table: its label, its `suite/row`, and its two programs. */
 export type Line = readonly [label: string, row: string, one: string, other: string];
 
-/** The second program of a comparison: one that we wrote, or another library, which takes a wider margin to beat. */
-export type Rival = "own" | "library";
-
-function winnerOf(row: RowResult, comparison: Comparison | undefined): string | undefined {
-  if (comparison?.ratio === undefined || isTie(shownRatio(row, comparison.ratio).mean))
-    return undefined;
-  if (comparison.verdict === "better") return comparison.one;
-  return comparison.verdict === "worse" ? comparison.other : undefined;
+/** Returns the commands that measure these published rows again, one for each suite. */
+export function commandsFor(ids: readonly string[]): readonly string[] {
+  const suites = new Map<string, readonly string[]>();
+  for (const id of new Set(ids.map((name) => plainName({ name })))) {
+    const [suite = "", ...row] = id.split("/");
+    suites.set(suite, [...(suites.get(suite) ?? []), row.join("/")]);
+  }
+  return [...suites].map(([suite, rows]) =>
+    `npm run bench -- ${suite}/${rows.join()}`.replace(/\/$/, ""),
+  );
 }
 
-/** Returns a table of both figures, with the winner in bold if the work was equal. A fourth heading adds their ratio. */
+/** Puts the commands below a table. An id may also be a whole suite. */
+export function withCommands(table: string, ids: readonly string[]): string {
+  return [table, "", "```sh", ...commandsFor(ids), "```"].join("\n");
+}
+
+/**
+ * Returns a table of both figures, with the winner in bold. A fourth heading adds their ratio. A fifth adds the figure of
+ * a `third` program, or else the floor.
+ */
 export function pairTable(
   { suites }: ResultSet,
   head: readonly string[],
   lines: readonly Line[],
-  rival: Rival = "own",
+  third?: string,
 ): string {
-  const rows = lines.map((line) => {
-    const [label, id, one, other] = line;
-    const row = rowIn(suites, id);
-    if (row === undefined) return [label, "not measured"];
+  const notes = new Set<string>();
+  const rows = lines.map(([label, id, one, other]) => {
+    const saved = rowIn(suites, id);
+    if (saved === undefined) return [label, "not measured"];
+    const row = withSoundComparisons({ caveatOf }, saved);
     const comparison = comparisonBetween(row, one, other);
-    const programs = programsOf(row, { one, other });
-    const isNarrow =
-      rival === "library" &&
-      comparison?.ratio !== undefined &&
-      isClose(shownRatio(row, comparison.ratio), comparison.verdict);
-    const winner = isNarrow || workNote(suites, line) ? undefined : winnerOf(row, comparison);
-    const figures = programs.map((program) => {
+    if (comparison && winsWithOtherMessages(comparison))
+      notes.add(OTHER_MESSAGES.replace("--csv", "`--csv`"));
+    const cellOf = (name: string): string => {
+      const program = row.programs.find((each) => each.name === name);
       // A figure stays on one line with its unit.
       const text = figureOf(row, program).replace(" ", "\u00a0") || "not measured";
-      return program && program.name === winner ? `**${text}**` : text;
-    });
-    const status = programs.map((program) => program && caveatOf(program)?.status).find(Boolean);
+      return comparison && name === winnerOf(comparison) ? `**${text}**` : text;
+    };
+    const programs = programsOf(row, { one, other });
+    const [caveat] = programs.flatMap((program) =>
+      program ? caveatsOf({ caveatOf }, program) : [],
+    );
     const floor = floorOf(programs);
     return [
       withClock(capitalized(label), row),
-      ...figures,
-      status ?? ratioCell(row, comparison, isNarrow),
-      floor > 0 ? amount(floor, row.unit) : "",
+      cellOf(one),
+      cellOf(other),
+      caveat?.status ?? ratioCell(row, comparison),
+      third ? cellOf(third) : floor > 0 ? amount(floor, row.unit) : "",
     ];
   });
-  const notes = lines.flatMap((line) => workNote(suites, line) ?? []);
   return [markdownTable({ head, rows, holds: "figures" }), ...notes].join("\n\n");
 }
 
-/** A comparison states any difference in work after its interval. */
-function workNote(suites: ResultSet["suites"], [label, id, one, other]: Line): string | undefined {
-  const row = rowIn(suites, id);
-  const comparison = row && comparisonBetween(row, one, other);
-  if (comparison?.ratio === undefined || comparison.verdict === "noisy") return undefined;
-  const work = /\), with ([^,]* messages [^,]*)/.exec(comparison.words)?.[1];
-  return work && `In the line "${capitalized(label)}", the two did unequal work: ${work}.`;
-}
-
-function ratioCell(row: RowResult, comparison: Comparison | undefined, isNarrow: boolean): string {
+function ratioCell(row: RowResult, comparison: Comparison | undefined): string {
   if (comparison?.ratio === undefined) return comparison?.words ?? "";
-  const shown = shownRatio(row, comparison.ratio);
-  if (comparison.verdict === "noisy") {
-    const verdict = verdictText(row, comparison);
-    // Within the floor, the interval describes the machine rather than the programs.
-    if (verdict === "within floor") return verdict;
-    return `${verdict}${isNarrow ? " but close" : ""} ${ratioText(shown, true)}`.trimEnd();
-  }
-  if (!isSpeed(row.unit) && isTie(shown.mean)) return "about the same size";
+  const [shown, verdict] = [shownRatio(row, comparison.ratio), verdictText(row, comparison)];
+  // Within the floor, the interval describes the machine rather than the programs.
+  if (comparison.isWithinFloor) return verdict;
+  if (comparison.verdict === "noisy") return `${verdict} ${ratioText(shown, true)}`.trimEnd();
   const text = times(shown.low) === times(shown.high) ? times(shown.mean) : ratioText(shown, false);
   const ratio = isSpeed(row.unit) ? text : `${text} the size`;
-  if (isNarrow) return `close, ${ratio}`;
-  return winnerOf(row, comparison) === undefined ? `${NO_WINNER.same}, ${ratio}` : ratio;
+  return winnerOf(comparison) === undefined ? `${verdict}, ${ratio}` : ratio;
 }

@@ -19,7 +19,8 @@ export const WORKERS_ROW = "commit-throughput-workers";
 export const TCP_ROW = "commit-throughput-deployed";
 
 /** Extends the presentation of a Raft sweep to these rows. */
-export const DEPLOYED: Required<Pick<Presentation, "metrics" | "summaryOf">> = {
+export const DEPLOYED: Required<Pick<Presentation, "metrics" | "summaryOf" | "mainHeading">> = {
+  mainHeading: "One event loop",
   metrics: {
     ...METRICS,
     [WORKERS_ROW]: {

@@ -11,7 +11,7 @@ import type { Ratio } from "../../src/tools/benchmark/statistics.ts";
 import type { PageData } from "../page-data.ts";
 import { countOf, METRICS } from "./code.ts";
 
-const ROWS: Readonly<Record<string, string>> = {
+export const ROWS: Readonly<Record<string, string>> = {
   small: "small-raft/commit-throughput",
   "small-latency": "small-raft/commit-latency",
   "small-1ms": "small-raft/commit-throughput-delay-1ms",

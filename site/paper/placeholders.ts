@@ -3,9 +3,9 @@
 import { ANSWER } from "../../bench/report/answer.ts";
 import { escaped } from "../../bench/report/document/document.ts";
 import { limitsOf, medianLimit, whole } from "../../bench/report/figures/scale.ts";
-import { isTie } from "../../bench/report/figures/tie.ts";
 import { amount, figureOf, ratioText } from "../../src/tools/benchmark/report/words.ts";
-import { type Ratio, verdictOf } from "../../src/tools/benchmark/statistics.ts";
+import type { Ratio } from "../../src/tools/benchmark/statistics.ts";
+import { verdictOf } from "../../src/tools/benchmark/verdicts.ts";
 import { roundedCount } from "./code.ts";
 import type { Facts } from "./facts.ts";
 
@@ -107,7 +107,7 @@ function figureFor(words: readonly string[], facts: Facts): string | undefined {
 function speedInWords(ratio: Ratio): string {
   const verdict = verdictOf(ratio);
   if (verdict === "noisy") return "not clearly faster or slower than";
-  if (verdict === "same" || isTie(ratio.mean)) return "about as fast as";
+  if (verdict === "same") return "about as fast as";
   if (ratio.mean >= 2) return `${twoDigits(ratio.mean)} times as fast as`;
   return `${percent(ratio.mean)} ${ratio.mean > 1 ? "faster" : "slower"} than`;
 }

@@ -103,13 +103,14 @@ it("applies the delay to real clusters, and saves the run", async () => {
   expect(readdirSync(join(folder, "runs"))).toHaveLength(1);
 });
 
-it("checks for a busy machine in every row of a sweep with a delay", async () => {
-  const { out } = await run(
-    `--delay 0,2ms --only latency --peers csp-event-loop --rounds 1 --json`,
-  );
-  const share = { subjects: [{ outcome: { coreShares: [expect.any(Number)] } }] };
-  expect(JSON.parse(out).suites[0].rows).toMatchObject([share, share]);
-});
+it.each(["--delay 0,2ms", "--clients 1,2"])(
+  "probes for a busy machine in every row of %s",
+  async (sweep) => {
+    const { out } = await run(`${sweep} --only latency --peers csp-event-loop --rounds 1 --json`);
+    const share = { subjects: [{ outcome: { coreShares: [expect.any(Number)] } }] };
+    expect(JSON.parse(out).suites[0].rows).toMatchObject([share, share]);
+  },
+);
 
 it("runs both Rafts in all three deployments", async () => {
   const { status, err, out } = await run("--quick --csv -");

@@ -42,6 +42,7 @@ it("ends with its table, the finding and three lines of method", async () => {
   const [, loop, workers, tcp, finding = "", method = ""] = screen.split("\n\n");
   expect([loop, workers, tcp].join("\n").split("\n")).toEqual([
     "                    goroutines    threads           speed ratio  verdict",
+    "One event loop",
     " Throughput (CPU)    400,000/s  500,000/s  0.80x (0.80 to 0.80)  threads win",
     " Latency, 1 client     37.5 µs      30 µs  0.80x (0.80 to 0.80)  threads win",
     " Failover               300 ms     240 ms",
@@ -184,4 +185,20 @@ describe.each([{ quick: true }, { rounds: "3" }])("with %j, the row over TCP", (
     if (out.includes("needs two cores")) skip();
     expect([status, out]).toEqual([0, expect.stringContaining(`TCP and disk: ${reason}.`)]);
   });
+});
+
+it.each([
+  ["commit-latency", "1 client,"],
+  ["commit-latency,commit-throughput", "256 clients,"],
+])("opens a run of %s with %s", async (only, clients) => {
+  const { screen } = await syntheticRun(await sessionOf(undefined, { only }));
+  expect(screen).toContain(`in one process: ${clients}`);
+});
+
+it("warns of a busy machine above the table", async () => {
+  const { screen } = await syntheticRun(
+    await sessionOf(undefined, { nodes: "3,5" }),
+    (...args) => ({ ...costing()(...args), coreShares: [0.5] }),
+  );
+  expect(screen).toMatch(/was busy.*speed ratio/s);
 });

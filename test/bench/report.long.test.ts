@@ -15,13 +15,9 @@ import type { Findings } from "../../src/tools/benchmark/report/findings.ts";
 import { estimateText, ProgressBar } from "../../src/tools/benchmark/report/progress.ts";
 import { tablesOf } from "../../src/tools/benchmark/report/tables.ts";
 import { toJson, withSavedNames } from "../../src/tools/benchmark/saved-names.ts";
-import {
-  type Ratio,
-  ratioOf,
-  unpairedRatioOf,
-  verdictOnChange,
-} from "../../src/tools/benchmark/statistics.ts";
+import { type Ratio, ratioOf, unpairedRatioOf } from "../../src/tools/benchmark/statistics.ts";
 import type { Suite } from "../../src/tools/benchmark/suite.ts";
+import { verdictOf } from "../../src/tools/benchmark/verdicts.ts";
 import { selectRows } from "../../src/tools/cli/compare/selection.ts";
 import type { Session } from "../../src/tools/cli/compare/session.ts";
 import { readSettings } from "../../src/tools/cli/compare/settings.ts";
@@ -213,13 +209,14 @@ describe("a comparison with a baseline", () => {
       const noise = (seed: number, side: number) =>
         Array.from({ length: 10 }, (_, round) => 0.93 + 0.14 * drawOf(seed, side, round));
       const changes = Array.from({ length: 1_000 }, (_, seed) =>
-        verdictOnChange(
+        verdictOf(
           ratioOf(
             noise(seed, 0).map((time) => time * factor),
             noise(seed, 1),
             "lower",
             99,
           ) as Ratio,
+          "baseline",
         ),
       ).filter((verdict) => verdict === "better" || verdict === "worse");
       expect(changes.length).toBeGreaterThanOrEqual(least);

@@ -52,6 +52,7 @@ describe("a quick run", () => {
     const ended = await run(["--quick", "--only", "threading/lock", "--out", out]);
     expect(ended.err).toBe("");
     expect(ended.status).toBe(0);
+    expect(ended.out.match(/^== .*/gm)).toEqual(["== Summary"]);
     expect(ended.out).toContain("\nAll 2 programs gave the right answer.\n\nReport: file:///");
     const results = withCurrentNames<ResultSet>(
       JSON.parse(readFileSync(join(out, "results.json"), "utf8")),

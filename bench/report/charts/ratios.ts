@@ -2,7 +2,8 @@
 
 import * as Plot from "@observablehq/plot";
 import { ratioText, times } from "../../../src/tools/benchmark/report/words.ts";
-import { type Ratio, verdictOf } from "../../../src/tools/benchmark/statistics.ts";
+import type { Ratio } from "../../../src/tools/benchmark/statistics.ts";
+import { verdictOf } from "../../../src/tools/benchmark/verdicts.ts";
 import { type Chart, drawTwice } from "./draw.ts";
 import { type ColourName, colour } from "./palette.ts";
 import { rowChart } from "./rows.ts";

@@ -5,7 +5,8 @@
  */
 
 import { times } from "../../../src/tools/benchmark/report/words.ts";
-import { type Ratio, verdictOf } from "../../../src/tools/benchmark/statistics.ts";
+import type { Ratio } from "../../../src/tools/benchmark/statistics.ts";
+import { verdictOf } from "../../../src/tools/benchmark/verdicts.ts";
 
 /** Returns the words between the verb and the other program, for a decided ratio. */
 export function relation(ratio: Ratio): string {

@@ -3,7 +3,7 @@
 import { rowIn } from "../../../src/tools/benchmark/report/comparisons.ts";
 import { figureOf, times } from "../../../src/tools/benchmark/report/words.ts";
 import type { Run } from "../../../src/tools/benchmark/results.ts";
-import { verdictOf } from "../../../src/tools/benchmark/statistics.ts";
+import { verdictOf } from "../../../src/tools/benchmark/verdicts.ts";
 import { LANGUAGES, ratioIn, SMALL_RAFT } from "./sentences.ts";
 
 /** The caption of `stylesTable`, which mentions only the languages that ran. */

@@ -13,6 +13,7 @@ import type { ResultSet, RowResult } from "./results.ts";
 import type { RunLength } from "./row.ts";
 import { toJson } from "./saved-names.ts";
 import type { Suite } from "./suite.ts";
+import { RULES } from "./verdicts.ts";
 
 /** The terminal, and the signal that ends the run early. */
 export interface Output {
@@ -30,9 +31,7 @@ export interface DisplayOptions {
   readonly json: boolean;
 }
 
-const LEGEND =
-  'How to read a ratio: "0.80x the speed of B (0.75 to 0.85)" means slower than B. The range is the 95% confidence ' +
-  'interval. If it includes 1 there is no winner: "no difference" if it is within 10% of 1, and "undecided" if it is wider.';
+const LEGEND = `How to read a ratio: "0.80x the speed of B (0.75 to 0.85)" means slower than B. The range is its ${RULES.library}.`;
 
 const ERASE_LINE = "\r\u001b[K";
 const STATUS_INTERRUPTED = 130;
@@ -48,10 +47,10 @@ export class Display implements Listener {
   }
 
   suite({ title, setting }: Suite): void {
-    if (!this.#hasBegun && this.#options.runLength !== "quick") this.paragraph(LEGEND);
+    if (this.#options.runLength !== "quick")
+      for (const text of [this.#hasBegun ? "" : LEGEND, `== ${capitalized(title)}`, setting ?? ""])
+        this.paragraph(text);
     this.#hasBegun = true;
-    this.paragraph(`== ${capitalized(title)}`);
-    if (setting !== undefined && this.#options.runLength !== "quick") this.paragraph(setting);
     this.status("building");
   }
 

@@ -25,18 +25,8 @@ import {
 import { MIN_ROUNDS, measureRow, type Outcomes, type Rounds, shareMs } from "./rounds.ts";
 import type { Cost, MeasureRound, Outcome, RowPlan, RunLength } from "./row.ts";
 import { plainName } from "./row.ts";
-import { NOISE } from "./statistics.ts";
 import type { Suite } from "./suite.ts";
-
-/** Explains the comparisons to readers of the results. */
-const RULE =
-  "The ratio of two programs is the geometric mean of their ratios in each round, with its 95 % confidence " +
-  "interval in brackets. One is faster if the whole interval is on its side of 1. There is no difference if the " +
-  "interval contains 1 and lies within 10 % of it. Otherwise the question is undecided. The number of rounds does " +
-  "not depend on their results. Programs that did different work are not compared, unless they are two " +
-  "implementations of one job; then the difference stands beside the ratio.";
-
-const BASELINE_RULE = `Against a baseline, the interval is at 99%, and a winner needs all of it to be beyond a factor of ${NOISE}.`;
+import { ruleOf } from "./verdicts.ts";
 
 export interface SuitesRequest {
   readonly runLength: RunLength;
@@ -139,7 +129,9 @@ export async function measureSuites(
       : []),
     ...(stopped ? keptRounds(stopped) : []),
     ...(rounds !== null && rounds < MIN_ROUNDS
-      ? [`The figures have fewer than ${MIN_ROUNDS} rounds. Do not quote them.`]
+      ? [
+          `With fewer than ${MIN_ROUNDS} rounds, the figures are rough and most verdicts stay undecided.`,
+        ]
       : []),
     ...machineNotices(
       machine,
@@ -154,7 +146,7 @@ export async function measureSuites(
     ended: signal.aborted ? "early" : "complete",
     startedAt: startedAt.toISOString(),
     lastedMs: Date.now() - startedAt.getTime(),
-    rule: baseline === undefined ? RULE : `${RULE} ${BASELINE_RULE}`,
+    rule: ruleOf(baseline === undefined ? "library" : "baseline"),
     ...(baseline !== undefined && { baseline }),
     notices: runLength === "quick" ? [] : notices,
     headlines: request.headlinesOf?.({ suites, machine }) ?? [],

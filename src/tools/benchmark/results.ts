@@ -11,7 +11,8 @@ import { cores } from "../../workers/platform/cores.ts";
 import { ROOT } from "../root.ts";
 import { canPin } from "./processes/cores.ts";
 import type { MeasuredProgram, Pair, Row, RunLength, SideBySide } from "./row.ts";
-import type { Ratio, Verdict } from "./statistics.ts";
+import type { Ratio } from "./statistics.ts";
+import type { Verdict } from "./verdicts.ts";
 
 /** A summary of a program's samples, in the row's unit. */
 export interface Summary {

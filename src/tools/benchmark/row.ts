@@ -109,10 +109,7 @@ export interface Pair {
   readonly hasOtherEncoding?: true;
   /** Set if the two are expected to be close. They get more rounds than the other programs of their row. */
   readonly isClose?: true;
-  /**
-   * Set if the other is an earlier version of the first, from the same rounds or from a saved run. See
-   * `verdictOnChange`.
-   */
+  /** Set if the other is an earlier version of the first, from the same rounds or from a saved run. */
   readonly baseline?: "interleaved" | "saved";
 }
 

@@ -169,30 +169,3 @@ export function inverseOf({ mean, low, high, rounds, runs }: Ratio): Ratio {
   const inverse = { mean: 1 / mean, low: 1 / high, high: 1 / low, rounds };
   return runs === undefined ? inverse : { ...inverse, runs: runs.map((run) => 1 / run) };
 }
-
-/** In text, "same" is "no difference" and "noisy" is "undecided". */
-export type Verdict = "better" | "worse" | "same" | "noisy";
-
-/** An interval that contains 1 shows that there is no difference if it lies within this factor of 1. */
-const SAME = 1.1;
-
-/** Returns the verdict for an interval. A difference counts however small it is. */
-export function verdictOf({ low, high }: Pick<Ratio, "low" | "high">): Verdict {
-  if (low > 1) return "better";
-  if (high < 1) return "worse";
-  return low >= 1 / SAME && high <= SAME ? "same" : "noisy";
-}
-
-/** Two builds of identical code can differ by almost this factor. */
-export const NOISE = 1.02;
-
-/**
- * Returns the verdict on an edit, given its 99% interval. One run asks about several programs and metrics, and with six
- * comparisons the usual rule would find a change in identical code in one run out of four.
- */
-export function verdictOnChange({ mean, low, high }: Ratio): Verdict {
-  if (low > NOISE) return "better";
-  if (high < 1 / NOISE) return "worse";
-  const isNegligible = (low <= 1 && high >= 1) || (mean >= 1 / NOISE && mean <= NOISE);
-  return isNegligible && low >= 1 / SAME && high <= SAME ? "same" : "noisy";
-}

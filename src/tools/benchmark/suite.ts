@@ -41,7 +41,7 @@ export interface Suite extends Presentation {
   measure(runLength: RunLength, rows: readonly RowPlan[]): MeasureRound;
   /** Releases what `prepare` has acquired, even if that failed or was skipped. */
   close?(): void | Promise<void>;
-  /** The rounds of every row unless `--rounds` is given, for a suite whose results need no repetition. */
+  /** The rounds of every row unless `--rounds` is given. */
   readonly rounds?: number;
   /** Returns the expected duration of one round of a row. */
   readonly roundMs?: (row: RowPlan, rows: readonly RowPlan[], runLength: RunLength) => number;

@@ -2,8 +2,7 @@
 // If new data fails a line, rewrite the sentence in site/paper/paper.md and its condition together.
 
 import { expect, it } from "vitest";
-import { limitsOf, medianLimit } from "../../../bench/report/figures/scale.ts";
-import { TIE } from "../../../bench/report/figures/tie.ts";
+import { medianLimit } from "../../../bench/report/figures/scale.ts";
 import { readReferenceRun } from "../../../bench/report/reference-run.ts";
 import { gatherPageData } from "../../../site/page-data.ts";
 import { filePairs } from "../../../site/paper/code.ts";
@@ -20,7 +19,7 @@ const STYLES: readonly Pair[] = [GO, TS, ["python-queue", "python"]];
 const LOCKS: Pair = ["go-mutex", "python"];
 const LANGUAGES: readonly Pair[] = [["go", "python-queue"], LOCKS];
 const ETCD: Pair = ["csp", "etcd-raft"];
-const [LESS, MORE, ANY] = [1 - TIE, 1 + TIE, Number.POSITIVE_INFINITY];
+const [LESS, MORE, ANY] = [0.97, 1.03, Number.POSITIVE_INFINITY];
 
 const value = (row: string, program: string) => facts.value(row, program);
 const times = (row: string, pair: Pair) => facts.times(row, ...pair);
@@ -29,11 +28,6 @@ const extra = (row: string, pair: Pair) => facts.extraNs(row, ...pair);
 const gap = (row: string) => Math.abs(1 - times(row, TS));
 const messages = (program: string) =>
   medianLimit(facts.program("clusters", program))?.messages ?? Number.NaN;
-const ELECTION = 2;
-function shareFailedAt(phase: number, row: string, programs: readonly string[]): number {
-  const searches = programs.flatMap((program) => limitsOf(facts.program(row, program)));
-  return searches.filter(({ failedPhase }) => failedPhase === phase).length / searches.length;
-}
 const matches = (file: string, pattern: RegExp) =>
   pageData.source(file).match(pattern)?.length ?? 0;
 const largestShare = (side: "go" | "threads", all: string) =>
@@ -74,9 +68,9 @@ const FINDINGS: readonly (readonly [quote: string, values: number | number[], mi
   ["the languages come out in the same order", each("clusters", [["go", "csp"], ["csp", "python-queue"], ["go-mutex", "threads"], ["threads", "python"]]), MORE, ANY],
   ["every program keeps more than half of the core busy", STYLES.flat().map((name) => medianLimit(facts.program("clusters", name))?.coreShare ?? 0), 0.5, ANY],
   ["it sends fewer messages per node", messages("go") / messages("go-mutex"), 0, 0.9],
-  ["both lock versions fail at the election", shareFailedAt(ELECTION, "nodes", LOCKS), 1, 1],
+  ["with channels the two tie", times("nodes", ["go", "python-queue"]), LESS, MORE],
   ["count for little once the nodes have to wait", ["deployed", "deployed-latency"].map((row) => times(row, ["csp-tcp", "threads-tcp"])), 0.93, 1.07],
-  ["Go holds only", times("nodes", LOCKS) / times("clusters", LOCKS), 0, 0.75],
+  ["Go holds more nodes with a lock", times("nodes", LOCKS), MORE, ANY],
   ["the length of a program by less than a tenth", each("tokens", [GO, TS, ["full-csp", "full-threads"]]), 0.9, 1.1],
   ["about a tenth of each node's code", ["full-csp", "full-threads"].map((name) => 1 / (1 + times("lines", ["shared", name]))), 0.08, 0.13],
   ["the thread version spreads them more evenly", largestShare("threads", "full-threads") / largestShare("go", "full-csp"), 0, 0.7],

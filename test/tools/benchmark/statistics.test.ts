@@ -9,9 +9,8 @@ import {
   quantile,
   type Ratio,
   ratioOf,
-  type Verdict,
-  verdictOf,
 } from "../../../src/tools/benchmark/statistics.ts";
+import { type Verdict, verdictOf } from "../../../src/tools/benchmark/verdicts.ts";
 import { ONE_OPERATION } from "../../../src/tools/benchmark/work.ts";
 import { oneByOne } from "./suites.ts";
 
@@ -189,15 +188,24 @@ describe("verdictOf", () => {
     { low: 0.5, high: 0.8, verdict: "worse" },
     { low: 0.95, high: 1.08, verdict: "same" },
     { low: 1.02, high: 1.06, verdict: "better" },
+    { low: 1.01, high: 1.04, verdict: "same" },
     { low: 0.91, high: 0.97, verdict: "worse" },
     { low: 0.9, high: 1.02, verdict: "noisy" },
     { low: 1.02, high: 1.3, verdict: "better" },
     { low: 0.8, high: 1.2, verdict: "noisy" },
     { low: 0.95, high: 1.3, verdict: "noisy" },
   ])("judges an interval from $low to $high as $verdict", ({ low, high, verdict }) => {
-    expect(verdictOf({ low, high })).toBe(verdict);
-    const opposite = { better: "worse", worse: "better", same: "same", noisy: "noisy" }[verdict];
-    expect(verdictOf(inverseOf({ mean: 1, low, high, rounds: 3 }))).toBe(opposite);
+    const ratio = { mean: Math.sqrt(low * high), low, high, rounds: 3 };
+
+    expect(verdictOf(ratio)).toBe(verdict);
+    const opposite = {
+      better: "worse",
+      worse: "better",
+      same: "same",
+      close: "close",
+      noisy: "noisy",
+    }[verdict];
+    expect(verdictOf(inverseOf(ratio))).toBe(opposite);
   });
 });
 

@@ -34,13 +34,14 @@ describe("comparisonInWords", () => {
     expect(wordsOf(ratio, row)).toBe(says);
   });
 
-  it("says no difference only beside an interval that contains 1 and lies within 0.9 to 1.1", () => {
+  it("says no difference only within 0.9 to 1.1, if the interval contains 1 or the lead rounds to 3%", () => {
     const end = fc.double({ min: 0.85, max: 1.15, noNaN: true });
     fc.assert(
       fc.property(end, end, fc.constantFrom(computes, memory), (a, b, row) => {
         const words = wordsOf([Math.sqrt(a * b), Math.min(a, b), Math.max(a, b)], row);
         const [, low = "1", high = "1"] = /^no difference .*\((\S+) to (\S+)\)/.exec(words) ?? [];
-        expect([0.9 <= +low && +low <= 1, 1 <= +high && +high <= 1.1]).toEqual([true, true]);
+        const isTie = (+low <= 1 && 1 <= +high) || Math.abs(Math.sqrt(a * b) - 1) <= 0.036;
+        expect([0.9 <= +low && +high <= 1.1, isTie]).toEqual([true, true]);
       }),
       { numRuns: 1_000 },
     );

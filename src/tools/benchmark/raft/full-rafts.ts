@@ -28,7 +28,7 @@ export function fullRafts(childOf: (program: ProgramPlan) => Command = ownChild)
       verdicts: ["goroutines win", "threads win"],
       matches: FULL_RAFT_PAIRS.map((pair) => ({ label: "", pair })),
     },
-    caveats: () => ["Both are TypeScript on one event loop: the threads are cooperative."],
+    caveats: () => ["Both are TypeScript, and the threads are cooperative, not OS threads."],
     prepare: async () => {},
     startOf(program, flags, { measure, nodes }) {
       if (measure === "failover" && nodes < FAILOVER_NODES)

@@ -12,11 +12,11 @@ import type { Table } from "../report/table.ts";
 import { cellOf } from "../report/tables.ts";
 import { estimateOf, shortTitle } from "../report/words.ts";
 import type { ProgramResult, RowResult } from "../results.ts";
-import { median, typical } from "../statistics.ts";
+import { typical } from "../statistics.ts";
 import { ACHIEVED, LATENESS, OFFERED } from "./outcomes.ts";
 import { RATE } from "./parameters.ts";
 
-/** A cluster keeps up if it achieves this share of the offered rate in a typical round. */
+/** A cluster keeps up if its achieved rate, as the table shows it, is at least this share of the offered rate. */
 const KEEPS_UP = 0.98;
 
 const QUANTILES = { latency: "Median latency", "latency-p99": "p99 latency" };
@@ -24,7 +24,9 @@ const QUANTILES = { latency: "Median latency", "latency-p99": "p99 latency" };
 export function isSaturated(program: ProgramResult): boolean {
   const [offered, achieved] = [samplesBeside(program, OFFERED), samplesBeside(program, ACHIEVED)];
   return (
-    offered !== undefined && achieved !== undefined && median(achieved) < KEEPS_UP * median(offered)
+    offered !== undefined &&
+    achieved !== undefined &&
+    typical(achieved) < KEEPS_UP * typical(offered)
   );
 }
 

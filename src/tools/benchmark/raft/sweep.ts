@@ -82,7 +82,12 @@ export function raftSweep(rafts: RaftPrograms): Suite {
       withoutRepeats(rafts, rowsOf(rafts, settings)),
     measure: (runLength, rows) => measureClusters(rows, { ...clusters, runLength }),
     roundMs: (row, rows, runLength) => estimateRoundMs(row, rows, { ...clusters, runLength }),
-    conditions: (settings) => [...rafts.caveats(settings), conditionsOf(rafts, settings)],
+    conditions(settings, rows) {
+      // Some rows have one client, whatever the setting.
+      const lone = rows?.every((row) => configIn(row).clients === 1) && { clients: 1 };
+      const stated = settings.map((setting) => ({ ...setting, ...lone }));
+      return [...rafts.caveats(settings), conditionsOf(rafts, stated)];
+    },
     ...rafts,
   };
 }

@@ -12,9 +12,8 @@ import {
   ratioOfRuns,
   typical,
   unpairedRatioOf,
-  verdictOf,
-  verdictOnChange,
 } from "../statistics.ts";
+import { type Rival, verdictOf } from "../verdicts.ts";
 import { BYTES, differencesInWork } from "../work.ts";
 import { comparisonInWords, differenceInWords, shortTitle } from "./words.ts";
 
@@ -51,7 +50,7 @@ export function comparisonBetween(
       (comparison.one === one && comparison.other === other) ||
       (comparison.one === other && comparison.other === one),
   );
-  if (asked === undefined || asked.one === one) return asked;
+  if (asked === undefined || asked.one === one) return asked && rejudged(row, asked);
   return comparisonOf(row, { ...pairOf(asked), one, other });
 }
 
@@ -92,9 +91,7 @@ function summed(program: MeasuredProgram, rounds: number): ProgramResult {
 
 /** Returns the comparison for a pair; undefined if one of the two has no figures, or too few for a ratio. */
 function comparisonOf(row: Row, pair: Pair): Comparison | undefined {
-  const [one, other] = [pair.one, pair.other].map((name) =>
-    row.programs.find((program) => program.name === name),
-  );
+  const [one, other] = programsOf(row, pair);
   if (one?.outcome.kind !== "measured" || other?.outcome.kind !== "measured") return undefined;
   const differences = differencesInWork(one.outcome, other.outcome).filter(
     ({ what }) => !(pair.hasOtherEncoding && what === BYTES),
@@ -109,11 +106,43 @@ function comparisonOf(row: Row, pair: Pair): Comparison | undefined {
   const beside = differences
     .filter(({ what, one, other }) => what !== BYTES && one !== undefined && other !== undefined)
     .map((difference) => `, with ${differenceInWords(difference)}`);
-  const usual = pair.baseline === undefined ? verdictOf(ratio) : verdictOnChange(ratio);
-  const gap = Math.abs(typical(one.outcome.samples) - typical(other.outcome.samples));
-  const isWithinFloor = usual !== "same" && gap < floorOf([one, other]);
+  return judged(row, pair, ratio, beside.join(""));
+}
+
+/** Gives a comparison the verdict of today's rules, since it may have been saved under others. */
+export function rejudged(row: Row, comparison: Comparison): Comparison {
+  const { ratio, verdict } = comparison;
+  const current = ratio && judged(row, pairOf(comparison), ratio, unequalWorkIn(comparison));
+  return current && current.verdict !== verdict ? current : comparison;
+}
+
+/** Returns the end of a comparison's words, such as ", with 4 messages a commit against 5"; empty for equal work. */
+export function unequalWorkIn({ words }: Comparison): string {
+  return /, with [\d.,]+ .*/.exec(words)?.[0] ?? "";
+}
+
+export function rivalIn(row: Row, pair: Pair): Rival {
+  const [one, other] = programsOf(row, pair);
+  return pair.baseline ? "baseline" : one?.side === other?.side ? "peer" : "library";
+}
+
+export function programsOf(
+  { programs }: Pick<RowResult, "programs">,
+  { one, other }: Pair,
+): readonly (ProgramResult | undefined)[] {
+  return [one, other].map((name) => programs.find((program) => program.name === name));
+}
+
+function judged(row: Row, pair: Pair, ratio: Ratio, unequalWork: string): Comparison {
+  const programs = programsOf(row, pair);
+  const [one = 0, other = 0] = programs.map((program) =>
+    program?.outcome.kind === "measured" ? typical(program.outcome.samples) : 0,
+  );
+  const usual = verdictOf(ratio, rivalIn(row, pair));
+  const isWithinFloor = usual !== "same" && Math.abs(one - other) < floorOf(programs);
   const verdict = isWithinFloor ? "noisy" : usual;
-  const words = comparisonInWords(row, other, ratio, verdict) + beside.join("");
+  const words =
+    comparisonInWords(row, programs[1] ?? { title: pair.other }, ratio, verdict) + unequalWork;
   return { ...pair, verdict, ratio, words, ...(isWithinFloor && { isWithinFloor }) };
 }
 

@@ -3,7 +3,9 @@
 import { type Parameter, settingsOf, settingText, sweptIn } from "../parameters.ts";
 import type { Comparison, ProgramResult, ResultSet, RowResult, SuiteResult } from "../results.ts";
 import { baselineName, type Pair, type RowPlan, type Setting, type SideBySide } from "../row.ts";
-import { NOISE } from "../statistics.ts";
+import { RULES } from "../verdicts.ts";
+import { MESSAGES } from "../work.ts";
+import { programsOf, rejudged, rivalIn, unequalWorkIn } from "./comparisons.ts";
 import { coresInWords } from "./cores.ts";
 import type { Caveat, MetricStyle, Presentation } from "./presentation.ts";
 import { rowOfMeans, UNEVEN, unevenInWords, withUnevenMarked } from "./uneven.ts";
@@ -22,6 +24,17 @@ export interface Metric extends MetricStyle {
 
 const SWEEP_CAVEAT =
   "Settings are measured one after another, so a change in the machine's load can bend a curve, but hardly affects a ratio.";
+
+export const OTHER_MESSAGES =
+  "A winner may send more or fewer messages per commit, since batch sizes depend on timing; --csv has the counts.";
+
+export function winsWithOtherMessages(comparison: Comparison): boolean {
+  return winnerOf(comparison) !== undefined && unequalWorkIn(comparison).includes(MESSAGES);
+}
+
+export function winnerOf({ verdict, one, other }: Comparison): string | undefined {
+  return verdict === "better" ? one : verdict === "worse" ? other : undefined;
+}
 
 export class Findings {
   readonly results: ResultSet;
@@ -94,27 +107,30 @@ export class Findings {
     return coresInWords(this.results.machine, [this]);
   }
 
-  /** Explains the ratio, the interval and the verdicts. */
+  /** Explains the ratios and the metrics. */
   get legend(): string {
     if (this.results.runLength === "quick")
       return "A quick run only checks correctness. Do not quote its figures.";
+    const caveat = this.hasUsualReport && this.swept.length > 0 && SWEEP_CAVEAT;
+    const metrics = this.metrics.map(({ legend, rows }) => legend?.(rows[0] as RowResult));
+    return [this.ratioLegend, caveat, ...metrics].filter(Boolean).join(" ");
+  }
+
+  /** Explains the ratio, the interval and the verdicts. */
+  get ratioLegend(): string {
     const [one, other] = this.sideBySide?.sides ?? ["a program", "the other"];
     const compared = this.hasUsualReport
       ? this.rows.filter(({ comparisons }) => comparisons.length > 0)
       : [];
-    const comparisons = compared.flatMap((row) => row.comparisons);
-    const rule = comparisons.some(({ baseline }) => baseline)
-      ? `99% confidence interval; a change counts only if all of it is more than ${Math.round(100 * (NOISE - 1))}% from 1`
-      : "95% confidence interval; there is a winner only if it excludes 1";
+    const rivals = compared.flatMap((row) => row.comparisons.map((pair) => rivalIn(row, pair)));
+    const rival = rivals.find((each) => each !== "peer") ?? rivals[0];
     return [
       compared.some(({ unit }) => isSpeed(unit)) &&
         `The ratio is the speed of ${one} relative to ${other}: above 1x is faster.`,
       compared.some(({ unit }) => !isSpeed(unit)) &&
         `A size ratio is that of ${one} to ${other}: above 1x is larger.`,
-      comparisons.length > 0 && `In parentheses is its ${rule}.`,
+      rival && `In parentheses is its ${RULES[rival]}.`,
       this.hasUsualReport && this.advice,
-      this.hasUsualReport && this.swept.length > 0 && SWEEP_CAVEAT,
-      ...this.metrics.map(({ legend, rows }) => legend?.(rows[0] as RowResult)),
     ]
       .filter(Boolean)
       .join(" ");
@@ -188,6 +204,9 @@ export class Findings {
       ...new Set([
         ...this.programNotes,
         ...notes,
+        ...(this.rows.some((row) => row.comparisons.some(winsWithOtherMessages))
+          ? [OTHER_MESSAGES]
+          : []),
         ...caveats.flatMap((caveat) => (caveat.hasNoRatio ? `${capitalized(caveat.note)}.` : [])),
       ]),
     ];
@@ -233,7 +252,8 @@ export function caveatsOf({ caveatOf }: Presentation, program: ProgramResult): r
  * ratio. A run saved by an older release may contain such comparisons too.
  */
 export function withSoundComparisons(presentation: Presentation, measured: RowResult): RowResult {
-  const row = withUnevenMarked(measured);
+  const comparisons = measured.comparisons.map((each) => rejudged(measured, each));
+  const row = withUnevenMarked({ ...measured, comparisons });
   const isSound = (comparison: Comparison): boolean =>
     (comparison.baseline !== undefined || !presentation.metrics?.[metricOf(row)]?.hasNoWinner) &&
     reasonForNoRatio(presentation, row, comparison) === undefined;
@@ -294,13 +314,6 @@ export function verdictText(
   }[verdict];
 }
 
-export function programsOf(
-  { programs }: RowResult,
-  { one, other }: Pair,
-): readonly (ProgramResult | undefined)[] {
-  return [one, other].map((name) => programs.find((program) => program.name === name));
-}
-
 /** Returns the samples of one of a program's additional figures. */
 export function samplesBeside(
   program: ProgramResult | undefined,
@@ -314,11 +327,14 @@ export function samplesBeside(
 export function conditionsOf(
   { conditions, setting = "", parameters = [] }: Presentation,
   settings: readonly Setting[],
+  rows?: readonly RowPlan[],
 ): readonly string[] {
   const swept = sweptIn(settings, parameters);
   const fixed = settingText(
     settings[0],
     parameters.filter((each) => !swept.includes(each)),
   );
-  return conditions?.(settings) ?? [setting, fixed && `${capitalized(fixed)}.`].filter(Boolean);
+  return (
+    conditions?.(settings, rows) ?? [setting, fixed && `${capitalized(fixed)}.`].filter(Boolean)
+  );
 }

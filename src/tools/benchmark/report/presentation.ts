@@ -6,7 +6,7 @@
 import type { PALETTE } from "../../palette.ts";
 import type { Parameter } from "../parameters.ts";
 import type { Machine, ProgramResult, RowResult } from "../results.ts";
-import type { ProgramPlan, Row, Setting, SideBySide, Unit } from "../row.ts";
+import type { ProgramPlan, Row, RowPlan, Setting, SideBySide, Unit } from "../row.ts";
 import type { Table } from "./table.ts";
 
 export interface Presentation {
@@ -22,8 +22,13 @@ export interface Presentation {
   /** Returns the line to print if a program has failed. */
   readonly adviceOn?: (program: ProgramPlan) => string | undefined;
   /** Describes what all settings have in common. Default: `setting`, and the parameters with one value. */
-  readonly conditions?: (settings: readonly Setting[]) => readonly string[];
+  readonly conditions?: (
+    settings: readonly Setting[],
+    rows?: readonly RowPlan[],
+  ) => readonly string[];
   readonly metrics?: Readonly<Record<string, MetricStyle>>;
+  /** In a narrow terminal, the heading of the rows that come before the extra ones. */
+  readonly mainHeading?: string;
   /** The first CSV columns, with their values where no parameter supplies one. Default: those of the parameters. */
   readonly leadingColumns?: Setting;
   readonly caveatOf?: (program: ProgramResult) => Caveat | undefined;

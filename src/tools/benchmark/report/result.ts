@@ -6,7 +6,8 @@
 
 import { settingText } from "../parameters.ts";
 import type { Comparison, ProgramResult, RowResult } from "../results.ts";
-import { type Findings, type Metric, programsOf } from "./findings.ts";
+import { programsOf } from "./comparisons.ts";
+import { type Findings, type Metric } from "./findings.ts";
 import { figureOf, isSpeed, shortTitle, shownRatio, times } from "./words.ts";
 
 /** The most comparisons in the sentence. It refers to the table for the rest. */
@@ -78,6 +79,7 @@ function verdictInWords(
 ): string {
   const { verdict, ratio } = comparison;
   if (verdict === "same") return `there was no difference between ${one} and ${other}`;
+  if (verdict === "close") return `${one} and ${other} were close`;
   if (ratio === undefined || (verdict !== "better" && verdict !== "worse"))
     return `the run does not decide between ${one} and ${other}`;
   const words = wordsFor(row);

@@ -85,6 +85,7 @@ export function renderRight({ suites }: ResultSet): string {
   );
   const count = (kind: string) => kinds.filter((each) => each === kind).length;
   const [right, failed] = [count("measured"), count("failed")];
+  if (right + failed === 0) return "No program was checked.";
   return failed === 0
     ? `All ${right} programs gave the right answer.`
     : `${right} ${right === 1 ? "program" : "programs"} gave the right answer, ${failed} did not.`;

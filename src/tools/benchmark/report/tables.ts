@@ -5,11 +5,10 @@ import type { Comparison, ProgramResult, RowResult } from "../results.ts";
 import type { Pair, Setting, SideBySide } from "../row.ts";
 import { sum } from "../statistics.ts";
 import { BYTES, LEADER_CHANGES, MESSAGES } from "../work.ts";
-import { floorOf } from "./comparisons.ts";
+import { floorOf, programsOf } from "./comparisons.ts";
 import {
   type Findings,
   type Metric,
-  programsOf,
   reasonForNoRatio,
   samplesBeside,
   verdictText,
@@ -114,13 +113,20 @@ function listTable(findings: Findings): Table {
 
 /** One line for each metric, match and setting that has a figure. */
 function pairedTable(findings: Findings, { sides, verdicts, matches }: SideBySide): Table {
-  const { swept, metrics } = findings;
+  const { swept, metrics, rows, presentation } = findings;
+  const mainHeading = rows.some(({ isExtra }) => isExtra) ? presentation.mainHeading : undefined;
   const linesOf = (metric: Metric, cellsOf: typeof leaderChanges): readonly (readonly Cell[])[] =>
     [...new Set(matches.map(({ label }) => label))].flatMap((label) =>
       metric.rows.flatMap((row) => {
+        // One program may be in several matches, each with the rival of another row.
+        const whole = matches.filter(({ pair }) => programsOf(row, pair).every(Boolean));
+        const isRivalElsewhere = (each: (typeof matches)[number]): boolean =>
+          !whole.includes(each) && whole.some(({ pair }) => pair.one === each.pair.one);
         const match = matches.find(
           (each) =>
-            each.label === label && programsOf(row, each.pair).some((program) => program?.summary),
+            each.label === label &&
+            !isRivalElsewhere(each) &&
+            programsOf(row, each.pair).some((program) => program?.summary),
         );
         const cells = match && cellsOf(row, match.pair);
         return cells
@@ -130,7 +136,7 @@ function pairedTable(findings: Findings, { sides, verdicts, matches }: SideBySid
                   text: metric.label,
                   phrase: metric.label,
                   short: metric.shortLabel,
-                  shortHeading: metric.narrow?.heading,
+                  shortHeading: metric.narrow?.heading ?? mainHeading,
                 },
                 label,
                 ...settingCells(findings, metric, row),

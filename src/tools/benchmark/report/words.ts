@@ -7,14 +7,8 @@
 
 import type { ProgramResult, RowResult } from "../results.ts";
 import { clockOf, type ProgramPlan, type RowPlan, type Unit } from "../row.ts";
-import {
-  intervalAround,
-  inverseOf,
-  type Ratio,
-  typical,
-  type Verdict,
-  verdictOf,
-} from "../statistics.ts";
+import { intervalAround, inverseOf, type Ratio, typical } from "../statistics.ts";
+import { type Verdict, verdictOf } from "../verdicts.ts";
 import { IN_FLIGHT, type WorkDifference } from "../work.ts";
 
 /** An interval whose ends are further apart than this factor says nothing, and is not shown. */
@@ -23,6 +17,7 @@ const WIDEST_INTERVAL = 20;
 /** The names of the verdicts that have no winner. */
 export const NO_WINNER = {
   same: "no difference",
+  close: "close",
   noisy: "undecided",
   floor: "within floor",
 } as const;
@@ -39,6 +34,7 @@ export function comparisonInWords(
   if (verdict === "same") return `${NO_WINNER.same} from ${name} ${intervalOf(shown)}`;
   if (verdict === "noisy")
     return `${NO_WINNER.noisy} against ${name} ${ratioText(shown, true)}`.trimEnd();
+  if (verdict === "close") return `${NO_WINNER.close} to ${name}, ${ratioText(shown, false)}`;
   return `${formatOf(shown)(shown.mean)}x the ${isSpeed(row.unit) ? "speed" : "size"} of ${name} ${intervalOf(shown)}`;
 }
 

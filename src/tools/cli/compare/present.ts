@@ -57,6 +57,8 @@ export async function present(report: readonly Findings[], outlets: Outlets): Pr
   const due = report.some(({ hasFigures }) => hasFigures) ? exports : [];
   const written = due.filter((file) => writeExport(file, report, output));
   const isQuick = results.runLength === "quick";
+  // Warnings come before the figures that they concern.
+  if (!isQuick) display.lines(renderWarnings(results));
   if (isQuick) display.block(renderRight(results));
   else for (const findings of report) print(findings, outlets, findings === report[0]);
   display.lines([
@@ -64,7 +66,7 @@ export async function present(report: readonly Findings[], outlets: Outlets): Pr
     ...(due.length < exports.length
       ? ["No export was written, because nothing was measured."]
       : []),
-    ...renderWarnings(results),
+    ...(isQuick ? renderWarnings(results) : []),
   ]);
   const status = display.finish(results);
   const programs = report.flatMap(({ rows }) => rows.flatMap((row) => row.programs));
@@ -113,7 +115,9 @@ function print(
   for (const table of tablesOf(findings, hasUsualReport && !hasBlocks))
     display.block(renderTable(table, output.width));
   if (hasTargets || results.runLength === "full") display.block(presentation.targets?.(rows) ?? "");
-  const { hasFigures, legend, cores, advice } = findings;
+  const { hasFigures, swept, cores, advice } = findings;
+  // A sweep fills the screen by itself, so its page and its exports have the rest of the legend.
+  const legend = swept.length > 0 ? findings.ratioLegend : findings.legend;
   if (hasFigures && sideBySide) display.paragraph(resultInWords(findings));
   const brief = hasFigures && presentation.summaryOf?.(rows, results.machine)?.method;
   if (brief) display.paragraph(brief);

@@ -103,7 +103,7 @@ export async function runSession(
   };
   const outlets = openOutlets(values, output);
   const stepsMs = stepsOf(session, request);
-  const conditions = conditionsOf(suite, settingsOf(rows));
+  const conditions = conditionsOf(suite, settingsOf(rows), rows);
   const isStreamed = !(suite.sideBySide || suite.hasOwnReport || session.amend);
   return execute({
     ...session,

@@ -1,0 +1,52 @@
+/**
+ * Decides whether a ratio has a winner, for the terminal, the exports and the published pages alike. docs/benchmarks.md
+ * explains the verdicts.
+ *
+ * Invariant: swapping the two programs swaps "better" and "worse", and changes no other verdict.
+ */
+
+import type { Ratio } from "./statistics.ts";
+
+/** In text, "same" is "no difference" and "noisy" is "undecided". */
+export type Verdict = "better" | "worse" | "same" | "close" | "noisy";
+
+/** The second program: one of the same kind, another library or language, or an earlier version of the first. */
+export type Rival = "peer" | "library" | "baseline";
+
+/** Identical programs can differ by almost 3%. Up to about this factor, a ratio is printed as 0.97x or 1.03x. */
+const TIE = 1.036;
+/** Another machine or version can reverse a lead over a library that is printed as less than 1.20x. */
+const CLOSE = 1.195;
+/** Two builds of identical code can differ by almost this factor. */
+const NOISE = 1.02;
+/** Without a winner, an interval shows that there is no difference if it lies within this factor of 1. */
+const SAME = 1.1;
+
+/** What a winner needs, in words that follow "its". */
+export const RULES: Readonly<Record<Rival, string>> = {
+  peer: "95% confidence interval; a winner needs it to exclude 1, and a lead of over 3%",
+  library:
+    "95% confidence interval; a winner needs it to exclude 1, and a lead of over 3%, or of 20% against another library",
+  baseline: "99% confidence interval; a change counts only if all of it is more than 2% from 1",
+};
+
+/** Explains the comparisons to readers of a saved run. */
+export function ruleOf(rival: Rival): string {
+  return (
+    `A ratio is the geometric mean of the ratios in each round. In parentheses is its ${RULES[rival]}. ` +
+    "The number of rounds does not depend on their results. Programs that did different work are not compared, unless " +
+    "they are two implementations of one job; then the difference stands beside the ratio."
+  );
+}
+
+export function verdictOf({ mean, low, high }: Ratio, rival: Rival = "peer"): Verdict {
+  const lead = Math.max(mean, 1 / mean);
+  // The smallest and the largest lead within the interval. The smallest is below 1 if the interval includes 1.
+  const [least, most] = [Math.max(low, 1 / high), Math.max(high, 1 / low)];
+  if (rival === "library" && (least > 1 ? lead : most) < CLOSE) return "close";
+  const isApart = least > 1 && lead > (rival === "baseline" ? NOISE : TIE);
+  if (!isApart) return most <= SAME ? "same" : "noisy";
+  // With the six comparisons of one run, the usual rule would find a change in identical code in one run out of four.
+  if (rival === "baseline" && least <= NOISE) return "noisy";
+  return mean > 1 ? "better" : "worse";
+}
