@@ -8,6 +8,7 @@ import { channelsSuite } from "./suites/channels/suite.ts";
 import { coresSuite } from "./suites/cores/suite.ts";
 import { electionsSuite } from "./suites/elections/suite.ts";
 import { everydaySuite } from "./suites/everyday/suite.ts";
+import { librariesSuite } from "./suites/libraries.ts";
 import { microSuite } from "./suites/micro/suite.ts";
 import { natsSuite } from "./suites/nats/suite.ts";
 import { operationsSuite } from "./suites/operations/suite.ts";
@@ -22,6 +23,7 @@ import { weightSuite } from "./suites/weight/suite.ts";
 /** In running order. The first is the default of `npm run bench`. A string names a file of functions in `suites`. */
 const LIST: readonly (Suite | string)[] = [
   raftSuite,
+  librariesSuite,
   smallRaftSuite,
   coresSuite,
   channelsSuite,

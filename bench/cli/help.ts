@@ -15,10 +15,11 @@ export const HELP = `usage: npm run bench -- [SUITE|FILE...] [parameters] [optio
 
 Without arguments, compares the two Rafts, with goroutines and with threads: on
 one event loop, on worker threads, and over TCP and disk. That takes about two
-minutes. Saves each run and its charts in "report".
+minutes. Saves each run and its charts in "report". To compare goroutine-kit
+with ts-chan, p-limit and others, run the suite libraries.
 
 ${helpLine("SUITE", `${SUITES.map(({ name }) => name).join(", ")}; see --list and SUITE --help`)}
-  SUITE/ROW        one row of the published results
+  SUITE/ROW,...    rows of the published results
   FILE...          your own small Rafts (.ts, .go, .py); --lang adds examples,
                    and --style channels|locks chooses their style.
                    A saved run (.json) is exported without measuring

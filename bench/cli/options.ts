@@ -5,6 +5,7 @@ import { resolve } from "node:path";
 import { settingsOf } from "../../src/tools/benchmark/parameters.ts";
 import { raftSweep } from "../../src/tools/benchmark/raft/sweep.ts";
 import { Findings } from "../../src/tools/benchmark/report/findings.ts";
+import { type RowPlan } from "../../src/tools/benchmark/row.ts";
 import { rowNames, type Suite } from "../../src/tools/benchmark/suite.ts";
 import { UnknownNameError, UsageError, type Values } from "../../src/tools/cli/command-line.ts";
 import { EXPORT_OPTIONS } from "../../src/tools/cli/compare/export-files.ts";
@@ -78,13 +79,32 @@ export async function sessionOf(target: Target | undefined, values: Options): Pr
   let session: Session = {
     suite,
     rows,
-    remarks,
-    time: suite.sideBySide && { budgetMs: BUDGET_MS },
+    remarks: [...remarks, ...hintOnPeers(suite, rows, values.peers)],
+    time: suite.sideBySide && !suite.rounds ? { budgetMs: BUDGET_MS } : undefined,
   };
   if (only === undefined && isPlain(suite, values)) session = withDeployments(session, runLength);
   if (commit !== undefined) session = withCommit(session, against as string, commit);
   if (saved !== undefined) session = withSavedRun(session, saved, settings);
   return values.profile ? withProfiles(session, runLength, values.out ?? REPORT) : session;
+}
+
+/** Says how to add our programs, if `--peers` has selected only other libraries. */
+function hintOnPeers(suite: Suite, rows: readonly RowPlan[], peers?: string): readonly string[] {
+  if (peers === undefined || rows.some((row) => row.programs.some(({ side }) => side === "ours")))
+    return [];
+  const planned = suite.plan("full", "all").flatMap((row) => row.programs);
+  const partners = rows.flatMap(({ pairs, programs }) =>
+    pairs
+      .map(({ one, other }) => [one, other])
+      .filter((names) => programs.some(({ name }) => names.includes(name)))
+      .flat(),
+  );
+  const ours = new Set(
+    partners.filter((name) => planned.some((each) => each.name === name && each.side === "ours")),
+  );
+  return ours.size === 0
+    ? []
+    : [`To compare with goroutine-kit, use --peers ${[peers, ...ours].join()}`];
 }
 
 /** True for a run of the two Rafts whose options select no setting, program, baseline or profile. */

@@ -1,0 +1,62 @@
+/** The README's comparison with other libraries. Each row belongs to another suite, which builds and measures it. */
+
+import type { RowPlan } from "../../src/tools/benchmark/row.ts";
+import type { Suite } from "../../src/tools/benchmark/suite.ts";
+import { LIBRARIES } from "../report/libraries.ts";
+import { channelsSuite } from "./channels/suite.ts";
+import { everydaySuite } from "./everyday/suite.ts";
+import { weightSuite } from "./weight/suite.ts";
+
+const OWNERS = [channelsSuite, everydaySuite, weightSuite];
+
+const ROWS = LIBRARIES.map(([rival, short, title, id, one, other]) => {
+  const [suite, name = ""] = id.split("/");
+  const owner = OWNERS.find((each) => each.name === suite) as Suite;
+  const style = { title, narrow: { heading: "", title: short } };
+  return { name, owner, style, label: `against ${rival}`, pair: { one, other } };
+});
+
+const ownerOf = ({ name }: Pick<RowPlan, "name">): Suite =>
+  ROWS.find((row) => row.name === name)?.owner as Suite;
+
+export const librariesSuite: Suite = {
+  name: "libraries",
+  title: "our library against ts-chan, p-limit, p-map and piscina",
+  setting:
+    "A time is the CPU time of one operation, or its wall time if it waits for a worker. Unsafe mode is ts-chan's faster one.",
+  rounds: 6,
+  sideBySide: {
+    sides: ["goroutine-kit", "the other"],
+    matches: ROWS.map(({ label, pair }) => ({ label, pair })),
+  },
+  metrics: Object.fromEntries(ROWS.map(({ name, style }) => [name, style])),
+  plan: (runLength) =>
+    ROWS.map(({ name, owner, pair }) => {
+      const row = owner.plan(runLength, "all").find((each) => each.name === name) as RowPlan;
+      const programs = row.programs.filter((each) => [pair.one, pair.other].includes(each.name));
+      return { ...row, metric: name, programs, pairs: [pair] };
+    }),
+  async prepare(rows, ...rest) {
+    for (const owner of new Set(rows.map(ownerOf))) await owner.prepare(rows, ...rest);
+  },
+  measure:
+    (runLength) =>
+    (row, ...rest) =>
+      ownerOf(row).measure(runLength, [row])(row, ...rest),
+  coresOf: (row, program) => ownerOf(row).coresOf?.(row, program),
+  versions: () => Object.assign({}, ...OWNERS.map((owner) => owner.versions?.())),
+  summaryOf(rows) {
+    const verdicts = rows.flatMap((row) =>
+      row.comparisons.filter(({ baseline }) => !baseline).map(({ verdict }) => verdict),
+    );
+    if (verdicts.length === 0) return undefined;
+    const [won, lost] = ["better", "worse"].map(
+      (kind) => verdicts.filter((each) => each === kind).length,
+    );
+    return {
+      finding: `goroutine-kit wins ${won} and loses ${lost} of ${verdicts.length}.`,
+      method:
+        'A ratio is our speed or size relative to the other library, with its 95% confidence interval. A lead of under 20% is only "close".',
+    };
+  },
+};

@@ -1,0 +1,42 @@
+// The commands that compare goroutine-kit with other libraries.
+
+import { expect, it } from "vitest";
+import { sessionOf } from "../../bench/cli/options.ts";
+import { readText } from "../../src/tools/root.ts";
+import { costing, syntheticRun } from "./synthetic-run.ts";
+
+it("prints one line for each row of the README's table, and needs no other language", async () => {
+  const session = await sessionOf("libraries", {});
+  const costs = costing({
+    "ts-chan-unsafe": [3],
+    "p-limit": [1.1],
+    "p-map": [0.5],
+    "ts-chan": [0.25],
+  });
+  const { screen, findings } = await syntheticRun(session, costs);
+  expect(findings.metrics.map(({ title }) => title)).toEqual(
+    readText("README.md").match(/(?<=^\| ).*(?=, against )/gm),
+  );
+  expect(screen.match(/^ \w.*/gm)?.map((line) => line.split(" ").at(-1))).toEqual([
+    "faster",
+    "faster",
+    "close",
+    "slower",
+    "close",
+    "larger",
+  ]);
+  expect(screen).toContain("wins 2 and loses 2 of 6");
+  expect(screen).not.toMatch(/.{81}/);
+  for (const { programs } of session.rows)
+    expect(programs.map(({ side }) => side)).toEqual(["ours", "library"]);
+});
+
+it.each([
+  ["channels", "ts-chan", ["ts-chan,ours-async"]],
+  ["channels", "ts-chan-try", ["ts-chan-try,ours-async-try"]],
+  ["everyday", "p-map", ["p-map,ours"]],
+  ["channels", "ts-chan,ours-generator", []],
+])("%s --peers %s suggests %j", async (suite, peers, lists) => {
+  const { remarks } = await sessionOf(suite, { peers });
+  expect(remarks?.map((remark) => remark.split("--peers ")[1])).toEqual(lists);
+});
