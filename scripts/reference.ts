@@ -11,10 +11,12 @@ import {
   MIN_RUNS,
   objectionsTo,
   objectionsToPooling,
+  objectionsToUpdate,
   pooled,
+  updated,
 } from "../bench/report/pool.ts";
 import { INTRODUCTIONS } from "../bench/report/readme.ts";
-import { REFERENCE_RUN, recordsOnLines } from "../bench/report/reference-run.ts";
+import { REFERENCE_RUN, readReferenceRun, recordsOnLines } from "../bench/report/reference-run.ts";
 import { RESULTS_PAGES, resultCharts } from "../bench/report/results.ts";
 import { withSections } from "../bench/report/tables.ts";
 import { SUITES } from "../bench/suites.ts";
@@ -24,26 +26,31 @@ import { markdownFiles } from "../site/report.ts";
 import { reportPaths } from "../site/report-folder.ts";
 import type { Output } from "../src/tools/benchmark/display.ts";
 import type { ResultSet } from "../src/tools/benchmark/results.ts";
-import { runAndExitIfMain, runCommand } from "../src/tools/cli/command-line.ts";
+import { runAndExitIfMain, runCommand, type Values } from "../src/tools/cli/command-line.ts";
 import { ROOT } from "../src/tools/root.ts";
 
-const HELP = `usage: npm run reference -- [--from FILE,...]
+const HELP = `usage: npm run reference -- [--only SUITE/ROW,...] [--from FILE,...]
 
 Runs npm start -- --reference ${MIN_RUNS} times and pools the rounds. Then writes
 ${REFERENCE_RUN}, the paper in docs, and the figures in the README, the
 guide and the results. It takes over an hour; use an idle machine.
 
+  --only  measure only these rows, and keep the other published ones; needs the
+          same processor, and the same versions of the other programs
   --from  pool the results.json of ${MIN_RUNS} or more such runs instead of measuring,
           or regenerate the pages from ${REFERENCE_RUN}
   --help  show this help
 `;
 
+const OPTIONS = { from: "string", only: "string" } as const;
+
 /** Measures each run in a process of its own. Returns their files, or undefined if one did not end well. */
-async function measure(): Promise<readonly string[] | undefined> {
+async function measure(only: string | undefined): Promise<readonly string[] | undefined> {
   const files: string[] = [];
   for (let run = 1; run <= MIN_RUNS; run++) {
     const folder = join(ROOT, "report", `run-${run}`);
     const args = ["--import", "tsx", "scripts/start.ts", "--reference", "--out", folder];
+    if (only !== undefined) args.push("--only", only);
     const [status] = await once(
       spawn(process.execPath, args, { cwd: ROOT, stdio: "inherit" }),
       "exit",
@@ -54,26 +61,34 @@ async function measure(): Promise<readonly string[] | undefined> {
   return files;
 }
 
-async function publish(from: string | undefined, output: Output): Promise<number> {
-  const files = from?.split(",") ?? (await measure());
+async function publish({ from, only }: Values<typeof OPTIONS>, output: Output): Promise<number> {
+  const files = from?.split(",") ?? (await measure(only));
   if (files === undefined) {
     output.err("Nothing was published.\n");
     return 1;
   }
   const runs = files.map(readSavedRun).map(({ file: _file, ...run }): ResultSet => run);
-  const needed = rowsIn(REFERENCE);
+  const needed = only?.split(",").filter((name) => name.includes("/")) ?? rowsIn(REFERENCE);
   const exact = SUITES.filter(({ rounds }) => rounds === 1).map(({ name }) => name);
   const given = runs.length === 1 && runs[0]?.runs !== undefined ? runs[0] : undefined;
   // A published run may predate some of the rows.
   const objections = new Set([
     ...runs.flatMap((run) => objectionsTo(run, given === undefined ? needed : [], exact)),
     ...(given === undefined ? objectionsToPooling(runs) : []),
+    ...(only === undefined
+      ? []
+      : runs.flatMap((run) => objectionsToUpdate(readReferenceRun(), run))),
   ]);
   if (objections.size > 0) {
     output.err(`Nothing was published: ${[...objections].join("; ")}.\n`);
     return 1;
   }
-  await writePages(given === undefined ? pooled(runs) : judgedAgain(given));
+  const measured = given ?? pooled(runs);
+  const command = `npm run reference -- --only ${only}`;
+  await writePages(
+    judgedAgain(only === undefined ? measured : updated(readReferenceRun(), measured, command)),
+  );
+  for (const notice of measured.notices) output.err(`Warning: ${notice}\n`);
   output.out(`Wrote ${REFERENCE_RUN}, and the figures in README.md and docs.\n`);
   return 0;
 }
@@ -96,10 +111,7 @@ async function writePages(results: ResultSet): Promise<void> {
 }
 
 await runAndExitIfMain(import.meta.url, (args, terminal) =>
-  runCommand(
-    { name: "reference", help: HELP, options: { from: "string" } },
-    args,
-    terminal,
-    ({ from }) => publish(from, terminal),
+  runCommand({ name: "reference", help: HELP, options: OPTIONS }, args, terminal, (values) =>
+    publish(values, terminal),
   ),
 );

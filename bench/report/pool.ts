@@ -71,6 +71,39 @@ export function pooled(runs: readonly ResultSet[]): ResultSet {
   };
 }
 
+/** Returns the reasons why the rows of `later` cannot join the published ones. Only our own version may differ. */
+export function objectionsToUpdate(published: ResultSet, later: ResultSet): readonly string[] {
+  const factsOf = ({ machine: { cpu, cores }, versions }: ResultSet): ResultSet["versions"] => ({
+    ...versions,
+    "goroutine-kit": "",
+    cpu,
+    cores: `${cores}`,
+  });
+  const before = factsOf(published);
+  return Object.entries(factsOf(later))
+    .filter(([name, value]) => name in before && before[name] !== value)
+    .map(([name, value]) => `${name} is ${value}, but the published run has ${before[name]}`);
+}
+
+/** Returns the published run with the rows of `later`, which replace those of the same name. */
+export function updated(published: ResultSet, later: ResultSet, command: string): ResultSet {
+  const all = [...published.suites, ...later.suites];
+  const latest = <T extends { readonly name: string }>(items: readonly T[]): readonly T[] => [
+    ...new Map(items.map((each) => [each.name, each])).values(),
+  ];
+  const { commit, startedAt, lastedMs } = later;
+  return {
+    ...published,
+    versions: { ...later.versions, ...published.versions },
+    notices: [...new Set([...published.notices, ...later.notices])],
+    updates: [...(published.updates ?? []), { command, commit, startedAt, lastedMs }],
+    suites: latest(all).map((suite) => ({
+      ...suite,
+      rows: latest(all.flatMap(({ name, rows }) => (name === suite.name ? rows : []))),
+    })),
+  };
+}
+
 /** Returns a run with the verdicts and headlines of today's rules. */
 export function judgedAgain(run: ResultSet): ResultSet {
   const judge = (row: RowResult) => ({

@@ -318,12 +318,15 @@ function measuredVersions({ suites, versions }: ResultSet): readonly string[] {
 }
 
 function originOf(results: ResultSet): string {
-  const { machine, commit, startedAt, lastedMs, runs = 1 } = results;
+  const { machine, updates = [], runs = 1 } = results;
   const { cores, cpu, memoryBytes, platform, arch } = machine;
-  const at = commit === null ? "" : ` at commit ${commit.slice(0, 7)}`;
-  const length = `${runs} runs in ${Math.round(lastedMs / 60_000)} minutes`;
+  const commands = [results, ...updates].map(({ command, commit, startedAt, lastedMs }) => {
+    const at = commit === null ? "" : ` at commit ${commit.slice(0, 7)}`;
+    const length = `${runs} runs in ${Math.round(lastedMs / 60_000)} minutes`;
+    return `- Command: \`${command}\`${at}, on ${startedAt.slice(0, 10)}; ${length}`;
+  });
   return [
-    `- Command: \`npm run reference\`${at}, on ${startedAt.slice(0, 10)}; ${length}`,
+    ...commands,
     `- Hardware: ${cores} cores of ${cpu}, ${digits(memoryBytes / 2 ** 30)} GiB, ${platform} ${arch}`,
     `- Versions: ${measuredVersions(results).join(", ")}`,
   ].join("\n");

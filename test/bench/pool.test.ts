@@ -2,7 +2,12 @@
 // @module-tag slow
 
 import { describe, expect, it } from "vitest";
-import { objectionsToPooling, pooled } from "../../bench/report/pool.ts";
+import {
+  objectionsToPooling,
+  objectionsToUpdate,
+  pooled,
+  updated,
+} from "../../bench/report/pool.ts";
 import { comparisonBetween, rowIn } from "../../src/tools/benchmark/report/comparisons.ts";
 import type { ResultSet } from "../../src/tools/benchmark/results.ts";
 import { resultsOf } from "../tools/benchmark/results.ts";
@@ -78,4 +83,23 @@ describe("runs are not pooled", () => {
       "the programs of a row have different numbers of rounds",
     ]);
   });
+});
+
+it("an update replaces and adds rows, keeps the others, and needs the same versions", async () => {
+  const published = await resultsOf({ "a/old": { go: [1] }, "a/kept": { go: [2] } });
+  const later = await resultsOf({
+    "a/new": { go: [3] },
+    "a/old": { go: [4] },
+    "b/new": { go: [5] },
+  });
+  const { suites, updates } = updated(published, later, "again");
+  expect(suites.map(({ rows }) => rows.map((row) => row.programs[0]?.summary?.mean))).toEqual([
+    [4, 2, 3],
+    [5],
+  ]);
+  expect(updates).toMatchObject([{ command: "again", startedAt: later.startedAt }]);
+  const versions = { ...later.versions, "goroutine-kit": "99.0.0", a: "2.0" };
+  expect(objectionsToUpdate(published, { ...later, versions })).toEqual([
+    "a is 2.0, but the published run has 1.0",
+  ]);
 });

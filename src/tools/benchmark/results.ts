@@ -67,6 +67,8 @@ export interface ResultSet {
   readonly lastedMs: number;
   /** The number of separate runs whose rounds are pooled here; missing for a single run. */
   readonly runs?: number;
+  /** The rows that were measured later on the same kind of machine, each time in as many runs. */
+  readonly updates?: readonly Pick<ResultSet, "command" | "commit" | "startedAt" | "lastedMs">[];
   readonly rule: string;
   /** Warnings to show before any figures, for example that the machine was busy. */
   readonly notices: readonly string[];
