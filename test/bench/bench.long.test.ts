@@ -112,6 +112,16 @@ it.each(["--delay 0,2ms", "--clients 1,2"])(
   },
 );
 
+it("compares shared channels with MessagePorts by the median, the p99 and CPU time", async () => {
+  const all = await records("raft/ports-latency,ports-p99,ports-cpu");
+  const [medians, tails] = [valuesOf(all, "ports-latency"), valuesOf(all, "ports-p99")];
+  expect(medians.map((ms, i) => ms > 0 && ms <= Number(tails[i]))).toEqual([true, true]);
+  expect(all.filter(({ metric }) => metric === "ports-cpu")).toMatchObject([
+    { clock: "cpu" },
+    { clock: "cpu" },
+  ]);
+});
+
 it("runs both Rafts in all three deployments", async () => {
   const { status, err, out } = await run("--quick --csv -");
   expect([status, err]).toEqual([0, expect.stringContaining("All 10 programs gave the right")]);

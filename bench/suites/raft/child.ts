@@ -22,10 +22,12 @@ async function clusterOn(deployment: Deployment): Promise<NewCluster> {
     return (settings) => new ProcessesCluster(settings);
   }
   const { RemoteCluster } = await import("./remote-cluster.ts");
-  const start =
-    deployment === "tcp"
-      ? (await import("./tcp.ts")).startProcesses
-      : (await import("./worker-threads.ts")).startWorkers;
+  if (deployment === "tcp") {
+    const { startProcesses } = await import("./tcp.ts");
+    return (settings) => new RemoteCluster(settings, startProcesses);
+  }
+  const { startWithPorts, startWorkers } = await import("./worker-threads.ts");
+  const start = deployment === "ports" ? startWithPorts : startWorkers;
   return (settings) => new RemoteCluster(settings, start);
 }
 

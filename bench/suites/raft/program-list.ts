@@ -144,6 +144,7 @@ export const PROGRAM_LIST: readonly ProgramEntry[] = [
   ours("threads", "event-loop"),
   ours("csp", "worker-threads"),
   ours("threads", "worker-threads"),
+  { ...ours("csp", "ports"), title: "goroutines over MessagePorts" },
   ours("csp", "tcp"),
   ours("threads", "tcp"),
   ours("csp", "processes"),

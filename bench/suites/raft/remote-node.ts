@@ -17,12 +17,12 @@ export type Request =
   | { readonly ask: "load"; readonly instruction: Instruction };
 
 /** The result, or the error. */
-export type Comparison =
+export type Answer =
   | { readonly value: unknown }
   | { readonly error: string; readonly lost: boolean };
 
 /** Sends a request and waits for its answer. Only one request may be pending. */
-export type Exchange = (request: Request) => Promise<Comparison>;
+export type Exchange = (request: Request) => Promise<Answer>;
 
 export async function newRemoteNode(
   settings: ClusterSettings,

@@ -26,6 +26,7 @@ const PAIRS: readonly Pair[] = [
   ...FULL_RAFT_PAIRS,
   { one: "etcd-raft", other: "csp-event-loop", hasOtherEncoding: true, isClose: true },
   { one: "etcd-raft", other: "threads-event-loop", hasOtherEncoding: true, isClose: true },
+  { one: "csp-worker-threads", other: "csp-ports", isSameJob: true },
   { one: "etcd-server", other: "csp-processes", isSameJob: true },
 ];
 
@@ -71,6 +72,20 @@ function withOneClient(row: NamedRow): readonly NamedRow[] {
   const { note, only } = row;
   const same = { ...(note && { note }), ...(only && { only }) };
   return [row, { ...latency(row.config), ...same, name, title, host: row.name }];
+}
+
+/** The rows that compare shared channels with MessagePorts, for messages that come one at a time. */
+function againstPorts(): readonly NamedRow[] {
+  const [host, only] = ["ports-latency", ["csp-worker-threads", "csp-ports"]];
+  const operation = "time within which 99% of a single client's commands commit";
+  const note = "Each node has a worker thread. Without MessagePorts, they use shared channels.";
+  const tail = { ...latency({ quantile: 0.99 }), operation };
+  const cost = throughput({ name: "ports-cpu", title: "commits of one client" }, { clients: 1 });
+  return [
+    { ...latency(), name: host, title: "median latency of one client", only, note },
+    { ...tail, name: "ports-p99", title: "tail latency (p99) of one client", only, host },
+    { ...cost, addsUpCores: true, only, host },
+  ];
 }
 
 /** A point on the curve of the key-value store. */
@@ -150,6 +165,7 @@ const ROWS: readonly NamedRow[] = [
       only: ["csp-worker-threads", "threads-worker-threads"],
     }),
   ),
+  ...againstPorts(),
   failover(FAILOVER_NOTE),
   commits("throughput-256-clients-delayed", { delayMs: 1 }, "messages that take 1 ms"),
   commits("throughput-1-clients-delayed", { clients: 1, delayMs: 1 }, "messages that take 1 ms"),
@@ -188,7 +204,7 @@ export function namedRows(runLength: RunLength, variants: VariantSet): readonly 
   for (const { host, only, ...spec } of ROWS) {
     if (runLength === "quick" && !QUICK.includes(spec.name)) continue;
     const programs = programsOf(spec.config)
-      .filter(({ name }) => only?.includes(name) ?? true)
+      .filter(({ name }) => only?.includes(name) ?? name !== "csp-ports")
       .filter((program) => !isShort || isUsual(program, spec, variants));
     const pairs = PAIRS.filter(
       (pair) => spec.name !== "failover" || !FULL_RAFT_PAIRS.includes(pair),
@@ -219,7 +235,7 @@ function isUsual({ name, deployment }: ProgramPlan, row: RowSpec, variants: Vari
   const isOnCurve = row.config.nodes === USUAL.nodes && row.name !== "failover";
   if (deployment === "goroutines") return name === "etcd-raft" && isOnCurve && variants !== "main";
   if (deployment === "processes") return name !== "threads-processes";
-  return deployment !== "worker threads" || row.name.endsWith("-workers");
+  return deployment !== "worker threads" || /^ports-|-workers$/.test(row.name);
 }
 
 function isSame(one: RaftRow, other: RaftRow): boolean {

@@ -113,7 +113,14 @@ export function loadSuite(rates: readonly number[]): Suite {
 }
 
 function measure(runLength: RunLength, wanted: readonly RowPlan[]): MeasureRound {
-  const round = measureClusters(wanted, { runLength, scratch: BENCH_DIST, startOf });
+  const round = measureClusters(wanted, {
+    runLength,
+    scratch: BENCH_DIST,
+    startOf,
+    // A p99 needs more commands than a median.
+    phasesOf: (usual, { name }) =>
+      name.startsWith("ports-") ? { ...usual, runMs: 4 * usual.runMs } : usual,
+  });
   return async (row, programs, ...rest) => {
     const reason = IMPOSSIBLE.get(row.name);
     if (reason !== undefined) return programs.map(() => ({ kind: "cannot", reason }));

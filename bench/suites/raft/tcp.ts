@@ -9,7 +9,7 @@ import { createServer } from "node:net";
 import { fileURLToPath } from "node:url";
 import { type Address, TcpTransport } from "goroutine-kit/raft/transport";
 import type { ClusterSettings } from "../../../src/tools/benchmark/raft/cluster.ts";
-import { type Comparison, type Exchange, newRemoteNode, type Request } from "./remote-node.ts";
+import { type Answer, type Exchange, newRemoteNode, type Request } from "./remote-node.ts";
 
 const HOST = "127.0.0.1";
 const PROGRAM = fileURLToPath(import.meta.url);
@@ -37,7 +37,7 @@ export async function startProcesses(settings: ClusterSettings): Promise<readonl
     await once(child, "message");
     return async (request) => {
       child.send(request);
-      return (await once(child, "message"))[0] as Comparison;
+      return (await once(child, "message"))[0] as Answer;
     };
   };
   return Promise.all(ports.map((_, i) => start(i + 1)));

@@ -1,13 +1,23 @@
-/** Nodes on a worker thread each, which communicate over shared channels. */
+/** Nodes on a worker thread each, which communicate over shared channels or MessagePorts. */
 
 import { go, type RecvChan, type SendChan } from "goroutine-kit";
-import { GOMAXPROCS, parallel, type SharedChan, sharedChan } from "goroutine-kit/parallel";
+import {
+  GOMAXPROCS,
+  parallel,
+  type SharedChan,
+  sharedChan,
+  transfer,
+} from "goroutine-kit/parallel";
 import { WorkerTransport } from "goroutine-kit/raft/transport";
 import type { ClusterSettings } from "../../../src/tools/benchmark/raft/cluster.ts";
-import { type Comparison, type Exchange, newRemoteNode, type Request } from "./remote-node.ts";
+import { connectAll, type Ports, portTransport } from "./port-transport.ts";
+import { type Answer, type Exchange, newRemoteNode, type Request } from "./remote-node.ts";
 
 /** The capacity of an inbox, in messages. */
 const INBOX_MESSAGES = 4_096;
+
+/** The inboxes of all nodes, or the ports of one. */
+type Links = SharedChan<Uint8Array>[] | Ports;
 
 /** Runs the node with this id until it receives a "stop" request. */
 const runNode = parallel(
@@ -15,11 +25,13 @@ const runNode = parallel(
   async function runNode(
     settings: ClusterSettings,
     id: number,
-    inboxes: SharedChan<Uint8Array>[],
+    links: Links,
     requests: RecvChan<Request>,
-    answers: SendChan<Comparison>,
+    answers: SendChan<Answer>,
   ): Promise<void> {
-    const transport = new WorkerTransport(id, new Map(inboxes.map((inbox, i) => [i + 1, inbox])));
+    const transport = Array.isArray(links)
+      ? new WorkerTransport(id, new Map(links.map((inbox, i) => [i + 1, inbox])))
+      : portTransport(links);
     const exchange = await newRemoteNode(settings, id, transport);
     for await (const request of requests) {
       await answers.send(await exchange(request));
@@ -29,13 +41,21 @@ const runNode = parallel(
 );
 
 export async function startWorkers(settings: ClusterSettings): Promise<readonly Exchange[]> {
+  const { nodes: length } = settings;
+  const inboxes = Array.from({ length }, () => sharedChan<Uint8Array>(INBOX_MESSAGES));
+  return start(settings, new Array(length).fill(inboxes));
+}
+
+export async function startWithPorts(settings: ClusterSettings): Promise<readonly Exchange[]> {
+  const ports = connectAll(settings.nodes).map((own) => transfer(own, [...own.values()]));
+  return start(settings, ports);
+}
+
+function start(settings: ClusterSettings, links: readonly Links[]): readonly Exchange[] {
   GOMAXPROCS(settings.nodes);
-  const inboxes = Array.from({ length: settings.nodes }, () =>
-    sharedChan<Uint8Array>(INBOX_MESSAGES),
-  );
-  return inboxes.map((_, i) => {
-    const [requests, answers] = [sharedChan<Request>(1), sharedChan<Comparison>(1)];
-    go(runNode, settings, i + 1, inboxes, requests, answers);
+  return links.map((own, i) => {
+    const [requests, answers] = [sharedChan<Request>(1), sharedChan<Answer>(1)];
+    go(runNode, settings, i + 1, own, requests, answers);
     return async (request) => {
       await requests.send(request);
       return (await answers.recv()) ?? { error: "its thread has ended", lost: false };

@@ -27,6 +27,8 @@ export interface RowPlan {
   readonly better: "lower" | "higher";
   /** The clock of a time or a rate; see `clockOf`. Default: "wall". */
   readonly clock?: Clock;
+  /** Set to use processor time even for programs on several cores, to show what they cost. */
+  readonly addsUpCores?: true;
   /** Set if rounds on different cores would disturb each other, as those that share a disk do. */
   readonly needsWholeMachine?: true;
   /** A sentence that a reader needs beside the figures. */
@@ -93,10 +95,10 @@ export type Clock = "processor" | "wall" | "virtual";
 
 /** Returns the clock of a program's figure. Processor time would hide what a program gains from a second core. */
 export function clockOf(
-  { clock = "wall" }: Pick<RowPlan, "clock">,
+  { clock = "wall", addsUpCores }: Pick<RowPlan, "clock" | "addsUpCores">,
   { hasManyCores }: Pick<ProgramPlan, "hasManyCores">,
 ): Clock {
-  return hasManyCores ? "wall" : clock;
+  return hasManyCores && !addsUpCores ? "wall" : clock;
 }
 
 /** Two programs of a row, by name: how many times better is the first? */

@@ -9,8 +9,11 @@ import type { Allocation, Digest } from "./applied-commands.ts";
 import type { Instruction, Loadable, Loaded, Traffic } from "./load.ts";
 
 export type Style = "csp" | "threads";
-/** "tcp" has a bare node in each process, and "processes" a server of the key-value store. */
-export type Deployment = "event-loop" | "worker-threads" | "tcp" | "processes";
+/**
+ * "ports" has worker threads that communicate over MessagePorts. "tcp" has a bare node in each process, and "processes" a
+ * server of the key-value store.
+ */
+export type Deployment = "event-loop" | "worker-threads" | "ports" | "tcp" | "processes";
 export type StorageKind = "memory" | "disk";
 /** If off, a node processes one message and one command at a time, and an append carries one entry. */
 export type Batching = "on" | "off";

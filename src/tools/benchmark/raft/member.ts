@@ -94,7 +94,7 @@ class CountedTransport implements Transport {
     this.#transport = transport;
     this.maxCommandBytes = transport.maxCommandBytes;
     // Of the built-in transports that this wraps, those that serialize have a size limit and accept views.
-    this.acceptsViews = transport.maxCommandBytes !== undefined;
+    this.acceptsViews = transport.acceptsViews ?? transport.maxCommandBytes !== undefined;
   }
 
   get traffic(): TrafficWithBytes {

@@ -42,7 +42,15 @@ export function outcomeOf(row: RowPlan, program: ProgramPlan, lines: readonly ob
     ({ clients }) => clients === config.clients,
   ) as CommitsLine;
   if (row.unit === "B") return ofPeakMemory(line);
-  return config.rate ? ofOpenLoop(line, config) : ofCommits(line, row.unit, clockOf(row, program));
+  if (config.rate) return ofOpenLoop(line, config);
+  const outcome = ofCommits(line, row.unit, clockOf(row, program));
+  return config.quantile
+    ? { ...outcome, samples: [msAt(line.latencyUs, config.quantile)], beside: [] }
+    : outcome;
+}
+
+function msAt(quantilesUs: readonly number[], share: number): number {
+  return (quantilesUs[LATENCY_SHARES.indexOf(share)] as number) / 1_000;
 }
 
 /** Returns the outcome in a row of commits a second, or in one of the median latency. */
@@ -89,10 +97,8 @@ export function ofOpenLoop(
   const { work, beside = [], ...outcome } = ofCommits(line, "ms", "wall");
   return {
     ...outcome,
-    samples: [(line.latencyUs[LATENCY_SHARES.indexOf(quantile)] as number) / 1_000],
-    ...(line.floorUs && {
-      floor: [(line.floorUs[LATENCY_SHARES.indexOf(quantile)] as number) / 1_000],
-    }),
+    samples: [msAt(line.latencyUs, quantile)],
+    ...(line.floorUs && { floor: [msAt(line.floorUs, quantile)] }),
     work: work.filter(({ what }) => what !== IN_FLIGHT),
     beside: [
       workOf(OFFERED, rate, "1/s"),

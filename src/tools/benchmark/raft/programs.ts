@@ -8,6 +8,7 @@ import type { ClusterConfig } from "./rows.ts";
 const DEPLOYMENTS = {
   "event-loop": "event loop",
   "worker-threads": "worker threads",
+  ports: "worker threads",
   tcp: "processes",
   processes: "processes",
 } as const satisfies Readonly<Record<Deployment, ProgramPlan["deployment"]>>;
