@@ -18,6 +18,7 @@ import {
   STEADY_PARTS,
   warmUp,
 } from "../../src/tools/benchmark/processes/slice.ts";
+import { type RunLength } from "../../src/tools/benchmark/row.ts";
 import { geometricMean, median } from "../../src/tools/benchmark/statistics.ts";
 import type { ParkProgram, Program } from "./program.ts";
 import { SIZE_STEP, type Size } from "./size.ts";
@@ -129,6 +130,22 @@ export const HERE: Clocks = {
 export function collector(): () => void {
   setFlagsFromString("--expose-gc");
   return runInNewContext("gc") as () => void;
+}
+
+export function phasesFor(runLength: RunLength): PhaseLengths {
+  return runLength === "full" ? FULL_PHASES : BRIEF_PHASES;
+}
+
+/** Measures a program's time in this process, or in a quick run only runs it once. */
+export function measureTime(
+  program: Program,
+  workload: Measured,
+  size: number,
+  runLength: RunLength,
+  measure: typeof measureSpeed = measureSpeed,
+): Promise<Measurement> {
+  if (runLength === "quick") return measureOnce(program, workload, size, HERE.clock);
+  return measure(program, workload, size, phasesFor(runLength), HERE);
 }
 
 /** Finds the size, warms up and measures batches. */
@@ -285,8 +302,8 @@ function wokenEnough(batches: number, elapsedNs: number, { enoughNs }: PhaseLeng
 export async function measureMemory(
   park: ParkProgram,
   count: number,
-  collect: () => void,
-  residentBytes: () => number,
+  collect: () => void = collector(),
+  residentBytes: () => number = () => process.memoryUsage.rss(),
 ): Promise<Measurement> {
   const few = await park(Math.min(count, 100));
   await few();

@@ -73,21 +73,14 @@ export interface ProgramSuite<Name extends string>
 }
 
 export function programSuite<Name extends string>(spec: ProgramSuite<Name>): Suite {
-  const {
-    workloads,
-    programList,
-    takesPart,
-    isUsual: _isUsual,
-    pairsOf: _pairsOf,
-    ...suite
-  } = spec;
+  const { workloads, programList, takesPart } = spec;
   const names = Object.keys(workloads) as Name[];
   let languages: Languages = NO_LANGUAGES;
   const entryOf = ({ name }: ProgramPlan): ProgramEntry<Name> =>
     programList.find(({ program }) => program.name === name) as ProgramEntry<Name>;
   const programs: Programs<Name> = {
     workloads,
-    startOf: (program) => startOf(suite.name, { ...entryOf(program), program }, languages),
+    startOf: (program) => startOf(spec.name, { ...entryOf(program), program }, languages),
     takesPart: (program, name) => takesPart(program.name, name),
     limitOf: (program, name) => entryOf(program).limits?.[name],
   };
@@ -113,7 +106,7 @@ export function programSuite<Name extends string>(spec: ProgramSuite<Name>): Sui
     return size === undefined ? workloads : Object.fromEntries(sized.map(resized));
   };
   return {
-    ...suite,
+    ...spec,
     parameters,
     refuse: ({ parameters: { size = 0 } = {} }) =>
       Number(size) % step === 0
@@ -125,7 +118,7 @@ export function programSuite<Name extends string>(spec: ProgramSuite<Name>): Sui
       const needed = programList.flatMap(({ program, runtime }) =>
         running.includes(program.name) ? runtime.kind : [],
       );
-      languages = await prepareLanguages(suite.name, signal, tree, needed);
+      languages = await prepareLanguages(spec.name, signal, tree, needed);
     },
     plan(runLength, variants, settings) {
       const rowsAt = (setting?: Setting): readonly RowPlan[] => {

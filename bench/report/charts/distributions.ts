@@ -5,41 +5,22 @@
 
 import * as Plot from "@observablehq/plot";
 import { amount } from "../../../src/tools/benchmark/report/words.ts";
-import type {
-  ProgramResult as MeasuredProgram,
-  RowResult as Row,
-} from "../../../src/tools/benchmark/results.ts";
-import type { Measured } from "../../../src/tools/benchmark/row.ts";
+import type { RowResult } from "../../../src/tools/benchmark/results.ts";
+import { type Measured } from "../../../src/tools/benchmark/row.ts";
 import { type Chart, drawTwice } from "./draw.ts";
 import { colourOf } from "./programs.ts";
 import { rowChart } from "./rows.ts";
-
-interface Box {
-  readonly label: string;
-  readonly value: string;
-  readonly colour: string;
-  readonly p5: number;
-  readonly p25: number;
-  readonly p50: number;
-  readonly p75: number;
-  readonly p95: number;
-  readonly p99: number;
-}
 
 /** The shortest wait shown, since a log scale has no zero. */
 const SHORTEST = 1e-3;
 
 type Distribution = NonNullable<Measured["distribution"]>;
 
-/** The quantiles of a program; empty if it has none. */
-function distributionOf({ outcome }: MeasuredProgram): Distribution {
-  return (outcome.kind === "measured" && outcome.distribution) || [];
-}
-
 /** Undefined if fewer than two programs have a distribution. */
-export function distributionsChart(name: string, row: Row): Chart | undefined {
-  const boxes = row.programs.flatMap((program): Box[] => {
-    const distribution = distributionOf(program);
+export function distributionsChart(name: string, row: RowResult): Chart | undefined {
+  const boxes = row.programs.flatMap((program) => {
+    const distribution =
+      (program.outcome.kind === "measured" && program.outcome.distribution) || [];
     if (distribution.length === 0) return [];
     const at = (share: number) => Math.max(SHORTEST, quantileAt(distribution, share));
     return [

@@ -1,7 +1,2 @@
-/** An operation of goroutine-kit, repeated many times. */
-
-export interface Case {
-  readonly name: string;
-  /** Performs the operation `count` times and returns how often it was done. */
-  run(count: number): number | Promise<number>;
-}
+/** Performs an operation of goroutine-kit `count` times, and returns how often it was done. */
+export type Case = (count: number) => number | Promise<number>;

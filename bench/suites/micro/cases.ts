@@ -14,8 +14,8 @@ const GROUPS = {
   generator: generatorCases,
 };
 
-export const CASES: ReadonlyMap<string, Case> = new Map(
+export const CASES: ReadonlyMap<string, { title: string; run: Case }> = new Map(
   Object.entries(GROUPS).flatMap(([group, cases]) =>
-    cases.map((one) => [`${group}/${slug(one.name)}`, one]),
+    Object.entries(cases).map(([title, run]) => [`${group}/${slug(title)}`, { title, run }]),
   ),
 );

@@ -8,7 +8,6 @@
 
 import benny from "benny";
 import { nextSlice, printResult } from "../../../src/tools/benchmark/processes/slice.ts";
-import type { Case } from "./case.ts";
 import { CASES } from "./cases.ts";
 
 const BATCH = 20_000;
@@ -16,26 +15,25 @@ const BATCH = 20_000;
 const SAMPLING = { minSamples: 10, minTime: 0.01, maxTime: 0.2 };
 
 /** Checks the number of operations, since a case that does fewer would look faster. Returns the nanoseconds of one. */
-async function runChecked({ name, run }: Case, count: number): Promise<number> {
+async function runChecked(row: string, count: number): Promise<number> {
   const beganMs = performance.now();
-  const done = await run(count);
-  if (done !== count) throw new Error(`${name}: did ${done} operations instead of ${count}`);
+  const done = await CASES.get(row)?.run(count);
+  if (done !== count) throw new Error(`${row}: did ${done} operations instead of ${count}`);
   return (1e6 * (performance.now() - beganMs)) / count;
 }
 
-async function measure(one: Case): Promise<number> {
-  const batch = async (): Promise<void> => void (await runChecked(one, BATCH));
-  const { results } = await benny.suite(one.name, benny.add(one.name, batch, SAMPLING));
+async function measure(row: string): Promise<number> {
+  const batch = async (): Promise<void> => void (await runChecked(row, BATCH));
+  const { results } = await benny.suite(row, benny.add(row, batch, SAMPLING));
   return ((results[0]?.details.median as number) * 1e9) / BATCH;
 }
 
 const [runLength, ...rows] = process.argv.slice(2);
 for (const row of rows) {
-  const one = CASES.get(row) as Case;
   await nextSlice();
   await printResult({
     row,
-    value: await (runLength === "quick" ? runChecked(one, 100) : measure(one)),
+    value: await (runLength === "quick" ? runChecked(row, 100) : measure(row)),
   });
 }
 process.exit(0);

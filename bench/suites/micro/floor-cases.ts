@@ -59,7 +59,7 @@ class BareChannel implements Line {
 }
 
 /** Two functions send each other `count` numbers, one at a time. */
-function pingPong(make: (capacity: number) => Line): Case["run"] {
+function pingPong(make: (capacity: number) => Line): Case {
   return async (count) => {
     const [ping, pong] = [make(0), make(0)];
     const echo = async () => {
@@ -77,7 +77,7 @@ function pingPong(make: (capacity: number) => Line): Case["run"] {
 }
 
 /** One function sends `count` numbers to another through a buffer of 128. */
-function stream(make: (capacity: number) => Line): Case["run"] {
+function stream(make: (capacity: number) => Line): Case {
   return async (count) => {
     const line = make(128);
     const produce = async () => {
@@ -92,7 +92,7 @@ function stream(make: (capacity: number) => Line): Case["run"] {
 }
 
 /** Starts `count` functions that run after their caller yields, and resolves when the last has run. */
-function starting(start: (fn: () => Promise<void>) => void): Case["run"] {
+function starting(start: (fn: () => Promise<void>) => void): Case {
   return (count) =>
     new Promise((resolve) => {
       let done = 0;
@@ -103,22 +103,19 @@ function starting(start: (fn: () => Promise<void>) => void): Case["run"] {
     });
 }
 
-export const floorCases: readonly Case[] = [
-  { name: "ping-pong, bare channel", run: pingPong((capacity) => new BareChannel(capacity)) },
-  { name: "ping-pong, chan", run: pingPong((capacity) => chan<number>(capacity)) },
-  { name: "buffered value, bare channel", run: stream((capacity) => new BareChannel(capacity)) },
-  { name: "buffered value, chan", run: stream((capacity) => chan<number>(capacity)) },
-  {
-    name: "buffered value, no channel: its two awaits",
-    async run(count) {
-      let done = 0;
-      for (let i = 0; i < count; i++) {
-        await SENT;
-        if ((await Promise.resolve(i)) === i) done++;
-      }
-      return done;
-    },
+export const floorCases: Record<string, Case> = {
+  "ping-pong, bare channel": pingPong((capacity) => new BareChannel(capacity)),
+  "ping-pong, chan": pingPong((capacity) => chan<number>(capacity)),
+  "buffered value, bare channel": stream((capacity) => new BareChannel(capacity)),
+  "buffered value, chan": stream((capacity) => chan<number>(capacity)),
+  async "buffered value, no channel: its two awaits"(count) {
+    let done = 0;
+    for (let i = 0; i < count; i++) {
+      await SENT;
+      if ((await Promise.resolve(i)) === i) done++;
+    }
+    return done;
   },
-  { name: "start, a promise job for each", run: starting((fn) => void SENT.then(fn)) },
-  { name: "start, go", run: starting((fn) => go(fn)) },
-];
+  "start, a promise job for each": starting((fn) => void SENT.then(fn)),
+  "start, go": starting((fn) => go(fn)),
+};

@@ -9,7 +9,7 @@ import { measureValues } from "../../harness/programs.ts";
 import { CASES } from "./cases.ts";
 
 const ROWS = [...CASES].map(
-  ([name, { name: title }]): RowPlan => ({
+  ([name, { title }]): RowPlan => ({
     name,
     title,
     operation: title,

@@ -1,19 +1,16 @@
 /** The measured process for the Node programs of the thread benchmark. */
 
-import type { RunLength } from "../../../src/tools/benchmark/row.ts";
 import { runChild } from "../../harness/child.ts";
 import {
   HERE,
   type Measured,
-  type Measurement,
   measureOnce,
   measureSpeed,
   FULL_PHASES as ONE_THREAD,
   type PhaseLengths,
 } from "../../harness/measure.ts";
-import type { Cannot } from "../../harness/program.ts";
 import type { ProgramSet } from "./program-set.ts";
-import { WORKLOAD_NAMES, WORKLOADS, type Workload, type WorkloadName } from "./workload.ts";
+import { WORKLOAD_NAMES, WORKLOADS, type Workload } from "./workload.ts";
 
 const NS_IN_MS = 1e6;
 
@@ -47,12 +44,7 @@ function measured({ size, unit }: Workload): Measured {
   return { size, operations: (count) => (unit === "ns" ? count : NS_IN_MS) };
 }
 
-async function measure(
-  programSet: ProgramSet,
-  name: WorkloadName,
-  size: number,
-  runLength: RunLength,
-): Promise<Measurement | Cannot> {
+await runChild(WORKLOAD_NAMES, async (programSet: ProgramSet, name, size, runLength) => {
   const workload = WORKLOADS[name];
   const program = programSet.programs[name];
   if ("cannot" in program) return program;
@@ -62,6 +54,4 @@ async function measure(
   }
   const phases = runLength === "brief" ? BRIEF_PHASES : FULL_PHASES;
   return measureSpeed(program, measured(workload), size, phases, HERE);
-}
-
-await runChild(WORKLOAD_NAMES, measure);
+});
