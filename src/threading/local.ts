@@ -40,7 +40,9 @@ export function local<T extends object>(init?: () => T): T {
     return object;
   };
   // Node prints the target of a proxy, without calling the traps.
-  const target = { [Symbol.for("nodejs.util.inspect.custom")]: () => attempt(mine) ?? "<local>" };
+  const target = {
+    [Symbol.for("nodejs.util.inspect.custom")]: () => attempt(() => own.get(caller())) ?? "<local>",
+  };
   return new Proxy(target as T, {
     get: (_, key) => Reflect.get(mine(), key),
     set: (_, key, value) => Reflect.set(mine(), key, value),

@@ -197,7 +197,10 @@ export class Thread<A extends readonly unknown[] = readonly unknown[]> implement
   }
 
   static {
-    printAs(this, String);
+    printAs(this, (thread, show) => {
+      const fields = Object.entries(thread); // those of a subclass
+      return String(thread) + (fields.length > 0 ? ` ${show(Object.fromEntries(fields))}` : "");
+    });
   }
 
   describe(): string {

@@ -136,7 +136,7 @@ it("a local prints the properties of the calling thread", async () => {
   const mine = threading.local(() => ({ count: 0 }));
   mine.count++;
   await using pool = new threading.ThreadPoolExecutor();
-  expect(await pool.submit(() => inspect(mine)).result()).toContain("{ count: 0 }");
+  expect(await pool.submit(() => inspect([mine.count, mine])).result()).toContain("{ count: 0 }");
   expect(inspect(mine)).toContain("{ count: 1 }");
   expect(Reflect.ownKeys(mine)).toEqual(["count"]);
 });
@@ -151,4 +151,15 @@ it("a context prints its error and deadline, but not its values", async () => {
   expect(flight.value).toBe(open);
   cancel();
   expect(inspect(ctx)).toBe("Context { err: CanceledError, deadline: 9000000000000 }");
+});
+
+it("keeps the fields of a thread's subclass, and does not initialise a local", () => {
+  class Sum extends threading.Thread {
+    result: unknown = 42;
+  }
+  const thread = new Sum({ name: "sum" });
+  expect(inspect(thread)).toBe("<Sum(sum, initial)> { result: 42 }");
+  thread.result = thread;
+  expect(inspect(thread, { depth: null }).length).toBeLessThan(200);
+  expect(inspect(threading.local(() => ({ count: 0 })))).toBe("<local>");
 });

@@ -9,11 +9,20 @@
 import { attempt } from "../platform/host.ts";
 
 /** Makes the instances of a class print as `line`. Call it in a static block, which keeps it out of the public types. */
-export function printAs<T>(type: { prototype: T }, line: (object: T) => string): void {
+export function printAs<T>(
+  type: { prototype: T },
+  line: (object: T, show: (value: unknown) => string) => string,
+): void {
   (type.prototype as Record<symbol, unknown>)[Symbol.for("nodejs.util.inspect.custom")] = function (
     this: T,
+    depth: number,
+    _: unknown,
+    inspect: (value: unknown, options: object) => string,
   ) {
+    const show = (value: unknown): string => inspect(value, { depth: Math.min(depth ?? 1, 1) });
     // `this` may be a proxy, which has no private fields.
-    return attempt(() => line(this)) ?? `an object of class ${(this as object).constructor?.name}`;
+    return (
+      attempt(() => line(this, show)) ?? `an object of class ${(this as object).constructor?.name}`
+    );
   };
 }
