@@ -14,6 +14,9 @@ const FANCY_HELPER = `
   function negated(_: object, __: string, on: PropertyDescriptor) { const f = on.value; on.value = (n: number) => -f(n); }
   class Maths { constructor(private unused = 0) {} @negated raise(n: number) { return -(n ** Power.Square); } }
   export const square = (n: number): number => new Maths().raise(n);`;
+const ONE_COPY = `
+  const required = process.getBuiltinModule("module").createRequire(import.meta.url)("./state.mjs");
+  if (required.state !== (await import("./state.mjs")).state) throw new Error("two copies of state.mjs");`;
 const BUNDLE = `require("esbuild").buildSync({
   entryPoints: ["src/main.ts", "src/workers.ts"], bundle: true, minify: true, platform: "node", format: process.argv[2], outdir: "dist" });`;
 
@@ -68,6 +71,7 @@ export function writeProject(
     join(app, "src/workers.ts"),
     `import { serve } from "goroutine-kit/worker"; serve(() => import("./jobs.js"));`,
   );
+  write(join(lib, "src/state.mjs"), "export const state = {};");
   write(join(app, "bundle.cjs"), BUNDLE);
   return { app, entry };
 }
@@ -95,6 +99,7 @@ function jobsOf(setUp: SetUp, extension: string, helper: string): string {
     import { portable } from "goroutine-kit/threading/os";
     import { square } from "${helper}";
     ${setUp.with?.includes("top-level await") ? "await null;" : ""}
+    ${setUp.with?.includes("type stripping") && extension === "mts" ? ONE_COPY : ""}
     export const squares = parallel(${selfOf(setUp, extension, "squares")}, async function squares(ctx: Context, out: SendChan<number>) {
       for (const n of [1, 2, 3]) await out.send(square(n));
       out.close();

@@ -19,7 +19,7 @@ import {
   workerThreads,
 } from "./node.ts";
 import { type Port, type StartData, startData, workerScriptValue } from "./start-data.ts";
-import { commonJsLoaderOf, loaderOf, missingLoaderAdvice } from "./typescript.ts";
+import { loadersOf, missingLoaderAdvice } from "./typescript.ts";
 
 /** A thread of the platform, as seen by the thread that started it. It does not keep the process alive. */
 export interface Host {
@@ -213,7 +213,7 @@ function callWithWorker(start: StartWorker, name: string): ProgramWorker {
   root.Worker = class extends workerThreads.Worker {
     constructor(url: URL, options: object) {
       const script = sourceOf(url).href;
-      const loaders = [loaderOf(script), commonJsLoaderOf(script)].filter(Boolean);
+      const loaders = loadersOf(script);
       const boot = `(async () => {
         for (const loader of ${JSON.stringify(loaders)}) (await import(loader)).register();
         await import(${JSON.stringify(script)}).catch((cause) => {

@@ -52,8 +52,14 @@ export function loaderOf(module: string, format: "esm" | "cjs" = "esm"): string 
     .find(Boolean);
 }
 
+/** Returns the loaders that a program's own worker script needs. */
+export function loadersOf(script: string): string[] {
+  const loaders = [loaderOf(script) ?? [], loaderOf(script, "cjs") ?? []].flat();
+  return loaders.length > 0 && isCommonJs(script) ? loaders : loaders.slice(0, 1);
+}
+
 /** Returns the loader for `require`, if `module` or the TypeScript around it may be CommonJS. */
-export function commonJsLoaderOf(module: string): string | undefined {
+function commonJsLoaderOf(module: string): string | undefined {
   const loader = loaderOf(module, "cjs");
   if (loader === undefined || originsOfTsx().length > 0) return loader;
   return isCommonJs(module) || packageTypeOf(module) !== "module" ? loader : undefined;
@@ -73,12 +79,24 @@ function packageTypeOf(url: string): unknown {
   return manifest !== undefined || parent === url ? manifest?.type : packageTypeOf(parent);
 }
 
+const AS_COMMONJS = "; it was loaded as CommonJS, so name it .mts if it must be an ES module";
+
 let importHook: Promise<void> | undefined;
 let requireHook: Promise<void> | undefined;
 let sharing: Promise<unknown> | undefined;
 
 async function register(loader: string): Promise<void> {
   ((await importAsIs(loader)) as { register(): void }).register();
+}
+
+/** Leaves JavaScript to Node, or tsx would compile a second copy of each ES module that a dependency requires. */
+async function registerForTypeScript(
+  loader: string,
+  { extensions }: NodeJS.Require,
+): Promise<void> {
+  const before = extensions[".js"];
+  await register(loader);
+  Object.assign(extensions, { ".cts": extensions[".ts"], ".js": before, ".mjs": before });
 }
 
 /** Prepares this thread for a TypeScript module, and returns the function that loads it. */
@@ -92,10 +110,20 @@ export async function prepareFor(module: string): Promise<() => unknown> {
   if (changesFormat) await (sharing ??= shareThisCopy());
   if (forImport !== undefined && startData()?.loader === undefined)
     await (importHook ??= register(forImport));
+  const isImported = !wasRequired && !changesFormat;
   if (forRequire !== undefined && !(".ts" in require.extensions))
-    await (requireHook ??= register(forRequire));
-  if (!wasRequired && !changesFormat) return () => importAsIs(module);
-  return () => require(builtIn.url()?.fileURLToPath(module) as string);
+    await (requireHook ??= isImported
+      ? registerForTypeScript(forRequire, require)
+      : register(forRequire));
+  if (isImported) return () => importAsIs(module);
+  return () => {
+    try {
+      return require(builtIn.url()?.fileURLToPath(module) as string);
+    } catch (error) {
+      if (changesFormat) attempt(() => ((error as Error).message += AS_COMMONJS));
+      throw error;
+    }
+  };
 }
 
 /** Makes `require` return this copy's ES modules. It skips an entry point whose optional dependency is missing. */
