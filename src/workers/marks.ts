@@ -9,7 +9,7 @@
  * - If two marks point to different functions, neither is chosen.
  */
 
-import { hasOnlyGrown, type Outline } from "./outline.ts";
+import { type Declaration, hasOnlyGrown, type Outline } from "./outline.ts";
 import { type CallSite, matchSites } from "./variables.ts";
 
 /** The marks of one function. An unknown one is empty. */
@@ -25,6 +25,9 @@ const NOWHERE = -1;
 /** A minifier deals out names of up to this length anew in each build. */
 const MINIFIED_LENGTH = 3;
 
+/** Removes the number that a bundler adds to a name which is taken, as in `run2` or `run$1`. */
+const stemOf = (name: string): string => name.replace(/(?:\$\d+|(?<!\d)\d\d?)(?= |$)/, "");
+
 /**
  * Returns the position in `ours` of the function at `index` in `theirs`, or -1.
  *
@@ -37,6 +40,7 @@ export function positionOf(
   content: () => string,
 ): number {
   const hasChanged = theirs.version !== ours.version;
+  if (!hasChanged && isEqual(theirs.declarations, ours.declarations)) return index;
   const [before, after] = marksOf(theirs, ours);
   const wanted = before[index];
   if (wanted === undefined) return NOWHERE;
@@ -54,7 +58,8 @@ export function positionOf(
   if (byText === index) return index;
 
   // 3. It was edited, or looks like another. Trust the position if nothing suggests a replacement or a shift.
-  if (wanted.variable && after[index]?.variable) return NOWHERE;
+  const now = after[index]?.variable;
+  if (wanted.variable && now && stemOf(now) !== stemOf(wanted.variable)) return NOWHERE;
   if (hasChanged && hasOnlyGrown(theirs, ours, content())) return index;
   if (hasAnyMoved(before, after)) return NOWHERE;
   // In an unchanged file, the numbers differ only if the caller is still evaluating it.
@@ -63,6 +68,10 @@ export function positionOf(
     (marks, at) => at > index && KINDS.some((kind) => follow(kind, marks, before, after) === at),
   );
   return isLaterInPlace ? index : NOWHERE;
+}
+
+function isEqual(theirs: readonly Declaration[], ours: readonly Declaration[]): boolean {
+  return theirs.every(([name, hash], at) => name === ours[at]?.[0] && hash === ours[at][1]);
 }
 
 /** Returns the position in `after` of the function that a mark identifies, if there is one. */
@@ -91,18 +100,34 @@ function hasAnyMoved(before: Marks[], after: Marks[]): boolean {
 /** Returns the marks of the functions in both versions. The source counts only if it could be followed in both. */
 function marksOf(theirs: Outline, ours: Outline): [Marks[], Marks[]] {
   const searched = theirs.version === ours.version ? [] : [theirs, ours];
-  const isMinified = searched.some(({ sites }) => sites.some((site) => site.isMinified));
-  const lasting = (name = ""): string => (isMinified && name.length <= MINIFIED_LENGTH ? "" : name);
   const matched = searched.map(({ sites, declarations }) => matchSites(sites, declarations.length));
-  const [theirSites, ourSites] = matched.every(({ length }) => length > 0) ? matched : [];
-  const marksIn = ({ declarations }: Outline, sites: readonly CallSite[] = []): Marks[] =>
+  const sites = matched.every(({ length }) => length > 0) ? matched : [];
+  const mayBeMinified = searched.some((outline) => outline.sites.every((site) => site.isMinified));
+  const variables = sites.map((list) => list.map(({ variable }) => variable));
+  const names = [theirs, ours].map(({ declarations }) => declarations.map(([name]) => name));
+  const looseVariables = looseIn(variables, mayBeMinified);
+  const looseNames = looseIn(names, mayBeMinified);
+  const marksIn = ({ declarations }: Outline, own: readonly CallSite[] = []): Marks[] =>
     declarations.map(([name, hash], at) => {
-      const site = sites[at];
-      const isShared = sites.some((other) => other !== site && other.variable === site?.variable);
-      const variable = isShared ? "" : lasting(site?.variable);
+      const site = own[at];
+      const variable = site === undefined || looseVariables.has(site.variable) ? "" : site.variable;
       // The name and the text of a wrapped function are those of its wrapper, which any other may use next.
       if (variable && site?.wrapped) return { variable, name: "", text: site.wrapped };
-      return { variable, name: lasting(name), text: String(hash) };
+      const hasName = !looseNames.has(name) || names.every((list) => list[at] === name);
+      return { variable, name: hasName ? name : "", text: String(hash) };
     });
-  return [marksIn(theirs, theirSites), marksIn(ours, ourSites)];
+  return [marksIn(theirs, sites[0]), marksIn(ours, sites[1])];
+}
+
+/** Returns the names that must not be followed to another position: repeated ones, and those that a build may have dealt out. */
+function looseIn(lists: readonly string[][], mayBeMinified: boolean): Set<string> {
+  const all = new Set(lists.flat());
+  // No bundler writes `step1`, so such a series is the author's own.
+  const familyOf = (name: string): string => (all.has(`${stemOf(name)}1`) ? name : stemOf(name));
+  const repeated = lists.flatMap((list) =>
+    list.map(familyOf).filter((family, at, families) => families.indexOf(family) < at),
+  );
+  const isLoose = (name: string): boolean =>
+    repeated.includes(familyOf(name)) || (mayBeMinified && name.length <= MINIFIED_LENGTH);
+  return new Set([...all].filter(isLoose));
 }

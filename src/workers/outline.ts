@@ -17,9 +17,12 @@ export interface Outline {
   readonly sites: readonly CallSite[];
 }
 
+/** A larger file is a bundle, whose search would hold up the first call. */
+const MAX_SEARCHED_BYTES = 256 * 1024;
+
 /** Returns the empty outline of a file. It is searched only on demand, which spares a worker that finds it unchanged. */
 export function outlineOf(content: string): Outline {
-  let sites: readonly CallSite[] | string = content;
+  let sites: readonly CallSite[] | string = content.length > MAX_SEARCHED_BYTES ? [] : content;
   return {
     version: versionOf(content),
     declarations: [],

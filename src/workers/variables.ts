@@ -1,7 +1,7 @@
 /**
  * Finds the variables to which a module's source assigns its portable functions, so that outline.ts can follow a function
  * that has moved. This is not a parser: it only matches brackets, and looks at the code in front of each call whose first
- * argument is `import.meta.url` or `__filename`.
+ * argument is `import.meta.url` or `__filename`, or a constant that holds it.
  */
 
 /** A call that may declare a function. */
@@ -10,7 +10,7 @@ export interface CallSite {
   readonly variable: string;
   /** True if it calls `parallel` or `portable` by that name. */
   readonly isDirect: boolean;
-  /** True if there is no space after its first argument. */
+  /** True if there is no space after its first argument, or the called name has at most two letters. */
   readonly isMinified: boolean;
   /** The source of its arguments, if the function is the result of a call such as `timed(() => {})`. */
   readonly wrapped: string | undefined;
@@ -29,13 +29,15 @@ interface Level {
 
 const COMMENT = /\/\/.*|\/\*[\s\S]*?\*\//;
 const STRING = /"[^"\\\n]*(?:\\.[^"\\\n]*)*"|'[^'\\\n]*(?:\\.[^'\\\n]*)*'/;
-const TEMPLATE = /`[^`\\]*(?:\\[\s\S][^`\\]*)*`/;
+const FLAT_TEMPLATE = /`[^`\\]*(?:\\[\s\S][^`\\]*)*`/;
+/** A template literal that may have others in its placeholders. */
+const TEMPLATE = /`(?:[^`\\$]|\\[\s\S]|\$(?!\{)|\$\{(?:[^`{}]|`[^`]*`|\{[^{}]*\})*\})*`/;
 const REGEXP = /\/(?<=(?:[(,=:!&|?[]|=>|return)\s*\/)(?:\\.|\[(?:\\.|[^\]\\\n])*\]|[^/\\[\n])+\//;
 /** Compilers write `(0, kit.parallel)(...)`. */
 const INDIRECT = /\(0, ?[\w$.]+\)/;
 const STRUCTURE = /[()[\]{};]|\b(?:const|let|var|static)\s/;
 const TOKEN = new RegExp(
-  `(${COMMENT.source})|${STRING.source}|${TEMPLATE.source}|${REGEXP.source}|${INDIRECT.source}|(${STRUCTURE.source})`,
+  `(${COMMENT.source})|${STRING.source}|${TEMPLATE.source}|${FLAT_TEMPLATE.source}|${REGEXP.source}|${INDIRECT.source}|(${STRUCTURE.source})`,
   "g",
 );
 
@@ -49,7 +51,7 @@ const TARGET = new RegExp(
 );
 const ARROW = new RegExp(`=>${CALLEE}`);
 const DIRECT = new RegExp(String.raw`\b(?:parallel|portable)[\d$]*\)?(?:<${TYPE}>)?\s*$`);
-const OWN_MODULE = /^\s*(?:import\.meta\.url|__filename)\s*,(\s*)/;
+const ALIAS = /(?<=\b(?:const|var) )\w+(?= = (?:import\.meta\.url|__filename)[;\r\n])/g;
 const WRAPPED = new RegExp(
   String.raw`,\s*(?!async\b|function\b)(?:${NAME}|${INDIRECT.source})[(<]`,
 );
@@ -60,12 +62,16 @@ const MAX_CODE = 400;
 
 /** Returns the calls in `source` that may declare functions. */
 export function callSitesIn(source: string): CallSite[] {
+  const names = ["import.meta.url", "__filename", ...(source.match(ALIAS) ?? [])];
+  const ownModule = new RegExp(String.raw`^\s*(?:${names.join("|")})\s*,`);
   const sites: CallSite[] = [];
   const outer: Level[] = [];
   let level: Level = { start: 0, block: 0, code: "" };
   let end = 0;
   for (const { 0: token, 1: comment, 2: structure, index } of source.matchAll(TOKEN)) {
-    level.code = (level.code + source.slice(end, index)).slice(-MAX_CODE);
+    level.code += source.slice(end, index);
+    if (level.code.length > MAX_CODE && !ownModule.test(level.code))
+      level.code = level.code.slice(-MAX_CODE);
     end = index + token.length;
     if (structure === undefined) level.code += comment === undefined ? token : " ";
     else if ("([{".includes(token)) {
@@ -73,7 +79,7 @@ export function callSitesIn(source: string): CallSite[] {
       const isBlock = token === "{" && !BEFORE_OBJECT.test(level.code);
       level = { start: end, block: isBlock ? end : level.block, code: "" };
     } else if (")]}".includes(token)) {
-      if (token === ")" && OWN_MODULE.test(level.code))
+      if (token === ")" && ownModule.test(level.code))
         sites.push(siteOf(outer, level, source.slice(level.start, index)));
       level = outer.pop() ?? level;
       level.code += "()";
@@ -85,10 +91,11 @@ export function callSitesIn(source: string): CallSite[] {
 function siteOf(outer: readonly Level[], args: Level, sourceOfArgs: string): CallSite {
   const statement = outer.filter(({ block }) => block === args.block).map(({ code }) => code);
   const targets = statement.flatMap((code) => TARGET.exec(code)?.slice(1).join("") ?? []);
+  const callee = statement.at(-1) ?? "";
   return {
     variable: targets.join(" ").replace(/^(?:module\.)?exports[. ]/, ""),
-    isDirect: DIRECT.test(statement.at(-1) ?? ""),
-    isMinified: OWN_MODULE.exec(args.code)?.[1] === "",
+    isDirect: DIRECT.test(callee),
+    isMinified: /^[^,]*,\S/.test(args.code) || /[\s=][\w$]{1,2}$/.test(callee),
     wrapped: WRAPPED.test(args.code) ? sourceOfArgs : undefined,
     block: statement.some((code) => ARROW.test(code)) ? args.start : args.block,
   };

@@ -114,9 +114,15 @@ it("tells a renamed variable from a replaced function, even behind a wrapper", (
   expect(reached(file("a", "a"), file("z", "z"))).toEqual([undefined]);
 });
 
-it("refuses a variable that a bundler has given to another function", () => {
+it("does not follow the numbers that a bundler gives to equal variables", () => {
   const job = (id: string, text: string) => `var ${id} = parallel(__filename, () => "${text}");`;
   expect(reached(job("job", "a"), job("job", "n") + job("job2", "a"))).toEqual([undefined]);
+  expect(reached(job("job", "a"), job("job$1", "A") + job("job", "n"))).toEqual([undefined]);
+  expect(reached(job("job", "a"), job("job2", "A"))).toEqual(["a"]);
+  const both = job("job", "a") + job("job2", "b");
+  expect(reached(both, job("job2", "A") + job("job3", "B"))).toEqual(["a", "b"]);
+  const steps = job("step1", "a") + job("step2", "b");
+  expect(reached(steps, job("step2", "B") + job("step1", "A"))).toEqual(["a", "b"]);
 });
 
 it("does not follow the names that a minifier has dealt out", () => {
@@ -131,7 +137,7 @@ it("does not search a file that has not changed", () => {
   const outline = Object.defineProperty(outlineOf("a b"), "sites", {
     get: () => expect.unreachable(),
   });
-  expect(accepted(outline, outline)).toEqual([0, 1]);
+  expect(accepted(outline, outlineOf("A B", "a b"))).toEqual([0, 1]);
 });
 
 it.each([
@@ -142,6 +148,9 @@ it.each([
   [`module.exports = { a: CALL, "b": CALL }`, ["a", "b"]],
   ["class Jobs { static readonly a: Job = CALL; static b = CALL }", ["a", "b"]],
   ["var init = __esm({ 'jobs.ts'() { a = CALL; b = CALL; } });", ["a", "b"]],
+  ["const here = import.meta.url;\nconst a = parallel(here, f)", ["a"]],
+  [`f(\`\${n ? \`https://x/\${n}\` : ""}\`); const a = CALL`, ["a"]],
+  [`const a = parallel(__filename, () => ${"1 + ".repeat(200)}1)`, ["a"]],
   ["const a = defineJob(import.meta.url, f), b = CALL", ["a", "b"]],
   [`function home() { return join(__filename, "..") } const a = CALL`, ["a"]],
   [

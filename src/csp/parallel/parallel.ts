@@ -135,7 +135,8 @@ export interface ParallelFunction<A extends unknown[], R> {
  * If the module's file has changed since the process started, a worker finds the function by the variable that it is
  * assigned to, or by its own unique name. The call fails with a NotDeclaredError if the function is gone, if an anonymous one was
  * edited and its variable renamed, or if its old text now belongs to another variable. Variables are unknown in a module where a
- * helper, a loop or a condition declares functions, in minified code, on Deno and in browsers. An anonymous function then has
+ * helper, a loop or a condition declares functions, in code that is minified or over 256 KiB, on Deno and in browsers.
+ * Nor do names count that differ only as a bundler's would, such as `run` and `run2`. An anonymous function then has
  * only its position: a change that may have shifted it is refused, but one that looks like an edit goes unnoticed.
  *
  * If the import throws, the calls that waited for it fail with that error. If the worker has other modules, it goes on serving

@@ -33,7 +33,8 @@ let isTransferUsed = false;
  *
  * A stream's source or sink stays on the sender's thread, and does not keep a worker from ending. If that thread ends first,
  * a read or a write fails with a TransferLostError, or on another worker with an Error of the same message. A writer's `close` fails too.
- * An idle stream raises no error. For a TransformStream, this holds only on the main thread, and once you have used one of its
+ * An idle stream raises no error, so its `closed` and a `pipeTo` without chunks stay pending.
+ * For a TransformStream, this holds only on the main thread, and once you have used one of its
  * sides there, only `transfer` can pass it on, not `postMessage`. A sender is not told when the receiver's thread ends.
  */
 export function transfer<T extends object>(value: T, list: readonly object[]): T {
