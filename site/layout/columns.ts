@@ -29,7 +29,7 @@ export function sourceColumns(columns: readonly Column[]): string {
     );
     return `<section class="${kind}"><h2>${title} <small>${escapeHtml(path)}</small></h2><pre>${parts?.join("") ?? `<code>${lines.join("")}</code>`}</pre></section>`;
   });
-  return `${rows ? "<p>The lines that differ are shaded.</p>" : ""}
+  return `${rows ? "<p>Tinted lines differ between the two files.</p>" : ""}
 ${columns.length > 1 ? `<div class="choice">${tabs.join("")}</div>` : ""}
 <div class="columns" style="--rows:${rows?.length ?? 1}">${sections.join("")}</div>`;
 }
