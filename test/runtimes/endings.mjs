@@ -194,7 +194,8 @@ async function stress(cancellations, mayBreak) {
   await Promise.race([exchanges, Promise.all(Array.from({ length: LANES }, lane))]);
   running.isOver = true;
   await within("the exchange of values", exchanges);
-  await within("the shutdown", Promise.all(recyclings.concat(shutdown())));
+  await within("the shutdown", shutdown());
+  for (const recycled of recyclings) await within("a recycling", recycled);
 }
 
 /** Makes the package's shared memory. Returns a function that starts a collection, and returns the bytes in use. */
