@@ -92,6 +92,10 @@ export class ModelThread {
     this.#later(0, () => this.#send(message(protocol.READY, 0, null)));
   }
 
+  get stopsLate(): boolean {
+    return world.ending !== "stuck" && world.ending > 0;
+  }
+
   post(posted: Message): void {
     this.#later(1, () => this.#take(posted));
   }
