@@ -4,7 +4,7 @@
  * ever runs.
  *
  * Invariants:
- * - A worker has one call at a time, and at most GOMAXPROCS workers have one. A terminated worker counts towards that
+ * - A worker has one call at a time, and at most GOMAXPROCS workers have one. A leaving worker counts towards that
  *   limit until it has ended, or until it is overdue because it is stuck in native code or its host stops it late. A
  *   draining worker counts only while it has a call.
  * - A worker that is still busy with goroutines left by an earlier call gets a call only if there are already 2 *

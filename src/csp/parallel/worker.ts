@@ -78,7 +78,7 @@ export interface WorkerListener {
 }
 
 /**
- * The time for which a terminated worker still counts as running. It normally ends within milliseconds, but the platform
+ * The time for which a leaving worker still counts as running. It normally ends within milliseconds, but the platform
  * cannot interrupt a native call such as `execFileSync`, which may take any time.
  */
 const ENDING_MS = 1000;
@@ -105,7 +105,7 @@ export class PoolWorker {
    * `until` have one.
    */
   readonly cancels: Map<number, (reason: unknown) => void> = new Map();
-  /** True if it was terminated at least ENDING_MS ago, or on a host that stops it late. */
+  /** True if it was told to end at least ENDING_MS ago, or terminated on a host that stops it late. */
   isOverdue = false;
   /** True once it has been recycled or has failed an import. It leaves when its calls and goroutines have ended. */
   isDraining = false;
@@ -291,7 +291,7 @@ export class PoolWorker {
   /** Lets the worker end once it has received everything that was sent to it. */
   leave(): void {
     if (this.#isLeaving) return;
-    this.#isLeaving = true;
+    this.#beginLeaving();
     this.#thread.close();
     if (this.tickets.unseen === 0) return;
     laterIfAlive(LEAVING_MS, () => {
@@ -301,9 +301,13 @@ export class PoolWorker {
 
   /** Ends the worker at once. */
   terminate(): void {
-    this.#isLeaving = true;
+    this.#beginLeaving();
     this.#thread.terminate().catch(throwUncaught);
     if (this.#thread.stopsLate) this.isOverdue = true;
+  }
+
+  #beginLeaving(): void {
+    this.#isLeaving = true;
     // The pool need not be told: it checks its workers periodically for as long as any call waits.
     laterIfAlive(ENDING_MS, () => {
       this.isOverdue = true;

@@ -294,6 +294,17 @@ it("settles every call, keeps their order and the state of other modules, and bo
   await fc.assert(property.afterEach(reset), { numRuns: 300 });
 });
 
+it("runs a call of until while a surplus worker is stuck in its exit handlers", async () => {
+  pool.processors = 2;
+  endsOf(pool.warmUp(A, "f", true));
+  await world.pass(1000);
+  world.ending = "stuck";
+  pool.processors = 1;
+  const { ends } = call(A, "until");
+  await world.pass(5000);
+  expect(ends).toEqual(["ok"]);
+});
+
 describe("an import", () => {
   /** Makes a call while its module has the given set-up, and lets `ms` pass. */
   async function attempt(fn: number, setUp: SetUp, ms = 1000): Promise<Ends> {
