@@ -26,7 +26,7 @@ const NOWHERE = -1;
 const MINIFIED_LENGTH = 3;
 
 /** Removes the number that a bundler adds to a name which is taken, as in `run2` or `run$1`. */
-const stemOf = (name: string): string => name.replace(/(?:\$\d+|(?<!\d)\d\d?)(?= |$)/, "");
+const stemOf = (name: string): string => name.replace(/(?:\$\d+|(?<!\d)\d)(?= |$)/, "");
 
 /**
  * Returns the position in `ours` of the function at `index` in `theirs`, or -1.

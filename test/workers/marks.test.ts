@@ -121,6 +121,8 @@ it("does not follow the numbers that a bundler gives to equal variables", () => 
   expect(reached(job("job", "a"), job("job2", "A"))).toEqual(["a"]);
   const both = job("job", "a") + job("job2", "b");
   expect(reached(both, job("job2", "A") + job("job3", "B"))).toEqual(["a", "b"]);
+  const sizes = job("hash32", "a") + job("hash64", "b");
+  expect(reached(sizes, job("hash64", "B") + job("hash32", "A"))).toEqual(["a", "b"]);
   const steps = job("step1", "a") + job("step2", "b");
   expect(reached(steps, job("step2", "B") + job("step1", "A"))).toEqual(["a", "b"]);
 });
