@@ -107,8 +107,6 @@ export async function runCommand<const K extends Kinds>(
     return 0;
   } catch (error) {
     if (error instanceof UsageError) {
-      // The values of the options that npm took are left over as stray arguments.
-      if (forgotten?.isCertain) return 2;
       const hint = command.redact ? "" : listHint(command.options, args, error.message);
       const usage = error instanceof UnknownNameError ? "" : `\n${usageOf(command.help)}`;
       err(`${command.name}: ${redact(error.message)}\n${hint}${usage}`);

@@ -29,7 +29,9 @@ export function forgottenSeparator(
   const script = process.env["npm_lifecycle_event"];
   if (script === undefined || script === "npx") return undefined;
   const isSet = (name: string): boolean => npmSetting(name) !== undefined;
-  const names = Object.keys(options);
+  // A script may pass an option on, as in `--seed $npm_config_seed`.
+  const given = args.map((arg) => arg.split("=")[0]);
+  const names = Object.keys(options).filter((name) => !given.includes(`--${name}`));
   const spelled = names.filter((name) => READ_AS_LETTERS[name]?.every(isSet));
   const mayBeTyped = spelled.length === 0 && !args.some((arg) => arg.startsWith("--"));
   const taken = names.filter((name) =>

@@ -65,3 +65,8 @@ it.each([
     }
   },
 );
+
+it("keeps the real error, and accepts an option that a script has passed on", async () => {
+  expect(await errorOf(["--nodes", "many"], ["nodes"])).not.toContain("npm took");
+  expect(await errorOf(["--nodes", "many"], ["delay"])).toMatch(/npm took --delay.*many/s);
+});
