@@ -26,6 +26,27 @@ export interface Correction {
 
 export const corrections: readonly Correction[] = [
   {
+    wrongResult: "The full name of a language was refused.",
+    tests: Object.fromEntries(
+      ["17be1f4e", "dd82770a", "ac250080"].map((release) => [
+        release,
+        [
+          'test/tools/cli/main.test.ts: goroutine-kit answers "examples 2 --lang python" with one line that suggests py',
+        ],
+      ]),
+    ),
+  },
+  {
+    wrongResult: "A deploy that only moved a function was refused.",
+    tests: {
+      ac250080: [
+        "fails every kind of call to a function that has moved",
+        "refuses a reload that displaces any function of a warm module, but takes up edits",
+        "takes a function appended to others from the same wrapper, but not one inserted",
+      ].map((title) => `test/csp/parallel/modules.isolated.test.ts: ${title}`),
+    },
+  },
+  {
     wrongResult: "The path through the paper came first in a long list, and scrolled out of view.",
     tests: {
       dd82770a: [
