@@ -94,7 +94,7 @@ export function updated(published: ResultSet, later: ResultSet, command: string)
   const { commit, startedAt, lastedMs } = later;
   return {
     ...published,
-    versions: { ...later.versions, ...published.versions },
+    versions: Object.assign({}, published.versions, later.versions, published.versions),
     notices: [...new Set([...published.notices, ...later.notices])],
     updates: [...(published.updates ?? []), { command, commit, startedAt, lastedMs }],
     suites: latest(all).map((suite) => ({

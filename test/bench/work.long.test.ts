@@ -135,3 +135,10 @@ it("a program that may wait gets both clocks, and its idle core is not blamed on
   expect(outcome).toMatchObject({ samples: [2], sharedResults: { wall: { samples: [50] } } });
   expect(outcome).not.toHaveProperty("coreShares");
 });
+
+it("a Raft's CPU and wall time, which cover different spans, give no share of the core", () => {
+  const line = { clients: 1, commits: 10, commitsASecond: 1_000, processorMs: 74, messages: 40 };
+  expect(ofCommits({ ...line, latencyUs: [] }, "1/s", "processor")).not.toHaveProperty(
+    "coreShares",
+  );
+});
