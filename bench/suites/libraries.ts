@@ -33,7 +33,9 @@ export const librariesSuite: Suite = {
   plan: (runLength) =>
     ROWS.map(({ name, owner, pair }) => {
       const row = owner.plan(runLength, "all").find((each) => each.name === name) as RowPlan;
-      const programs = row.programs.filter((each) => [pair.one, pair.other].includes(each.name));
+      const programs = row.programs
+        .filter((each) => [pair.one, pair.other].includes(each.name))
+        .map((each) => (each.side === "ours" ? { ...each, title: "goroutine-kit" } : each));
       return { ...row, metric: name, programs, pairs: [pair] };
     }),
   async prepare(rows, ...rest) {
@@ -43,7 +45,6 @@ export const librariesSuite: Suite = {
     (runLength) =>
     (row, ...rest) =>
       ownerOf(row).measure(runLength, [row])(row, ...rest),
-  coresOf: (row, program) => ownerOf(row).coresOf?.(row, program),
   versions: () => Object.assign({}, ...OWNERS.map((owner) => owner.versions?.())),
   summaryOf(rows) {
     const verdicts = rows.flatMap((row) =>
