@@ -51,6 +51,7 @@ export const REFERENCE: Preset<number> = {
     ...rounds(4, "throughput-256-clients-delayed", "throughput-1-clients-delayed"),
     ...rounds(4, ...[3, 7, 15, 51].map((nodes) => `throughput-${nodes}-nodes`)),
     ...rounds(5, "commit-throughput-workers", "commit-latency-workers"),
+    ...rounds(3, "ports-latency", "ports-p99", "ports-cpu"),
     ...rounds(3, "commit-throughput-deployed", "commit-latency-deployed"),
     ...rounds(3, "commit-throughput-disk", "commit-throughput-processes-1"),
     ...rounds(4, "commit-throughput-processes-16", "commit-throughput-processes-256"),

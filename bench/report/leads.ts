@@ -37,6 +37,7 @@ const FULL = "raft/commit-throughput";
 const SMALL = "small-raft/commit-throughput";
 const ETCD = ["csp-event-loop", "etcd-raft"] as const;
 const STORES = ["csp-processes", "etcd-server"] as const;
+export const PORTS = ["csp-worker-threads", "csp-ports"] as const;
 const CHANNELS = ["ours-async", "go-1"] as const;
 
 export const ETCD_LEADS: Sections = {
@@ -68,6 +69,10 @@ export const LIBRARY_LEADS: Sections = {
     ["in ping-pong", "channels/ping-pong", ...CHANNELS],
     ["in a for-select loop", "channels/for-select-2", ...CHANNELS],
     ["in a buffered stream", "channels/stream-128", ...CHANNELS],
+  ]),
+  "ports lead": lead("For messages that come one at a time, however, a shared channel is", [
+    ["by CPU time", "raft/ports-cpu", ...PORTS],
+    ["by p99 latency", "raft/ports-p99", ...PORTS],
   ]),
   "everyday lead": lead("Compared with p-map, our `map` is", [
     ["on a long stream", "everyday/map-source", "ours", "p-map"],

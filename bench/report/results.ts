@@ -16,7 +16,7 @@ import type { Chart } from "./charts/draw.ts";
 import { sweepChart } from "./charts/sweep.ts";
 import { electionCharts, medianTables } from "./figures/elections.ts";
 import { scaleTables } from "./figures/scale.ts";
-import { ETCD_LEADS, LANGUAGE_LEADS, LIBRARY_LEADS } from "./leads.ts";
+import { ETCD_LEADS, LANGUAGE_LEADS, LIBRARY_LEADS, PORTS } from "./leads.ts";
 import { type Line, pairTable, type Sections, withCommands } from "./tables.ts";
 
 const [GOROUTINES, THREADS] = ["csp-event-loop", "threads-event-loop"];
@@ -280,6 +280,7 @@ const LIBRARY_SECTIONS: Sections = {
     return withCommands(charts.join("\n\n"), DRAWN);
   },
   parallel: table("goroutine-kit", "The other", againstEach("parallel")),
+  ports: table("Shared channels", "MessagePorts", between("raft", ...PORTS)),
   threading: table("Our threads", "The other", againstEach("threading")),
   everyday: table(
     "goroutine-kit",

@@ -76,9 +76,9 @@ export const PROGRAM_LIST: readonly Participant[] = [
   // By default, every ts-chan operation may take an iteration of the event loop; its unsafe mode avoids that.
   { ...library("ts-chan-unsafe", "ts-chan, unsafe"), rows: ALL, brief: ALL, role: "main" },
   { ...library("ts-chan"), rows: ALL, brief: [], role: "variant" },
-  { ...library("ts-chan-try", "ts-chan, unsafe, try first"), rows: BASIC, brief: [], role: "variant" },
+  { ...library("ts-chan-try", "ts-chan, unsafe, try first"), rows: BASIC, brief: ["buffered"], role: "variant" },
   { ...library("js-csp"), rows: BASIC, brief: ["ping-pong"] },
-  { ...library("js-csp-try", "js-csp, offer and poll first"), rows: BASIC, brief: [], role: "variant" },
+  { ...library("js-csp-try", "js-csp, offer and poll first"), rows: BASIC, brief: ["buffered"], role: "variant" },
   { ...library("thi-ng-csp", "@thi.ng/csp"), rows: BASIC, brief: NO_SPAWN },
   { ...library("thi-ng-csp-try", "@thi.ng/csp, try first"), rows: ["buffered"], brief: ["buffered"], role: "variant" },
   { ...library("medium"), rows: BASIC, brief: NO_SPAWN },
