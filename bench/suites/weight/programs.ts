@@ -32,7 +32,7 @@ export interface WeightRow {
   /** Milliseconds of wall time, or gzipped bytes, which are the same in every sample. Less is better. */
   readonly unit: "ms" | "bytes";
   /** By package, ours first. */
-  readonly subjects: Readonly<Record<string, Sample>>;
+  readonly programs: Readonly<Record<string, Sample>>;
 }
 
 const OURS = "goroutine-kit";
@@ -104,7 +104,7 @@ function timed(statement: string): string {
     process.stdout.write(String(ms), () => process.exit());`;
 }
 
-function loading(file: string, load: (name: string) => string): WeightRow["subjects"] {
+function loading(file: string, load: (name: string) => string): WeightRow["programs"] {
   const sampleOf =
     (name: string): Sample =>
     (project) =>
@@ -142,19 +142,19 @@ export const WEIGHT_ROWS: readonly WeightRow[] = [
     name: "import",
     title: "loading with import",
     unit: "ms",
-    subjects: loading("import.mjs", (name) => `await import("${name}");`),
+    programs: loading("import.mjs", (name) => `await import("${name}");`),
   },
   {
     name: "require",
     title: "loading with require",
     unit: "ms",
-    subjects: loading("require.cjs", (name) => `require("${name}");`),
+    programs: loading("require.cjs", (name) => `require("${name}");`),
   },
   {
     name: "first-call",
     title: "first call to a worker thread",
     unit: "ms",
-    subjects: {
+    programs: {
       [OURS]: firstCall(
         `import { next } from "./task.mjs";`,
         "next(1)",
@@ -173,7 +173,7 @@ export const WEIGHT_ROWS: readonly WeightRow[] = [
     name: "bundle-select",
     title: "bundle of channels and select",
     unit: "bytes",
-    subjects: {
+    programs: {
       [OURS]: bundleOf(`import { chan, go, recv, select } from "goroutine-kit";
         const a = chan(), b = chan();
         go(() => a.send(2));
@@ -189,7 +189,7 @@ export const WEIGHT_ROWS: readonly WeightRow[] = [
     name: "bundle-generators",
     title: "bundle of two generators and a channel",
     unit: "bytes",
-    subjects: {
+    programs: {
       [OURS]: bundleOf(`import { chan, go } from "goroutine-kit";
         import { recv, send } from "goroutine-kit/gen";
         const a = chan(1);
@@ -207,7 +207,7 @@ export const WEIGHT_ROWS: readonly WeightRow[] = [
     name: "bundle-mutex",
     title: "bundle of a mutex",
     unit: "bytes",
-    subjects: {
+    programs: {
       [OURS]: bundleOf(`import { Mutex } from "goroutine-kit";
         const mutex = new Mutex();
         mutex.lock().then(() => { console.log(2); mutex.unlock(); });`),
@@ -218,7 +218,7 @@ export const WEIGHT_ROWS: readonly WeightRow[] = [
     name: "bundle-limit",
     title: "bundle of a concurrency limit",
     unit: "bytes",
-    subjects: {
+    programs: {
       [OURS]: bundleOf(`import { Semaphore, withLock } from "goroutine-kit";
         withLock(new Semaphore(8), () => console.log(2));`),
       "p-limit": bundleOf(`import pLimit from "p-limit"; pLimit(8)(() => console.log(2));`),
@@ -228,7 +228,7 @@ export const WEIGHT_ROWS: readonly WeightRow[] = [
     name: "bundle-map",
     title: "bundle of a map with a limit",
     unit: "bytes",
-    subjects: {
+    programs: {
       [OURS]: bundleOf(`import { map } from "goroutine-kit/pipeline";
         map([1], async (n) => n + 1, { limit: 2 }).then(([n]) => console.log(n));`),
       "p-limit": bundleOf(`import pLimit from "p-limit";

@@ -9,7 +9,7 @@ import { buildProject, type Project, WEIGHT_ROWS, type WeightRow } from "./progr
 
 const OURS = "goroutine-kit";
 
-function planOf({ name, title, unit, subjects: programs }: WeightRow): RowPlan {
+function planOf({ name, title, unit, programs }: WeightRow): RowPlan {
   const names = Object.keys(programs);
   return {
     name,
@@ -59,7 +59,7 @@ export const weightSuite: Suite = {
   plan: () => WEIGHT_ROWS.map(planOf),
   measure: () => async (row, programs, signal) => {
     if (projects.size === 0) return programs.map(() => NEEDS_LINKS);
-    const samples = WEIGHT_ROWS.find(({ name }) => name === row.name)?.subjects ?? {};
+    const samples = WEIGHT_ROWS.find(({ name }) => name === row.name)?.programs ?? {};
     const outcomes: Outcome[] = [];
     for (const { name, tree } of programs) {
       signal.throwIfAborted();
