@@ -72,7 +72,6 @@ export const LIBRARY_LEADS: Sections = {
   ]),
   "ports lead": lead("For messages that come one at a time, however, a shared channel is", [
     ["by CPU time", "raft/ports-cpu", ...PORTS],
-    ["by p99 latency", "raft/ports-p99", ...PORTS],
   ]),
   "everyday lead": lead("Compared with p-map, our `map` is", [
     ["on a long stream", "everyday/map-source", "ours", "p-map"],
