@@ -39,7 +39,9 @@ it.each([
 it("ends with its table, the finding and three lines of method", async () => {
   const costs = costing({ [GOROUTINES]: [1.25], "csp-tcp": [0.8] });
   const { screen, findings } = await syntheticRun(await sessionOf(undefined, {}), costs);
-  const [, loop, workers, tcp, finding = "", method = ""] = screen.split("\n\n");
+  // Warnings about this machine come before the table.
+  const ending = screen.slice(screen.search(/^ +goroutines +threads/m));
+  const [loop, workers, tcp, finding = "", method = ""] = ending.split("\n\n");
   expect([loop, workers, tcp].join("\n").split("\n")).toEqual([
     "                    goroutines    threads           speed ratio  verdict",
     "One event loop",
