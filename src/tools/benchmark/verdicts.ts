@@ -22,7 +22,7 @@ const NOISE = 1.02;
 /** Without a winner, an interval shows that there is no difference if it lies within this factor of 1. */
 const SAME = 1.1;
 
-/** What a winner needs, in words that follow "its". */
+/** The rule for a winner, in words that follow "its". */
 export const RULES: Readonly<Record<Rival, string>> = {
   peer: "95% confidence interval; a winner needs it to exclude 1, and a lead of over 3%",
   library:
