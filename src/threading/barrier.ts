@@ -10,7 +10,7 @@
  * - A broken barrier stays broken until it is reset.
  */
 
-import { printAs } from "../runtime/diagnostics/printing.ts";
+import { printWithFields } from "../runtime/diagnostics/printing.ts";
 import { fail, parkAsync, ready } from "../runtime/scheduler.ts";
 import { VALUE, type WaitedOn, WaitQueue } from "../runtime/waiter.ts";
 import { checkCount } from "./checks.ts";
@@ -149,7 +149,7 @@ export class Barrier implements WaitedOn {
   }
 
   static {
-    printAs(this, String);
+    printWithFields(this, String, "parties");
   }
 
   describe(): string {

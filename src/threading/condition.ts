@@ -11,7 +11,7 @@
 import { expectMethods } from "../runtime/argument-kinds.ts";
 import { timeOutWith } from "../runtime/cancellation/cancel.ts";
 import { describe, setting } from "../runtime/describe.ts";
-import { printAs } from "../runtime/diagnostics/printing.ts";
+import { printWithFields } from "../runtime/diagnostics/printing.ts";
 import { warnOfArgument } from "../runtime/options.ts";
 import { asyncWaiter, park, ready } from "../runtime/scheduler.ts";
 import {
@@ -172,7 +172,7 @@ export class Condition implements WaitedOn {
   }
 
   static {
-    printAs(this, String);
+    printWithFields(this);
   }
 
   describe(): string {

@@ -7,7 +7,7 @@
  *   runs.
  */
 
-import { printAs } from "../runtime/diagnostics/printing.ts";
+import { printWithFields } from "../runtime/diagnostics/printing.ts";
 import { warnOfAnyExtra } from "../runtime/options.ts";
 import {
   completedWith,
@@ -64,7 +64,7 @@ export class Event implements WaitedOn {
   }
 
   static {
-    printAs(this, String);
+    printWithFields(this);
   }
 
   describe(): string {

@@ -11,7 +11,7 @@
 
 import { requireOptions } from "../runtime/argument-kinds.ts";
 import { setting } from "../runtime/describe.ts";
-import { printAs } from "../runtime/diagnostics/printing.ts";
+import { printWithFields } from "../runtime/diagnostics/printing.ts";
 import { nextId, nextNumber, registerGoroutine } from "../runtime/live.ts";
 import { type Known, warnOfAnyExtra, warnOfArgument } from "../runtime/options.ts";
 import { callerStack, recordingStarts, recordStart } from "../runtime/panic.ts";
@@ -197,10 +197,7 @@ export class Thread<A extends readonly unknown[] = readonly unknown[]> implement
   }
 
   static {
-    printAs(this, (thread, show) => {
-      const fields = Object.entries(thread); // those of a subclass
-      return String(thread) + (fields.length > 0 ? ` ${show(Object.fromEntries(fields))}` : "");
-    });
+    printWithFields(this);
   }
 
   describe(): string {

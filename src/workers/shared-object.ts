@@ -6,7 +6,6 @@
  * that may wait use sync/blocking-op.ts.
  */
 
-import { printAs } from "../runtime/diagnostics/printing.ts";
 import { warnOfAnyExtra } from "../runtime/options.ts";
 import { SPANS_THREADS } from "../runtime/spans-threads.ts";
 import type { WaitedOn } from "../runtime/waiter.ts";
@@ -52,9 +51,6 @@ export abstract class SharedObject implements Handle, WaitedOn {
 
   static {
     locationOf = (object) => object.#location;
-    printAs<{ toString(): string }>(this, (it) =>
-      it.toString === Object.prototype.toString ? `${it.constructor.name} {}` : it.toString(),
-    );
   }
 
   /**

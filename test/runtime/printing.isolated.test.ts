@@ -163,3 +163,30 @@ it("keeps the fields of a thread's subclass, and does not initialise a local", (
   expect(inspect(thread, { depth: null }).length).toBeLessThan(200);
   expect(inspect(threading.local(() => ({ count: 0 })))).toBe("<local>");
 });
+
+it.each<[{ new (...args: never[]): object }, ...unknown[]]>([
+  [threading.Barrier, 2],
+  [threading.Condition],
+  [threading.Event],
+  [threading.Future],
+  [threading.Queue],
+  [threading.SimpleQueue],
+  [threading.ThreadPoolExecutor],
+  [os.ProcessPoolExecutor],
+  [os.SharedBarrier, 2],
+  [os.SharedCondition],
+  [os.SharedEvent],
+  [os.SharedQueue],
+])("a subclass of %O prints its own fields after the state", (Base, ...args) => {
+  class Labelled extends Base {
+    label = "jobs";
+  }
+  expect(inspect(Reflect.construct(Labelled, args))).toMatch(/^<.*> \{ label: 'jobs' \}$/);
+});
+
+it("the results of an executor's map print how many calls are still to be read", async () => {
+  await using pool = new threading.ThreadPoolExecutor();
+  const results = pool.map((n: number) => n, [1, 2, 3]);
+  await results.next();
+  expect(inspect(results)).toBe("<Results: unread=2>");
+});

@@ -26,3 +26,15 @@ export function printAs<T>(
     );
   };
 }
+
+/** Like `printAs`, but appends the object's public fields, such as those of a subclass. `shown` names one that `line` has already. */
+export function printWithFields<T extends object>(
+  type: { prototype: T },
+  line: (object: T) => string = String,
+  shown?: keyof T,
+): void {
+  printAs(type, (object, show) => {
+    const fields = Object.entries(object).filter(([name]) => name !== shown);
+    return line(object) + (fields.length > 0 ? ` ${show(Object.fromEntries(fields))}` : "");
+  });
+}

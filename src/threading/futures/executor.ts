@@ -7,6 +7,7 @@
 
 import { hasMethod } from "../../runtime/argument-kinds.ts";
 import { checkInteger } from "../../runtime/arguments.ts";
+import { printAs } from "../../runtime/diagnostics/printing.ts";
 import {
   isKeyOfIteration,
   type Known,
@@ -181,6 +182,7 @@ class Results<R> implements AsyncIterableIterator<R> {
 
   static {
     describeAs(this, "the async iterator of another map");
+    printAs(this, (results) => `<Results: unread=${results.#futures.length}>`);
   }
 
   constructor(futures: Generator<Future<R>, void>, ahead: number, endMs: number | undefined) {

@@ -11,7 +11,7 @@
  *   cancelled the future.
  */
 
-import { printAs } from "../../runtime/diagnostics/printing.ts";
+import { printWithFields } from "../../runtime/diagnostics/printing.ts";
 import { warnOfAnyExtra } from "../../runtime/options.ts";
 import { writeReport } from "../../runtime/platform/output.ts";
 import { completed, fail, parkAsync, READY, ready } from "../../runtime/scheduler.ts";
@@ -267,7 +267,7 @@ export class Future<T> implements WaitedOn {
   }
 
   static {
-    printAs(this, String);
+    printWithFields(this);
   }
 
   describe(): string {

@@ -11,7 +11,7 @@
  */
 
 import { requireOptions } from "../../runtime/argument-kinds.ts";
-import { printAs } from "../../runtime/diagnostics/printing.ts";
+import { printWithFields } from "../../runtime/diagnostics/printing.ts";
 import { Fifo } from "../../runtime/fifo.ts";
 import { nextNumber } from "../../runtime/live.ts";
 import { cores, currentAgent, type HostEnd, KeepAlive, placeOf } from "../../workers/index.ts";
@@ -72,7 +72,10 @@ export class ProcessPoolExecutor<I extends readonly unknown[] = readonly []>
   #state: "open" | "shut down" | "broken" = "open";
 
   static {
-    printAs(this, (pool) => `<ProcessPoolExecutor: ${pool.#state}, queued=${pool.#waiting.size}>`);
+    printWithFields(
+      this,
+      (pool) => `<ProcessPoolExecutor: ${pool.#state}, queued=${pool.#waiting.size}>`,
+    );
   }
 
   /**

@@ -9,6 +9,7 @@
 
 import { checkInteger } from "../../runtime/arguments.ts";
 import { describe } from "../../runtime/describe.ts";
+import { printWithFields } from "../../runtime/diagnostics/printing.ts";
 import { WaitQueue } from "../../runtime/waiter.ts";
 import {
   BlockingOp,
@@ -46,6 +47,10 @@ export class SharedBarrier extends SharedObject {
   readonly #waiting: BlockingOp<number>;
   readonly #aborting: ImmediateOp;
   readonly #resetting: ImmediateOp;
+
+  static {
+    printWithFields(this, String, "parties");
+  }
 
   /**
    * @param parties the number of threads that wait for each other.

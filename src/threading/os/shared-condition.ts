@@ -10,6 +10,7 @@
 import { requireThat } from "../../runtime/argument-kinds.ts";
 import { now } from "../../runtime/clock.ts";
 import { describe, setting } from "../../runtime/describe.ts";
+import { printWithFields } from "../../runtime/diagnostics/printing.ts";
 import { warnOfArgument } from "../../runtime/options.ts";
 import { WaitQueue } from "../../runtime/waiter.ts";
 import {
@@ -46,6 +47,10 @@ export class SharedCondition extends SharedObject {
   readonly #lock: SharedLockable;
   readonly #waiting: BlockingOp<boolean>;
   readonly #notifying: ImmediateOp;
+
+  static {
+    printWithFields(this);
+  }
 
   /**
    * @param lock the lock that guards the shared state. Several conditions may share one. By default the

@@ -8,6 +8,7 @@
  *   runs.
  */
 
+import { printWithFields } from "../../runtime/diagnostics/printing.ts";
 import { WaitQueue } from "../../runtime/waiter.ts";
 import {
   BlockingOp,
@@ -34,6 +35,10 @@ const onTimeout = () => false;
 export class SharedEvent extends SharedObject {
   readonly #waiting: BlockingOp<boolean>;
   readonly #setting: ImmediateOp;
+
+  static {
+    printWithFields(this);
+  }
 
   /**
    * @param at for internal use: the address of an existing event.

@@ -2,6 +2,7 @@
  * The base class of SharedLock and SharedRLock, so that a SharedCondition can use either. See ../lockable.ts.
  */
 
+import { printAs } from "../../runtime/diagnostics/printing.ts";
 import { WaitQueue } from "../../runtime/waiter.ts";
 import {
   BlockingOp,
@@ -40,6 +41,10 @@ export abstract class SharedLockable extends SharedObject {
   /** The thread that uses this handle. */
   protected readonly thread: number;
   readonly #depth: 0 | 1;
+
+  static {
+    printAs(this, String);
+  }
 
   constructor(at: SharedLocation | undefined, plan: Plan, steps: LockSteps) {
     super(at, plan);

@@ -9,6 +9,7 @@
 import { warnOfCancel } from "../../runtime/argument-kinds.ts";
 import { mustBe } from "../../runtime/arguments.ts";
 import { setting } from "../../runtime/describe.ts";
+import { printWithFields } from "../../runtime/diagnostics/printing.ts";
 import { WaitQueue } from "../../runtime/waiter.ts";
 import {
   type Agent,
@@ -46,6 +47,10 @@ export class SharedQueue<T> extends SharedObject {
   readonly #doing: ImmediateOp;
   readonly #shutting: ImmediateOp;
   readonly #discarding: ImmediateOp;
+
+  static {
+    printWithFields(this);
+  }
 
   /**
    * @param maxsize the largest number of values; no limit if it is 0 or less.

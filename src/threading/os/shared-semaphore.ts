@@ -9,6 +9,7 @@
  *   what they acquire. An unbounded one does not: its permits may be meant to be used up.
  */
 
+import { printAs } from "../../runtime/diagnostics/printing.ts";
 import { WaitQueue } from "../../runtime/waiter.ts";
 import {
   BlockingOp,
@@ -36,6 +37,10 @@ abstract class AnySemaphore extends SharedObject {
   readonly #acquiring: BlockingOp<Held | false>;
   readonly #releasing: ImmediateOp;
   readonly #holder: number;
+
+  static {
+    printAs(this, String);
+  }
 
   constructor(value: number | SharedLocation, kind: Kind, limit: (value: number) => number) {
     if (!(value instanceof SharedLocation))

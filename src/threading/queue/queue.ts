@@ -12,7 +12,7 @@
 
 import { warnOfCancel } from "../../runtime/argument-kinds.ts";
 import { setting } from "../../runtime/describe.ts";
-import { printAs } from "../../runtime/diagnostics/printing.ts";
+import { printWithFields } from "../../runtime/diagnostics/printing.ts";
 import { Fifo } from "../../runtime/fifo.ts";
 import { warnOfAnyExtra, warnOfArgument } from "../../runtime/options.ts";
 import { completed, completedWith, fail, parkAsync, ready } from "../../runtime/scheduler.ts";
@@ -279,7 +279,7 @@ export class Queue<T> implements WaitedOn {
   }
 
   static {
-    printAs(this, String);
+    printWithFields(this);
   }
 
   describe(): string {

@@ -4,7 +4,7 @@
  * Invariant: if a thread waits, the queue is empty.
  */
 
-import { printAs } from "../../runtime/diagnostics/printing.ts";
+import { printWithFields } from "../../runtime/diagnostics/printing.ts";
 import { Fifo } from "../../runtime/fifo.ts";
 import { warnOfAnyExtra } from "../../runtime/options.ts";
 import { completedWith, parkAsync, ready } from "../../runtime/scheduler.ts";
@@ -84,7 +84,7 @@ export class SimpleQueue<T> implements WaitedOn {
   }
 
   static {
-    printAs(this, String);
+    printWithFields(this);
   }
 
   describe(): string {
