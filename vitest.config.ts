@@ -3,9 +3,10 @@
 import { availableParallelism } from "node:os";
 import { fileURLToPath } from "node:url";
 import { configDefaults, defineConfig } from "vitest/config";
+import { BaseSequencer, type TestSpecification } from "vitest/node";
 import manifest from "./package.json" with { type: "json" };
 import { compiledSources, importCompiled, sourceExports } from "./test/compiled.ts";
-import { isLongPart, leftOut, SLOW_TAGS } from "./test/selection.ts";
+import { gatePositionOf, isLongPart, leftOut, SLOW_TAGS } from "./test/selection.ts";
 
 /** The library runs compiled, which is faster, but coverage is only measured in sources that vitest has transformed. */
 const plugins = process.argv.includes("--coverage") ? [] : [importCompiled];
@@ -38,11 +39,21 @@ alias.push({
 // connect to no other machine.
 delete process.env["NODE_EXTRA_CA_CERTS"];
 
+/** Vitest starts the largest files first, but the slowest tests of the gate are among the smallest. */
+class GateSequencer extends BaseSequencer {
+  override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
+    const positionOf = ({ moduleId }: TestSpecification): number =>
+      gatePositionOf(moduleId.slice(this.ctx.config.root.length + 1));
+    return (await super.sort(files)).sort((a, b) => positionOf(a) - positionOf(b));
+  }
+}
+
 export default defineConfig(({ mode }) => ({
   resolve: { alias },
   test: {
     // Some tests wait, above all the long ones, so more workers than cores are useful.
     maxWorkers: availableParallelism() + (isLongPart(mode) ? 2 : 1),
+    sequence: { sequencer: mode === "gate" ? GateSequencer : BaseSequencer },
     testTimeout: 60_000,
     // A poll waits for an event, which may take long on a busy machine.
     expect: { poll: { timeout: 30_000 } },

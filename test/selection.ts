@@ -17,38 +17,53 @@ export const SLOW_TAGS = [
 /**
  * The long tests that every change must pass, by the start of their paths in `test`. They guard users' programs and data.
  * The others cover the benchmark harness, the checker's tables, the site and the scripts, or take minutes.
+ *
+ * They start in this order. Keep the slowest first, so that no core is idle while the last file finishes.
  */
 export const GATE: readonly string[] = [
-  // Go's semantics
-  "conformance/",
-  "differential/",
-  "seeds/",
-  // Worker threads and their deaths
-  "csp/",
-  "threading/",
-  "workers/hosts/",
-  "workers/program-worker/",
-  "workers/soak/",
-  "workers/threads/",
   // Raft's seeds, planted bugs and processes
-  "raft/mit/",
-  "raft/node/",
+  "raft/simulation/planted-bugs.",
+  "raft/simulation/faults.",
   "raft/processes/exits.",
   "raft/processes/faults.",
+  "raft/mit/",
+  "raft/node/",
   "raft/rules/",
-  "raft/simulation/faults.",
-  "raft/simulation/planted-bugs.",
   // Stored data
   "extras/kv/cluster.",
   "extras/nats/refusals.",
   "tools/cli/raft-backup.",
-  // The released names, the programs of the manual and the examples, and the linters
-  "api/",
+  // The programs of the manual and the examples
   "docs/",
   "examples/go-and-python.",
+  // Go's semantics
+  "differential/",
+  "conformance/",
+  "seeds/",
+  // Worker threads and their deaths
+  "csp/",
+  "workers/threads/",
+  "workers/program-worker/",
+  "workers/soak/",
+  "threading/",
+  // The linters and the released names
   "repository/",
+  "api/",
   "scripts/releases.",
 ];
+
+/** The exceptions to GATE: searches for leaks and tests of capacity, each of which takes over a minute. */
+const NOT_IN_GATE: readonly string[] = [
+  "test/csp/parallel/memory.long.test.ts",
+  "test/docs/leaks.long.test.ts",
+  "test/docs/service-load.long.test.ts",
+];
+
+/** Returns the position of the entry of GATE that selects a long test, or -1. */
+export function gatePositionOf(file: string): number {
+  if (NOT_IN_GATE.includes(file)) return -1;
+  return GATE.findIndex((start) => file.startsWith(`test/${start}`));
+}
 
 /** Vitest's options for each part. */
 export const PARTS = {
@@ -70,8 +85,7 @@ export function isLongPart(part: string): boolean {
 /** Returns the part of a test in `file` with these tags. */
 export function partOf(file: string, tags: readonly string[]): Part {
   if (file.endsWith(".exhaustive.test.ts")) return "exhaustive";
-  if (/\.(long|seeds)\.test\.ts$/.test(file))
-    return GATE.some((start) => file.startsWith(`test/${start}`)) ? "gate" : "long";
+  if (/\.(long|seeds)\.test\.ts$/.test(file)) return gatePositionOf(file) >= 0 ? "gate" : "long";
   return SLOW_TAGS.findLast(({ name }) => tags.includes(name))?.name ?? "quick";
 }
 

@@ -360,7 +360,7 @@ export const targets: readonly Target[] = [
   esbuild,
   vite,
   typescript("typescript 7", "typescript"),
-  typescript("typescript 6", "typescript-6"),
+  { ...typescript("typescript 6", "typescript-6"), isSlow: true },
   typescript("typescript 5.2", "typescript-5.2", ["typescript-5.2@npm:typescript@5.2"]),
   rollup,
   webpack,

@@ -16,6 +16,7 @@ it.each([
   ["test/api/names.isolated.test.ts", ["slow"]],
   ["test/csp/parallel/scheduling.isolated.test.ts", ["slow-platform"]],
   ["test/csp/parallel/scheduling.long.test.ts", ["gate"]],
+  ["test/docs/leaks.long.test.ts", ["long"]],
   ["test/site/pages.long.test.ts", ["long"]],
   ["test/tools/checker/old-files.exhaustive.test.ts", ["exhaustive"]],
 ])("%s is loaded by the parts %j", (file, expected) => {
