@@ -6,13 +6,7 @@
 
 import { existsSync } from "node:fs";
 import { allExamples, type Comparison, compare } from "../metrics/comparison.ts";
-import {
-  GrammarMissingError,
-  NothingToMeasureError,
-  SourceMissingError,
-  SourceSyntaxError,
-  UnknownLanguageError,
-} from "../metrics/errors.ts";
+import { MetricsError } from "../metrics/errors.ts";
 import { openMeasurer } from "../metrics/measure.ts";
 import { groupsUnder, pairedGroups, type SourceGroup } from "../metrics/sources.ts";
 import { renderComparisons, renderFunctions } from "../metrics/table.ts";
@@ -39,7 +33,7 @@ const command = {
   help: HELP,
   options: { json: "boolean", functions: "boolean" },
   positionals: true,
-  isFailure: isAboutSources,
+  isFailure: (error: Error) => error instanceof MetricsError,
 } as const;
 
 /**
@@ -86,16 +80,6 @@ const JSON_LABELS: ReadonlyMap<unknown, string> = new Map([
 
 function withJsonLabels(key: string, value: unknown): unknown {
   return key === "label" ? (JSON_LABELS.get(value) ?? value) : value;
-}
-
-function isAboutSources(error: unknown): error is Error {
-  return [
-    GrammarMissingError,
-    NothingToMeasureError,
-    SourceMissingError,
-    SourceSyntaxError,
-    UnknownLanguageError,
-  ].some((kind) => error instanceof kind);
 }
 
 await runIfMain(import.meta.url, metrics);

@@ -88,7 +88,7 @@ class Walk {
       case "conditional":
         decides(place);
         breaksFlow(place);
-        return this.#parts(node, EITHER, place);
+        return this.#arms(node, EITHER, place);
       case "catch":
         decides(place);
         breaksFlow(place);
@@ -145,21 +145,13 @@ class Walk {
     }
   }
 
-  /** A structure with an `alternative`: the branch not taken, or the `else` of a loop. */
+  /** Visits the `nested` fields one level deeper. Any other `alternative` is the `else` of a branch or a loop. */
   #arms(node: SyntaxNode, nested: ReadonlySet<string>, place: Place): void {
     for (const child of node.children) {
-      if (child.field === "alternative") this.#alternative(child, place);
-      else this.#part(child, nested, place);
+      if (child.field !== undefined && nested.has(child.field)) this.#visit(child, deeper(place));
+      else if (child.field === "alternative") this.#alternative(child, place);
+      else this.#visit(child, place);
     }
-  }
-
-  #parts(node: SyntaxNode, nested: ReadonlySet<string>, place: Place): void {
-    for (const child of node.children) this.#part(child, nested, place);
-  }
-
-  #part(child: SyntaxNode, nested: ReadonlySet<string>, place: Place): void {
-    const isNested = child.field !== undefined && nested.has(child.field);
-    this.#visit(child, isNested ? deeper(place) : place);
   }
 
   #alternative(node: SyntaxNode, place: Place): void {

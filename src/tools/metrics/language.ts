@@ -5,7 +5,7 @@
  * Named nodes and keywords have separate tables, since a grammar may use the same kind for both (`lambda` in Python).
  */
 
-import type { SyntaxNode } from "./syntax.ts";
+import { childOf, type SyntaxNode } from "./syntax.ts";
 
 /**
  * The role of a node in the control flow.
@@ -125,7 +125,7 @@ function ownEntry<T>(table: Readonly<Record<string, T>>, kind: string): T | unde
 /** A rule for binary operators, with a role for each operator. */
 export function byOperator(roles: Readonly<Record<string, ControlRole>>): ControlRule {
   return (node) => {
-    const operator = node.children.find((child) => child.field === "operator");
+    const operator = childOf(node, "operator");
     return operator === undefined ? undefined : ownEntry(roles, operator.text);
   };
 }

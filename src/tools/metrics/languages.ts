@@ -1,6 +1,6 @@
 /** The supported languages. To add one, add its table here. */
 
-import { UnknownLanguageError } from "./errors.ts";
+import { MetricsError } from "./errors.ts";
 import type { Language } from "./language.ts";
 import { go } from "./languages/go.ts";
 import { python } from "./languages/python.ts";
@@ -18,10 +18,10 @@ export function isMeasurable(path: string): boolean {
 /**
  * The language of a file, by its extension.
  *
- * @throws {UnknownLanguageError} if the extension is unknown.
+ * @throws {MetricsError} if the extension is unknown.
  */
 export function languageOf(path: string): Language {
   const language = LANGUAGES.find((candidate) => path.endsWith(candidate.extension));
-  if (language === undefined) throw new UnknownLanguageError(path, EXTENSIONS);
-  return language;
+  if (language !== undefined) return language;
+  throw new MetricsError(`${path}: unsupported file type; use ${EXTENSIONS.join(", ")}`);
 }

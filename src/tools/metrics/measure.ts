@@ -57,7 +57,7 @@ export interface FileMetrics extends Totals {
 export interface Measurer {
   /**
    * @param path determines the language and appears in errors; the file is not read.
-   * @throws {UnknownLanguageError} if the extension is unknown.
+   * @throws {MetricsError} if the extension is unknown.
    * @throws {SourceSyntaxError} if the grammar does not accept the source.
    */
   measure(path: string, source: string): FileMetrics;
@@ -66,7 +66,7 @@ export interface Measurer {
 /**
  * Loads the grammars and returns a reusable measurer.
  *
- * @throws {GrammarMissingError} if tree-sitter's packages are not installed.
+ * @throws {MetricsError} if tree-sitter's packages are not installed.
  */
 export async function openMeasurer(): Promise<Measurer> {
   const parser = await openParser();

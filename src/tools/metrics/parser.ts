@@ -9,7 +9,7 @@ import { readFile } from "node:fs/promises";
 import { createRequire } from "node:module";
 import { dirname, join } from "node:path";
 import type { Language as Grammar, Node, TreeCursor } from "web-tree-sitter";
-import { GrammarMissingError, SourceSyntaxError } from "./errors.ts";
+import { MetricsError, SourceSyntaxError } from "./errors.ts";
 import type { Language } from "./language.ts";
 import { LANGUAGES } from "./languages.ts";
 import type { RowRange, SyntaxNode, SyntaxTree } from "./syntax.ts";
@@ -26,7 +26,7 @@ export interface SourceParser {
 /**
  * Loads the engine and all grammars.
  *
- * @throws {GrammarMissingError} if their packages are not installed.
+ * @throws {MetricsError} if their packages are not installed.
  */
 export async function openParser(): Promise<SourceParser> {
   const { engine, grammars } = await load();
@@ -83,7 +83,11 @@ async function load() {
     }
     return { engine, grammars };
   } catch (cause) {
-    throw isNotInstalled(cause) ? new GrammarMissingError(cause) : cause;
+    if (!isNotInstalled(cause)) throw cause;
+    throw new MetricsError(
+      "the code metrics need tree-sitter, which is not installed; run npm install --save-dev web-tree-sitter @vscode/tree-sitter-wasm",
+      { cause },
+    );
   }
 }
 
@@ -99,7 +103,8 @@ function syntaxError(path: string, language: Language, root: Node): SourceSyntax
   const found = fault.isMissing
     ? `a place where ${JSON.stringify(fault.type)} is missing`
     : JSON.stringify(line.length > 40 ? `${line.slice(0, 40)}...` : line);
-  return new SourceSyntaxError(path, language.name, row + 1, column + 1, found);
+  const place = `${path}:${row + 1}:${column + 1}`;
+  return new SourceSyntaxError(`${place}: invalid ${language.name} at ${found}`);
 }
 
 /**

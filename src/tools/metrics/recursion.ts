@@ -16,17 +16,17 @@ export interface Call {
 }
 
 /** The data of a function that the search needs. */
-export interface Caller<Self> {
+export interface Caller {
   readonly name: string | undefined;
   readonly method: Method | undefined;
   /** The function around it. */
-  readonly enclosing: Self | undefined;
+  readonly enclosing: Caller | undefined;
   readonly calls: readonly Call[];
 }
 
 /** The functions that call themselves, directly or through others. */
-export function recursiveAmong<F extends Caller<F>>(functions: readonly F[]): Set<F> {
-  const callees = new Map<F, Set<F>>(functions.map((caller) => [caller, new Set<F>()]));
+export function recursiveAmong<F extends Caller>(functions: readonly F[]): F[] {
+  const callees = new Map<Caller, Set<Caller>>(functions.map((caller) => [caller, new Set()]));
   for (const writer of functions) {
     const caller = namedAround(writer);
     if (caller === undefined) continue;
@@ -35,18 +35,18 @@ export function recursiveAmong<F extends Caller<F>>(functions: readonly F[]): Se
       if (callee !== undefined) callees.get(caller)?.add(callee);
     }
   }
-  return new Set(functions.filter((start) => leadsBack(start, callees)));
+  return functions.filter((start) => leadsBack(start, callees));
 }
 
-function namedAround<F extends Caller<F>>(writer: F): F | undefined {
-  let caller: F | undefined = writer;
+function namedAround(writer: Caller): Caller | undefined {
+  let caller: Caller | undefined = writer;
   while (caller !== undefined && caller.name === undefined) caller = caller.enclosing;
   return caller;
 }
 
-function resolve<F extends Caller<F>>(call: Call, writer: F, all: readonly F[]): F | undefined {
+function resolve(call: Call, writer: Caller, all: readonly Caller[]): Caller | undefined {
   if (call.receiver === undefined) return innermostNamed(call.name, writer, all);
-  for (let around: F | undefined = writer; around !== undefined; around = around.enclosing) {
+  for (let around: Caller | undefined = writer; around !== undefined; around = around.enclosing) {
     const className = around.method?.className;
     if (className === undefined) continue;
     if (call.receiver !== around.method?.self && call.receiver !== className) continue;
@@ -55,12 +55,8 @@ function resolve<F extends Caller<F>>(call: Call, writer: F, all: readonly F[]):
   return undefined;
 }
 
-function innermostNamed<F extends Caller<F>>(
-  name: string,
-  writer: F,
-  all: readonly F[],
-): F | undefined {
-  for (let scope: F | undefined = writer; ; scope = scope.enclosing) {
+function innermostNamed(name: string, writer: Caller, all: readonly Caller[]): Caller | undefined {
+  for (let scope: Caller | undefined = writer; ; scope = scope.enclosing) {
     const found = all.find(
       (other) => other.name === name && other.method === undefined && other.enclosing === scope,
     );
@@ -68,17 +64,9 @@ function innermostNamed<F extends Caller<F>>(
   }
 }
 
-function leadsBack<F>(start: F, callees: ReadonlyMap<F, ReadonlySet<F>>): boolean {
-  const reached = new Set<F>();
-  const pending = [start];
-  for (let caller = pending.pop(); caller !== undefined; caller = pending.pop()) {
-    for (const callee of callees.get(caller) ?? []) {
-      if (callee === start) return true;
-      if (!reached.has(callee)) {
-        reached.add(callee);
-        pending.push(callee);
-      }
-    }
-  }
-  return false;
+function leadsBack(start: Caller, callees: ReadonlyMap<Caller, ReadonlySet<Caller>>): boolean {
+  const reached = new Set(callees.get(start));
+  // The loop also visits the functions that it adds.
+  for (const caller of reached) for (const callee of callees.get(caller) ?? []) reached.add(callee);
+  return reached.has(start);
 }

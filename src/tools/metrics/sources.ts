@@ -8,8 +8,8 @@
 
 import { type Dirent, existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
-import { NothingToMeasureError, SourceMissingError, UnknownLanguageError } from "./errors.ts";
-import { EXTENSIONS, isMeasurable } from "./languages.ts";
+import { MetricsError } from "./errors.ts";
+import { EXTENSIONS, isMeasurable, languageOf } from "./languages.ts";
 
 /** The files of one row of a comparison. */
 interface SourceRow {
@@ -32,21 +32,16 @@ export interface SourceGroup {
   readonly librariesDiffer?: true;
 }
 
-/** The languages and styles of an example by file extension, longer extensions first. */
+/** The languages and styles of an example by file extension. The last one that matches a file counts. */
 const STYLES: readonly { readonly ending: string; readonly label: string }[] = [
-  { ending: ".threads.ts", label: "TypeScript, threads" },
   { ending: ".ts", label: "TypeScript, goroutines" },
+  { ending: ".threads.ts", label: "TypeScript, threads" },
   { ending: ".go", label: "Go" },
   { ending: ".py", label: "Python" },
 ];
 
 /** The labels of a complete example, in the order of its rows. */
-export const STYLE_LABELS: readonly string[] = [
-  "TypeScript, goroutines",
-  "TypeScript, threads",
-  "Go",
-  "Python",
-];
+export const STYLE_LABELS: readonly string[] = STYLES.map(({ label }) => label);
 
 const UNMEASURED = new Set(["node_modules", "dist", "coverage"]);
 
@@ -54,19 +49,17 @@ const UNMEASURED = new Set(["node_modules", "dist", "coverage"]);
  * The groups under `paths`: an `example` for each folder with a `.threads.ts` file, and a `folder` for each other
  * folder with sources, for the helpers of an example and for each single file.
  *
- * @throws {SourceMissingError} if a path does not exist.
- * @throws {UnknownLanguageError} if a path is a file in an unsupported language.
- * @throws {NothingToMeasureError} if there is no source under any path.
+ * @throws {MetricsError} if a path is missing or in an unsupported language, or if no path has a source.
  */
 export function groupsUnder(paths: readonly string[]): SourceGroup[] {
   const groups = paths.flatMap((path) => {
-    if (!existsSync(path)) throw new SourceMissingError(path);
+    if (!existsSync(path)) throw new MetricsError(`${path}: no such file or folder`);
     if (statSync(path).isDirectory()) return groupsInFolder(path);
-    if (!isMeasurable(path)) throw new UnknownLanguageError(path, EXTENSIONS);
+    languageOf(path); // throws if the language is not supported
     return [folderGroup(dirname(path), [path])];
   });
-  if (groups.length === 0) throw new NothingToMeasureError(paths, EXTENSIONS);
-  return groups;
+  if (groups.length > 0) return groups;
+  throw new MetricsError(`no ${EXTENSIONS.join(", ")} files in ${paths.join(", ")}`);
 }
 
 /**
@@ -141,7 +134,7 @@ function folderGroup(folder: string, paths: readonly string[]): SourceGroup {
 }
 
 function styleOf(path: string): string | undefined {
-  return STYLES.find(({ ending }) => path.endsWith(ending))?.label;
+  return STYLES.findLast(({ ending }) => path.endsWith(ending))?.label;
 }
 
 function sourcesDirectlyIn(folder: string): string[] {

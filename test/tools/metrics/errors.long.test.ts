@@ -6,7 +6,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { describe, expect, it } from "vitest";
-import { SourceSyntaxError, UnknownLanguageError } from "../../../src/tools/metrics/errors.ts";
+import { MetricsError, SourceSyntaxError } from "../../../src/tools/metrics/errors.ts";
 import { openMeasurer } from "../../../src/tools/metrics/measure.ts";
 
 const repository = new URL("../../../", import.meta.url);
@@ -26,9 +26,8 @@ describe("measuring", () => {
     "refuses an unsupported file type: %s",
     (path) => {
       const error = thrownBy(() => measurer.measure(path, ""));
-      expect(error).toBeInstanceOf(UnknownLanguageError);
+      expect(error).toBeInstanceOf(MetricsError);
       expect(error).toMatchObject({
-        path,
         message: `${path}: unsupported file type; use .ts, .go, .py`,
       });
     },
@@ -44,11 +43,8 @@ describe("measuring", () => {
   ])("reports the position of a syntax error: %s: %s", (path, source, line) => {
     const error = thrownBy(() => measurer.measure(path, source));
     expect(error).toBeInstanceOf(SourceSyntaxError);
-    const { column, message } = error as SourceSyntaxError;
-    expect(error).toMatchObject({ path, line });
-    expect(column).toBeGreaterThan(0);
-    expect(message).toMatch(
-      new RegExp(`^a\\.(ts|go|py):${line}:${column}: invalid (TypeScript|Go|Python) at `),
+    expect((error as Error).message).toMatch(
+      new RegExp(`^${path}:${line}:[1-9]\\d*: invalid (TypeScript|Go|Python) at `),
     );
   });
 
@@ -79,7 +75,7 @@ describe("measuring", () => {
       });
       expect(status).not.toBe(0);
       expect(stderr).toContain(
-        "GrammarMissingError: the code metrics need tree-sitter, which is not " +
+        "MetricsError: the code metrics need tree-sitter, which is not " +
           "installed; run npm install --save-dev web-tree-sitter @vscode/tree-sitter-wasm",
       );
     } finally {

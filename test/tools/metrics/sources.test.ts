@@ -3,11 +3,7 @@
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { allExamples, compare } from "../../../src/tools/metrics/comparison.ts";
-import {
-  NothingToMeasureError,
-  SourceMissingError,
-  UnknownLanguageError,
-} from "../../../src/tools/metrics/errors.ts";
+import { MetricsError } from "../../../src/tools/metrics/errors.ts";
 import { openMeasurer } from "../../../src/tools/metrics/measure.ts";
 import { groupsUnder, pairedGroups } from "../../../src/tools/metrics/sources.ts";
 import { folderWith } from "../../temporary-folder.ts";
@@ -156,18 +152,19 @@ describe("groupsUnder", () => {
 
   it("throws if a path does not exist", () => {
     const path = join(folderWith({}), "none");
-    expect(() => groupsUnder([path])).toThrow(SourceMissingError);
+    expect(() => groupsUnder([path])).toThrow(MetricsError);
     expect(() => groupsUnder([path])).toThrow(`${path}: no such file or folder`);
   });
 
   it("throws for an unsupported file type", () => {
     root = folderWith({ "a.md": "" });
-    expect(() => groupsUnder([join(root, "a.md")])).toThrow(UnknownLanguageError);
+    expect(() => groupsUnder([join(root, "a.md")])).toThrow(MetricsError);
+    expect(() => groupsUnder([join(root, "a.md")])).toThrow("a.md: unsupported file type");
   });
 
   it("throws for a folder without sources", () => {
     root = folderWith({});
-    expect(() => groupsUnder([root])).toThrow(NothingToMeasureError);
+    expect(() => groupsUnder([root])).toThrow(MetricsError);
     expect(() => groupsUnder([root])).toThrow(`no .ts, .go, .py files in ${root}`);
   });
 });

@@ -6,7 +6,7 @@
  * function. Go has no exceptions and no conditional expression, so errors are handled by branches.
  */
 
-import { byOperator, jumpWithLabel, type Language } from "../language.ts";
+import { byOperator, jumpWithLabel, type Language, type Method } from "../language.ts";
 import { childOf, type SyntaxNode } from "../syntax.ts";
 
 export const go: Language = {
@@ -54,9 +54,7 @@ export const go: Language = {
   },
 };
 
-function methodOf(
-  node: SyntaxNode,
-): { className: string | undefined; self: string | undefined } | undefined {
+function methodOf(node: SyntaxNode): Method | undefined {
   const receiver = childOf(node, "receiver")?.children.find(
     (child) => child.kind === "parameter_declaration",
   );

@@ -7,7 +7,7 @@
  * statement of its own is documentation.
  */
 
-import type { ControlRule, Language } from "../language.ts";
+import type { ControlRule, Language, Method } from "../language.ts";
 import { ancestorOf, childOf, type SyntaxNode } from "../syntax.ts";
 
 const HOLDERS = new Set(["class_definition", "function_definition"]);
@@ -62,9 +62,7 @@ export const python: Language = {
   },
 };
 
-function methodOf(
-  node: SyntaxNode,
-): { className: string | undefined; self: string | undefined } | undefined {
+function methodOf(node: SyntaxNode): Method | undefined {
   const holder = ancestorOf(node, HOLDERS);
   if (node.kind !== "function_definition" || holder?.kind !== "class_definition") return undefined;
   const first = childOf(node, "parameters")?.children.find((child) => child.named);

@@ -6,7 +6,7 @@
  * Neither have default values of parameters, which are part of the signature, as in Python.
  */
 
-import { byOperator, jumpWithLabel, type Language } from "../language.ts";
+import { byOperator, jumpWithLabel, type Language, type Method } from "../language.ts";
 import { ancestorOf, childOf, type SyntaxNode } from "../syntax.ts";
 
 const CLASSES = new Set(["class_declaration", "abstract_class_declaration", "class"]);
@@ -85,7 +85,7 @@ export const typescript: Language = {
   },
 };
 
-function methodOf(node: SyntaxNode): { className: string | undefined; self: string } | undefined {
+function methodOf(node: SyntaxNode): Method | undefined {
   const member = MEMBERS.has(node.kind) ? node : node.parent;
   if (member === undefined || !MEMBERS.has(member.kind)) return undefined;
   const holder = ancestorOf(member, CLASS_OR_OBJECT);
