@@ -285,7 +285,7 @@ export class Pending<T> {
   readonly promise: Promise<T>;
   /** Describes the request in error messages. */
   readonly what: string;
-  readonly #all: Set<Pending<never>>;
+  readonly #all: PendingRequests["requests"];
   readonly #onAbandon: () => void;
   readonly #signal: CancelSignal | null;
   readonly #timer: ClockTimer;
@@ -314,7 +314,7 @@ export class Pending<T> {
     });
     this.#signal?.addEventListener("abort", this.#cancel);
     this.#timer = startTimer(all.timeoutMs, () => this.#abandon(all.timeoutError(what)));
-    this.#all.add(this as unknown as Pending<never>);
+    this.#all.add(this);
   }
 
   get settled(): boolean {
@@ -347,24 +347,14 @@ export class Pending<T> {
     this.#settled = true;
     this.#timer.stop();
     this.#signal?.removeEventListener("abort", this.#cancel);
-    this.#all.delete(this as unknown as Pending<never>);
+    this.#all.delete(this);
     return true;
   }
 }
 
 /** All pending requests of a client. */
-export class PendingRequests {
-  readonly requests: Set<Pending<never>> = new Set();
+export interface PendingRequests {
+  readonly requests: Set<Pick<Pending<unknown>, "what" | "refuse">>;
   readonly timeoutMs: number;
   readonly timeoutError: (what: string) => Error;
-
-  constructor(timeoutMs: number, timeoutError: (what: string) => Error) {
-    this.timeoutMs = timeoutMs;
-    this.timeoutError = timeoutError;
-  }
-
-  /** Rejects all pending requests. */
-  refuseAll(errorFor: (what: string) => Error): void {
-    for (const pending of [...this.requests]) pending.refuse(errorFor(pending.what));
-  }
 }

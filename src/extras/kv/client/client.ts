@@ -44,7 +44,7 @@ import {
 } from "../store/commands.ts";
 import { sessionLimits } from "../store/session-table.ts";
 import { type KvListed, type KvPage, MAX_LISTED } from "../store/store.ts";
-import { ClientCalls, Pending, PendingRequests } from "./calls.ts";
+import { ClientCalls, Pending, type PendingRequests } from "./calls.ts";
 import { ClientSession, type RequestedChange } from "./session.ts";
 import { startWatch } from "./watch.ts";
 
@@ -144,10 +144,11 @@ export class KvClient {
       silenceMs: 3_000,
     });
     this.#session = new ClientSession(this.#calls, maxOutstanding);
-    this.#pending = new PendingRequests(
+    this.#pending = {
+      requests: new Set(),
       timeoutMs,
-      (what) => new KvTimeoutError(what, timeoutMs, this.#calls.lastError),
-    );
+      timeoutError: (what) => new KvTimeoutError(what, timeoutMs, this.#calls.lastError),
+    };
   }
 
   /**
@@ -343,7 +344,7 @@ export class KvClient {
     if ("key" in keys) checkKey(keys.key, largestSent);
     else checkPrefix("the prefix", keys.prefix, largestSent);
     if (after !== null) checkVersion(after);
-    if (this.#closed) throw new ClientClosedError("watch");
+    this.#requireOpen("watch");
     const onEnd = (): void => {
       this.#feeds.delete(feed);
       if (start?.settled === false) feed.next().catch((error: unknown) => start.refuse(error));
@@ -365,7 +366,7 @@ export class KvClient {
     // The connection closes before the watches end. Otherwise the requests that wait for a watch to start would be sent.
     this.#calls.close();
     for (const feed of this.#feeds) feed.end();
-    this.#pending.refuseAll((what) => new ClientClosedError(what));
+    for (const each of [...this.#pending.requests]) each.refuse(new ClientClosedError(each.what));
   }
 
   async #read(

@@ -6,9 +6,10 @@ import { areDifferentClusters, isToken } from "../../../raft/transport/handshake
 import { requireThat } from "../../../runtime/argument-kinds.ts";
 import { KvBusyError, KvInputError } from "../errors.ts";
 import { type Condition, encodeCommand, type KvAnswer, type Operation } from "../store/commands.ts";
+import { errorResponse, type HttpResponse } from "./http-response.ts";
 import type { KvService } from "./service.ts";
 
-const utf8 = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
+export const utf8 = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
 
 /**
  * The query of a request, whose parameters are returned exactly or refused with KvInputError. `URLSearchParams` does not
@@ -86,45 +87,28 @@ export interface HttpAccess {
   readonly hosts: ReadonlySet<string>;
 }
 
-/** The response to a request that is denied. */
-export interface Denial {
-  readonly status: number;
-  readonly error: string;
-  readonly message: string;
-  readonly headers: Readonly<Record<string, string>>;
-}
-
 /** Returns null if the request is allowed. `header` takes names in lower case. */
 export function denialOf(
   path: string,
   header: (name: string) => string | null,
   { scheme, token, hosts }: HttpAccess,
-): Denial | null {
+): HttpResponse | null {
   const host = header("host") ?? "";
   const origin = header("origin");
   if (origin !== null && origin !== `${scheme}://${host}`)
-    return denial(403, "origin", `pages of ${origin} may not use this node`);
+    return errorResponse(403, "origin", `pages of ${origin} may not use this node`);
   // Open to monitoring without a token: they reveal only which node is the leader.
   if (path === "/health" || path === "/ready") return null;
   if (token !== undefined) {
     if (isToken(tokenIn(header("authorization") ?? ""), token)) return null;
     const message =
       "a token is required: send Authorization: Bearer TOKEN, or the token as the password of any user";
-    return denial(401, "token", message, { "www-authenticate": 'Basic realm="Raft node"' });
+    return errorResponse(401, "token", message, { "www-authenticate": 'Basic realm="Raft node"' });
   }
   const name = host.replace(/:\d+$/, "").toLowerCase();
   if (isIp(name) || name === "localhost" || hosts.has(name)) return null;
   const message = `${JSON.stringify(name)} is not a known name of this node; use its IP address, or start it with a token`;
-  return denial(403, "host", message);
-}
-
-function denial(
-  status: number,
-  error: string,
-  message: string,
-  headers: Readonly<Record<string, string>> = {},
-): Denial {
-  return { status, error, message, headers };
+  return errorResponse(403, "host", message);
 }
 
 function tokenIn(authorization: string): string | null {
@@ -312,12 +296,16 @@ export function targetOf(url = "/"): [path: string, search: string] {
 export function headDenialOf(
   version: string,
   header: (name: string) => string | null,
-): Denial | null {
+): HttpResponse | null {
   if (version !== "1.1") return null;
-  if (header("host") === null) return denial(400, "input", "the header Host is missing");
+  if (header("host") === null) return errorResponse(400, "input", "the header Host is missing");
   const expected = header("expect");
   if (expected === null || /\b100-continue\b/i.test(expected)) return null;
-  return denial(417, "input", `Expect is ${JSON.stringify(expected)}; it must be 100-continue`);
+  return errorResponse(
+    417,
+    "input",
+    `Expect is ${JSON.stringify(expected)}; it must be 100-continue`,
+  );
 }
 
 /**

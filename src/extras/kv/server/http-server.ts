@@ -36,7 +36,7 @@ import { descriptors, drained, startServer } from "../../../raft/transport/socke
 import type { TlsCertificates } from "../../../raft/transport/tcp-options.ts";
 import { refusalOf } from "../protocol.ts";
 import { ChangeFeed } from "../store/change-feed.ts";
-import { errorResponse, type HttpResponse, type Leader, respondTo } from "./http.ts";
+import { respondTo } from "./http.ts";
 import { type AwaitEarlier, Pipeline } from "./http-pipeline.ts";
 import {
   denialOf,
@@ -48,6 +48,7 @@ import {
   Query,
   targetOf,
 } from "./http-request.ts";
+import { errorResponse, type HttpResponse, type Leader } from "./http-response.ts";
 import type { KvService } from "./service.ts";
 import { changeEvent, errorEvent, sendChanges } from "./watches.ts";
 
@@ -195,9 +196,8 @@ export class HttpServer {
       headDenialOf(request.httpVersion, header) ?? denialOf(path, header, this.#access);
     const body = denial === null ? await bodyOf(request, maxBytes) : null;
     if (body === null) {
-      const refusal = denial
-        ? errorResponse(denial.status, denial.error, denial.message, denial.headers)
-        : errorResponse(413, "tooLarge", `the body exceeds the limit of ${maxBytes} bytes`);
+      const refusal =
+        denial ?? errorResponse(413, "tooLarge", `the body exceeds the limit of ${maxBytes} bytes`);
       await refuseUnread(response, refusal);
       if (await awaitEarlier(0)) this.#pipelineOf(socket).close();
       return;

@@ -14,7 +14,6 @@ import { mustBe } from "../../../runtime/arguments.ts";
 import { setting } from "../../../runtime/describe.ts";
 import { KvBusyError, KvInputError } from "../errors.ts";
 import { consistencies, type KvConsistency, type Refusal, refusalOf } from "../protocol.ts";
-import type { ChangeFeed } from "../store/change-feed.ts";
 import { encodeCommand, type KvAnswer, type Operation } from "../store/commands.ts";
 import { MAX_LISTED } from "../store/store.ts";
 import {
@@ -23,7 +22,9 @@ import {
   failedHeader,
   preconditionsOf,
   type Query,
+  utf8,
 } from "./http-request.ts";
+import { errorResponse, type HttpResponse, json } from "./http-response.ts";
 import type { KvService } from "./service.ts";
 import { metricsText } from "./status.ts";
 import { statusPage } from "./status-page.ts";
@@ -37,27 +38,6 @@ export interface HttpRequest {
   /** Returns a header by its name in lower case. */
   readonly header: (name: string) => string | null;
   readonly body: Uint8Array;
-}
-
-export interface HttpResponse {
-  readonly status: number;
-  readonly headers: Readonly<Record<string, string>>;
-  /** A feed is sent as server-sent events. */
-  readonly body: string | Uint8Array | ChangeFeed | Chunks;
-  /** If present, the request is forwarded to this leader instead of sending the response. */
-  readonly leader?: Leader;
-}
-
-export interface Leader {
-  /** Its HTTP address. */
-  readonly service: string;
-  /** Its address for other nodes; null if unknown. */
-  readonly address: string | null;
-}
-
-/** A body that is produced while it is sent. */
-export interface Chunks {
-  readonly chunks: AsyncIterable<Uint8Array>;
 }
 
 type Route = (service: KvService, request: HttpRequest, rest: string) => Promise<HttpResponse>;
@@ -339,24 +319,6 @@ async function transfer(service: KvService, { query, body }: HttpRequest): Promi
 
 // Responses
 
-function json(
-  status: number,
-  value: unknown,
-  headers: Readonly<Record<string, string>> = {},
-): HttpResponse {
-  const body = `${JSON.stringify(value)}\n`;
-  return { status, headers: { "content-type": "application/json", ...headers }, body };
-}
-
-export function errorResponse(
-  status: number,
-  error: string,
-  message: string,
-  headers: Readonly<Record<string, string>> = {},
-): HttpResponse {
-  return json(status, { error, message }, headers);
-}
-
 const statuses: Readonly<Record<Refusal["reason"], number>> = {
   notLeader: 503,
   busy: 503,
@@ -392,8 +354,6 @@ function refusalResponse(
     ? { ...response, leader: { service: leaderAddress, address: service.leaderAddress(leader) } }
     : response;
 }
-
-const utf8 = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
 
 function etagOf(version: number): string {
   return `"${version}"`;
