@@ -8,7 +8,6 @@
  */
 
 import { bindScope } from "../runtime/platform/async-context.ts";
-import { READY } from "../runtime/scheduler.ts";
 import { EventLoop } from "./event-loop.ts";
 import { enqueueMicrotask, nextTick } from "./host.ts";
 import { SideStream } from "./random.ts";
@@ -82,8 +81,7 @@ export class VirtualPlatform {
   }
 
   queueMicrotask(callback: () => void): void {
-    // oxlint-disable-next-line typescript/no-floating-promises
-    READY.then(() => this.call(callback));
+    enqueueMicrotask(() => this.call(callback));
   }
 
   nextTick(callback: () => void): void {

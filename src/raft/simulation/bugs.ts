@@ -8,13 +8,7 @@
  * Invariant: with both implementations, one of the first `seeds` seeds catches the bug.
  */
 
-import {
-  type Decisions,
-  decisions,
-  type HardState,
-  majorityTally,
-  majorityValue,
-} from "../rules/index.ts";
+import { type Decisions, decisions, majorityTally, majorityValue } from "../rules/index.ts";
 import { isUpToDate } from "../rules/replication/log.ts";
 import type { MemoryDisk } from "../storage/memory.ts";
 import { reliableNetwork } from "../transport/memory.ts";
@@ -35,21 +29,8 @@ export interface Bug {
   readonly seeds: number;
 }
 
-/** A planted bug was not caught within the expected number of seeds. */
-export class BugNotCaughtError extends Error {
-  override readonly name = "BugNotCaughtError";
-
-  constructor(bug: Bug) {
-    super(`a node that ${bug.name} was not caught within ${bug.seeds} seeds`);
-  }
-}
-
-/**
- * Returns the first seed, starting with 1, that catches the bug.
- *
- * @throws {BugNotCaughtError} if none of the first `bug.seeds` seeds does.
- */
-export async function findBug(bug: Bug, makeNode: RunOptions["makeNode"]): Promise<number> {
+/** Returns the first seed, starting with 1, that catches the bug, or null if none of the first `bug.seeds` does. */
+export async function findBug(bug: Bug, makeNode: RunOptions["makeNode"]): Promise<number | null> {
   const options: RunOptions = {
     makeNode,
     decisions: { ...decisions, ...bug.decisions },
@@ -62,7 +43,7 @@ export async function findBug(bug: Bug, makeNode: RunOptions["makeNode"]): Promi
       if (!(error instanceof SeedFailedError)) throw error;
       return seed;
     }
-  throw new BugNotCaughtError(bug);
+  return null;
 }
 
 export const noFaults: FaultProfile["weights"] = {
@@ -219,8 +200,7 @@ export const bugs: readonly Bug[] = [
   {
     name: "forgets its vote when it restarts (3.8)",
     corruptDisk: (disk) => {
-      const forgetful: HardState = { ...disk.hardState, votedFor: null };
-      disk.hardState = forgetful;
+      disk.hardState = { ...disk.hardState, votedFor: null };
     },
     alter: frequentReboots,
     seeds: 1000,

@@ -10,6 +10,7 @@ import { NotRunningError, OutcomeUnknownError, ReadAbandonedError } from "../nod
 import type { ReadConsistency } from "../node/node.ts";
 import { currentConfiguration, type NodeId, RefusedError } from "../rules/index.ts";
 import type { Cluster, Member } from "./cluster.ts";
+import { pick } from "./draws.ts";
 import { type Answer, type Call, describeCall } from "./history.ts";
 import { encodeCommand } from "./registers.ts";
 import { drawMs, pause, WaitTimeoutError, within } from "./waiting.ts";
@@ -55,7 +56,7 @@ export async function runClient(cluster: Cluster, options: ClientOptions): Promi
   const isDone = () => report.answered + report.unknown >= options.operations;
   for (let n = 0; n < maxAttempts && !isDone(); n++) {
     await pause(drawMs(0, options.idleMs));
-    const key = options.keys[randomBelow(options.keys.length)] as string;
+    const key = pick(options.keys);
     const value = `${options.id}.${n}`;
     const call = drawCall(options.reads, key, value, known.values.get(key) ?? null);
     const node = options.anyNode
@@ -132,7 +133,7 @@ function hasJoined({ raft }: Member): boolean {
 }
 
 function drawNode(up: readonly Member[]): NodeId | null {
-  return up.length === 0 ? null : (up[randomBelow(up.length)] as Member).id;
+  return up.length === 0 ? null : pick(up).id;
 }
 
 function ask(
@@ -144,7 +145,7 @@ function ask(
 ): Promise<Answer> {
   const node = cluster.node(id);
   if (call.kind !== "get") return node.propose(encodeCommand(call), signal);
-  const { machine } = cluster.member(id).life as NonNullable<ReturnType<Cluster["member"]>["life"]>;
+  const { machine } = cluster.member(id).life as NonNullable<Member["life"]>;
   const consistency: ReadConsistency = randomUnit() < leases ? "lease" : "quorum";
   return node.read(() => machine.registers.get(call.key), consistency, signal);
 }

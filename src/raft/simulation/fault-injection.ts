@@ -212,13 +212,10 @@ async function heal(cluster: Cluster): Promise<void> {
 
 /** Returns changes that add, remove or demote up to three nodes. */
 export function drawChanges(cluster: Cluster): readonly MembershipChange[] {
-  return Array.from(
-    { length: 1 + randomBelow(3) },
-    (): MembershipChange => ({
-      kind: (["addVoter", "addVoter", "addLearner", "remove"] as const)[randomBelow(4)] as "remove",
-      node: pick(cluster.members).id,
-    }),
-  );
+  return Array.from({ length: 1 + randomBelow(3) }, () => ({
+    kind: pick(["addVoter", "addVoter", "addLearner", "remove"] as const),
+    node: pick(cluster.members).id,
+  }));
 }
 
 async function changeMembers(cluster: Cluster): Promise<void> {

@@ -26,19 +26,17 @@ import type { RegisterAnswer } from "./registers.ts";
 import { pause, together, within } from "./waiting.ts";
 
 /** The options of a run that are not part of its fault profile: the implementation, a planted bug, a transcript. */
-export type RunOptions = Pick<ClusterOptions, "makeNode"> &
-  Partial<Pick<ClusterOptions, "decisions" | "corruptDisk" | "transcript">>;
+export type RunOptions = Pick<
+  ClusterOptions,
+  "makeNode" | "decisions" | "corruptDisk" | "transcript"
+>;
 
 /** Counts of events in a run, which show how much it has tested. */
 export interface RunReport extends RunCounts {
   readonly reached: Reached;
 }
 
-export interface RunCounts extends ClusterTally {
-  /** The number of client operations that were answered, had an unknown outcome, or were refused. */
-  readonly answered: number;
-  readonly unknown: number;
-  readonly refused: number;
+export interface RunCounts extends ClusterTally, ClientReport {
   /** The last term. */
   readonly term: number;
   /** The last committed index. */

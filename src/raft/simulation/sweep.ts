@@ -1,5 +1,5 @@
 /**
- * Simulation runs of one or many seeds.
+ * The simulation run of one seed in a sweep.
  *
  * Invariants:
  * - The seed and the implementation determine everything that happens in a run, within one version of this package.
@@ -54,17 +54,4 @@ export async function runSeed(
   } catch (error) {
     throw new SeedFailedError(seed, error);
   }
-}
-
-/**
- * Runs seeds one after another, and yields the result of each.
- *
- * @throws {SeedFailedError} for the first seed that fails.
- */
-export async function* runSeeds(
-  seeds: Iterable<number>,
-  options: RunOptions,
-  alter?: (profile: FaultProfile) => FaultProfile,
-): AsyncGenerator<SeedResult, void, undefined> {
-  for (const seed of seeds) yield await runSeed(seed, options, alter);
 }

@@ -15,10 +15,7 @@ const nothing: WaitedOn = { describe: () => "" };
 export function pause(durationMs: number): Promise<void> {
   const queue = new WaitQueue("pause", nothing);
   const paused = parkAsync<void>(queue, VALUE);
-  startTimer(durationMs, () => {
-    const w = queue.shift();
-    if (w !== null) ready(w);
-  });
+  startTimer(durationMs, () => queue.drain(ready));
   return paused;
 }
 
@@ -34,8 +31,7 @@ export async function together(bodies: readonly (() => Promise<void>)[]): Promis
   const run = async (body: () => Promise<void>) => {
     await body();
     running--;
-    const w = running === 0 ? queue.shift() : null;
-    if (w !== null) ready(w);
+    if (running === 0) queue.drain(ready);
   };
   for (const body of bodies) spawn(run, [body]);
   if (running > 0) await parkAsync<void>(queue, VALUE);

@@ -19,6 +19,11 @@ import { type Terminal, terminalOf } from "./terminal.ts";
 /** The output of a command. */
 export type Output = Pick<Terminal, "out" | "err">;
 
+/** Formats the output of `--json`. */
+export function jsonText(value: unknown): string {
+  return `${JSON.stringify(value, null, 2)}\n`;
+}
+
 /** The command line is invalid. */
 export class UsageError extends Error {
   override readonly name = "UsageError";

@@ -6,6 +6,7 @@
 
 import { ROOT } from "../root.ts";
 import {
+  jsonText,
   runCommand,
   runIfMain,
   UnknownNameError,
@@ -76,7 +77,7 @@ export function examples(args: readonly string[], output: Output): Promise<numbe
     if (request.kind === "show") return show(request, output, warn);
     const listed = request.examples;
     const render = listed === all ? renderOverview : renderList;
-    output.out(request.json ? json(listed.map(summary)) : render(listed, output));
+    output.out(request.json ? jsonText(listed.map(summary)) : render(listed, output));
     return 0;
   });
 }
@@ -159,7 +160,7 @@ async function show(request: Show, output: Output, warn: Warn): Promise<number> 
       ? programs.map((program) => ({ program }))
       : await runAll(example, programs, onSlowBuild);
   if (request.json) {
-    output.out(json({ ...summary(example), programs: runs.map((run) => detail(run, part)) }));
+    output.out(jsonText({ ...summary(example), programs: runs.map((run) => detail(run, part)) }));
   } else {
     const steps = part === "output" ? [] : stepsOf(ROOT, { ...example, programs }, warn);
     const view = { runs, steps, part, isChosen: languages !== undefined };
@@ -186,7 +187,7 @@ async function runAll(
   const onBuild = (): void => {
     notice = setTimeout(onSlowBuild, SLOW_BUILD_MS).unref();
   };
-  const runner = await Runner.open(ROOT, typescript, [example], languages, onBuild).catch(
+  await using runner = await Runner.open(ROOT, typescript, [example], languages, onBuild).catch(
     (error) => {
       goFailure = failureOf(error);
       return Runner.open(ROOT, typescript, [example], []);
@@ -197,13 +198,9 @@ async function runAll(
     goFailure !== undefined && program.language.name === "go"
       ? goFailure
       : runner.run(example, program).catch(failureOf);
-  try {
-    return await Promise.all(
-      programs.map(async (program) => ({ program, outcome: await outcomeOf(program) })),
-    );
-  } finally {
-    await runner.close();
-  }
+  return await Promise.all(
+    programs.map(async (program) => ({ program, outcome: await outcomeOf(program) })),
+  );
 }
 
 /** Rethrows any error that is not the fault of a program. */
@@ -216,10 +213,6 @@ function problemOf({ program, outcome }: ProgramRun): string | undefined {
   if (outcome?.kind === "failed") return outcome.reason;
   if (outcome?.kind !== "ended" || isRecorded(program, outcome.text)) return undefined;
   return `${program.file} printed something other than the recorded output:\n${program.recorded}`;
-}
-
-function json(value: unknown): string {
-  return `${JSON.stringify(value, null, 2)}\n`;
 }
 
 function summary({ number, name, title, shows, paper, notes }: Example): object {

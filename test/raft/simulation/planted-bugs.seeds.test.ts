@@ -4,7 +4,7 @@
 import { describe, expect, it } from "vitest";
 import { newNode } from "../../../src/raft/csp/node.ts";
 import { decisions } from "../../../src/raft/rules/index.ts";
-import { BugNotCaughtError, bugs, findBug } from "../../../src/raft/simulation/bugs.ts";
+import { bugs, findBug } from "../../../src/raft/simulation/bugs.ts";
 import { forwardingBugs } from "../../../src/raft/simulation/forwarding.ts";
 import { runSeed } from "../../../src/raft/simulation/sweep.ts";
 import { bothRafts } from "../both-rafts.ts";
@@ -32,7 +32,7 @@ describe.each(bothRafts)("a node in %s", (_name, makeNode) => {
   );
 });
 
-it("findBug throws BugNotCaughtError if there is no bug", async () => {
+it("findBug returns null if there is no bug", async () => {
   const none = { name: "does everything right", seeds: 2 };
-  await expect(findBug(none, newNode)).rejects.toThrow(BugNotCaughtError);
+  expect(await findBug(none, newNode)).toBeNull();
 });

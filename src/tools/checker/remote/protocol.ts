@@ -10,7 +10,7 @@
  */
 
 import type { Blocked } from "../properties/deadlock.ts";
-import type { DiskChange, Message } from "../properties/events.ts";
+import type { Event, Message } from "../properties/events.ts";
 import type { Property } from "../properties/violation.ts";
 
 export type Call =
@@ -61,14 +61,8 @@ export interface Wait extends Omit<Blocked, "frames" | "heldAt"> {
 }
 
 export type Action = { readonly ms: number } & (
-  | DiskChange
+  | Extract<Event, { kind: "disk" | "apply" }>
   | { readonly kind: "send"; readonly message: Message; readonly handle: number }
-  | {
-      readonly kind: "apply";
-      readonly id: number;
-      readonly index: number;
-      readonly command: string;
-    }
   /** `value` is the id of the node that committed a command, the waits for "inspect", or null. */
   | { readonly kind: "return"; readonly ticket: number; readonly value: unknown }
 );

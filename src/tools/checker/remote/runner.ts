@@ -78,12 +78,8 @@ export async function withRunner<T>(
   signal: AbortSignal,
   use: (runner: RemoteRunner) => Promise<T>,
 ): Promise<T> {
-  const runner = new RemoteRunner(launch, signal);
-  try {
-    return await use(runner);
-  } finally {
-    await runner[Symbol.asyncDispose]();
-  }
+  await using runner = new RemoteRunner(launch, signal);
+  return await use(runner);
 }
 
 /**

@@ -83,15 +83,7 @@ const PYTHON: Syntax = {
   spell: (name) => (/^[A-Z]/.test(name) ? name : name.replace(/[A-Z]/g, "_$&").toLowerCase()),
 };
 
-export type Example =
-  | "raft.ts"
-  | "raft.threads.ts"
-  | "raft.go"
-  | "variants/raft_mutex.go"
-  | "raft.py"
-  | "variants/raft_queue.py";
-
-const SYNTAXES: Readonly<Record<Example, Syntax>> = {
+const SYNTAXES = {
   "raft.ts": TYPESCRIPT,
   "raft.threads.ts": TYPESCRIPT,
   "raft.go": GO,
@@ -99,6 +91,8 @@ const SYNTAXES: Readonly<Record<Example, Syntax>> = {
   "raft.py": PYTHON,
   "variants/raft_queue.py": PYTHON,
 };
+
+export type Example = keyof typeof SYNTAXES;
 
 /** Returns an example as a program that stands alone, and refers to no other file. */
 export function standaloneSource(example: Example): string {

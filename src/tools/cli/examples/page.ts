@@ -2,6 +2,7 @@
 
 import { posix } from "node:path";
 import { wrapLine, wrapText } from "../../wrap.ts";
+import type { Terminal } from "../terminal.ts";
 import {
   type Example,
   isRecorded,
@@ -10,7 +11,7 @@ import {
   titleWithStyle,
   withoutLinks,
 } from "./catalogue.ts";
-import { columnsFor, type Paint, type Panel, renderPanels, widthFor } from "./columns.ts";
+import { columnsFor, type Panel, renderPanels, widthFor } from "./columns.ts";
 import { PATH, PATH_INTRODUCTION, PATH_SEQUEL, PATH_TITLE, SEQUEL } from "./paper-path.ts";
 import type { Outcome } from "./runner.ts";
 import { isLong, openingOf, type Step } from "./steps.ts";
@@ -22,10 +23,7 @@ export interface ProgramRun {
 }
 
 /** The terminal to format for. */
-interface Screen {
-  readonly width: number;
-  readonly paint: Paint;
-}
+type Screen = Pick<Terminal, "width" | "paint">;
 
 /** The names of all examples, by chapter. The path through the paper comes last, so that it stays on the screen. */
 export function renderOverview(examples: readonly Example[], screen: Screen): string {

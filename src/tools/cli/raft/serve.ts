@@ -14,7 +14,7 @@ import { describeAddress } from "../../../raft/transport/address.ts";
 import { checkCertificates } from "../../../raft/transport/sockets.ts";
 import { type Output, UsageError, type Values, wholeNumber } from "../command-line.ts";
 import { readStyle, STYLE_OPTIONS } from "../style.ts";
-import { loggerFor, observerWith } from "./log.ts";
+import { type Logger, loggerFor, observerWith } from "./log.ts";
 import {
   addressOf,
   durationOf,
@@ -121,7 +121,7 @@ export function serve(
   environment: Environment = process.env,
 ): Promise<number> {
   return runRaftCommand(command, args, environment, output, async (values) => {
-    const { id, data, twin: raftName, options } = served(values, environment);
+    const { id, data, raftName, options } = served(values, environment);
     const log = loggerFor(id, output.out);
     try {
       const storage = new DiskStorage(nodeDirectory(data), {
@@ -149,7 +149,7 @@ async function run(
   server: KvServer,
   stop: AbortSignal,
   raftName: string,
-  log: ReturnType<typeof loggerFor>,
+  log: Logger,
 ): Promise<void> {
   await server.start();
   const { httpAddress, service } = server;
@@ -199,14 +199,10 @@ function served(values: Values<typeof optionKinds>, environment: Environment) {
     heartbeatMs: number("heartbeat-ms", durationOf),
     snapshotEveryEntries: number("snapshot-every", wholeNumber),
   };
-  return { id, data, twin: raftName, options };
+  return { id, data, raftName, options };
 }
 
-function certificatesOf(
-  values: {
-    readonly [Name in "tls-cert" | "tls-key" | "tls-ca"]: string | undefined;
-  },
-) {
+function certificatesOf(values: Values<typeof optionKinds>) {
   const names = ["tls-cert", "tls-key", "tls-ca"] as const;
   if (names.every((name) => values[name] === undefined)) return undefined;
   const [cert = "", key = "", ca = ""] = names.map((name) =>

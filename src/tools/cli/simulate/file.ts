@@ -8,7 +8,7 @@ import type { Stage } from "../../checker/properties/stages.ts";
 import type { Failure, Verdict } from "../../checker/report/failure.ts";
 import { drawFailure } from "../../checker/report/picture.ts";
 import { renderFailure, renderStages } from "../../checker/report/screen.ts";
-import { invalidValue, UsageError } from "../command-line.ts";
+import { invalidValue, jsonText, UsageError } from "../command-line.ts";
 import { COMMAND, type Output } from "./output.ts";
 import { fromUserFolder, quoted, REFERENCE } from "./paths.ts";
 import { pictureSaver, type SavePicture } from "./picture-file.ts";
@@ -48,7 +48,7 @@ export async function checkFile(request: FileRequest, output: Output): Promise<n
     failure !== null && save !== undefined ? savePicture(save, path, failure, output) : null;
   if (json) {
     const details = failure && { ...failure, timeline: undefined, replay, picture };
-    output.out(`${JSON.stringify({ file, ...verdict, interrupted, failure: details }, null, 2)}\n`);
+    output.out(jsonText({ file, ...verdict, interrupted, failure: details }));
   } else {
     const lines =
       failure === null

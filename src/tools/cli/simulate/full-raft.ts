@@ -1,17 +1,13 @@
 /** `simulate` without a file: runs the library's full Raft under faults, with goroutines, with threads, or both. */
 
 import { newNode as newGoroutineNode } from "../../../raft/csp/node.ts";
-import { BugNotCaughtError, bugs, findBug } from "../../../raft/simulation/bugs.ts";
+import { bugs, findBug } from "../../../raft/simulation/bugs.ts";
 import type { ClusterOptions } from "../../../raft/simulation/cluster.ts";
 import { forwardingBugs, withForwarding } from "../../../raft/simulation/forwarding.ts";
 import { stateNames } from "../../../raft/simulation/rare-states.ts";
-import {
-  runSeed,
-  runSeeds,
-  SeedFailedError,
-  type SeedResult,
-} from "../../../raft/simulation/sweep.ts";
+import { runSeed, SeedFailedError, type SeedResult } from "../../../raft/simulation/sweep.ts";
 import { newNode as newThreadNode } from "../../../raft/threads/node.ts";
+import { jsonText } from "../command-line.ts";
 import { STYLES } from "../style.ts";
 import { COMMAND, type Output } from "./output.ts";
 import {
@@ -77,7 +73,7 @@ async function explore(request: Many, output: Output): Promise<number> {
     failed ||= seedRun.failure !== null || missed(seedRun).length > 0;
     if (!request.json) output.out(renderSeedRun(seedRun));
   }
-  if (request.json) output.out(json(seedRuns));
+  if (request.json) output.out(jsonText(seedRuns));
   if (failed) return 1;
   return output.interrupted.aborted ? 130 : 0;
 }
@@ -89,11 +85,10 @@ async function runAllSeeds(
 ): Promise<SeedRun> {
   const seedRun = newSeedRun(raftName, seeds);
   const showProgress = progressTo(output);
-  const range = Array.from({ length: seeds }, (_, i) => from + i);
   const alter = forward ? withForwarding : undefined;
   try {
-    for await (const result of runSeeds(range, { makeNode: FULL_RAFTS[raftName] }, alter)) {
-      addSeed(seedRun, result);
+    for (let seed = from; seed < from + seeds; seed++) {
+      addSeed(seedRun, await runSeed(seed, { makeNode: FULL_RAFTS[raftName] }, alter));
       showProgress(seedRun);
       if (output.interrupted.aborted) break;
     }
@@ -142,7 +137,7 @@ async function replay(request: One, output: Output): Promise<number> {
       output.err(`simulate: ${raftName}: ${textOf(error)}\n`);
     }
   }
-  if (request.json) output.out(json(results));
+  if (request.json) output.out(jsonText(results));
   return results.some(({ failure }) => failure !== undefined) ? 1 : 0;
 }
 
@@ -154,20 +149,17 @@ function describeResult({ seed, report, steps, virtualMs }: SeedResult): string 
   return `seed ${seed} kept every property: ${steps} steps, ${seconds} virtual s, ${counts.join(", ")}`;
 }
 
-async function plantBugs({ rafts, forward, json: asJson }: Bugs, output: Output): Promise<number> {
+async function plantBugs({ rafts, forward, json }: Bugs, output: Output): Promise<number> {
   const found: { bug: string; twin: RaftName; seed: number | null; within: number }[] = [];
   for (const bug of forward ? forwardingBugs : bugs)
     for (const raftName of rafts) {
       if (output.interrupted.aborted) break;
-      const seed = await findBug(bug, FULL_RAFTS[raftName]).catch((error: unknown) => {
-        if (!(error instanceof BugNotCaughtError)) throw error;
-        return null;
-      });
+      const seed = await findBug(bug, FULL_RAFTS[raftName]);
       found.push({ bug: bug.name, twin: raftName, seed, within: bug.seeds });
       const what = seed === null ? `not caught in ${bug.seeds} seeds` : `caught by seed ${seed}`;
-      if (!asJson) output.out(`${raftName.padEnd(7)}  ${what.padEnd(26)}  ${bug.name}\n`);
+      if (!json) output.out(`${raftName.padEnd(7)}  ${what.padEnd(26)}  ${bug.name}\n`);
     }
-  if (asJson) output.out(json(found));
+  if (json) output.out(jsonText(found));
   if (found.some(({ seed }) => seed === null)) return 1;
   return output.interrupted.aborted ? 130 : 0;
 }
@@ -181,8 +173,4 @@ function textOf(error: unknown): string {
   if (!(error instanceof Error)) return String(error);
   const behind = error.cause === undefined ? "" : `\n${textOf(error.cause)}`;
   return `${error.name}: ${error.message}${behind}`;
-}
-
-function json(value: unknown): string {
-  return `${JSON.stringify(value, null, 2)}\n`;
 }

@@ -13,8 +13,7 @@ export type SavePicture = (name: string, svg: string) => string;
 
 /** @throws {UsageError} if `path` is neither an .svg file nor a folder. Neither has to exist. */
 export function pictureSaver(path: string): SavePicture {
-  const isFolder =
-    kindOf(path) === "folder" || (kindOf(path) === "missing" && extname(path) === "");
+  const isFolder = existsSync(path) ? statSync(path).isDirectory() : extname(path) === "";
   if (isFolder) return (name, svg) => saveNew(path, name, svg);
   if (extname(path).toLowerCase() !== ".svg")
     throw invalidValue("--out", "an .svg file or a folder", path);
@@ -23,11 +22,6 @@ export function pictureSaver(path: string): SavePicture {
     writeFileSync(path, svg);
     return path;
   };
-}
-
-function kindOf(path: string): "folder" | "file" | "missing" {
-  if (!existsSync(path)) return "missing";
-  return statSync(path).isDirectory() ? "folder" : "file";
 }
 
 function saveNew(folder: string, name: string, svg: string): string {
