@@ -15,12 +15,6 @@ import { type Command, endGroup, findPrograms, runCommand } from "./command.ts";
 export interface Browser {
   readonly kind: "chromium" | "firefox" | "webkit";
   readonly program: string;
-  readonly version: string;
-}
-
-interface Manifest {
-  readonly exports?: unknown;
-  readonly dependencies?: Readonly<Record<string, string>>;
 }
 
 const names = {
@@ -37,7 +31,8 @@ const names = {
   webkit: ["MiniBrowser"],
 } as const;
 
-const settings = {
+/** The environment variable that gives the path of each browser. */
+export const BROWSER_PATHS = {
   chromium: "CHROME_PATH",
   firefox: "FIREFOX_PATH",
   webkit: "WEBKIT_PATH",
@@ -46,11 +41,6 @@ const settings = {
 /** Debian and Ubuntu put WebKit's browser here instead of on PATH. */
 const webkitFolder = `/usr/lib/${machine()}-linux-gnu/webkit2gtk-4.1`;
 
-/** Returns the name of the environment variable that gives the path of a browser. */
-export function settingOf(kind: Browser["kind"]): string {
-  return settings[kind];
-}
-
 const limitMs = 480_000;
 
 /** Returns the browser that its setting names, or else the first one of this kind on PATH. */
@@ -58,15 +48,9 @@ export async function findBrowser(
   kind: Browser["kind"] = "chromium",
 ): Promise<Browser | undefined> {
   const unboxed = kind === "chromium" ? ["--no-sandbox"] : [];
-  for (const program of findPrograms(settings[kind], names[kind], [webkitFolder])) {
-    const { passed, output } = await runCommand([
-      ...displayFor(kind),
-      program,
-      "--version",
-      ...unboxed,
-    ]);
-    if (passed)
-      return { kind, program, version: /\d+(\.\d+)+/.exec(output)?.[0] ?? "unknown version" };
+  for (const program of findPrograms(BROWSER_PATHS[kind], names[kind], [webkitFolder])) {
+    const { passed } = await runCommand([...displayFor(kind), program, "--version", ...unboxed]);
+    if (passed) return { kind, program };
   }
   return undefined;
 }
@@ -120,7 +104,7 @@ post(all);
   await writeFile(join(folder, "index.html"), page);
   await resolveImports(join(folder, "threads.mjs"), imports);
   const posts = new EventEmitter();
-  const report = once(posts, "post").then(([request]) => json(request) as Promise<Report>);
+  const report = once(posts, "post").then(([request]) => json(request) as Promise<PageOutcome>);
   const server = await serveFolder(folder, {
     isIsolated,
     onPost: (request) => posts.emit("post", request),
@@ -152,7 +136,8 @@ post(all);
   }
 }
 
-interface Report {
+/** The report of the programs in a page. */
+export interface PageOutcome {
   readonly failed: number;
   readonly lines: readonly string[];
 }
@@ -169,30 +154,16 @@ async function resolveImports(
   );
 }
 
-/** Returns the import map of a project: the package, its subpaths and their dependencies. */
+/** Returns the import map of a project, which has each entry point of the package. */
 async function importMap(folder: string): Promise<Record<string, string>> {
-  const map: Record<string, string> = {};
-  const open = ["goroutine-kit"];
-  for (let name = open.pop(); name !== undefined; name = open.pop()) {
-    const path = join(folder, "node_modules", name, "package.json");
-    const manifest = JSON.parse(await readFile(path, "utf8")) as Manifest;
-    for (const [subpath, file] of entries(manifest.exports)) {
-      map[posix.join(name, subpath)] = `/${posix.join("node_modules", name, file)}`;
-    }
-    open.push(...Object.keys(manifest.dependencies ?? {}));
-  }
-  return map;
-}
-
-/** Returns the exported subpaths of a manifest, with the file that `import` resolves to. */
-function entries(exports: unknown): [subpath: string, file: string][] {
-  const bySubpath = isRecord(exports) && "." in exports ? exports : { ".": exports };
-  return Object.entries(bySubpath).flatMap(([subpath, target]): [string, string][] => {
-    const file = isRecord(target) ? (target["import"] ?? target["default"]) : target;
-    return typeof file === "string" ? [[subpath, file]] : [];
-  });
-}
-
-function isRecord(value: unknown): value is Record<string, unknown> {
-  return typeof value === "object" && value !== null;
+  const installed = "/node_modules/goroutine-kit";
+  const { exports } = JSON.parse(
+    await readFile(join(folder, installed, "package.json"), "utf8"),
+  ) as { exports: Record<string, string | { default: string }> };
+  return Object.fromEntries(
+    Object.entries(exports).map(([subpath, target]) => [
+      posix.join("goroutine-kit", subpath),
+      posix.join(installed, typeof target === "string" ? target : target.default),
+    ]),
+  );
 }

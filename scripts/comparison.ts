@@ -100,15 +100,11 @@ async function tryPage(
   });
   const file = join(folder, "paper.html");
   await page.goto(pathToFileURL(file).href);
-  faults.push(...(await widthFaults(page, width)), ...(await legibilityFaults(page)));
+  const whole = await page.evaluate(() => document.documentElement.scrollWidth);
+  if (whole > width) faults.push(`the page is ${whole} pixels wide`);
+  faults.push(...(await legibilityFaults(page)));
   await page.close();
   report(`the paper at ${width} pixels, ${colorScheme}, ${(await stat(file)).size} bytes`, faults);
-}
-
-/** Reports a page that is wider than the screen. */
-async function widthFaults(page: Page, width: number): Promise<string[]> {
-  const whole = await page.evaluate(() => document.documentElement.scrollWidth);
-  return whole > width ? [`the page is ${whole} pixels wide`] : [];
 }
 
 /** Reports text in charts that is too small, and colours with too little contrast. */

@@ -88,7 +88,7 @@ const wasLeftOut = (folder: string): boolean =>
   existsSync(join("test", folder)) &&
   !results.some(({ file }) => file.startsWith(`${folder}/`));
 for (const section of sections.filter(({ folder }) => !wasLeftOut(folder))) {
-  console.log(row(section.title, all === 0 ? columns.map((c) => c) : []));
+  console.log(row(section.title, all === 0 ? columns : []));
   for (const line of scoreSection(section, results)) {
     console.log(lineText(line));
     all++;

@@ -45,7 +45,7 @@ const options = {
 } as const;
 
 function checked(values: Values<typeof options>) {
-  const raftName = readStyle(values) ?? "csp";
+  const style = readStyle(values) ?? "csp";
   const numbers = {
     faults: wholeNumber("--faults", values.faults ?? values.kills ?? "100"),
     minutes: wholeNumber("--minutes", values.minutes ?? "60"),
@@ -59,22 +59,18 @@ function checked(values: Values<typeof options>) {
   if (kinds.length === 0) throw new UsageError("--only names no fault");
   const unknown = kinds.find((kind) => !allFaults.includes(kind));
   if (unknown !== undefined) throw unknownChoice("--only", unknown, allFaults);
-  return { ...numbers, twin: raftName, kinds, forward: values.forward };
+  return { ...numbers, style, kinds, forward: values.forward };
 }
 
-const {
-  faults,
-  kinds,
-  clients,
-  minutes,
-  forward,
-  twin: raftName,
-} = await readArguments({ name: "soak:raft", help: usage, options }, checked);
+const { faults, kinds, clients, minutes, forward, style } = await readArguments(
+  { name: "soak:raft", help: usage, options },
+  checked,
+);
 
 compile();
 const base = await mkdtemp(join(tmpdir(), "goroutine-kit-soak-"));
 const times = ["--election-timeout-ms", "500", "--heartbeat-ms", "50", "--snapshot-every", "500"];
-const cluster = await ProcessCluster.make(base, 3, ["--style", raftName, ...times], forward);
+const cluster = await ProcessCluster.make(base, 3, ["--style", style, ...times], forward);
 process.once("exit", () => {
   for (const node of cluster.nodes) node.kill().catch(() => {});
 });

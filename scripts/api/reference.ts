@@ -4,6 +4,7 @@
 import { join } from "node:path";
 import ts from "typescript-6";
 import { anchorOf } from "../../bench/report/document/document.ts";
+import { isPublic } from "./surface.ts";
 import topics from "./topics.json" with { type: "json" };
 
 const OPENING = `# Core API on one page
@@ -30,8 +31,8 @@ These names appear in the signatures above, but you never need to write or impor
 | \`Lockable\` | a \`Mutex\`, an \`RWMutex\` or its \`rLocker()\`, or a lock that worker threads share |
 | \`Acquirable\` | a \`Semaphore\`, or one that worker threads share |`;
 
-/** Private members, those named by symbols, and those that only the scheduler calls. */
-const INTERNAL = /^(#|__@|(describe|perform|then)$)/;
+/** The members that only the scheduler calls. */
+const INTERNAL = /^(describe|perform|then)$/;
 
 interface Export {
   /** With its namespace, if it has one: `errgroup.Group`. */
@@ -159,11 +160,9 @@ function basesOf(declaration: ts.Declaration, inherited: readonly ts.Symbol[]): 
   return bases === undefined ? [] : [`Extends ${bases.join(" and ")}${members}.`];
 }
 
-function isDocumented({ name, declarations: [declaration] = [] }: ts.Symbol): boolean {
-  if (declaration === undefined || INTERNAL.test(name)) return false;
-  if (declaration.getSourceFile().isDeclarationFile) return false;
-  if (ts.getCombinedModifierFlags(declaration) & ts.ModifierFlags.NonPublicAccessibilityModifier)
-    return false;
+function isDocumented(symbol: ts.Symbol): boolean {
+  const [declaration] = symbol.declarations ?? [];
+  if (declaration === undefined || !isPublic(symbol) || INTERNAL.test(symbol.name)) return false;
   const comment = rawCommentOf(declaration);
   return comment !== "" && !comment.includes("@internal");
 }

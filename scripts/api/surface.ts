@@ -96,7 +96,7 @@ export function readSurface(root: string): Surface {
 }
 
 /** Reports whether the package declares this member, and a program can name it. */
-function isPublic({ name, declarations: [declaration] = [] }: ts.Symbol): boolean {
+export function isPublic({ name, declarations: [declaration] = [] }: ts.Symbol): boolean {
   if (declaration === undefined || /^(#|__@)/.test(name)) return false;
   if (declaration.getSourceFile().isDeclarationFile) return false;
   return !(

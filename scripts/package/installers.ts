@@ -1,7 +1,7 @@
 // Tests the install instructions: reads the commands from docs/where-it-works.md and runs them with each package
 // manager.
 
-import { chmod, mkdir, readdir, readFile, writeFile } from "node:fs/promises";
+import { chmod, copyFile, mkdir, readdir, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { snippetsOf } from "../../test/docs/snippets.ts";
@@ -116,8 +116,7 @@ async function installAndRun(
   await mkdir(project);
   await writeFile(join(project, "package.json"), '{ "private": true }');
   for (const file of await readdir(folder))
-    if (file.endsWith(".mjs"))
-      await writeFile(join(project, file), await readFile(join(folder, file)));
+    if (file.endsWith(".mjs")) await copyFile(join(folder, file), join(project, file));
   return runAll(name, project, [install, [...node, "run-smoke.mjs"], [...node, "parallel.mjs"]]);
 }
 

@@ -5,6 +5,7 @@ import { join } from "node:path";
 import spawn from "cross-spawn";
 import { chromium } from "playwright-core";
 import { type Server, serveFolder } from "../../site/build/static-server.ts";
+import { type PageOutcome } from "../browser.ts";
 import { type Command, endGroup, environment } from "../command.ts";
 
 const limitMs = 60_000;
@@ -33,13 +34,7 @@ export async function startServer([program = "", ...args]: Command, cwd: string)
   throw new Error(`${program} ${args.join(" ")} printed no URL:\n${output}`);
 }
 
-/** The report of the program in a page, taken from the promise `globalThis.outcome`. */
-export interface PageOutcome {
-  readonly failed: number;
-  readonly lines: readonly string[];
-}
-
-/** Opens `url` in the browser `program`, and waits for the page's report. */
+/** Opens `url` in the browser `program`, and waits for the page's report, the promise `globalThis.outcome`. */
 export async function readPage(program: string, url: string): Promise<PageOutcome> {
   const browser = await chromium.launch({ executablePath: program, args: ["--no-sandbox"] });
   try {

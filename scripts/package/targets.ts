@@ -5,7 +5,7 @@ import { chmod, mkdir, readdir, readFile, symlink, writeFile } from "node:fs/pro
 import { dirname, join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { buildSync } from "esbuild";
-import { type Browser, findBrowser, runInBrowser, settingOf } from "../browser.ts";
+import { BROWSER_PATHS, type Browser, findBrowser, runInBrowser } from "../browser.ts";
 import type { Command } from "../command.ts";
 import { type Attempt, attempt, type Target } from "./attempts.ts";
 import { readme } from "./installers.ts";
@@ -155,7 +155,7 @@ function browser(kind: Browser["kind"]): Target {
       ] as const) {
         const { passed, output } =
           found === undefined
-            ? { passed: null, output: `not on PATH, and ${settingOf(kind)} is not set` }
+            ? { passed: null, output: `not on PATH, and ${BROWSER_PATHS[kind]} is not set` }
             : await runInBrowser(found, folder, isIsolated, programs);
         yield { name, passed, output };
       }
