@@ -20,7 +20,6 @@ import { compileTree, compileWorkingTree } from "./harness/compile.ts";
 const run = promisify(execFile);
 
 export const BENCH_DIST = join(ROOT, "bench", "dist");
-export const BUILT_SUITES = join(BENCH_DIST, "bench", "suites");
 
 /** The program of a language: the command that starts it, and the language's version. */
 export interface Toolchain {
@@ -82,13 +81,13 @@ export function buildGo(
   return builtWithGo(async () => {
     const binary = join(BENCH_DIST, "go", process.platform === "win32" ? `${name}.exe` : name);
     // Stamping the commit would fail in a clone that git does not trust.
-    await runOrExplain(
-      "go",
-      ["build", "-buildvcs=false", ...flags, "-o", binary, "."],
-      folder,
-      env,
-      signal,
-    );
+    const args = ["build", "-buildvcs=false", ...flags, "-o", binary, "."];
+    try {
+      await run("go", args, { cwd: folder, env: { ...process.env, ...env }, signal });
+    } catch (error) {
+      const { stdout = "", stderr = "" } = error as { stdout?: string; stderr?: string };
+      throw new Error(`go ${args.join(" ")} failed:\n${stdout}${stderr}`, { cause: error });
+    }
     return binary;
   });
 }
@@ -158,20 +157,4 @@ export function outputOf(command: string, args: readonly string[]): Promise<stri
     ({ stdout }) => stdout.trim(),
     () => undefined,
   );
-}
-
-async function runOrExplain(
-  command: string,
-  args: readonly string[],
-  folder: string = ROOT,
-  env: Readonly<Record<string, string>> = {},
-  signal?: AbortSignal,
-): Promise<void> {
-  try {
-    await run(command, args, { cwd: folder, env: { ...process.env, ...env }, signal });
-  } catch (error) {
-    const { stdout = "", stderr = "" } = error as { stdout?: string; stderr?: string };
-    const line = [command, ...args].join(" ");
-    throw new Error(`${line} failed:\n${stdout}${stderr}`, { cause: error });
-  }
 }

@@ -3,7 +3,6 @@
  * copies of the goroutine Raft. Two are identical; the third commits 5 % more commands than it gets credit for.
  */
 
-import { join } from "node:path";
 import { Display } from "../src/tools/benchmark/display.ts";
 import { measureSuites } from "../src/tools/benchmark/measure-suites.ts";
 import { measureClusters, withFlags } from "../src/tools/benchmark/raft/round.ts";
@@ -12,8 +11,8 @@ import { ratioOf } from "../src/tools/benchmark/statistics.ts";
 import type { Suite } from "../src/tools/benchmark/suite.ts";
 import { readArguments, wholeNumber } from "../src/tools/cli/command-line.ts";
 import { terminalOf } from "../src/tools/cli/terminal.ts";
-import { BENCH_DIST, BUILT_SUITES, buildPrograms } from "./build.ts";
-import { NODE } from "./harness/languages.ts";
+import { BENCH_DIST, buildPrograms } from "./build.ts";
+import { nodeStart } from "./harness/languages.ts";
 
 const PLANTED = 0.05;
 /** About as many as the main row of `npm start` gets on two cores. */
@@ -48,7 +47,7 @@ const row = rowOf(
   ["copy", "planted"].map((one) => ({ one, other: "original", isSameJob: true })),
 );
 
-const child = { command: [...NODE, join(BUILT_SUITES, "raft", "child.js")], env: {} };
+const child = nodeStart({}, "raft/child.js");
 
 const suite: Suite = {
   name: "validate",

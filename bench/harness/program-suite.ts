@@ -12,16 +12,16 @@ import { pathToFileURL } from "node:url";
 import { count, sweep } from "../../src/tools/benchmark/parameters.ts";
 import type { Command } from "../../src/tools/benchmark/processes/cores.ts";
 import { packageVersion } from "../../src/tools/benchmark/results.ts";
-import type {
-  Pair,
-  ProgramPlan,
-  RowPlan,
-  RunLength,
-  Setting,
-  Unavailable,
-  VariantSet,
+import {
+  type Pair,
+  type ProgramPlan,
+  plainName,
+  type RowPlan,
+  type RunLength,
+  type Setting,
+  type Unavailable,
+  type VariantSet,
 } from "../../src/tools/benchmark/row.ts";
-import { plainName } from "../../src/tools/benchmark/row.ts";
 import type { Suite } from "../../src/tools/benchmark/suite.ts";
 import {
   builtFile,

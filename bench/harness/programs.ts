@@ -8,18 +8,17 @@
 
 import { type Command, onOneCore } from "../../src/tools/benchmark/processes/cores.ts";
 import { type Ended, runInterleaved } from "../../src/tools/benchmark/processes/group.ts";
-import type {
-  Measured,
-  MeasureRound,
-  Outcome,
-  ProgramPlan,
-  RunLength,
-  Unavailable,
+import {
+  clockOf,
+  type Measured,
+  type MeasureRound,
+  type Outcome,
+  type ProgramPlan,
+  type RunLength,
+  type Unavailable,
 } from "../../src/tools/benchmark/row.ts";
-import { clockOf } from "../../src/tools/benchmark/row.ts";
-import { ONE_OPERATION } from "../../src/tools/benchmark/work.ts";
-import type { Measurement } from "./measure.ts";
-import { LATENCY_SHARES } from "./measure.ts";
+import { oneSample } from "../../src/tools/benchmark/work.ts";
+import { LATENCY_SHARES, type Measurement } from "./measure.ts";
 import { count, type Workload, workloadSizeOf, workOfSize } from "./size.ts";
 import { argumentOf, sizeFault } from "./workload-size.ts";
 
@@ -59,19 +58,13 @@ export function measureBy<Name extends string>(
         refusalOf(suite, program, workload, runLength) ??
         startFor(suite, program, [workload], runLength, lane),
     );
-    const starts = plans.filter(isStart);
+    const starts = plans.filter((plan) => "command" in plan);
     const ended = await runInterleaved<Line<Name>>(starts, TIMEOUT_MS[runLength], signal);
-    return plans.map((plan, i) =>
-      isStart(plan)
-        ? judgeEnded(
-            ended[starts.indexOf(plan)] as Ended<Line<Name>>,
-            workload,
-            suite,
-            runLength,
-            programs[i] as ProgramPlan,
-          )
-        : plan,
-    );
+    return plans.map((plan, i) => {
+      if ("kind" in plan) return plan;
+      const own = ended[starts.indexOf(plan)] as Ended<Line<Name>>;
+      return judgeEnded(own, workload, suite, runLength, programs[i] as ProgramPlan);
+    });
   };
 }
 
@@ -107,11 +100,6 @@ export async function measureValues(
   starts: readonly Command[],
   signal: AbortSignal,
 ): Promise<readonly Outcome[]> {
-  const of = (value: number): Measured => ({
-    kind: "measured",
-    samples: [value],
-    work: ONE_OPERATION,
-  });
   const ended = await runInterleaved<{ row: string; value: number }>(
     starts,
     TIMEOUT_MS.full,
@@ -121,14 +109,10 @@ export async function measureValues(
     first === undefined || error !== ""
       ? { kind: "failed", reason: error || "printed no result" }
       : {
-          ...of(first.value),
-          sharedResults: Object.fromEntries(more.map(({ row, value }) => [row, of(value)])),
+          ...oneSample(first.value),
+          sharedResults: Object.fromEntries(more.map(({ row, value }) => [row, oneSample(value)])),
         },
   );
-}
-
-function isStart(plan: Command | Outcome): plan is Command {
-  return "command" in plan;
 }
 
 /** Returns why the program cannot run this workload, or null if it can. */

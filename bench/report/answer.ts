@@ -69,8 +69,7 @@ export const MAIN_LINES: readonly Line[] = DEPLOYMENTS.flatMap(([place, row, end
 /** Draws the ratios of the main lines. Throws if the run has none of them. */
 export function raftsChart({ suites }: ResultSet): Chart {
   const lines = MAIN_LINES.flatMap(([label, id, one, other]) => {
-    const row = rowIn(suites, id);
-    const ratio = row && comparisonBetween(row, one, other)?.ratio;
+    const ratio = comparisonBetween(rowIn(suites, id), one, other)?.ratio;
     return ratio === undefined ? [] : { label, ratio, colour: "go" as const };
   });
   const title = "Speed of the goroutines relative to the threads";

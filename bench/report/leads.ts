@@ -1,10 +1,9 @@
 /** The sentences that open the sections of the pages of results. They are computed from the run, like the tables below them. */
 
 import { comparisonBetween, rowIn } from "../../src/tools/benchmark/report/comparisons.ts";
+import { listed } from "../../src/tools/benchmark/report/words.ts";
 import type { Comparison } from "../../src/tools/benchmark/results.ts";
 import type { Line, Sections } from "./tables.ts";
-
-const LIST = new Intl.ListFormat("en-GB");
 
 function speedInWords(comparison: Comparison | undefined): string {
   if (comparison?.ratio === undefined) return "not measured";
@@ -23,11 +22,10 @@ export function lead(opening: string, lines: readonly Line[]): Sections[string] 
   return ({ suites }) => {
     const phrases = new Map<string, readonly string[]>();
     for (const [phrase, id, one, other] of lines) {
-      const row = rowIn(suites, id);
-      const speed = speedInWords(row && comparisonBetween(row, one, other));
+      const speed = speedInWords(comparisonBetween(rowIn(suites, id), one, other));
       phrases.set(speed, [...(phrases.get(speed) ?? []), phrase]);
     }
-    const clauses = [...phrases].map(([speed, own]) => `${speed} ${LIST.format(own)}`);
+    const clauses = [...phrases].map(([speed, own]) => `${speed} ${listed(own)}`);
     const last = clauses.pop();
     return `**${opening} ${clauses.length > 0 ? `${clauses.join(", ")}, and ` : ""}${last}.**`;
   };

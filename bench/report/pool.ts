@@ -14,7 +14,7 @@ import {
 } from "../../src/tools/benchmark/report/comparisons.ts";
 import type { ResultSet, RowResult } from "../../src/tools/benchmark/results.ts";
 import { MIN_ROUNDS, measuredJoined } from "../../src/tools/benchmark/rounds.ts";
-import { type Outcome, plainName } from "../../src/tools/benchmark/row.ts";
+import { type Outcome, plainName, roundCounts } from "../../src/tools/benchmark/row.ts";
 import { sum } from "../../src/tools/benchmark/statistics.ts";
 import { ruleOf } from "../../src/tools/benchmark/verdicts.ts";
 import { headlinesOf } from "./headlines.ts";
@@ -38,7 +38,7 @@ export function objectionsToPooling(runs: readonly ResultSet[]): readonly string
         programs.map((program) => [program.name, program.outcome.kind]),
       ]),
   };
-  const isInStep = (row: RowResult): boolean => new Set(roundsOfPrograms(row)).size <= 1;
+  const isInStep = (row: RowResult): boolean => new Set(roundCounts(row)).size <= 1;
   return [
     ...(separate < MIN_RUNS ? [`${MIN_RUNS} separate runs are needed, not ${separate}`] : []),
     ...(separate < runs.length ? ["a run is given twice"] : []),
@@ -121,18 +121,12 @@ function pooledRow(rows: readonly RowResult[]): RowResult {
     outcome: rows.map((row) => row.programs[i]?.outcome as Outcome).reduce(joined),
   }));
   const pairs = comparisons.map(pairOf);
-  const roundsOfRuns = rows.map((row) => roundsOfPrograms(row)[0] ?? 0);
+  const roundsOfRuns = rows.map((row) => roundCounts(row)[0] ?? 0);
   return comparedRow({ ...plan, programs: joinedPrograms, roundsOfRuns }, pairs);
 }
 
 function joined(before: Outcome, now: Outcome): Outcome {
   return before.kind === "measured" && now.kind === "measured" ? measuredJoined(before, now) : now;
-}
-
-function roundsOfPrograms({ programs }: RowResult): readonly number[] {
-  return programs.flatMap(({ outcome }) =>
-    outcome.kind === "measured" ? outcome.samples.length : [],
-  );
 }
 
 /** Returns the reasons why a run must not be published, given the names (`suite/row`) of the rows it needs. */

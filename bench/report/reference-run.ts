@@ -1,6 +1,7 @@
 /** The published results, which `npm run reference` writes. */
 
 import { join } from "node:path";
+import { rowsOfSuite } from "../../src/tools/benchmark/report/comparisons.ts";
 import type { ResultSet, RowResult, Run } from "../../src/tools/benchmark/results.ts";
 import { withCurrentNames, withSavedNames } from "../../src/tools/benchmark/saved-names.ts";
 import { ROOT, readText } from "../../src/tools/root.ts";
@@ -32,10 +33,11 @@ export function ownOrPublished(
   run: Pick<Run, "suites">,
   suite: string,
 ): { readonly rows: readonly RowResult[]; readonly label: string } {
-  const rowsIn = ({ suites }: Pick<Run, "suites">) =>
-    suites.find(({ name }) => name === suite)?.rows ?? [];
-  const rows = rowsIn(run);
+  const rows = rowsOfSuite(run.suites, suite);
   return rows.length > 0
     ? { rows, label: "" }
-    : { rows: rowsIn(readReferenceRun()), label: "Published, not measured here: " };
+    : {
+        rows: rowsOfSuite(readReferenceRun().suites, suite),
+        label: "Published, not measured here: ",
+      };
 }

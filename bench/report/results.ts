@@ -1,6 +1,6 @@
 /** The tables and charts of the pages of results. */
 
-import { programsOf, rowIn } from "../../src/tools/benchmark/report/comparisons.ts";
+import { programsOf, rowIn, rowsOfSuite } from "../../src/tools/benchmark/report/comparisons.ts";
 import { renderMissing } from "../../src/tools/benchmark/report/summary.ts";
 import { markdownTable, type Table } from "../../src/tools/benchmark/report/table.ts";
 import {
@@ -32,7 +32,7 @@ function libraryCharts({ suites }: ResultSet): readonly Chart[] {
 }
 
 function downtimeChart(results: ResultSet): readonly Chart[] {
-  return electionCharts(rowsOf(results, "elections"))
+  return electionCharts(rowsOfSuite(results.suites, "elections"))
     .filter(({ name }) => name === "elections-randomness-no-pre-vote")
     .flatMap((each) => sweepChart(each) ?? []);
 }
@@ -46,16 +46,12 @@ function imageOf({ description, name }: Chart): string {
   return `![${description}](charts/${name}.svg)`;
 }
 
-function rowsOf({ suites }: ResultSet, suite: string): readonly RowResult[] {
-  return suites.find(({ name }) => name === suite)?.rows ?? [];
-}
-
 type Lines = (results: ResultSet) => readonly Line[];
 
 /** A line for each row of a suite that has figures for both programs. */
 function between(suite: string, one: string, other: string, wanted: RegExp = /./): Lines {
   return (results) =>
-    rowsOf(results, suite)
+    rowsOfSuite(results.suites, suite)
       .filter(
         (row) =>
           wanted.test(row.name) && programsOf(row, { one, other }).every((each) => each?.summary),
@@ -69,7 +65,7 @@ function between(suite: string, one: string, other: string, wanted: RegExp = /./
 /** A line for each program with which a suite compares its first one, which is ours. */
 function againstEach(suite: string, wanted: RegExp = /./): Lines {
   return (results) =>
-    rowsOf(results, suite).flatMap(({ name, title, programs: [ours, ...others] }) =>
+    rowsOfSuite(results.suites, suite).flatMap(({ name, title, programs: [ours, ...others] }) =>
       others
         .filter(({ summary }) => summary && wanted.test(name))
         .map(
@@ -117,7 +113,7 @@ function ownTables(
 ): Sections[string] {
   return (results) => {
     const row = rowIn(results.suites, id);
-    const blocks = tablesOf(row ? [row] : rowsOf(results, id))
+    const blocks = tablesOf(row ? [row] : rowsOfSuite(results.suites, id))
       .filter(({ head, rows }) => rows.length > 0 && !head.includes("failed at"))
       .flatMap((each) => [`**${each.title}**`, markdownTable(each), each.note ?? []].flat());
     return withCommands(blocks.join("\n\n"), [id]);

@@ -6,7 +6,6 @@
 import * as Plot from "@observablehq/plot";
 import { amount } from "../../../src/tools/benchmark/report/words.ts";
 import type { RowResult } from "../../../src/tools/benchmark/results.ts";
-import { type Measured } from "../../../src/tools/benchmark/row.ts";
 import { type Chart, drawTwice } from "./draw.ts";
 import { colourOf } from "./programs.ts";
 import { rowChart } from "./rows.ts";
@@ -14,15 +13,15 @@ import { rowChart } from "./rows.ts";
 /** The shortest wait shown, since a log scale has no zero. */
 const SHORTEST = 1e-3;
 
-type Distribution = NonNullable<Measured["distribution"]>;
-
 /** Undefined if fewer than two programs have a distribution. */
 export function distributionsChart(name: string, row: RowResult): Chart | undefined {
   const boxes = row.programs.flatMap((program) => {
     const distribution =
       (program.outcome.kind === "measured" && program.outcome.distribution) || [];
     if (distribution.length === 0) return [];
-    const at = (share: number) => Math.max(SHORTEST, quantileAt(distribution, share));
+    // Every language reports these quantiles (LATENCY_SHARES in harness/measure.ts).
+    const at = (share: number) =>
+      Math.max(SHORTEST, distribution.find((each) => each.share === share)?.value ?? Number.NaN);
     return [
       {
         label: program.title,
@@ -77,17 +76,6 @@ export function distributionsChart(name: string, row: RowResult): Chart | undefi
   };
   const drawn = drawTwice(description, (width) => rowChart(boxes, width, "Left is faster", plot));
   return { name, title: `${row.title} (log scale)`, description, ...drawn };
-}
-
-/** Interpolates linearly between neighbouring quantiles. */
-function quantileAt(distribution: Distribution, share: number): number {
-  const sorted = [...distribution].sort((a, b) => a.share - b.share);
-  const above = sorted.find((each) => each.share >= share) ?? sorted.at(-1);
-  const below = sorted.findLast((each) => each.share <= share) ?? sorted[0];
-  if (above === undefined || below === undefined) return Number.NaN;
-  if (above.share === below.share) return below.value;
-  const part = (share - below.share) / (above.share - below.share);
-  return below.value + part * (above.value - below.value);
 }
 
 /** A log scale with a grid line at each power of ten. */

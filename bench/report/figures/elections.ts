@@ -3,6 +3,7 @@
 import type { LineChart, Series } from "../../../src/tools/benchmark/report/presentation.ts";
 import type { Table } from "../../../src/tools/benchmark/report/table.ts";
 import type { ProgramResult, RowResult } from "../../../src/tools/benchmark/results.ts";
+import { samplesBeside } from "../../../src/tools/benchmark/row.ts";
 
 /** The names of the figures beside each median. */
 export const FIGURES = {
@@ -166,7 +167,5 @@ function figureOf(
   programs: readonly ProgramResult[],
   name: keyof typeof FIGURES,
 ): number | undefined {
-  return programs
-    .flatMap(({ outcome }) => (outcome.kind === "measured" && outcome.beside) || [])
-    .find(({ what }) => what === FIGURES[name])?.samples[0];
+  return programs.flatMap((program) => samplesBeside(program, FIGURES[name]) ?? [])[0];
 }

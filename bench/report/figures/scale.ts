@@ -97,7 +97,6 @@ export function medianLimit(program: ProgramResult | undefined): Limit | undefin
 
 export const whole = (count: number): string => count.toLocaleString("en");
 const percent = (share: number): string => `${Math.round(100 * Math.min(share, 1))}%`;
-const roughly = (value: number, unit: Unit): string => amount(Number(value.toPrecision(2)), unit);
 
 /** Returns two tables for each row: the largest sizes that passed, and the smallest that failed. */
 export function scaleTables(rows: readonly RowResult[]): readonly Table[] {
@@ -120,9 +119,9 @@ export function scaleTables(rows: readonly RowResult[]): readonly Table[] {
         each.program,
         whole(each.held),
         percent(each.coreShare),
-        `${roughly(each.idleUs, "us")}/s`,
-        roughly(each.bytesPerNode, "B"),
-        roughly(each.messages, "1/s"),
+        `${amount(each.idleUs, "us", 2)}/s`,
+        amount(each.bytesPerNode, "B", 2),
+        amount(each.messages, "1/s", 2),
       ]),
       note: "Measured while only heartbeats are sent. Memory is resident, above that of the empty process.",
     };

@@ -4,7 +4,7 @@
  * Invariant: an undecided ratio gets no figure.
  */
 
-import { times } from "../../../src/tools/benchmark/report/words.ts";
+import { listed, times } from "../../../src/tools/benchmark/report/words.ts";
 import type { Ratio } from "../../../src/tools/benchmark/statistics.ts";
 import { verdictOf } from "../../../src/tools/benchmark/verdicts.ts";
 
@@ -39,8 +39,4 @@ export function speedsInWords(
   if (speeds.length === 0)
     return open.length === 0 ? "" : `the speed of ${program} relative to ${other} ${undecided}.`;
   return `${program} ${verb} at ${listed(speeds)}${open.length === 0 ? "" : `; the result ${undecided}`}.`;
-}
-
-function listed(parts: readonly string[]): string {
-  return new Intl.ListFormat("en-GB").format(parts);
 }

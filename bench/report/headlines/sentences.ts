@@ -25,8 +25,7 @@ export function decided(
   one: string,
   other: string,
 ): Decided | undefined {
-  const row = rowIn(suites, id);
-  const comparison = row && comparisonBetween(row, one, other);
+  const comparison = comparisonBetween(rowIn(suites, id), one, other);
   return comparison?.ratio === undefined || comparison.verdict === "noisy"
     ? undefined
     : (comparison as Decided);
@@ -34,8 +33,7 @@ export function decided(
 
 /** Returns the paired ratio of two programs of `suite/row`, as seen from the first. */
 export function ratioIn(suites: Suites, id: string, one: string, other: string): Ratio | undefined {
-  const row = rowIn(suites, id);
-  return row && comparisonBetween(row, one, other)?.ratio;
+  return comparisonBetween(rowIn(suites, id), one, other)?.ratio;
 }
 
 /** The small Raft's programs: in each language, the one with channels and the one with a lock. */
@@ -111,18 +109,14 @@ const ON_TWO_CORES = [
   ["python", "Python with the GIL"],
 ] as const;
 
-/** Returns the gains from a second core in `suite/row`, as the end of a sentence; empty if it has none. */
-function gainsIn(suites: Suites, id: string): string {
+/** States the gains from a second core; empty if the run has none. */
+export function coresInWords({ suites }: Pick<Run, "suites">): string {
   const gains = ON_TWO_CORES.flatMap(([name, title]) => {
-    const ratio = ratioIn(suites, id, `${name}-2`, name);
+    const ratio = ratioIn(suites, "cores/computation", `${name}-2`, name);
     return ratio === undefined ? [] : { where: `in ${title}`, ratio };
   });
-  return speedsInWords(["two cores", "run"], "one", gains);
-}
-
-export function coresInWords({ suites }: Pick<Run, "suites">): string {
-  const gains = gainsIn(suites, "cores/computation");
-  return gains && `Counting primes, ${gains}`;
+  const speeds = speedsInWords(["two cores", "run"], "one", gains);
+  return speeds && `Counting primes, ${speeds}`;
 }
 
 /** Compares the two full Rafts at the usual 256 clients, and at the fewest and the most that were measured. */

@@ -19,7 +19,7 @@ import type {
 } from "../../../src/tools/benchmark/row.ts";
 import { geometricMean } from "../../../src/tools/benchmark/statistics.ts";
 import type { Suite } from "../../../src/tools/benchmark/suite.ts";
-import { ONE_OPERATION } from "../../../src/tools/benchmark/work.ts";
+import { oneSample } from "../../../src/tools/benchmark/work.ts";
 import {
   type Languages,
   languageNotices,
@@ -191,6 +191,5 @@ function judge({ lines, error }: Ended<Line>, parts: number, slices: readonly Sl
       return { kind: "failed", reason: `wrong answer: ${answer} instead of ${primes}` };
   }
   const measured = lines.filter((_, i) => i >= WARM_SLICES && slices[i]?.parts === parts);
-  const ms = geometricMean(measured.map((line) => line.ms));
-  return { kind: "measured", samples: [ms], work: ONE_OPERATION };
+  return oneSample(geometricMean(measured.map((line) => line.ms)));
 }

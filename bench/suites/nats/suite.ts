@@ -15,7 +15,7 @@ import { figure } from "../../../src/tools/benchmark/report/words.ts";
 import type { Measured, Row, RowPlan, Tree } from "../../../src/tools/benchmark/row.ts";
 import { ratioOf } from "../../../src/tools/benchmark/statistics.ts";
 import type { Suite } from "../../../src/tools/benchmark/suite.ts";
-import { ONE_OPERATION } from "../../../src/tools/benchmark/work.ts";
+import { oneSample } from "../../../src/tools/benchmark/work.ts";
 import { natsServer, Server } from "../../../test/extras/nats/server.ts";
 import { BENCH_DIST, buildPrograms } from "../../build.ts";
 
@@ -144,11 +144,7 @@ const first = rowOf("send");
 const ROWS = [first, ...[rowOf("receive"), rowOf("one")].map((row) => ({ ...row, sameAs: first }))];
 
 function outcomeOf(times: Times, row: string): Measured {
-  const of = (name: string): Measured => ({
-    kind: "measured",
-    samples: [times[name as keyof Times]],
-    work: ONE_OPERATION,
-  });
+  const of = (name: string): Measured => oneSample(times[name as keyof Times]);
   return {
     ...of(row),
     sharedResults: Object.fromEntries(ROWS.map(({ name }) => [name, of(name)])),

@@ -22,7 +22,8 @@ import {
 } from "../../../src/tools/benchmark/raft/round.ts";
 import type { ClusterConfig } from "../../../src/tools/benchmark/raft/rows.ts";
 import type { Outcome, ProgramPlan, Unavailable } from "../../../src/tools/benchmark/row.ts";
-import { buildGo, NO_GO, outputOf, type Toolchain } from "../../build.ts";
+import type { Suite } from "../../../src/tools/benchmark/suite.ts";
+import { buildGo, buildPrograms, NO_GO, outputOf, type Toolchain } from "../../build.ts";
 import { nodeStart } from "../../harness/languages.ts";
 
 export interface ProgramEntry extends ProgramPlan {
@@ -85,6 +86,11 @@ const DEBIAN_GOPATH = "/usr/share/gocode";
 const found: Record<string, string> = {};
 const binaries = new Map<GoLibrary, Toolchain | Unavailable>();
 
+function goStart(go: GoLibrary, env: Command["env"]): Command | Unavailable {
+  const binary = binaries.get(go) ?? NO_GO;
+  return "kind" in binary ? binary : { command: binary.command, env };
+}
+
 function library(go: GoLibrary, threads: number): ProgramEntry {
   return {
     name: `${go.tag}-raft${threads === 1 ? "" : `-${threads}`}`,
@@ -103,11 +109,7 @@ function library(go: GoLibrary, threads: number): ProgramEntry {
         ? "its pipeline sends one append per wake-up; with one entry each, a slow follower never catches up"
         : null;
     },
-    start() {
-      const binary = binaries.get(go) ?? NO_GO;
-      if ("kind" in binary) return binary;
-      return { command: binary.command, env: { GOMAXPROCS: `${threads}` } };
-    },
+    start: () => goStart(go, { GOMAXPROCS: `${threads}` }),
   };
 }
 
@@ -128,10 +130,7 @@ const etcdServer: ProgramEntry = {
   hasManyCores: true,
   needs: ETCD_SERVER,
   cannot: ({ where }) => (where === "processes" ? null : OTHER_PLACE),
-  start() {
-    const binary = binaries.get(ETCD_SERVER) ?? NO_GO;
-    return "kind" in binary ? binary : { command: binary.command, env: {} };
-  },
+  start: () => goStart(ETCD_SERVER, {}),
 };
 
 function onPath(binary: string): boolean {
@@ -185,6 +184,12 @@ function withTunedCollector({ side }: ProgramEntry, { command, env }: Command): 
   const semiSpace = ["--min-semi-space-size=64", "--max-semi-space-size=64"];
   return { command: command.toSpliced(1, 0, ...semiSpace), env };
 }
+
+export const preparePrograms: Suite["prepare"] = async (rows, signal, tree) => {
+  await buildPrograms(signal, tree);
+  const programs = rows.flatMap((row) => row.programs);
+  await buildLibraries(programs, signal);
+};
 
 /** Builds the programs whose libraries are installed. */
 export async function buildLibraries(

@@ -22,12 +22,12 @@ import type {
   Setting,
 } from "../../../src/tools/benchmark/row.ts";
 import type { Suite } from "../../../src/tools/benchmark/suite.ts";
-import { ONE_OPERATION } from "../../../src/tools/benchmark/work.ts";
-import { BENCH_DIST, buildPrograms } from "../../build.ts";
+import { oneSample } from "../../../src/tools/benchmark/work.ts";
+import { BENCH_DIST } from "../../build.ts";
 import { nodeStart } from "../../harness/languages.ts";
 import { DEPLOYED } from "../../report/two-rafts.ts";
 import { ON, PLACES, placeOf, refuse } from "./places.ts";
-import { buildLibraries, startOf, versions } from "./program-list.ts";
+import { preparePrograms, startOf, versions } from "./program-list.ts";
 import { IMPOSSIBLE, namedRows } from "./rows.ts";
 
 const rafts = fullRafts((program) =>
@@ -43,13 +43,7 @@ const common = {
   name: rafts.name,
   title: rafts.title,
   sources: ["src/raft/csp", "src/raft/threads"],
-  async prepare(rows, signal, tree) {
-    await buildPrograms(signal, tree);
-    await buildLibraries(
-      rows.flatMap(({ programs }) => programs),
-      signal,
-    );
-  },
+  prepare: preparePrograms,
 } satisfies Partial<Suite>;
 
 const sweep: Suite = raftSweep({
@@ -149,5 +143,5 @@ async function largestStable(
     largest = nodes;
   }
   // The result is a size, so all programs had the same task.
-  return { kind: "measured", samples: [largest], work: ONE_OPERATION };
+  return oneSample(largest);
 }

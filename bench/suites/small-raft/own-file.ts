@@ -4,6 +4,7 @@ import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { basename } from "node:path";
 import { OTHER_CLOCK_ROWS, raftSweep } from "../../../src/tools/benchmark/raft/sweep.ts";
+import { listed } from "../../../src/tools/benchmark/report/words.ts";
 import type { ProgramPlan, SideBySide } from "../../../src/tools/benchmark/row.ts";
 import type { Suite } from "../../../src/tools/benchmark/suite.ts";
 import { extensionOf } from "../../../src/tools/checker/extension.ts";
@@ -105,7 +106,7 @@ export async function ownRafts(
             fallBack: (reason) => queued.set(program.name, queued.get(program.name) ?? reason),
           };
     },
-    title: `your ${first.title} beside ${isPlain ? `${SMALL_RAFT}/${PROGRAMS[example.name]?.file} (${styleName} style)` : new Intl.ListFormat("en-GB").format(others.map(({ title }) => title))}`,
+    title: `your ${first.title} beside ${isPlain ? `${SMALL_RAFT}/${PROGRAMS[example.name]?.file} (${styleName} style)` : listed(others.map(({ title }) => title))}`,
     // CPU time alone would flatter a Raft that waits.
     rows: [...rafts.rows, ...OTHER_CLOCK_ROWS],
     adapt: (config, metric) => ({ ...adapt(config, metric), mayWait: true }),

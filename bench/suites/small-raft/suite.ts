@@ -8,6 +8,7 @@ import { configOf } from "../../../src/tools/benchmark/raft/parameters.ts";
 import { measureClusters } from "../../../src/tools/benchmark/raft/round.ts";
 import type { ClusterConfig } from "../../../src/tools/benchmark/raft/rows.ts";
 import { type RaftPrograms, raftSweep } from "../../../src/tools/benchmark/raft/sweep.ts";
+import { listed } from "../../../src/tools/benchmark/report/words.ts";
 import type { Suite } from "../../../src/tools/benchmark/suite.ts";
 import { UsageError } from "../../../src/tools/cli/command-line.ts";
 import { readChoice } from "../../../src/tools/cli/run-options.ts";
@@ -49,7 +50,7 @@ export function smallRafts(languages: readonly Language[]): RaftPrograms {
   return {
     ...smallRaftBuilds(),
     name: "small-raft",
-    title: `the small Raft in ${new Intl.ListFormat("en-GB").format(chosen.map(({ label }) => label))}`,
+    title: `the small Raft in ${listed(chosen.map(({ label }) => label))}`,
     rows: ["commit-throughput", "commit-latency", "peak-memory"],
     parameters: [
       count({ option: "nodes", help: "cluster size", least: 2, most: 15, default: 3 }),

@@ -4,7 +4,7 @@ import { packageVersion } from "../../../src/tools/benchmark/results.ts";
 import { failureOf } from "../../../src/tools/benchmark/rounds.ts";
 import type { Outcome, RowPlan } from "../../../src/tools/benchmark/row.ts";
 import type { Suite } from "../../../src/tools/benchmark/suite.ts";
-import { ONE_OPERATION } from "../../../src/tools/benchmark/work.ts";
+import { oneSample } from "../../../src/tools/benchmark/work.ts";
 import { buildProject, type Project, WEIGHT_ROWS, type WeightRow } from "./programs.ts";
 
 const OURS = "goroutine-kit";
@@ -63,11 +63,8 @@ export const weightSuite: Suite = {
     const outcomes: Outcome[] = [];
     for (const { name, tree } of programs) {
       signal.throwIfAborted();
-      const outcome = await samples[name]?.(projects.get(tree?.commit ?? null) as Project).then(
-        (sample): Outcome => ({ kind: "measured", samples: [sample], work: ONE_OPERATION }),
-        failureOf,
-      );
-      outcomes.push(outcome as Outcome);
+      const project = projects.get(tree?.commit ?? null) as Project;
+      outcomes.push((await samples[name]?.(project).then(oneSample, failureOf)) as Outcome);
     }
     return outcomes;
   },

@@ -23,8 +23,16 @@ import {
   machine as thisMachine,
 } from "./results.ts";
 import { MIN_ROUNDS, measureRow, type Outcomes, type Rounds, shareMs } from "./rounds.ts";
-import type { Cost, MeasureRound, Outcome, RowPlan, RunLength } from "./row.ts";
-import { plainName } from "./row.ts";
+import {
+  type Cost,
+  type MeasureRound,
+  type Outcome,
+  plainName,
+  type RowPlan,
+  type RunLength,
+  roundCounts,
+} from "./row.ts";
+
 import type { Suite } from "./suite.ts";
 import { ruleOf } from "./verdicts.ts";
 
@@ -161,15 +169,13 @@ export async function measureSuites(
 }
 
 /** States the rounds of the row during which a run was stopped, unless it has none. */
-function keptRounds({ title, programs }: RowResult): readonly string[] {
-  const counts = programs.flatMap(({ outcome }) =>
-    outcome.kind === "measured" ? outcome.samples.length : [],
-  );
+function keptRounds(row: RowResult): readonly string[] {
+  const counts = roundCounts(row);
   if (counts.length === 0) return [];
   const count = Math.max(...counts);
   const warning = count < MIN_ROUNDS ? " That is too few to quote." : "";
   return [
-    `Kept ${count} finished round${count === 1 ? "" : "s"} of the interrupted row (${title}).${warning}`,
+    `Kept ${count} finished round${count === 1 ? "" : "s"} of the interrupted row (${row.title}).${warning}`,
   ];
 }
 

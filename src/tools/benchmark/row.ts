@@ -243,3 +243,24 @@ export interface Cost {
 export function withSharedRows(row: RowPlan, rows: readonly RowPlan[]): readonly RowPlan[] {
   return [row, ...rows.filter(({ sameAs }) => sameAs?.name === row.name)];
 }
+
+/** Returns the outcomes of those programs of the rows that have figures. */
+export function measuredIn(rows: readonly Row[]): readonly Measured[] {
+  return rows.flatMap(({ programs }) =>
+    programs.flatMap(({ outcome }) => (outcome.kind === "measured" ? outcome : [])),
+  );
+}
+
+/** Returns the number of rounds of each program that has figures. */
+export function roundCounts(row: Row): readonly number[] {
+  return measuredIn([row]).map(({ samples }) => samples.length);
+}
+
+/** Returns the samples of one of a program's additional figures. */
+export function samplesBeside(
+  program: MeasuredProgram | undefined,
+  name: string,
+): readonly number[] | undefined {
+  if (program?.outcome.kind !== "measured") return undefined;
+  return program.outcome.beside?.find(({ what }) => what === name)?.samples;
+}

@@ -29,6 +29,11 @@ export function workOf(what: string, amount: number, unit: Figure["unit"] = ""):
   return { what, unit, samples: [amount] };
 }
 
+/** The outcome of a round whose sample is already a cost per operation. */
+export function oneSample(sample: number): Measured {
+  return { kind: "measured", samples: [sample], work: ONE_OPERATION };
+}
+
 /** Two amounts that should agree and do not; undefined if unknown. */
 export interface WorkDifference {
   readonly what: string;

@@ -6,6 +6,7 @@
 import { count, parameter, sweep, withUnits } from "../../../../src/tools/benchmark/parameters.ts";
 import type { Command } from "../../../../src/tools/benchmark/processes/cores.ts";
 import { runInterleaved } from "../../../../src/tools/benchmark/processes/group.ts";
+import { percent } from "../../../../src/tools/benchmark/raft/parameters.ts";
 import { fullRaftProgram } from "../../../../src/tools/benchmark/raft/programs.ts";
 import type {
   MeasureRound,
@@ -17,9 +18,8 @@ import type {
 } from "../../../../src/tools/benchmark/row.ts";
 import type { Suite } from "../../../../src/tools/benchmark/suite.ts";
 import { MESSAGES, workOf } from "../../../../src/tools/benchmark/work.ts";
-import { buildPrograms } from "../../../build.ts";
 import { nodeStart } from "../../../harness/languages.ts";
-import { buildLibraries, PROGRAM_LIST, type ProgramEntry, versions } from "../program-list.ts";
+import { PROGRAM_LIST, type ProgramEntry, preparePrograms, versions } from "../program-list.ts";
 import type { Conditions, Result } from "./conditions.ts";
 
 const WRITES_EACH = 1_000;
@@ -36,7 +36,7 @@ const PARAMETERS = [
     default: 0.1,
     expected: "a percentage from 0 to 40%, with its % sign",
     read: withUnits({ "%": 0.01 }, (share) => share <= 0.4),
-    text: (share) => `${Number((100 * Number(share)).toPrecision(12))}%`,
+    text: percent,
   }),
 ];
 
@@ -63,13 +63,7 @@ export const lossSuite: Suite = {
   rounds: 20,
   parameters: PARAMETERS,
   plan: (_runLength, _variants, settings) => sweep(PARAMETERS, settings, () => [WRITE]),
-  async prepare(rows, signal, tree) {
-    await buildPrograms(signal, tree);
-    await buildLibraries(
-      rows.flatMap(({ programs }) => programs),
-      signal,
-    );
-  },
+  prepare: preparePrograms,
   measure,
   roundMs: () => 1_500,
   versions,

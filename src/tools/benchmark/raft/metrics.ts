@@ -1,9 +1,9 @@
 /** The quantities of a Raft sweep in tables and CSV files. Saved runs and users' scripts rely on these names. */
 
-import { samplesBeside } from "../report/findings.ts";
 import type { Caveat, MetricStyle } from "../report/presentation.ts";
 import { MEAN_LATENCY } from "../report/uneven.ts";
 import type { ProgramResult } from "../results.ts";
+import { samplesBeside } from "../row.ts";
 import { BYTES, LEADER_CHANGES, MESSAGES } from "../work.ts";
 import { isSaturated } from "./offered-load.ts";
 import { ACHIEVED, LATENESS, P99_LATENCY, QUEUED, STALLS } from "./outcomes.ts";

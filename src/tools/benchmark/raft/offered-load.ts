@@ -6,12 +6,12 @@
 import { type Parameter, settingsOf, sweptIn } from "../parameters.ts";
 import { lineCharts } from "../report/charts.ts";
 import { floorOf } from "../report/comparisons.ts";
-import { samplesBeside } from "../report/findings.ts";
 import type { LineChart, Series } from "../report/presentation.ts";
 import type { Table } from "../report/table.ts";
 import { cellOf } from "../report/tables.ts";
 import { estimateOf, shortTitle } from "../report/words.ts";
 import type { ProgramResult, RowResult } from "../results.ts";
+import { samplesBeside } from "../row.ts";
 import { typical } from "../statistics.ts";
 import { ACHIEVED, LATENESS, OFFERED } from "./outcomes.ts";
 import { RATE } from "./parameters.ts";

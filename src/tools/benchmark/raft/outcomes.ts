@@ -17,6 +17,7 @@ import {
   LEADER_CHANGES,
   MESSAGES,
   ONE_OPERATION,
+  oneSample,
   workOf,
 } from "../work.ts";
 import { type CommitsLine, LATENCY_SHARES } from "./load.ts";
@@ -115,7 +116,7 @@ export function ofOpenLoop(
  */
 function ofPeakMemory({ peakBytes }: CommitsLine): Measured {
   if (peakBytes === undefined) throw new Error("a process did not report its peak memory");
-  return { kind: "measured", samples: [peakBytes], work: ONE_OPERATION };
+  return oneSample(peakBytes);
 }
 
 function ofFailover({ electMs, failoverMs }: FailoverLine, { nodes }: ClusterConfig): Measured {

@@ -4,7 +4,8 @@ import { choice, count, duration, type Parameter, parameter, withUnits } from ".
 import type { Setting, Value } from "../row.ts";
 import { type ClusterConfig, USUAL } from "./rows.ts";
 
-const percent = (share: Value): string => `${Number((100 * Number(share)).toPrecision(12))}%`;
+export const percent = (share: Value): string =>
+  `${Number((100 * Number(share)).toPrecision(12))}%`;
 
 function sizeText(value: Value): string {
   const bytes = Number(value);

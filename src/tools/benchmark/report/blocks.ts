@@ -8,6 +8,7 @@
 
 import { wrapLine } from "../../wrap.ts";
 import type { ProgramResult as MeasuredProgram, RowResult as Row } from "../results.ts";
+import { measuredIn } from "../row.ts";
 import { floorOf } from "./comparisons.ts";
 import { hasUnevenMedian } from "./uneven.ts";
 import { amount, capitalized, clockInWords, digits, estimateOf, figureOf } from "./words.ts";
@@ -45,16 +46,14 @@ export function renderRow(row: Row, width: number): string {
 
 /** For example "Prime sieve, 200 primes found (CPU time, lower is better)". */
 function headingOf(row: Row): string {
-  const size = sizeOf(row.programs);
+  const size = sizeOf(row);
   const how = [clockInWords(row), `${row.better} is better`].filter((part) => part !== "");
   return `${capitalized(row.title)}${size === "" ? "" : `, ${size}`} (${how.join(", ")})`;
 }
 
 /** The size of the work, if it is the same whole number in all rounds. */
-function sizeOf(programs: readonly MeasuredProgram[]): string {
-  const [figure] = programs.flatMap(({ outcome }) =>
-    outcome.kind === "measured" ? outcome.work : [],
-  );
+function sizeOf(row: Row): string {
+  const [figure] = measuredIn([row]).flatMap(({ work }) => work);
   const [size = 0] = figure?.samples ?? [];
   const isFixed = Number.isInteger(size) && size > 1 && new Set(figure?.samples).size === 1;
   return figure === undefined || !isFixed ? "" : `${digits(size)} ${figure.what}`;

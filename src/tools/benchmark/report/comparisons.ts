@@ -4,7 +4,7 @@
  */
 
 import type { Comparison, ProgramResult, RowResult, SuiteResult } from "../results.ts";
-import type { MeasuredProgram, Pair, Row } from "../row.ts";
+import { type MeasuredProgram, type Pair, type Row, roundCounts } from "../row.ts";
 import {
   median,
   type Ratio,
@@ -19,11 +19,7 @@ import { comparisonInWords, differenceInWords, shortTitle } from "./words.ts";
 
 export function comparedRow(row: Row, pairs: readonly Pair[]): RowResult {
   const comparisons = pairs.flatMap((pair) => comparisonOf(row, pair) ?? []);
-  const rounds = Math.min(
-    ...row.programs.flatMap(({ outcome }) =>
-      outcome.kind === "measured" ? outcome.samples.length : [],
-    ),
-  );
+  const rounds = Math.min(...roundCounts(row));
   return {
     ...row,
     programs: row.programs.map((program) => summed(program, rounds)),
@@ -31,20 +27,25 @@ export function comparedRow(row: Row, pairs: readonly Pair[]): RowResult {
   };
 }
 
+/** Returns the rows of one suite of a run; none if the run lacks it. */
+export function rowsOfSuite(suites: readonly SuiteResult[], suite: string): readonly RowResult[] {
+  return suites.find(({ name }) => name === suite)?.rows ?? [];
+}
+
 /** Returns the row `suite/row` of a run. */
 export function rowIn(suites: readonly SuiteResult[], id: string): RowResult | undefined {
   // The name of a row may contain slashes itself, as in "micro/async/await-lock-unlock".
-  const [suite, ...rest] = id.split("/");
-  const row = rest.join("/");
-  return suites.find(({ name }) => name === suite)?.rows.find(({ name }) => name === row);
+  const [suite = "", ...rest] = id.split("/");
+  return rowsOfSuite(suites, suite).find(({ name }) => name === rest.join("/"));
 }
 
 /** Returns the row's comparison of two programs as seen from the first, in whichever order it was asked. */
 export function comparisonBetween(
-  row: RowResult,
+  row: RowResult | undefined,
   one: string,
   other: string,
 ): Comparison | undefined {
+  if (row === undefined) return undefined;
   const asked = row.comparisons.find(
     (comparison) =>
       (comparison.one === one && comparison.other === other) ||

@@ -9,7 +9,7 @@ import { programsOf, rejudged, rivalIn, unequalWorkIn } from "./comparisons.ts";
 import { coresInWords } from "./cores.ts";
 import type { Caveat, MetricStyle, Presentation } from "./presentation.ts";
 import { rowOfMeans, UNEVEN, unevenInWords, withUnevenMarked } from "./uneven.ts";
-import { capitalized, isSpeed, NO_WINNER, shortTitle, withClock } from "./words.ts";
+import { capitalized, comparatives, isSpeed, NO_WINNER, shortTitle, withClock } from "./words.ts";
 
 /** The rows that measure one quantity, without those that repeat a measurement. */
 export interface Metric extends MetricStyle {
@@ -298,29 +298,9 @@ export function metricOf({ metric, name }: Pick<RowPlan, "metric" | "name">): st
 }
 
 /** For example "faster", "larger" or "undecided". */
-export function verdictText(
-  { unit, better }: RowResult,
-  { verdict, isWithinFloor }: Comparison,
-): string {
+export function verdictText(row: RowResult, { verdict, isWithinFloor }: Comparison): string {
   if (isWithinFloor) return NO_WINNER.floor;
-  const sizes =
-    better === "lower"
-      ? { better: "smaller", worse: "larger" }
-      : { better: "larger", worse: "smaller" };
-  return {
-    ...(isSpeed(unit) ? { better: "faster", worse: "slower" } : sizes),
-    ...NO_WINNER,
-    "different work": "not comparable",
-  }[verdict];
-}
-
-/** Returns the samples of one of a program's additional figures. */
-export function samplesBeside(
-  program: ProgramResult | undefined,
-  name: string,
-): readonly number[] | undefined {
-  if (program?.outcome.kind !== "measured") return undefined;
-  return program.outcome.beside?.find(({ what }) => what === name)?.samples;
+  return { ...comparatives(row), ...NO_WINNER, "different work": "not comparable" }[verdict];
 }
 
 /** Describes what all settings have in common. */

@@ -1,7 +1,7 @@
 /** Warnings about the machine of a run, for the top of its report. */
 
 import type { Machine, RowResult } from "../results.ts";
-import type { Measured, Row } from "../row.ts";
+import { type Measured, measuredIn } from "../row.ts";
 import { median } from "../statistics.ts";
 
 /** The factor between the first and last samples of a program that counts as a drift. Idle machines drift too. */
@@ -38,12 +38,6 @@ export function machineNotices({ canPin }: Machine, rows: readonly RowResult[]):
     ? `The machine was busy during the run: ${sharing}. A quiet machine decides more comparisons.`
     : isUndecided && driftInWords(steady);
   return [...(canPin ? [] : [NOT_PINNED]), ...(notice ? [notice] : [])];
-}
-
-function measuredIn(rows: readonly Row[]): readonly Measured[] {
-  return rows.flatMap(({ programs }) =>
-    programs.flatMap(({ outcome }) => (outcome.kind === "measured" ? outcome : [])),
-  );
 }
 
 function sharingInWords(measured: readonly Measured[], who: string): string | null {

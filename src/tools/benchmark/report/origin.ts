@@ -2,9 +2,9 @@
 
 import { settingText } from "../parameters.ts";
 import type { ResultSet, RowResult } from "../results.ts";
-import type { Figure } from "../row.ts";
+import { type Figure, measuredIn, roundCounts } from "../row.ts";
 import type { Findings, Metric } from "./findings.ts";
-import { capitalized } from "./words.ts";
+import { capitalized, listed } from "./words.ts";
 
 const MAX_FILES = 5;
 
@@ -12,14 +12,7 @@ const MAX_FILES = 5;
 const MAX_METRICS = 6;
 
 export function roundsInWords(findings: Findings): string {
-  const roundsOf = ({ rows }: Pick<Metric, "rows">): string =>
-    rangeText(
-      rows.flatMap(({ programs }) =>
-        programs.flatMap(({ outcome }) =>
-          outcome.kind === "measured" ? outcome.samples.length : [],
-        ),
-      ),
-    );
+  const roundsOf = ({ rows }: Pick<Metric, "rows">): string => rangeText(rows.flatMap(roundCounts));
   const { metrics } = findings;
   const rounds = metrics.length > MAX_METRICS ? roundsOf(findings) : byMetric(metrics, roundsOf);
   return rounds && `Rounds: ${rounds}.`;
@@ -80,10 +73,8 @@ export function derivedSettings({ rows, metrics }: Findings): readonly string[] 
   });
 }
 
-function derivedIn({ programs }: RowResult): readonly Figure[] {
-  return programs.flatMap(({ outcome }) =>
-    outcome.kind === "measured" ? (outcome.derived ?? []) : [],
-  );
+function derivedIn(row: RowResult): readonly Figure[] {
+  return measuredIn([row]).flatMap(({ derived = [] }) => derived);
 }
 
 function rangeText(values: readonly number[]): string {
@@ -97,8 +88,6 @@ function byMetric(metrics: readonly Metric[], textOf: (metric: Metric) => string
   const texts = metrics.map(textOf);
   const [usual = "", ...others] = new Set(texts.filter(Boolean));
   const namesOf = (text: string): string =>
-    new Intl.ListFormat("en-GB").format(
-      metrics.flatMap(({ title }, i) => (texts[i] === text ? `“${title}”` : [])),
-    );
+    listed(metrics.flatMap(({ title }, i) => (texts[i] === text ? `“${title}”` : [])));
   return [usual, ...others.map((text) => `for ${namesOf(text)}, ${text}`)].join("; ");
 }

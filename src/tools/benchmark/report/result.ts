@@ -8,7 +8,7 @@ import { settingText } from "../parameters.ts";
 import type { Comparison, ProgramResult, RowResult } from "../results.ts";
 import { programsOf } from "./comparisons.ts";
 import { type Findings, type Metric } from "./findings.ts";
-import { figureOf, isSpeed, shortTitle, shownRatio, times } from "./words.ts";
+import { comparatives, figureOf, isSpeed, shortTitle, shownRatio, times } from "./words.ts";
 
 /** The most comparisons in the sentence. It refers to the table for the rest. */
 const MAX_PAIRS = 3;
@@ -65,10 +65,9 @@ function nameIn(findings: Findings, row: RowResult, program: ProgramResult | und
 }
 
 /** The verbs are in the past tense, which suits both "mine.go" and "goroutines". */
-function wordsFor({ unit, better }: RowResult) {
-  if (isSpeed(unit)) return { verb: "ran", better: "faster", worse: "slower", quantity: "speed" };
-  const [first, second] = better === "lower" ? ["smaller", "larger"] : ["larger", "smaller"];
-  return { verb: "came out", better: first, worse: second, quantity: "size" };
+function wordsFor(row: RowResult) {
+  const [verb, quantity] = isSpeed(row.unit) ? ["ran", "speed"] : ["came out", "size"];
+  return { verb, quantity, ...comparatives(row) };
 }
 
 function verdictInWords(

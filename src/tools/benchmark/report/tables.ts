@@ -2,17 +2,11 @@
 
 import { type Parameter, settingText, valueIn } from "../parameters.ts";
 import type { Comparison, ProgramResult, RowResult } from "../results.ts";
-import type { Pair, Setting, SideBySide } from "../row.ts";
+import { type Pair, type Setting, type SideBySide, samplesBeside } from "../row.ts";
 import { sum } from "../statistics.ts";
 import { BYTES, LEADER_CHANGES, MESSAGES } from "../work.ts";
 import { floorOf, programsOf } from "./comparisons.ts";
-import {
-  type Findings,
-  type Metric,
-  reasonForNoRatio,
-  samplesBeside,
-  verdictText,
-} from "./findings.ts";
+import { type Findings, type Metric, reasonForNoRatio, verdictText } from "./findings.ts";
 import type { Cell, Table } from "./table.ts";
 import { UNEVEN } from "./uneven.ts";
 import {

@@ -9,7 +9,7 @@
  */
 
 import type { Comparison, ProgramResult, RowResult } from "../results.ts";
-import type { Figure, Measured } from "../row.ts";
+import { type Figure, type Measured, samplesBeside } from "../row.ts";
 import { typical } from "../statistics.ts";
 import { IN_FLIGHT } from "../work.ts";
 import { comparedRow, pairOf } from "./comparisons.ts";
@@ -55,7 +55,7 @@ function flatteredIn(row: RowResult, comparison: Comparison): ProgramResult | un
 /** Up to 0.8.0, a run saved no mean. With several clients, it follows from the median times the throughput. */
 function withMean({ parameters }: RowResult, program: ProgramResult): ProgramResult {
   const { outcome } = program;
-  if (outcome.kind !== "measured" || besideOf(outcome, MEAN_LATENCY)) return program;
+  if (outcome.kind !== "measured" || samplesBeside(program, MEAN_LATENCY)) return program;
   const clients = Number(parameters?.["clients"]);
   const inFlight = outcome.work?.find(({ what }) => what === IN_FLIGHT)?.samples ?? [];
   const samples = outcome.samples.map((ms, i) => (1_000 * ms * clients) / Number(inFlight[i]));
@@ -64,18 +64,15 @@ function withMean({ parameters }: RowResult, program: ProgramResult): ProgramRes
   return { ...program, outcome: { ...outcome, beside: [...(outcome.beside ?? []), mean] } };
 }
 
-function besideOf({ beside }: Measured, name: string): readonly number[] | undefined {
-  return beside?.find(({ what }) => what === name)?.samples;
-}
-
 /**
  * Returns NaN without a mean. The median is an additional figure of a throughput, or else the row's own in
  * milliseconds.
  */
-function skewOf({ outcome }: ProgramResult): number {
-  const means = outcome.kind === "measured" && besideOf(outcome, MEAN_LATENCY);
+function skewOf(program: ProgramResult): number {
+  const { outcome } = program;
+  const means = outcome.kind === "measured" && samplesBeside(program, MEAN_LATENCY);
   if (!means) return Number.NaN;
-  const medians = besideOf(outcome, MEDIAN_LATENCY) ?? outcome.samples.map((ms) => 1_000 * ms);
+  const medians = samplesBeside(program, MEDIAN_LATENCY) ?? outcome.samples.map((ms) => 1_000 * ms);
   return typical(means) / typical(medians);
 }
 
@@ -89,7 +86,7 @@ export function rowOfMeans(row: RowResult): RowResult {
   const programs = row.programs.map(({ summary: _summary, isUneven: _isUneven, ...program }) => {
     const { outcome } = program;
     if (outcome.kind !== "measured") return program;
-    const samples = besideOf(outcome, MEAN_LATENCY)?.map((us) => us / 1_000);
+    const samples = samplesBeside(program, MEAN_LATENCY)?.map((us) => us / 1_000);
     return {
       ...program,
       outcome: samples ? { ...outcome, samples, beside: [] } : ({ kind: "not reached" } as const),
@@ -105,8 +102,8 @@ export const UNEVEN: Caveat = {
 };
 
 /** For example "served commands unevenly, with a median of 3.6 µs but a mean of 145 µs". */
-export function unevenInWords({ outcome }: ProgramResult): string {
-  const measured = outcome as Measured;
-  const mean = estimateOf(besideOf(measured, MEAN_LATENCY) ?? [0], "us");
+export function unevenInWords(program: ProgramResult): string {
+  const measured = program.outcome as Measured;
+  const mean = estimateOf(samplesBeside(program, MEAN_LATENCY) ?? [0], "us");
   return `served commands unevenly, with a median of ${estimateOf(measured.samples, "ms")} but a mean of ${mean}`;
 }

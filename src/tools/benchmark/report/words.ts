@@ -105,6 +105,14 @@ export function isSpeed(unit: Unit): boolean {
   return unit !== "B" && unit !== "";
 }
 
+/** The words for a better and a worse figure in a row. */
+export function comparatives({ unit, better }: RowResult): { better: string; worse: string } {
+  if (isSpeed(unit)) return { better: "faster", worse: "slower" };
+  return better === "lower"
+    ? { better: "smaller", worse: "larger" }
+    : { better: "larger", worse: "smaller" };
+}
+
 /** Formats a ratio with two decimals near 1, else with two significant digits: 0.054, 0.95, 1.38, 2.4, 170. */
 export function figure(ratio: number): string {
   if (ratio >= 0.1 && ratio < 2) return ratio.toFixed(2);
@@ -114,6 +122,11 @@ export function figure(ratio: number): string {
 
 export function capitalized(text: string): string {
   return text.slice(0, 1).toUpperCase() + text.slice(1);
+}
+
+/** For example "Go, Python and TypeScript". */
+export function listed(parts: readonly string[]): string {
+  return new Intl.ListFormat("en-GB").format(parts);
 }
 
 /** "p99-latency" for "p99 latency". */
