@@ -11,6 +11,7 @@ it("prints one line for each row of the README's table, and needs no other langu
     "ts-chan-unsafe": [3],
     "p-limit": [1.1],
     "p-map": [0.5],
+    "piscina-worker": [2],
     "ts-chan": [0.25],
   });
   const { screen, findings } = await syntheticRun(session, costs);
@@ -22,10 +23,10 @@ it("prints one line for each row of the README's table, and needs no other langu
     "faster",
     "close",
     "slower",
-    "close",
+    "faster",
     "larger",
   ]);
-  expect(screen).toContain("wins 2 and loses 2 of 6");
+  expect(screen).toContain("wins 3 and loses 2 of 6");
   expect(screen).not.toMatch(/.{81}/);
   for (const { programs } of session.rows)
     expect(programs.map(({ side }) => side)).toEqual(["ours", "library"]);

@@ -102,4 +102,8 @@ it("an update replaces and adds rows, keeps the others, and needs the same versi
   expect(objectionsToUpdate(published, { ...later, versions })).toEqual([
     "a is 2.0, but the published run has 1.0",
   ]);
+  expect(updated(published, { ...later, versions }, "again").versions).toEqual({
+    ...published.versions,
+    b: "1.0",
+  });
 });
