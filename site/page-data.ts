@@ -3,13 +3,12 @@
 import { join } from "node:path";
 import type { ResultSet } from "../src/tools/benchmark/results.ts";
 import type { Warn } from "../src/tools/cli/examples/catalogue.ts";
-import { allExamples, type Comparison, compare } from "../src/tools/metrics/comparison.ts";
+import { type Comparison, compare } from "../src/tools/metrics/comparison.ts";
 import { SourceSyntaxError } from "../src/tools/metrics/errors.ts";
 import { openMeasurer } from "../src/tools/metrics/measure.ts";
 import { groupsUnder, pairedGroups } from "../src/tools/metrics/sources.ts";
 import { ROOT, readText } from "../src/tools/root.ts";
-import { recordTraces } from "./trace/record.ts";
-import type { Trace } from "./trace/trace.ts";
+import { recordTraces, type Traces } from "./trace/record.ts";
 
 export interface PageData {
   readonly results: ResultSet;
@@ -17,8 +16,7 @@ export interface PageData {
   readonly comparisons: readonly Comparison[];
   /** The lines of code that both Raft nodes use: the rules, and the shared parts of a node. */
   readonly sharedLines: number;
-  readonly election: Trace;
-  readonly failover: Trace;
+  readonly traces: Traces;
   /** Reads a source file, by its path from the root of the repository. */
   readonly source: (path: string) => string;
   /** The parent of the `examples` folder. */
@@ -51,14 +49,13 @@ export async function gatherPageData(
     groupsUnder([join(ROOT, "src/raft/rules"), join(ROOT, "src/raft/node")]),
     measurer,
   );
-  const together = allExamples(comparisons);
   return {
     results,
-    comparisons: together === undefined ? comparisons : [...comparisons, together],
+    comparisons,
     sharedLines: shared
       .flatMap(({ rows }) => rows)
       .reduce((sum, { totals }) => sum + totals.lines.source, 0),
-    ...(await recordTraces()),
+    traces: await recordTraces(),
     source: (path) => readText(join(path.startsWith("examples/") ? root : ROOT, path)),
     root,
     warn,

@@ -121,7 +121,6 @@ export class Panel {
     const moment = this.#history.at(node, ms);
     const isDown = moment?.role === "down";
     set(this.#title, "text", `Node ${node}: ${this.#heading}`);
-    set(this.element, "class", isDown ? "panel down" : "panel");
     const activity = latestOf(this.#activity, beats, seen);
     for (const row of this.#rows) this.#drawRow(row, activity, moment, beats[seen - 1], look);
     set(this.#count, "text", isDown ? "Powered off." : this.#counted(beats, look));

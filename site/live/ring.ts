@@ -1,4 +1,4 @@
-/** A cluster drawn as a ring, with the role and log of each node and the messages in flight. */
+/** A cluster drawn as a ring, with the role of each node and the messages in flight. */
 
 import { set, svg } from "../browser/dom.ts";
 import { type Links, linkOf, NODES } from "./actions.ts";
@@ -120,7 +120,7 @@ function drawFlight({ group, shape, text }: FlightView, flight: Flight, ms: numb
   const y = y1 + alongY * along + alongX * ASIDE;
   const look = lookOf(flight);
   set(group, "visibility", "visible");
-  set(group, "class", `flight ${look.name}${opacity < 1 ? " lost" : ""}`);
+  set(group, "class", `flight ${look.name}`);
   set(group, "transform", `translate(${x.toFixed(1)} ${y.toFixed(1)})`);
   set(group, "opacity", opacity.toFixed(2));
   set(shape, "d", look.path);

@@ -10,7 +10,6 @@ import { withClock } from "../../src/tools/benchmark/report/words.ts";
 import { complexityChart } from "../charts/complexity.ts";
 import { timelineChart } from "../charts/timeline.ts";
 import type { PageData } from "../page-data.ts";
-import { windowOf } from "../trace/trace.ts";
 import { filePairs } from "./code.ts";
 import type { Facts } from "./facts.ts";
 
@@ -42,9 +41,9 @@ export function chartNamed(name: string, facts: Facts): Chart | undefined {
   return draw(name, facts);
 }
 
-export function timelines({ election, failover }: PageData): readonly Chart[] {
-  return Object.entries({ election, failover }).map(([name, trace]) => {
-    const chart = timelineChart(`timeline-${name}`, windowOf(trace, trace.fromMs, trace.toMs));
+export function timelines({ traces }: PageData): readonly Chart[] {
+  return Object.entries(traces).map(([name, trace]) => {
+    const chart = timelineChart(`timeline-${name}`, trace);
     return { ...chart, title: `${chart.title} (virtual time)` };
   });
 }

@@ -31,7 +31,7 @@ export function paperPage(paper: Document, links: Links): Page {
 export function standalonePaper(paper: Document, style: string, script: string): string {
   const examples: Links = (_, href) =>
     href.startsWith("../../examples/") ? `${href.replace("../", "")}.html` : undefined;
-  return layout({ ...paperPage(paper, examples), scripts: [], inlined: { style, script } }).replace(
+  return layout({ ...paperPage(paper, examples), inlined: { style, script } }).replace(
     /<a href="(?:clusters|raft\/)[^"]*">(.*?)<\/a>/g,
     "$1",
   );

@@ -2,9 +2,8 @@
 
 import { ANSWER } from "../../bench/report/answer.ts";
 import { escaped } from "../../bench/report/document/document.ts";
-import { limitsOf, medianLimit, whole } from "../../bench/report/figures/scale.ts";
+import { limitsOf, whole } from "../../bench/report/figures/scale.ts";
 import { amount, figureOf, ratioText } from "../../src/tools/benchmark/report/words.ts";
-import type { Ratio } from "../../src/tools/benchmark/statistics.ts";
 import { verdictOf } from "../../src/tools/benchmark/verdicts.ts";
 import { roundedCount } from "./code.ts";
 import type { Facts } from "./facts.ts";
@@ -26,10 +25,6 @@ const FORMATS: Readonly<Record<string, Format>> = {
     if (ratio === undefined) return undefined;
     const text = ratioText(ratio).replace(/\(.*\)/, unbroken);
     return verdictOf(ratio) === "noisy" ? `undecided ${text}`.trimEnd() : text;
-  },
-  speed(facts, row, one, other) {
-    const ratio = facts.ratio(row, one, other);
-    return ratio && speedInWords(ratio);
   },
   times: (facts, row, one, other) => shown(facts.times(row, one, other), twoDigits),
   percent: (facts, row, one, other) => shown(facts.times(row, one, other), percent),
@@ -54,10 +49,6 @@ const FORMATS: Readonly<Record<string, Format>> = {
       limitsOf(facts.program(row, program)).map(({ held }) => held);
     return rangeOf(sizes(one).flatMap((size) => sizes(other).map((by) => size / by)));
   },
-  messages: (facts, row) =>
-    rangeOf(
-      facts.row(row)?.programs.flatMap((program) => medianLimit(program)?.messages ?? []) ?? [],
-    ),
   finding: (_facts) => ANSWER,
   version: ({ pageData }, name) => pageData.results.versions[name],
   run({ pageData }, field) {
@@ -102,14 +93,6 @@ function figureFor(words: readonly string[], facts: Facts): string | undefined {
   if (format?.length !== 1 + args.length)
     throw new Error(`{{${words.join(" ")}}} is not a placeholder; see site/paper/README.md`);
   return format(facts, ...args);
-}
-
-function speedInWords(ratio: Ratio): string {
-  const verdict = verdictOf(ratio);
-  if (verdict === "noisy") return "not clearly faster or slower than";
-  if (verdict === "same") return "about as fast as";
-  if (ratio.mean >= 2) return `${twoDigits(ratio.mean)} times as fast as`;
-  return `${percent(ratio.mean)} ${ratio.mean > 1 ? "faster" : "slower"} than`;
 }
 
 function shown(value: number, format: (value: number) => string): string | undefined {

@@ -28,14 +28,13 @@ const STARTERS: readonly (Omit<ReadyProgram, "source"> & { readonly path?: strin
 export function starters(source: (path: string) => string): ReadyProgram[] {
   return STARTERS.map(({ path, ...starter }) => ({
     ...starter,
-    source: source(path ?? `site/playground/programs/${starter.id}.ts`).replaceAll("\r\n", "\n"),
+    source: source(path ?? `site/playground/programs/${starter.id}.ts`),
   }));
 }
 
 /** The program of the home page. */
 export function firstProgram(source: (path: string) => string): ReadyProgram {
-  const code = source("site/front/first.ts").replaceAll("\r\n", "\n");
-  return { id: "first", title: "Batches", source: code };
+  return { id: "first", title: "Batches", source: source("site/front/first.ts") };
 }
 
 /** The programs of the tutorial that can run in the playground. `source` reads a file of the repository. */

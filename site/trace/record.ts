@@ -4,19 +4,14 @@
  */
 
 import { newNode } from "../../src/raft/csp/node.ts";
-import {
-  describeMessage,
-  type Message,
-  type NodeId,
-  type Role,
-} from "../../src/raft/rules/index.ts";
+import type { Message, NodeId, Role } from "../../src/raft/rules/index.ts";
 import { Cluster } from "../../src/raft/simulation/cluster.ts";
 import { encodeCommand } from "../../src/raft/simulation/registers.ts";
 import { pause } from "../../src/raft/simulation/waiting.ts";
 import { now } from "../../src/runtime/clock.ts";
 import { simulate } from "../../src/testing/index.ts";
 import { Recorder } from "./recorder.ts";
-import type { RoleSpan, Trace, TraceMark, TraceMessage } from "./trace.ts";
+import { clipped, type RoleSpan, type Trace, type TraceMark, type TraceMessage } from "./trace.ts";
 
 const SEED = 4;
 const NODES: readonly NodeId[] = [1, 2, 3, 4, 5];
@@ -35,29 +30,14 @@ const network = {
   maxDelayMs: 9,
 };
 
-export interface Traces {
-  readonly election: Trace;
-  readonly failover: Trace;
+export type Traces = Readonly<Record<"election" | "failover", Trace>>;
+
+export function recordTraces(): Promise<Traces> {
+  return simulate(SEED, live);
 }
 
-export async function recordTraces(): Promise<Traces> {
+async function live(): Promise<Traces> {
   const timeline = new Timeline();
-  const times = await simulate(SEED, () => live(timeline));
-  const whole = { seed: SEED, nodes: NODES, ...timeline.seen(times.endMs) };
-  return {
-    election: { ...whole, title: "An election", fromMs: times.startMs, toMs: times.electedMs },
-    failover: { ...whole, title: "A failover", fromMs: times.crashMs, toMs: times.endMs },
-  };
-}
-
-interface Times {
-  readonly startMs: number;
-  readonly electedMs: number;
-  readonly crashMs: number;
-  readonly endMs: number;
-}
-
-async function live(timeline: Timeline): Promise<Times> {
   const cluster = new Cluster({
     makeNode: (options) => {
       timeline.starts(options.id);
@@ -86,7 +66,11 @@ async function live(timeline: Timeline): Promise<Times> {
   await pause(AFTER_MS);
   const endMs = now();
   await cluster.stopAll();
-  return { startMs, electedMs, crashMs, endMs };
+  const whole = { nodes: NODES, ...timeline.seen(endMs) };
+  return {
+    election: clipped({ ...whole, title: "An election", fromMs: startMs, toMs: electedMs }),
+    failover: clipped({ ...whole, title: "A failover", fromMs: crashMs, toMs: endMs }),
+  };
 }
 
 /** Collects roles, messages and marks. */
@@ -137,6 +121,6 @@ class Timeline {
 }
 
 function traceMessageOf(message: Message, sentMs: number, arrivedMs: number | null): TraceMessage {
-  const { from, to, kind, term } = message;
-  return { from, to, kind, term, sentMs, arrivedMs, text: describeMessage(message) };
+  const { from, to, kind } = message;
+  return { from, to, kind, sentMs, arrivedMs };
 }

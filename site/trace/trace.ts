@@ -22,9 +22,6 @@ export interface TraceMessage {
   /** Null if it did not arrive. */
   readonly arrivedMs: number | null;
   readonly kind: string;
-  readonly term: number;
-  /** A short description of the message. */
-  readonly text: string;
 }
 
 export interface TraceMark {
@@ -35,7 +32,6 @@ export interface TraceMark {
 
 export interface Trace {
   readonly title: string;
-  readonly seed: number;
   readonly nodes: readonly number[];
   readonly fromMs: number;
   readonly toMs: number;
@@ -47,13 +43,12 @@ export interface Trace {
 /** The longest pause that a drawing does not shorten. */
 const QUIET_MS = 28;
 
-/** The part of a trace between two times. */
-export function windowOf(trace: Trace, fromMs: number, toMs: number): Trace {
+/** Cuts off what happened before the trace's start or after its end. */
+export function clipped(trace: Trace): Trace {
+  const { fromMs, toMs } = trace;
   const inside = (ms: number) => ms >= fromMs && ms <= toMs;
   return {
     ...trace,
-    fromMs,
-    toMs,
     roles: trace.roles
       .filter((span) => span.toMs > fromMs && span.fromMs < toMs)
       .map((span) => ({

@@ -4,13 +4,12 @@
 import { describe, expect, it } from "vitest";
 import { eventLogOf } from "../../site/charts/timeline.ts";
 import { recordTraces } from "../../site/trace/record.ts";
-import { type Trace, windowOf, withoutPauses } from "../../site/trace/trace.ts";
+import { type Trace, withoutPauses } from "../../site/trace/trace.ts";
 
 const traces = await recordTraces();
-const cut = ({ fromMs, toMs, ...rest }: Trace) => windowOf({ fromMs, toMs, ...rest }, fromMs, toMs);
 const both: readonly (readonly [string, Trace])[] = [
-  ["an election", cut(traces.election)],
-  ["a failover", cut(traces.failover)],
+  ["an election", traces.election],
+  ["a failover", traces.failover],
 ];
 
 describe("recordTraces", () => {
@@ -46,7 +45,7 @@ describe("recordTraces", () => {
   );
 
   it("records a failover in which another node replaces the leader", () => {
-    const story = eventLogOf(cut(traces.failover)).join(" ");
+    const story = eventLogOf(traces.failover).join(" ");
     expect(story).toMatch(/node (\d) loses power\..*node (?!\1)\d leads term/);
   });
 });

@@ -33,12 +33,6 @@ it.each([
   ["extra small go python", [800], "250 µs"],
   ["limit nodes go", [2_263, 951, 1_903], "1,900 (950 to 2,300)"],
   ["limit nodes go", [1_903], "1,900"],
-  ["speed small go python", [6_540], "6.5 times as fast as"],
-  ["speed small go python", [1_040], "4% faster than"],
-  ["speed small go python", [840], "16% slower than"],
-  ["speed small go python", [1_025], "about as fast as"],
-  ["speed small go python", [975], "about as fast as"],
-  ["speed small go python", [700, 1_000, 1_500], "not clearly faster or slower than"],
   ["extra small go csp", [800], "not measured"],
   ["limit clusters go", [800], "not measured"],
 ])("fills {{%s}} for %j against 1,000", async (placeholder, go, text) => {
