@@ -50,13 +50,7 @@ function linkedExamples(html: string, style: string, { root, warn }: PageData): 
   for (const example of readExamples(root, warn)) {
     if (!html.includes(`href="examples/${example.folder}.html"`)) continue;
     const steps = stepsOf(root, example, warn);
-    const page = examplePage({
-      example,
-      steps,
-      run: undefined,
-      previous: undefined,
-      next: undefined,
-    });
+    const page = examplePage({ example, steps });
     const body = page.body
       .replace(/<a href="index\.html">.*?<\/a>/, '<a href="../paper.html">The paper</a>')
       .replace(/<a href="\.\.\/playground[^"]*">.*?<\/a>/g, "");

@@ -8,11 +8,8 @@ export async function clustersScript(
   root: string,
   source: (path: string) => string,
 ): Promise<string> {
-  return bundle(root, {
-    entry: "site/live/clusters.ts",
-    constants: {
-      CLUSTER_WORKER: await bundle(root, { entry: "site/live/worker.ts" }),
-      NODE_CODE: nodeCode(source),
-    },
+  return bundle(root, "site/live/clusters.ts", {
+    CLUSTER_WORKER: await bundle(root, "site/live/worker.ts"),
+    NODE_CODE: nodeCode(source),
   });
 }

@@ -41,7 +41,6 @@ import { searchPage } from "../search/page.ts";
 import { entriesOf } from "../search/sections.ts";
 import { clustersScript } from "./assets.ts";
 import { bundle } from "./bundle.ts";
-import { weightIn } from "./weight.ts";
 
 /** The scripts that need nothing from the build, by their names in `assets`. */
 const SCRIPTS = {
@@ -60,7 +59,7 @@ export async function buildSite(root: string, folder: string): Promise<readonly 
   const links = siteLinks(root);
   const paper = paperOf(pageData);
   const pages = [
-    homePage(source, weightIn(results), results),
+    homePage(source, results),
     ...(await examplePages(root, links)),
     ...variantPages(root),
     paperPage(paper, links),
@@ -85,7 +84,7 @@ export async function buildSite(root: string, folder: string): Promise<readonly 
   for (const [name, content] of await styleFiles()) await writeFile(join(assets, name), content);
   await writeFile(join(assets, "clusters.js"), await clustersScript(root, source));
   for (const [name, entry] of Object.entries(SCRIPTS))
-    await writeFile(join(assets, name), await bundle(root, { entry }));
+    await writeFile(join(assets, name), await bundle(root, entry));
   await writeFile(join(folder, INDEX_FILES.pages), indexScript(pages.flatMap(entriesOf)));
   const playground = await playgroundScript(root, [
     ...programs,
@@ -115,12 +114,9 @@ async function examplePages(root: string, links: Links): Promise<Page[]> {
 }
 
 async function playgroundScript(root: string, programs: readonly ReadyProgram[]): Promise<string> {
-  return bundle(root, {
-    entry: "site/playground/playground.ts",
-    constants: {
-      PLAYGROUND_WORKER: await bundle(root, { entry: "site/playground/worker.ts" }),
-      PROGRAMS: programs,
-    },
+  return bundle(root, "site/playground/playground.ts", {
+    PLAYGROUND_WORKER: await bundle(root, "site/playground/worker.ts"),
+    PROGRAMS: programs,
   });
 }
 

@@ -5,14 +5,8 @@
 
 import { build } from "esbuild";
 
-export interface Bundle {
-  /** The entry module, relative to the root of the repository. */
-  readonly entry: string;
-  /** Constants to define, as JSON values by name. */
-  readonly constants?: Readonly<Record<string, unknown>>;
-}
-
-export async function bundle(root: string, { entry, constants = {} }: Bundle): Promise<string> {
+/** `entry` is a module, relative to `root`. `constants` are defined in it as JSON values. */
+export async function bundle(root: string, entry: string, constants: object = {}): Promise<string> {
   const { outputFiles } = await build({
     absWorkingDir: root,
     entryPoints: [entry],

@@ -12,13 +12,10 @@ export interface Pair {
   readonly threads: Totals;
 }
 
-interface Side {
-  readonly style: "go" | "threads";
-  readonly label: string;
-  readonly value: number;
-  readonly shown: number;
-  readonly colour: string;
-}
+const SIDES = [
+  { style: "go", heading: "goroutines", sign: -1 },
+  { style: "threads", heading: "threads", sign: 1 },
+] as const;
 
 /** Undefined if there are no pairs. */
 export function complexityChart(
@@ -32,17 +29,13 @@ export function complexityChart(
   const sorted = some.sort(
     (a, b) => metric(b.go) + metric(b.threads) - metric(a.go) - metric(a.threads),
   );
-  const sides = sorted.flatMap(({ label, go, threads }): Side[] => [
-    { style: "go", label, value: metric(go), shown: -metric(go), colour: colour("go") },
-    {
-      style: "threads",
-      label,
-      value: metric(threads),
-      shown: metric(threads),
-      colour: colour("threads"),
-    },
-  ]);
-  const most = Math.max(1, ...sides.map(({ value }) => value));
+  const bars = sorted.flatMap((pair) =>
+    SIDES.map(({ style, sign }) => {
+      const value = metric(pair[style]);
+      return { style, label: pair.label, value, shown: sign * value, colour: colour(style) };
+    }),
+  );
+  const most = Math.max(1, ...bars.map(({ value }) => value));
   const description = `${title}, goroutines and threads: ${sorted
     .map(({ label, go, threads }) => `${label} ${metric(go)} and ${metric(threads)}`)
     .join(", ")}.`;
@@ -59,35 +52,29 @@ export function complexityChart(
     },
     y: { domain: sorted.map(({ label }) => label), label: null, tickSize: 0 },
     marks: [
-      Plot.barX(sides, { y: "label", x: "shown", fill: "colour", insetTop: 3, insetBottom: 3 }),
+      Plot.barX(bars, { y: "label", x: "shown", fill: "colour", insetTop: 3, insetBottom: 3 }),
       Plot.ruleX([0], { stroke: colour("ink") }),
-      ...(["go", "threads"] as const).map((style) =>
+      ...SIDES.map(({ style, sign }) =>
         Plot.text(
-          sides.filter((side) => side.style === style),
+          bars.filter((bar) => bar.style === style),
           {
             y: "label",
             x: "shown",
             text: "value",
-            textAnchor: style === "go" ? "end" : "start",
-            dx: style === "go" ? -4 : 4,
+            textAnchor: sign < 0 ? "end" : "start",
+            dx: 4 * sign,
             fill: colour("faint"),
           },
         ),
       ),
-      Plot.text(["goroutines"], {
-        frameAnchor: "top-left",
-        textAnchor: "start",
-        dy: -14,
-        fill: colour("go"),
-        fontWeight: "bold",
-      }),
-      Plot.text(["threads"], {
-        frameAnchor: "top-right",
-        textAnchor: "end",
-        dy: -14,
-        fill: colour("threads"),
-        fontWeight: "bold",
-      }),
+      ...SIDES.map(({ style, heading, sign }) =>
+        Plot.text([heading], {
+          frameAnchor: sign < 0 ? "top-left" : "top-right",
+          dy: -14,
+          fill: colour(style),
+          fontWeight: "bold",
+        }),
+      ),
     ],
   }));
   return { name, title, description, ...drawn };

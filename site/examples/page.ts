@@ -1,6 +1,6 @@
 /** The page of an example: its four programs side by side, step by step, with their output. */
 
-import { anchorOf, type Language } from "../../bench/report/document/document.ts";
+import { anchorOf } from "../../bench/report/document/document.ts";
 import { highlighted } from "../../bench/report/document/highlight.ts";
 import {
   type Example,
@@ -11,6 +11,8 @@ import {
 import { PAPER_URL } from "../../src/tools/cli/examples/paper-path.ts";
 import { introductionOf, type Step } from "../../src/tools/cli/examples/steps.ts";
 import type { Links } from "../guides/links.ts";
+import { choice } from "../layout/choice.ts";
+import { languageOf } from "../layout/languages.ts";
 import { escapeHtml, inline, type Page } from "../layout/layout.ts";
 import { type Neighbour, pager } from "../layout/pager.ts";
 import { TIMELINE_LEGEND } from "../playground/page.ts";
@@ -18,37 +20,30 @@ import { EXAMPLE_SEED, playable, whyUnplayable } from "../playground/programs.ts
 import type { Still } from "../playground/still.ts";
 import { MAX_DRAWN } from "../playground/timeline.ts";
 
-const LANGUAGES: Readonly<Record<Program["language"]["name"], Language>> = {
-  ts: "typescript",
-  go: "go",
-  threads: "typescript",
-  py: "python",
+/** The choices of programs to show at once. */
+const VIEWS = {
+  typescript: "Both styles in TypeScript",
+  goroutines: "Goroutines: TypeScript and Go",
+  threads: "Threads: TypeScript and Python",
+  originals: "Go and Python",
+  all: "All four",
 };
 
-/** The choices of programs to show at once. */
-const VIEWS = [
-  { id: "typescript", title: "Both styles in TypeScript" },
-  { id: "goroutines", title: "Goroutines: TypeScript and Go" },
-  { id: "threads", title: "Threads: TypeScript and Python" },
-  { id: "originals", title: "Go and Python" },
-  { id: "all", title: "All four" },
-] as const;
-
 /** The choices on a phone, which shows one program at a time. */
-const SINGLES = [
-  { id: "ts", title: "TypeScript <small>goroutines</small>" },
-  { id: "threads", title: "TypeScript <small>threads</small>" },
-  { id: "go", title: "Go <small>goroutines</small>" },
-  { id: "py", title: "Python <small>threads</small>" },
-] as const;
+const SINGLES = {
+  ts: "TypeScript <small>goroutines</small>",
+  threads: "TypeScript <small>threads</small>",
+  go: "Go <small>goroutines</small>",
+  py: "Python <small>threads</small>",
+};
 
 export interface ExamplePageOptions {
   readonly example: Example;
   readonly steps: readonly Step[];
   /** A recorded run of the TypeScript program; undefined if it cannot run in a page. */
-  readonly run: ExampleRun | undefined;
-  readonly previous: Example | undefined;
-  readonly next: Example | undefined;
+  readonly run?: ExampleRun | undefined;
+  readonly previous?: Example | undefined;
+  readonly next?: Example | undefined;
   /** Without it, the links of the notes to files of the repository become plain text. */
   readonly links?: Links;
 }
@@ -88,8 +83,8 @@ export function examplePage(options: ExamplePageOptions): Page {
 ${advice.map(remarkOf).join("")}${isLong ? contentsOf(sections) : ""}
 </div>
 <div class="programs">
-${choiceOf("view", VIEWS, "typescript")}
-${choiceOf("single", SINGLES, "ts")}
+${choice("view", VIEWS)}
+${choice("single", SINGLES)}
 <p class="key">Tinted lines differ between the two TypeScript programs.</p>
 <div class="row heads"><div></div>${programs.map(headOf).join("")}</div>
 <div class="row intros"><div></div>${programs.map((program) => introOf(example, program)).join("")}</div>
@@ -115,19 +110,6 @@ function contentsOf(sections: readonly string[]): string {
     (title) => `<a href="#${anchorOf(title)}">${inline(title)}</a>`,
   );
   return `<nav class="sections" aria-label="Contents">${links.join("")}</nav>`;
-}
-
-/** Radio buttons, which choose the programs to show without JavaScript. Their titles are HTML. */
-function choiceOf(
-  name: string,
-  choices: readonly { readonly id: string; readonly title: string }[],
-  first: string,
-): string {
-  const buttons = choices.map(
-    ({ id, title }) =>
-      `<input type="radio" name="${name}" id="${name}-${id}"${id === first ? " checked" : ""}><label for="${name}-${id}">${title}</label>`,
-  );
-  return `<div class="choice ${name}s">${buttons.join("")}</div>`;
 }
 
 function runOf(run: ExampleRun | undefined): string {
@@ -184,13 +166,13 @@ function sectionOf(steps: readonly Step[], programs: readonly Program[]): string
 }
 
 function rowOf({ text, code }: Step, programs: readonly Program[]): string {
-  const cells = programs.map(({ language }) => {
+  const cells = programs.map(({ file, language }) => {
     const { name } = language;
     const part = code[name];
     if (part === undefined) return `<pre class="${name} none"></pre>`;
     const label = `${titleWithStyle(language)}: ${text || "imports"}`;
     const other = name === "ts" ? code.threads : name === "threads" ? code.ts : part;
-    const listing = highlighted(part, LANGUAGES[name], differingLines(part, other ?? ""));
+    const listing = highlighted(part, languageOf(file), differingLines(part, other ?? ""));
     return `<pre class="${name}" aria-label="${escapeHtml(label.replaceAll("`", ""))}"><code>${listing}</code></pre>`;
   });
   const kind = text === "" ? "row imports" : "row step";

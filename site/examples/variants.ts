@@ -5,7 +5,6 @@
  */
 
 import { join } from "node:path";
-import type { Language } from "../../bench/report/document/document.ts";
 import { readText } from "../../src/tools/root.ts";
 import { sourceColumns } from "../layout/columns.ts";
 import { inline, type Page } from "../layout/layout.ts";
@@ -16,7 +15,6 @@ interface Variant {
   /** The path of the page within the site. */
   readonly file: string;
   readonly name: string;
-  readonly language: Language;
   /** The path of the program that the example's own page lacks. */
   readonly path: string;
   /** The programs in the channel style and in the lock style, within the example's folder. */
@@ -28,7 +26,6 @@ export const VARIANTS: readonly Variant[] = [
   {
     file: `${FOLDER}-go.html`,
     name: "Go",
-    language: "go",
     path: `${FOLDER}/variants/raft_mutex.go`,
     programs: ["raft.go", "variants/raft_mutex.go"],
     lead: "The two programs differ from the node’s fields down to `propose`. From `onTimeout` on, they are the same.",
@@ -36,7 +33,6 @@ export const VARIANTS: readonly Variant[] = [
   {
     file: `${FOLDER}-python.html`,
     name: "Python",
-    language: "python",
     path: `${FOLDER}/variants/raft_queue.py`,
     programs: ["variants/raft_queue.py", "raft.py"],
     lead: "The version with a queue inherits Raft’s rules from the one with a lock, and replaces only how a node waits.",
@@ -44,13 +40,12 @@ export const VARIANTS: readonly Variant[] = [
 ];
 
 export function variantPages(root: string): Page[] {
-  return VARIANTS.map(({ file, name, language, programs, lead }) => {
+  return VARIANTS.map(({ file, name, programs, lead }) => {
     const columns = programs.map((program, i) => ({
       kind: i === 0 ? ("go" as const) : ("threads" as const),
       title: i === 0 ? "Channel style" : "Lock style",
       path: `${FOLDER}/${program}`,
       source: readText(join(root, FOLDER, program)),
-      language,
     }));
     const title = `The small Raft in ${name}, in both styles`;
     return {

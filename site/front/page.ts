@@ -3,22 +3,14 @@
 import { ANSWER, EXPLANATION, NODES, raftsCaption, raftsChart } from "../../bench/report/answer.ts";
 import type { Language } from "../../bench/report/document/document.ts";
 import { highlighted } from "../../bench/report/document/highlight.ts";
+import { rowIn } from "../../src/tools/benchmark/report/comparisons.ts";
 import type { ResultSet } from "../../src/tools/benchmark/results.ts";
+import { choice } from "../layout/choice.ts";
 import { escapeHtml, inline, type Page } from "../layout/layout.ts";
-
-/** The package's size. */
-export interface Weight {
-  /** Of a browser bundle with channels, select and goroutines, minified and gzipped. */
-  readonly gzippedBytes: number;
-}
 
 export const FIRST_OUTPUT = "write a b c\nwrite d\nwrite e";
 
-export function homePage(
-  source: (path: string) => string,
-  weight: Weight,
-  results: ResultSet,
-): Page {
+export function homePage(source: (path: string) => string, results: ResultSet): Page {
   return {
     file: "index.html",
     title: "goroutine-kit: Go's concurrency for TypeScript, measured against threads",
@@ -37,9 +29,10 @@ ${comparison(results)}
 <h2>Use the channels in your own code</h2>
 <p>Coordinate async functions with backpressure, timeouts and cancellation, in Node, Bun, Deno and browsers. Deadlock reports show where each goroutine is stuck, and race conditions replay from a seed.</p>
 <section class="first" aria-label="A first program">
-<div class="tabs code">
-${tab("ts", "TypeScript", source("site/front/first.ts"), "typescript", true)}
-${tab("go", "Go", source("site/front/first.go"), "go", false)}
+<div class="tabs">
+${choice("first", { ts: "TypeScript", go: "Go" })}
+${listing(source("site/front/first.ts"), "typescript")}
+${listing(source("site/front/first.go"), "go")}
 </div>
 <div class="run">
 <p>This program writes rows in batches of three, and flushes a partial batch after 200 ms. With <code>Promise.race</code>, the receive that lost to the timeout would swallow the next row. <code>select</code> performs only the operation that wins.</p>
@@ -63,7 +56,7 @@ npx tsx site/front/first.ts</code></pre>
 <section>
 <h2>Size and support</h2>
 <dl>
-<div><dt>${(weight.gzippedBytes / 1000).toFixed(1)} kB</dt><dd>minified and gzipped, for goroutines, channels and <code>select</code></dd></div>
+<div><dt>${(gzippedBytes(results) / 1000).toFixed(1)} kB</dt><dd>minified and gzipped, for goroutines, channels and <code>select</code></dd></div>
 <div><dt>0</dt><dd>dependencies</dd></div>
 <div><dt>Node 20 to 26</dt><dd>Bun, Deno, Chromium, Firefox and WebKit, each tested with the release tarball</dd></div>
 </dl>
@@ -74,8 +67,8 @@ npx tsx site/front/first.ts</code></pre>
 
 /** The code of a node in both styles, the finding with its chart, and the command that measures it. */
 function comparison(results: ResultSet): string {
-  const [goroutines = "", threads = ""] = Object.values(NODES).map(
-    (source) => `<pre tabindex="0"><code>${highlighted(source, "typescript")}</code></pre>`,
+  const [goroutines = "", threads = ""] = Object.values(NODES).map((source) =>
+    listing(source, "typescript"),
   );
   const { svg, narrowSvg = svg } = raftsChart(results);
   return `<section class="halves nodes" aria-label="A Raft node in both styles">
@@ -93,15 +86,16 @@ function comparison(results: ResultSet): string {
 </section>`;
 }
 
-/** A tab with a listing. Radio buttons switch tabs without JavaScript. */
-function tab(
-  id: string,
-  title: string,
-  source: string,
-  language: Language,
-  isFirst: boolean,
-): string {
+/** Shows a program without its opening comment. */
+function listing(source: string, language: Language): string {
   const code = source.replace(/^\/\/ .*\n\n/, "").trimEnd();
-  return `<input type="radio" name="first" id="first-${id}"${isFirst ? " checked" : ""}><label for="first-${id}">${title}</label>
-<pre tabindex="0"><code>${highlighted(code, language)}</code></pre>`;
+  return `<pre tabindex="0"><code>${highlighted(code, language)}</code></pre>`;
+}
+
+/** Takes the bundle size from the benchmarks, so that the home page and the results give the same figure. */
+function gzippedBytes({ suites }: ResultSet): number {
+  const row = rowIn(suites, "weight/bundle-select");
+  const bytes = row?.programs.find(({ side }) => side === "ours")?.summary?.median;
+  if (bytes === undefined) throw new Error("the reference run has no size for bundle-select");
+  return bytes;
 }

@@ -7,7 +7,7 @@ import { withoutLinks } from "../../src/tools/cli/examples/catalogue.ts";
 import { readText } from "../../src/tools/root.ts";
 import { inline, type Page } from "../layout/layout.ts";
 import { type Neighbour, pager } from "../layout/pager.ts";
-import { type ReadyProgram, tutorialPrograms } from "../playground/programs.ts";
+import { tutorialPrograms } from "../playground/programs.ts";
 import type { Links } from "./links.ts";
 import { renderMarkdown } from "./markdown.ts";
 
@@ -76,10 +76,9 @@ export function guidePages(root: string, links: Links, charts: readonly Chart[] 
   const programs = tutorialPrograms(
     (path) => guides.find((guide) => guide.path === path)?.text ?? "",
   );
-  return [
-    contentsOf(guides),
-    ...guides.map((guide) => pageOf(guide, guides, links, programs, charts)),
-  ];
+  const render = ({ path, text }: Guide): string =>
+    renderMarkdown(text, (href) => links(path, href), programs, charts);
+  return [contentsOf(guides), ...guides.map((guide) => pageOf(guide, guides, render(guide)))];
 }
 
 function placeOf({ name }: Guide): number {
@@ -136,19 +135,11 @@ function plain(markdown: string): string {
   return withoutLinks(markdown).replace(/[`*]/g, "");
 }
 
-function pageOf(
-  guide: Guide,
-  guides: readonly Guide[],
-  links: Links,
-  programs: readonly ReadyProgram[],
-  charts: readonly Chart[],
-): Page {
-  const { path, name, title, opening, text } = guide;
+function pageOf(guide: Guide, guides: readonly Guide[], body: string): Page {
+  const { name, title, opening } = guide;
   const at = guides.indexOf(guide);
-  const file = `guides/${name}.html`;
-  const body = renderMarkdown(text, (href) => links(path, href), programs, charts);
   return {
-    file,
+    file: `guides/${name}.html`,
     title,
     description: plain(opening),
     kind: "guide",

@@ -1,8 +1,9 @@
 /** Whole source files side by side. A narrow screen shows one at a time, with a tab for each. */
 
 import { diffArrays } from "diff";
-import type { Language } from "../../bench/report/document/document.ts";
 import { highlighted } from "../../bench/report/document/highlight.ts";
+import { choice } from "./choice.ts";
+import { languageOf } from "./languages.ts";
 import { escapeHtml } from "./layout.ts";
 
 export interface Column {
@@ -12,17 +13,13 @@ export interface Column {
   /** The path of the file in the repository. */
   readonly path: string;
   readonly source: string;
-  readonly language: Language;
 }
 
 export function sourceColumns(columns: readonly Column[]): string {
-  const tabs = columns.map(
-    ({ title }, i) =>
-      `<input type="radio" name="side" id="side-${i}"${i === 0 ? " checked" : ""}><label for="side-${i}">${title}</label>`,
-  );
+  const tabs = Object.fromEntries(columns.map(({ title }, i) => [i, title]));
   const rows = alignedRows(columns);
-  const sections = columns.map(({ kind, title, path, source, language }, side) => {
-    const lines = highlighted(source.trimEnd(), language).split(/(?=<span class="line")/);
+  const sections = columns.map(({ kind, title, path, source }, side) => {
+    const lines = highlighted(source.trimEnd(), languageOf(path)).split(/(?=<span class="line")/);
     const parts = rows?.map(
       ({ differs, lengths }) =>
         `<code${differs ? ' class="differs"' : ""}>${lines.splice(0, lengths[side]).join("")}</code>`,
@@ -30,7 +27,7 @@ export function sourceColumns(columns: readonly Column[]): string {
     return `<section class="${kind}"><h2>${title} <small>${escapeHtml(path)}</small></h2><pre>${parts?.join("") ?? `<code>${lines.join("")}</code>`}</pre></section>`;
   });
   return `${rows ? "<p>Tinted lines differ between the two files.</p>" : ""}
-${columns.length > 1 ? `<div class="choice">${tabs.join("")}</div>` : ""}
+${columns.length > 1 ? choice("side", tabs) : ""}
 <div class="columns" style="--rows:${rows?.length ?? 1}">${sections.join("")}</div>`;
 }
 

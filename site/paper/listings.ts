@@ -4,7 +4,8 @@
  * Invariant: a listing is contiguous, complete source text.
  */
 
-import type { Language, Listing } from "../../bench/report/document/document.ts";
+import type { Listing } from "../../bench/report/document/document.ts";
+import { languageOf } from "../layout/languages.ts";
 import type { PageData } from "../page-data.ts";
 
 class ExcerptError extends Error {
@@ -14,8 +15,6 @@ class ExcerptError extends Error {
     super(`${path} has no ${member}: the paper's listing of it has to name another`);
   }
 }
-
-const LANGUAGES: Readonly<Record<string, Language>> = { ts: "typescript", go: "go", py: "python" };
 
 /**
  * The lines from the one that contains `from` up to, but not including, the one that contains `until`, or else to the
@@ -28,7 +27,7 @@ export function linesListing(
   from: string,
   until?: string,
 ): Listing {
-  const language = LANGUAGES[path.replace(/^.*\./, "")] ?? "text";
+  const language = languageOf(path);
   const text = sourceOrEmpty(pageData, path);
   const start = text.indexOf(from);
   const end = until === undefined ? text.length : text.indexOf(until, start + from.length);

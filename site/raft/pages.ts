@@ -51,7 +51,6 @@ function pageOf(root: string, source: SourcePage, sources: readonly SourcePage[]
       ...headOf(path),
       path,
       source: unwrapped(readText(join(root, path))),
-      language: "typescript",
     }),
   );
   return {

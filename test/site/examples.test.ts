@@ -119,8 +119,7 @@ describe("the page of an example", () => {
   function bodyOf(name: string): string {
     const example = examples.find((each) => each.name === name) as Example;
     const steps = stepsOf(ROOT, example);
-    return examplePage({ example, steps, run: undefined, previous: undefined, next: undefined })
-      .body;
+    return examplePage({ example, steps }).body;
   }
 
   it.each([
@@ -148,7 +147,7 @@ describe("the page of an example", () => {
 
 it("the site has all six small Rafts in full, and the example links to them", () => {
   const example = examples.find(({ name }) => name === "raft") as Example;
-  const options = { steps: [], run: undefined, previous: undefined, next: undefined };
+  const options = { steps: [] };
   const { body } = examplePage({ ...options, example, links: siteLinks(ROOT) });
   const listings = variantPages(ROOT).flatMap((page) => {
     expect(body).toContain(`href="../${page.file}"`);
