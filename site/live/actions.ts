@@ -6,6 +6,7 @@
  */
 
 export const NODES = 5;
+export const EVERYONE: readonly number[] = Array.from({ length: NODES }, (_, i) => i + 1);
 
 /** The letter of each kind of action in the URL. */
 const LETTERS = {
@@ -105,7 +106,7 @@ export function linkOf(one: number, other: number): string {
 
 /** The links that an action affects. */
 export function linksOf({ node, peer }: Pick<Action, "node" | "peer">): string[] {
-  const peers = peer > 0 ? [peer] : Array.from({ length: NODES }, (_, i) => i + 1);
+  const peers = peer > 0 ? [peer] : EVERYONE;
   return peers.filter((other) => other !== node).map((other) => linkOf(node, other));
 }
 

@@ -11,12 +11,12 @@ import { byId, copy, set } from "../browser/dom.ts";
 import {
   type Action,
   type ActionKind,
+  EVERYONE,
   fromHash,
   type Links,
   lettered,
   linkOf,
   linksAt,
-  NODES,
   toHash,
 } from "./actions.ts";
 import { eventLogOf, type LoggedEvent } from "./event-log.ts";
@@ -40,8 +40,6 @@ const NAMES: Readonly<Record<Style, string>> = {
   threads: "threads with a lock and conditions",
 };
 
-const EVERYONE = Array.from({ length: NODES }, (_, i) => i + 1);
-
 /** The span that the clusters are computed ahead of the time shown. */
 const AHEAD_MS = 1_500;
 
@@ -54,9 +52,9 @@ const INTEREST: Readonly<Record<NodeRole, number>> = {
   down: -1,
 };
 
-/** Commands with both a button and a key. */
+/** Commands with both a button and a key, by the id of the button. */
 type Commands = Readonly<
-  Record<"toggle" | "step" | "back" | "write" | "power" | "net" | "member", () => void>
+  Record<"play" | "step" | "back" | "write" | "power" | "net" | "member", () => void>
 >;
 
 class Clusters {
@@ -299,13 +297,7 @@ class Clusters {
   #listen(): void {
     const onClick = (id: string, act: () => void) => byId(id).addEventListener("click", act);
     const commands = this.#commands();
-    onClick("play", commands.toggle);
-    onClick("step", commands.step);
-    onClick("back", commands.back);
-    onClick("power", commands.power);
-    onClick("net", commands.net);
-    onClick("write", commands.write);
-    onClick("member", commands.member);
+    for (const [id, command] of Object.entries(commands)) onClick(id, command);
     onClick("seed", () => {
       location.hash = toHash({
         seed: 1 + Math.floor(Math.random() * 999),
@@ -332,7 +324,7 @@ class Clusters {
   #commands(): Commands {
     const playback = this.#playback;
     return {
-      toggle: () => (playback.isPlaying ? playback.pause() : playback.play()),
+      play: () => (playback.isPlaying ? playback.pause() : playback.play()),
       step: () => playback.stepOn(this.#inspected()),
       back: () => playback.stepBack(this.#inspected()),
       write: () => this.act("write"),
@@ -354,7 +346,7 @@ class Clusters {
     if (target.matches("input, select, textarea")) return;
     if (event.key === " " && target.matches("button, a")) return;
     const keys: Readonly<Record<string, () => void>> = {
-      " ": commands.toggle,
+      " ": commands.play,
       ArrowRight: commands.step,
       ArrowLeft: commands.back,
       w: commands.write,

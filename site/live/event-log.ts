@@ -1,6 +1,6 @@
 /** Describes the events of a run in sentences, and lists the prepared scenarios that the page offers. */
 
-import { type Action, type Links, linkOf, linksAt, NODES } from "./actions.ts";
+import { type Action, EVERYONE, type Links, linkOf, linksAt } from "./actions.ts";
 import type { Moment } from "./recording.ts";
 
 export interface LoggedEvent {
@@ -57,7 +57,7 @@ class EventLog {
   /** The texts of the committed entries, by index. */
   readonly #committed: string[] = [];
   #leader = 0;
-  #members = nodesIn(Array.from({ length: NODES }, (_, i) => i + 1));
+  #members = nodesIn(EVERYONE);
 
   constructor(events: LoggedEvent[], actions: readonly Action[]) {
     this.#actions = actions;
@@ -166,16 +166,11 @@ function partitionChangeOf({ kind, atMs }: Action, actions: readonly Action[]): 
 
 /** The groups of nodes that can reach each other, directly or through others. */
 function groupsOf({ cut }: Links): number[][] {
-  const groups: number[][] = [];
-  for (let node = 1; node <= NODES; node++) {
+  let groups: number[][] = [];
+  for (const node of EVERYONE) {
     const met = groups.filter((group) => group.some((other) => !cut.has(linkOf(node, other))));
     const rest = groups.filter((group) => !met.includes(group));
-    groups.splice(
-      0,
-      groups.length,
-      ...rest,
-      [...met.flat(), node].sort((a, b) => a - b),
-    );
+    groups = [...rest, [...met.flat(), node].sort((a, b) => a - b)];
   }
   return groups.sort((one, other) => (one[0] ?? 0) - (other[0] ?? 0));
 }
@@ -186,7 +181,7 @@ function nodesIn(nodes: readonly number[]): string {
 }
 
 function labelOf({ kind, node, peer, text }: Action): string {
-  const link = `the link between nodes ${node} and ${peer}`;
+  const link = `The link between nodes ${node} and ${peer}`;
   switch (kind) {
     case "kill":
       return `Node ${node} loses power. Its disk keeps what was written.`;
@@ -194,13 +189,13 @@ function labelOf({ kind, node, peer, text }: Action): string {
       return `Node ${node} restarts from its disk.`;
     case "cut":
       return peer > 0
-        ? `${capital(link)} is cut.`
+        ? `${link} is cut.`
         : `Node ${node} is cut off: it keeps running but hears nobody.`;
     case "join":
-      return peer > 0 ? `${capital(link)} works again.` : `Node ${node} hears the others again.`;
+      return peer > 0 ? `${link} works again.` : `Node ${node} hears the others again.`;
     case "slow":
       return peer > 0
-        ? `${capital(link)} becomes slow: 60 ms more each way.`
+        ? `${link} becomes slow: 60 ms more each way.`
         : `All links of node ${node} become slow: 60 ms more each way.`;
     case "write":
       return node > 0
@@ -211,8 +206,4 @@ function labelOf({ kind, node, peer, text }: Action): string {
     case "add":
       return `The leader is asked to add node ${node} to the cluster.`;
   }
-}
-
-function capital(text: string): string {
-  return `${text.charAt(0).toUpperCase()}${text.slice(1)}`;
 }

@@ -1,7 +1,7 @@
 /** The logs of a cluster as a table: a row for each node, a column for each index. */
 
 import { html } from "../browser/dom.ts";
-import { NODES } from "./actions.ts";
+import { EVERYONE } from "./actions.ts";
 import type { History } from "./history.ts";
 import type { Moment } from "./recording.ts";
 
@@ -20,7 +20,7 @@ export class Logs {
   }
 
   draw(ms: number): void {
-    const moments = Array.from({ length: NODES }, (_, i) => this.#history.at(i + 1, ms));
+    const moments = EVERYONE.map((node) => this.#history.at(node, ms));
     const content = JSON.stringify(moments.map((each) => [each?.role, each?.commit, each?.log]));
     if (content === this.#drawn) return;
     this.#drawn = content;

@@ -1,7 +1,7 @@
 /** A cluster drawn as a ring, with the role of each node and the messages in flight. */
 
 import { set, svg } from "../browser/dom.ts";
-import { type Links, linkOf, NODES } from "./actions.ts";
+import { EVERYONE, type Links, linkOf, NODES } from "./actions.ts";
 import type { History } from "./history.ts";
 import type { Flight } from "./recording.ts";
 import { DISC, drawNode, type NodeView, newNodeView } from "./ring-node.ts";
@@ -33,9 +33,9 @@ export interface RingOptions {
 export class Ring {
   readonly element: SVGSVGElement;
   readonly #history: History;
-  readonly #nodes: NodeView[] = [];
+  readonly #nodes: readonly NodeView[];
   readonly #links: Map<string, SVGLineElement> = new Map();
-  readonly #flights: FlightView[] = [];
+  readonly #flights: readonly FlightView[] = Array.from({ length: MAX_FLIGHTS }, newFlightView);
 
   constructor({ history, name, pick, toggleLink }: RingOptions) {
     this.#history = history;
@@ -46,18 +46,9 @@ export class Ring {
       "aria-label": `Five nodes in ${name}`,
     });
     this.#addLinks(toggleLink);
-    const air = svg("g", { "aria-hidden": "true" });
-    for (let i = 0; i < MAX_FLIGHTS; i++) {
-      const view = newFlightView();
-      air.append(view.group);
-      this.#flights.push(view);
-    }
-    this.element.append(air);
-    for (let node = 1; node <= NODES; node++) {
-      const view = newNodeView(node, place(node), () => pick(node));
-      this.#nodes.push(view);
-      this.element.append(view.group);
-    }
+    this.#nodes = EVERYONE.map((node) => newNodeView(node, place(node), () => pick(node)));
+    const air = svg("g", { "aria-hidden": "true" }, ...this.#flights.map(({ group }) => group));
+    this.element.append(air, ...this.#nodes.map(({ group }) => group));
   }
 
   #addLinks(toggleLink: RingOptions["toggleLink"]): void {

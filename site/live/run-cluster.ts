@@ -24,7 +24,7 @@ import { now } from "../../src/runtime/clock.ts";
 import { spawn } from "../../src/runtime/goroutine.ts";
 import { external, simulate } from "../../src/testing/index.ts";
 import { Recorder } from "../trace/recorder.ts";
-import { type Action, linkOf, linksAt, linksOf, NODES } from "./actions.ts";
+import { type Action, EVERYONE, linkOf, linksAt, linksOf, NODES } from "./actions.ts";
 import { BeatRecorder } from "./beats.ts";
 import type { Chunk, Flight, Landing, LogCell, Moment, Style } from "./recording.ts";
 
@@ -41,8 +41,6 @@ const SLOW_MS = 60;
 const CLIENT_MS = 3_000;
 const ANSWER_MS = 400;
 const RETRY_MS = 40;
-
-const EVERYONE = Array.from({ length: NODES }, (_, i) => i + 1);
 
 export interface RunOptions {
   readonly style: Style;
@@ -68,7 +66,6 @@ class ClusterRun {
   readonly beats: BeatRecorder = new BeatRecorder();
   readonly #options: RunOptions;
   readonly #distances: ReadonlyMap<string, number>;
-  #cluster: Cluster | null = null;
   #moments: Moment[] = [];
   #flights: Flight[] = [];
   #landings: Landing[] = [];
@@ -96,9 +93,8 @@ class ClusterRun {
   async live(): Promise<void> {
     const { actions, chunkMs } = this.#options;
     const cluster = this.#newCluster();
-    this.#cluster = cluster;
-    this.#wire();
-    for (let node = 1; node <= NODES; node++) this.#note(followerOf(node));
+    this.#wire(cluster);
+    for (const node of EVERYONE) this.#note(followerOf(node));
     spawn(async function start() {
       await cluster.startAll();
     }, []);
@@ -162,14 +158,13 @@ class ClusterRun {
   }
 
   /** Applies the current state of the links to the network. */
-  #wire(): void {
-    const network = this.#cluster?.network;
+  #wire({ network }: Cluster): void {
     const { cut, slow } = linksAt(this.#options.actions, now());
-    network?.heal();
+    network.heal();
     for (const [link, farMs] of this.#distances) {
       const [one = 0, other = 0] = link.split("-").map(Number);
-      network?.slow(one, other, farMs + (slow.has(link) ? SLOW_MS : 0));
-      if (cut.has(link)) network?.cut(one, other);
+      network.slow(one, other, farMs + (slow.has(link) ? SLOW_MS : 0));
+      if (cut.has(link)) network.cut(one, other);
     }
   }
 
@@ -192,7 +187,7 @@ class ClusterRun {
       case "slow": {
         const links = new Set(linksOf(action));
         if (kind === "cut") this.#lose(({ from, to }) => links.has(linkOf(from, to)));
-        return this.#wire();
+        return this.#wire(cluster);
       }
       case "write": {
         const command = encodeCommand({ kind: "set", key: "x", value: text });

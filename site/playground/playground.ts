@@ -97,8 +97,7 @@ class Playground {
   #markCurrent(example: string): void {
     for (const link of document.querySelectorAll<HTMLAnchorElement>(".programs a")) {
       const isShown = link.hash.split("&")[0] === `#example=${example}`;
-      if (isShown) link.setAttribute("aria-current", "true");
-      else link.removeAttribute("aria-current");
+      link.ariaCurrent = isShown ? "true" : null;
     }
   }
 
