@@ -9,6 +9,7 @@
 import { orderOf } from "../../src/testing/schedule.ts";
 import { byId, copy, html } from "../browser/dom.ts";
 import { Editor } from "./editor.ts";
+import { labelOf } from "./labels.ts";
 import type { ReadyProgram } from "./programs.ts";
 import type { Recorded } from "./run.ts";
 import { runInSandbox } from "./sandbox.ts";
@@ -166,18 +167,18 @@ class Playground {
     byId("sum").textContent = `${seeds} seeds, ${count}`;
     const shown = outcomes
       .filter(({ isReal }, i) => isReal || i < MAX_OUTCOMES)
-      .map((outcome) => this.#outcome(outcome, seeds));
+      .map((outcome, _, listed) => this.#outcome(outcome, labelOf(outcome, listed), seeds));
     const left = outcomes.length - shown.length;
     if (left > 0) shown.push(html("li", { class: "more" }, `and ${left} more`));
     byId("outcomes").replaceChildren(...shown);
   }
 
-  #outcome({ text, failed, seed, count, isReal }: Counted, seeds: number): HTMLElement {
+  #outcome({ failed, seed, count, isReal }: Counted, label: string, seeds: number): HTMLElement {
     const button = html(
       "button",
       { type: "button", class: failed ? "failed" : "", style: `--part:${(count / seeds) * 100}%` },
       html("b", {}, String(count)),
-      html("code", {}, text.replaceAll("\n", " ⏎ ") || "prints nothing"),
+      html("code", {}, label),
       html("small", {}, `${isReal ? "a real run gives this · " : ""}show seed ${seed}`),
     );
     button.addEventListener("click", () => this.#show(seed));
