@@ -94,11 +94,14 @@ class EventLog {
         (other) => other.node !== node && other.role === "leader",
       );
       this.#leader = node;
-      const text =
-        rival === undefined
-          ? `A majority voted for node ${node}: it leads term ${term}.`
-          : `A majority voted for node ${node}: it leads term ${term}. Node ${rival.node} still believes it leads, but can commit nothing.`;
-      this.#say(moment, text, "leader");
+      const stale = rival
+        ? ` Node ${rival.node} still believes it leads, but can commit nothing.`
+        : "";
+      this.#say(
+        moment,
+        `A majority voted for node ${node}: it leads term ${term}.${stale}`,
+        "leader",
+      );
     }
     if (role === "follower" && before?.role === "leader")
       this.#say(moment, `Node ${node} ${whyStepsDown(moment, before)} and steps down.`);

@@ -8,14 +8,6 @@ import type { Listing } from "../../bench/report/document/document.ts";
 import { languageOf } from "../layout/languages.ts";
 import type { PageData } from "../page-data.ts";
 
-class ExcerptError extends Error {
-  override readonly name = "ExcerptError";
-
-  constructor(path: string, member: string) {
-    super(`${path} has no ${member}: the paper's listing of it has to name another`);
-  }
-}
-
 /**
  * The lines from the one that contains `from` up to, but not including, the one that contains `until`, or else to the
  * end. If an edit has removed either text and `pageData.warn` is set, the listing is the whole file.
@@ -33,7 +25,8 @@ export function linesListing(
   const end = until === undefined ? text.length : text.indexOf(until, start + from.length);
   if (start === -1 || end === -1) {
     const missing = start === -1 ? from : (until as string);
-    if (pageData.warn === undefined) throw new ExcerptError(path, missing);
+    if (pageData.warn === undefined)
+      throw new Error(`${path} has no ${missing}: the paper's listing of it has to name another`);
     pageData.warn(
       `${path} no longer contains ${JSON.stringify(missing)}; the paper shows the whole file`,
     );

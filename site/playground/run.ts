@@ -147,11 +147,8 @@ class Recorder implements Observer {
 
   passed({ channel, from, to, value }: Passage): void {
     const step = this.#step;
-    let buffer = this.#buffers.get(channel);
-    if (buffer === undefined) {
-      buffer = [];
-      this.#buffers.set(channel, buffer);
-    }
+    const buffer = this.#buffers.get(channel) ?? [];
+    this.#buffers.set(channel, buffer);
     const sent =
       from === "buffer" ? buffer.shift() : { row: from === null ? -1 : this.#rowOf(from), step };
     if (sent === undefined) return;

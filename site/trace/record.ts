@@ -40,7 +40,7 @@ async function live(): Promise<Traces> {
   const timeline = new Timeline();
   const cluster = new Cluster({
     makeNode: (options) => {
-      timeline.starts(options.id);
+      timeline.becomes(options.id, "follower", 0);
       return newNode(timeline.recorder.watch(options));
     },
     voters: NODES.length,
@@ -85,19 +85,15 @@ class Timeline {
   readonly #messages: TraceMessage[] = [];
   readonly #marks: TraceMark[] = [];
 
-  starts(node: NodeId): void {
-    this.#becomes(node, "follower", 0);
-  }
-
   goesDown(node: NodeId): void {
     this.#marks.push({ node, ms: now(), text: "loses power" });
-    this.#becomes(node, "down", 0);
+    this.becomes(node, "down", 0);
   }
 
   #turned(node: NodeId, role: Role, term: number): void {
     const present = this.#present.get(node);
     if (present?.role === "down") return;
-    if (present?.role !== role || present.term !== term) this.#becomes(node, role, term);
+    if (present?.role !== role || present.term !== term) this.becomes(node, role, term);
   }
 
   /** Everything recorded up to `endMs`. */
@@ -113,7 +109,7 @@ class Timeline {
     };
   }
 
-  #becomes(node: NodeId, role: RoleSpan["role"], term: number): void {
+  becomes(node: NodeId, role: RoleSpan["role"], term: number): void {
     const before = this.#present.get(node);
     if (before !== undefined) this.#ended.push({ ...before, toMs: now() });
     this.#present.set(node, { node, role, term, fromMs: now() });
