@@ -6,7 +6,7 @@ import type { Area, Entry } from "./entry.ts";
 
 /** Navigation, drawings, and the Go and Python that repeat an example's TypeScript. */
 const NOT_SEARCHED =
-  "nav, svg, noscript, .chapter, .choice, .key, .heads, .intros, .actions, .run, .clusters, .row > pre.go, .row > pre.py";
+  "nav, svg, noscript, .chapter, .choice, .key, .heads, .intros, .actions, .run, #clusters, .row > pre.go, .row > pre.py";
 
 /** Words that readers search for, by the section that answers them under another name. */
 const KEYWORDS: Readonly<Record<string, string>> = {
