@@ -17,9 +17,6 @@ export function labelOf({ text, failed }: Output, all: readonly Output[]): strin
     const theirs = other.text.split("\n");
     kept.add(lines.findIndex((line, i) => line !== theirs[i] || i === last));
   }
-  const parts = lines.flatMap((line, i) => {
-    if (kept.has(i)) return kept.has(i - 1) ? `⏎ ${line}` : line;
-    return i === 0 || kept.has(i - 1) ? "…" : [];
-  });
-  return parts.join(" ");
+  const marked = lines.map((line, i) => (i === last || kept.has(i + 1) ? line : `${line} …`));
+  return marked.filter((_, i) => kept.has(i)).join("\n");
 }

@@ -11,10 +11,10 @@ it.each([
   [
     "the lines at which long outputs diverge",
     [`${LONG}\na\nx\ny\nc`, `${LONG}\na\nx\ny\nd`, `${LONG}\nb\nx\ny\nc`],
-    ["… a … c", "… a … d", "… b …"],
+    ["a …\nc", "a …\nd", "b …"],
   ],
-  ["the end of an output that another continues", [`${LONG}\na`, `${LONG}\na\nb`], ["… a", "… b"]],
-  ["the error of a failed run", [`${LONG}\na\nError`, `${LONG}\nb`], ["… a ⏎ Error", "… b"]],
+  ["the end of an output that another continues", [`${LONG}\na`, `${LONG}\na\nb`], ["a", "b"]],
+  ["the error of a failed run", [`${LONG}\na\nError`, `${LONG}\nb`], ["a\nError", "b"]],
 ])("shows %s", (_, texts, labels) => {
   const all = texts.map((text) => ({ text, failed: text.endsWith("Error") }));
   expect(all.map((each) => labelOf(each, all))).toEqual(labels);
