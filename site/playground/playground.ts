@@ -173,12 +173,16 @@ class Playground {
     byId("outcomes").replaceChildren(...shown);
   }
 
-  #outcome({ failed, seed, count, isReal }: Counted, label: string, seeds: number): HTMLElement {
+  #outcome(
+    { text, failed, seed, count, isReal }: Counted,
+    label: string,
+    seeds: number,
+  ): HTMLElement {
     const button = html(
       "button",
       { type: "button", class: failed ? "failed" : "", style: `--part:${(count / seeds) * 100}%` },
       html("b", {}, String(count)),
-      html("code", {}, label),
+      html("code", { title: text }, label),
       html("small", {}, `${isReal ? "a real run gives this · " : ""}show seed ${seed}`),
     );
     button.addEventListener("click", () => this.#show(seed));

@@ -245,7 +245,9 @@ describe.runIf(hasBrowser)("the playground", () => {
       const { page } = await site.open(pathToFileURL(`${site.folder}/examples/27-raft.html`).href);
       await page.click("[for=view-typescript]");
       await page.click(`.intros .${name} a`);
-      const all = await outcomes(page, /^\d+ seeds/);
+      const labels = await outcomes(page, /^\d+ seeds/);
+      expect(new Set(labels).size).toBe(labels.length);
+      const all = await page.$$eval("#outcomes code", (codes) => codes.map(({ title }) => title));
       expect([...new Set(all.map((text) => text.replace(/\d+/g, "N")))]).toEqual([
         expect.stringMatching(/all nodes have stopped$/),
       ]);
