@@ -42,8 +42,9 @@ export function resultCharts(results: ResultSet): readonly Chart[] {
   return [raftsChart(results), ...libraryCharts(results), ...downtimeChart(results)];
 }
 
-function imageOf({ description, name }: Chart): string {
-  return `![${description}](charts/${name}.svg)`;
+/** The title is enough for a chart whose figures are in a table on the same page. */
+function imageOf(chart: Chart, altText: string = chart.title): string {
+  return `![${altText}](charts/${chart.name}.svg)`;
 }
 
 type Lines = (results: ResultSet) => readonly Line[];
@@ -205,7 +206,10 @@ const OTHER_RAFT_SECTIONS: Sections = {
   ),
   store: table("Our store", "etcd", between("raft", "csp-processes", "etcd-server")),
   elections: ownTables("elections", medianTables),
-  "downtime chart": (results) => downtimeChart(results).map(imageOf).join(),
+  "downtime chart": (results) =>
+    downtimeChart(results)
+      .map((chart) => imageOf(chart))
+      .join(),
 };
 
 const LANGUAGE_SECTIONS: Sections = {
@@ -272,7 +276,9 @@ const LIBRARY_SECTIONS: Sections = {
   ...LIBRARY_LEADS,
   "async goroutines": channelsTable,
   "channel libraries": (results) => {
-    const charts = libraryCharts(results).map((chart) => `**${chart.title}**\n\n${imageOf(chart)}`);
+    const charts = libraryCharts(results).map(
+      (chart) => `**${chart.title}**\n\n${imageOf(chart, chart.description)}`,
+    );
     return withCommands(charts.join("\n\n"), DRAWN);
   },
   parallel: table("goroutine-kit", "The other", againstEach("parallel")),

@@ -29,11 +29,11 @@ export function ratiosChart(
       ...ratio,
       label,
       colour: colour(own),
-      value: ratioText(ratio, isUndecided) || "undecided",
+      value: `${isUndecided ? "undecided" : ""} ${ratioText(ratio, isUndecided)}`.trim(),
       brief: isUndecided ? "undecided" : times(ratio.mean),
     }),
   );
-  const description = `${title}: ${rows.map(({ label, value, brief }) => `${label} ${value.startsWith(brief) ? value : `${brief} ${value}`}`).join(", ")}.`;
+  const description = `${title}: ${rows.map(({ label, value }) => `${label} ${value}`).join(", ")}.`;
   const scale = ratioScale(rows);
   const marks = [
     Plot.gridX(scale.ticks),
