@@ -50,26 +50,14 @@ export function* callSteps(
 ): Generator<Parked, unknown, unknown> {
   countCall();
   const returned = fn();
-  const steps = stepsOf(returned, queue);
-  return steps === null ? returned : yield* steps;
-}
-
-/**
- * Returns the steps by which a generator goroutine waits for the result of a call that returned `returned`.
- * Returns null if `returned` is the result itself.
- */
-function stepsOf(
-  returned: unknown,
-  queue: WaitQueue,
-): Operation<unknown> | Generator<Parked, unknown, unknown> | null {
-  if (!isObject(returned)) return null;
+  if (!isObject(returned)) return returned;
   if (isThenable(returned)) {
-    return operation((g) => {
+    return yield* operation((g) => {
       parkUntilSettled(g, queue, returned);
       return false;
     });
   }
-  return isSteps(returned) ? returned : null;
+  return isSteps(returned) ? yield* returned : returned;
 }
 
 /** True for a generator. Other iterators, such as that of `text.matchAll`, are results. */

@@ -201,11 +201,7 @@ export class Queue<T> implements WaitedOn {
   taskDone(): void {
     if (this.#unfinished === 0) throw new ValueError("task_done() called too many times");
     this.#unfinished--;
-    if (this.#unfinished === 0) this.#releaseJoiners();
-  }
-
-  #releaseJoiners(): void {
-    this.#joiners.drain(ready);
+    if (this.#unfinished === 0) this.#joiners.drain(ready);
   }
 
   /** Waits until all values that were put have been processed (see `taskDone`). */
@@ -235,7 +231,7 @@ export class Queue<T> implements WaitedOn {
     const dropped = this.stored();
     this.clear();
     this.#unfinished = Math.max(0, this.#unfinished - dropped);
-    if (this.#unfinished === 0) this.#releaseJoiners();
+    if (this.#unfinished === 0) this.#joiners.drain(ready);
   }
 
   /** True if the queue was shut down. */
