@@ -119,8 +119,7 @@ export class SharedMutex extends SharedObject implements SharedLocker {
    * that the guarded state may be half changed. (POSIX reports EOWNERDEAD for robust mutexes.)
    */
   get ownerDied(): boolean {
-    const { agent, address } = locationOf(this);
-    return Atomics.load(agent.heap.words, address + mutex.OWNER_DIED) === 1;
+    return wordOf(this, mutex.OWNER_DIED) === 1;
   }
 
   describe(): string {

@@ -154,16 +154,13 @@ export class SharedRWMutex extends SharedObject implements SharedLocker, ReadLoc
    * may be half changed.
    */
   get ownerDied(): boolean {
-    const { agent, address } = locationOf(this);
-    return Atomics.load(agent.heap.words, address + rwMutex.OWNER_DIED) === 1;
+    return wordOf(this, rwMutex.OWNER_DIED) === 1;
   }
 
   describe(): string {
-    const { agent, address } = locationOf(this);
-    const { words } = agent.heap;
-    const writes = Atomics.load(words, address + rwMutex.WRITER) !== 0;
-    const readers = Atomics.load(words, address + rwMutex.READERS);
-    return `shared rwmutex ${address} (${writes ? "writing" : `${readers} reading`})`;
+    const writes = wordOf(this, rwMutex.WRITER) !== 0;
+    const readers = wordOf(this, rwMutex.READERS);
+    return `shared rwmutex ${locationOf(this).address} (${writes ? "writing" : `${readers} reading`})`;
   }
 
   [LOCKING](cancel?: Cancel): Operation<Guard> {

@@ -128,9 +128,8 @@ export class SharedSemaphore extends SharedObject implements Acquirable {
   }
 
   describe(): string {
-    const { agent, address } = locationOf(this);
-    const free = Atomics.load(agent.heap.words, address + semaphore.FREE);
-    return `shared semaphore ${address} (${this.size - free} of ${this.size} held)`;
+    const held = this.size - wordOf(this, semaphore.FREE);
+    return `shared semaphore ${locationOf(this).address} (${held} of ${this.size} held)`;
   }
 
   [ACQUIRING](weight: number, cancel?: Cancel): Operation<Permit> {

@@ -22,6 +22,7 @@ import {
   registerShared,
   type SharedLocation,
   SharedObject,
+  wordOf,
 } from "../../workers/index.ts";
 import { NotAFunctionError } from "../errors.ts";
 import type { GoroutineBody } from "../go.ts";
@@ -59,8 +60,7 @@ export class SharedWaitGroup extends SharedObject implements Waitable {
   }
 
   get #count(): number {
-    const { agent, address } = locationOf(this);
-    return Atomics.load(agent.heap.words, address + counter.COUNT);
+    return wordOf(this, counter.COUNT);
   }
 
   /**

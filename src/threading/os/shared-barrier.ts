@@ -20,6 +20,7 @@ import {
   registerShared,
   SharedLocation,
   SharedObject,
+  wordOf,
 } from "../../workers/index.ts";
 import { checkCount } from "../checks.ts";
 import { BrokenBarrierError, ValueError } from "../errors.ts";
@@ -77,8 +78,8 @@ export class SharedBarrier extends SharedObject {
       },
     });
     const { agent, address } = locationOf(this);
-    this.parties = this.#word(barrier.PARTIES);
-    const statedMs = this.#word(TIMEOUT_MS);
+    this.parties = wordOf(this, barrier.PARTIES);
+    const statedMs = wordOf(this, TIMEOUT_MS);
     this.#timeoutMs = statedMs === NO_TIMEOUT ? undefined : statedMs;
     this.#waiting = new BlockingOp(agent, address, new WaitQueue("Barrier.wait", this), {
       step: barrier.arrive,
@@ -87,11 +88,6 @@ export class SharedBarrier extends SharedObject {
     });
     this.#aborting = new ImmediateOp(agent, address, barrier.abort);
     this.#resetting = new ImmediateOp(agent, address, barrier.reset);
-  }
-
-  #word(offset: number): number {
-    const { agent, address } = locationOf(this);
-    return Atomics.load(agent.heap.words, address + offset);
   }
 
   #indexOf(outcome: number): number {
@@ -137,12 +133,12 @@ export class SharedBarrier extends SharedObject {
 
   /** The number of threads currently waiting. */
   get nWaiting(): number {
-    return this.#word(barrier.COUNT);
+    return wordOf(this, barrier.COUNT);
   }
 
   /** True if the barrier is broken. */
   get broken(): boolean {
-    return this.#word(barrier.IS_BROKEN) !== 0;
+    return wordOf(this, barrier.IS_BROKEN) !== 0;
   }
 
   override toString(): string {

@@ -8,8 +8,9 @@
  */
 
 import { requireThat } from "../../runtime/argument-kinds.ts";
+import { mustBe } from "../../runtime/arguments.ts";
 import { now } from "../../runtime/clock.ts";
-import { describe, setting } from "../../runtime/describe.ts";
+import { setting } from "../../runtime/describe.ts";
 import { printWithFields } from "../../runtime/diagnostics/printing.ts";
 import { warnOfArgument } from "../../runtime/options.ts";
 import { WaitQueue } from "../../runtime/waiter.ts";
@@ -61,9 +62,7 @@ export class SharedCondition extends SharedObject {
    */
   constructor(lock: SharedLockable | SharedLocation = new SharedLock()) {
     if (!(lock instanceof SharedLockable || lock instanceof SharedLocation)) {
-      throw new TypeError(
-        `SharedCondition: lock must be a SharedLock or a SharedRLock, but got ${describe(lock)}`,
-      );
+      throw new TypeError(mustBe("SharedCondition: lock", "a SharedLock or a SharedRLock", lock));
     }
     super(lock instanceof SharedLocation ? lock : undefined, {
       ...plan,

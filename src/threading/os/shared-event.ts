@@ -19,6 +19,7 @@ import {
   registerShared,
   type SharedLocation,
   SharedObject,
+  wordOf,
 } from "../../workers/index.ts";
 import { warnOfTimeout } from "../timeout.ts";
 
@@ -56,8 +57,7 @@ export class SharedEvent extends SharedObject {
 
   /** Reports whether the flag is set. */
   isSet(): boolean {
-    const { agent, address } = locationOf(this);
-    return Atomics.load(agent.heap.words, address + counter.COUNT) === 0;
+    return wordOf(this, counter.COUNT) === 0;
   }
 
   /** Sets the flag, and wakes all waiting threads. */

@@ -12,6 +12,7 @@ import {
   type SharedLocation,
   SharedObject,
   type Step,
+  wordOf,
 } from "../../workers/index.ts";
 import {
   type ACQUIRE_RESTORE,
@@ -105,8 +106,7 @@ export abstract class SharedLockable extends SharedObject {
 
   /** Reads a word of the lock's shared memory. */
   protected word(offset: number): number {
-    const { agent, address } = locationOf(this);
-    return Atomics.load(agent.heap.words, address + offset);
+    return wordOf(this, offset);
   }
 
   /** Reports whether the caller may release the lock. */

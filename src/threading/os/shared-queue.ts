@@ -28,6 +28,7 @@ import {
   SECOND_VALUE,
   SharedLocation,
   SharedObject,
+  wordOf,
 } from "../../workers/index.ts";
 import { checkShutdown } from "../checks.ts";
 import { Empty, Full, ShutDown, ValueError } from "../errors.ts";
@@ -235,12 +236,12 @@ export class SharedQueue<T> extends SharedObject {
 
   /** True if the queue was shut down. */
   get isShutdown(): boolean {
-    return this.#word(queue.IS_SHUT) === 1;
+    return wordOf(this, queue.IS_SHUT) === 1;
   }
 
   /** The number of values in the queue. */
   qsize(): number {
-    return this.#word(queue.STORED);
+    return wordOf(this, queue.STORED);
   }
 
   /** Reports whether the queue is empty. */
@@ -255,12 +256,7 @@ export class SharedQueue<T> extends SharedObject {
 
   /** The largest number of values; 0 means no limit. */
   get maxsize(): number {
-    return this.#word(queue.MAXSIZE);
-  }
-
-  #word(offset: number): number {
-    const { agent, address } = locationOf(this);
-    return Atomics.load(agent.heap.words, address + offset);
+    return wordOf(this, queue.MAXSIZE);
   }
 
   override toString(): string {

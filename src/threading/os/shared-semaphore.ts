@@ -24,6 +24,7 @@ import {
   SharedLocation,
   SharedObject,
   semaphore,
+  wordOf,
 } from "../../workers/index.ts";
 import { checkCount } from "../checks.ts";
 import { ValueError } from "../errors.ts";
@@ -73,17 +74,12 @@ abstract class AnySemaphore extends SharedObject {
 
   /** The number of times that it can be acquired without waiting. */
   protected get value(): number {
-    return this.#word(semaphore.FREE);
+    return wordOf(this, semaphore.FREE);
   }
 
   /** The largest value, or NO_LIMIT. */
   protected get limit(): number {
-    return this.#word(semaphore.LIMIT);
-  }
-
-  #word(offset: number): number {
-    const { agent, address } = locationOf(this);
-    return Atomics.load(agent.heap.words, address + offset);
+    return wordOf(this, semaphore.LIMIT);
   }
 
   #request(): number {
