@@ -31,7 +31,6 @@ export { notLeader, unreachableVoters, withCauses } from "./clients/not-leader.t
 export { propose } from "./clients/propose.ts";
 export { forgetRead, holdsLease, requestLeaseRead, requestRead } from "./clients/reads.ts";
 export {
-  type Admission,
   admitCommand,
   imageOfSessions,
   newSessions,
@@ -43,7 +42,6 @@ export {
   type SessionsImage,
 } from "./clients/sessions.ts";
 export {
-  type ChangeSituation,
   type Decisions,
   decisions,
   forwardingDecisions,
@@ -82,14 +80,12 @@ export {
   enterJoint,
   isJoint,
   isVoter,
-  type Leaving,
   leaveJoint,
   type MembershipChange,
   membersOf,
   type NodeId,
   needsJoint,
   noConfiguration,
-  type Since,
   simpleChange,
   votersAfter,
   votersOf,
@@ -131,7 +127,6 @@ export {
   replicate,
   unreachable,
 } from "./replication/append-entries.ts";
-export { hasCommittedInTerm } from "./replication/commit.ts";
 export { checkQuorum, heartbeatTimeout } from "./replication/heartbeat.ts";
 export {
   type Entry,

@@ -8,26 +8,10 @@
 import { checkMessage, type Message, type MessageLimits, type NodeId } from "../rules/index.ts";
 import { frameOf } from "./frames.ts";
 
-/** The kinds by their number on the wire. New ones may only be added at the end. */
-const kinds: readonly Message["kind"][] = [
-  "preVote",
-  "preVoteReply",
-  "vote",
-  "voteReply",
-  "append",
-  "appendAccepted",
-  "appendRejected",
-  "heartbeat",
-  "heartbeatReply",
-  "snapshotChunk",
-  "chunkAccepted",
-  "timeoutNow",
-  "readRequest",
-  "readReply",
-  "removed",
-];
-
-/** The fields of each kind that follow from, to and term. */
+/**
+ * The fields of each kind that follow from, to and term. A kind's position here is its number on the wire, so new ones
+ * may only be added at the end.
+ */
 const fields: Readonly<Record<Message["kind"], readonly string[]>> = {
   preVote: ["lastIndex", "lastTerm"],
   preVoteReply: ["granted"],
@@ -46,6 +30,7 @@ const fields: Readonly<Record<Message["kind"], readonly string[]>> = {
   removed: ["configurationIndex"],
 };
 
+const kinds = Object.keys(fields) as readonly Message["kind"][];
 const entryKinds = ["command", "noop", "configuration"] as const;
 const FIELDS_OF_ENTRY = 4;
 

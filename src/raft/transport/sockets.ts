@@ -248,10 +248,7 @@ export async function startServer(
       files.count(socket);
       return;
     }
-    refused(
-      describeAddress({ host: socket.remoteAddress ?? "?", port: socket.remotePort ?? 0 }),
-      reason,
-    );
+    refused(remoteOf(socket), reason);
     socket.destroy();
   });
   await once(server.listen({ host, port }), "listening");
@@ -286,10 +283,7 @@ export async function listen(
           take,
         );
   server.on("tlsClientError", (error: Error, socket: Socket) => {
-    failed(
-      describeAddress({ host: socket.remoteAddress ?? "?", port: socket.remotePort ?? 0 }),
-      error.message,
-    );
+    failed(remoteOf(socket), error.message);
     // Node leaves the socket open after a handshake has timed out.
     socket.destroy();
   });
@@ -306,4 +300,8 @@ export async function listen(
         for (const socket of taken) socket.destroy();
       }),
   };
+}
+
+function remoteOf(socket: Socket): string {
+  return describeAddress({ host: socket.remoteAddress ?? "?", port: socket.remotePort ?? 0 });
 }

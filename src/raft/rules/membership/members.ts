@@ -16,7 +16,6 @@ import { newProgress, type Progress } from "../replication/progress.ts";
 import {
   asOf,
   type Configuration,
-  fallBackBefore,
   inForce,
   isVoter,
   membersOf,
@@ -27,11 +26,6 @@ import {
 export function adoptConfiguration(raft: Raft, index: number, configuration: Configuration): void {
   raft.history.push({ index, configuration });
   if (raft.role === "leader") trackMembers(raft);
-}
-
-/** Reverts the configurations of the entries from `index` on, which were removed from the log. */
-export function dropConfigurations(raft: Raft, index: number): void {
-  fallBackBefore(raft.history, index);
 }
 
 /** Starts or stops tracking followers to match the configuration in force. */
