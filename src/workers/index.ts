@@ -22,7 +22,6 @@ export {
   makeChannel,
   reviveChannelsAs,
   SharedChannel,
-  type SharedReceived,
 } from "./channel/shared-channel.ts";
 export * from "./errors.ts";
 export { makeHeap } from "./memory/heap.ts";
@@ -55,7 +54,7 @@ export {
   wordOf,
 } from "./shared-object.ts";
 export * as barrier from "./sync/barrier.ts";
-export { BlockingOp, type Limits } from "./sync/blocking-op.ts";
+export { BlockingOp } from "./sync/blocking-op.ts";
 export * as condition from "./sync/condition.ts";
 export * as counter from "./sync/counter.ts";
 export { freeHolders, joinHolders } from "./sync/holders.ts";
@@ -80,7 +79,6 @@ export {
 export {
   ADDRESS,
   type Handle,
-  type Rules,
   registerConversion,
   registerKind,
 } from "./wire/handles.ts";

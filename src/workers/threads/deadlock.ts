@@ -119,8 +119,7 @@ class DeadlockDetector implements Sleeper, LoopSleeper {
     this.#answer(`blocked in ${this.#blockedIn()}`);
     this.#becomeIdle();
     setBlocked(this.#words, this.#own, 1);
-    if (!this.#isMain) this.#askNext();
-    else if (this.#isDeadlocked()) endAsIfLoopEmpty();
+    if (this.#isMain && this.#isDeadlocked()) endAsIfLoopEmpty();
     else this.#askNext();
   }
 
