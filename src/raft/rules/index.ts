@@ -32,14 +32,11 @@ export { propose } from "./clients/propose.ts";
 export { forgetRead, holdsLease, requestLeaseRead, requestRead } from "./clients/reads.ts";
 export {
   admitCommand,
-  imageOfSessions,
   newSessions,
   registerSession,
   respond,
-  restoreSessions,
   type SessionCommand,
   type Sessions,
-  type SessionsImage,
 } from "./clients/sessions.ts";
 export {
   type Decisions,

@@ -2,14 +2,13 @@
 
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
+import { SessionTable } from "../../../src/extras/kv/store/session-table.ts";
 import {
   admitCommand,
-  imageOfSessions,
   newSessions,
   OptionError,
   registerSession,
   respond,
-  restoreSessions,
   type Sessions,
 } from "../../../src/raft/rules/index.ts";
 
@@ -28,6 +27,13 @@ function apply(
   const response = execute();
   respond(sessions, command, response);
   return response;
+}
+
+/** Saves and restores sessions with the store's own code, which does not look into responses. */
+async function throughSnapshot(sessions: Sessions<string>): Promise<Sessions<string>> {
+  const table = Object.assign(new SessionTable(), { all: sessions });
+  const { all } = await SessionTable.of(JSON.parse(JSON.stringify([...table.capture()])));
+  return { ...sessions, byId: all.byId as never };
 }
 
 describe("thesis 6.3: sessions", () => {
@@ -58,9 +64,7 @@ describe("thesis 6.3: sessions", () => {
     const session = registerSession(sessions, 5);
     for (const serial of [1, 2, 3]) apply(sessions, session, serial, 1);
     expect(apply(sessions, session, 4, 3)).toBe("did 4");
-    expect(imageOfSessions(sessions).sessions[0]?.responses.map(([serial]) => serial)).toEqual([
-      3, 4,
-    ]);
+    expect([...(sessions.byId.get(session)?.responses.keys() ?? [])]).toEqual([3, 4]);
     expect(apply(sessions, session, 2, 1)).toBe("acknowledged");
     expect(apply(sessions, session, 3, 1)).toBe("again: did 3");
   });
@@ -89,12 +93,11 @@ describe("thesis 6.3: sessions", () => {
     ]);
   });
 
-  it("a snapshot preserves the order of last use", () => {
+  it("a snapshot preserves the order of last use", async () => {
     const sessions = newSessions<string>(3, 4);
     for (const index of [1, 2, 3]) registerSession(sessions, index);
     apply(sessions, 1, 1, 1);
-    const restored = newSessions<string>(3, 4);
-    restoreSessions(restored, JSON.parse(JSON.stringify(imageOfSessions(sessions))));
+    const restored = await throughSnapshot(sessions);
     registerSession(restored, 4);
     expect([...restored.byId.keys()]).toEqual([3, 1, 4]);
   });
@@ -138,7 +141,7 @@ const steps = fc.array(
       }),
     },
   ),
-  { maxLength: 80 },
+  { maxLength: 80, size: "max" },
 );
 
 describe("any sequence of commands", () => {
@@ -165,25 +168,20 @@ describe("any sequence of commands", () => {
     );
   });
 
-  it("gives the same responses if a snapshot is restored in between", () => {
-    fc.assert(
-      fc.property(steps, fc.nat(80), (log, half) => {
+  it("gives the same responses if a snapshot is restored in between", async () => {
+    await fc.assert(
+      fc.asyncProperty(steps, fc.nat(80), async (log, half) => {
         const whole = newSessions<string>(3, 4);
         let restored = newSessions<string>(3, 4);
-        log.forEach((step: Step, i) => {
-          if (i === half) {
-            const image = JSON.parse(JSON.stringify(imageOfSessions(restored)));
-            restored = newSessions<string>(3, 4);
-            registerSession(restored, 999);
-            restoreSessions(restored, image);
-          }
+        for (const [i, step] of log.entries()) {
+          if (i === half) restored = await throughSnapshot(restored);
           const answers = [whole, restored].map((sessions) =>
             step === "register"
               ? registerSession(sessions, i + 1)
               : apply(sessions, step.session, step.serial, step.acknowledged),
           );
           expect(answers[1]).toEqual(answers[0]);
-        });
+        }
       }),
       { numRuns: 500 },
     );

@@ -9,7 +9,7 @@
  * - New kinds of frames may be added, since version 0.1 skips those that it does not know.
  */
 
-import type { NodeId, SessionsImage } from "../../../raft/rules/index.ts";
+import type { NodeId } from "../../../raft/rules/index.ts";
 import { crc32c } from "../../../raft/storage/checksum.ts";
 import { type WorkQueue, WorkSlice } from "../../../raft/storage/work-slice.ts";
 import { FrameError } from "../../../raft/transport/errors.ts";
@@ -51,7 +51,11 @@ const BATCH_BYTES = 4 << 20;
 const RESPONSE_WEIGHT = 256;
 const MAX_FRAME_BYTES = 0xffff_ffff;
 
-export type SessionImage = SessionsImage<KvOutcome>["sessions"][number];
+export interface SessionImage {
+  readonly id: number;
+  readonly firstUnacknowledged: number;
+  readonly responses: readonly (readonly [serial: number, response: KvOutcome])[];
+}
 
 /** Yields the frames of an image. Each is encoded when it is requested, as a step of `work`. */
 export async function* encodeImage(

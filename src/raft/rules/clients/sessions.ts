@@ -101,35 +101,6 @@ export function respond<Response>(
   sessions.byId.get(command.session)?.responses.set(command.serial, response);
 }
 
-/** All sessions as plain data, for snapshots. */
-export interface SessionsImage<Response> {
-  readonly sessions: readonly {
-    readonly id: number;
-    readonly firstUnacknowledged: number;
-    readonly responses: readonly (readonly [serial: number, response: Response])[];
-  }[];
-}
-
-export function imageOfSessions<Response>(sessions: Sessions<Response>): SessionsImage<Response> {
-  return {
-    sessions: [...sessions.byId].map(([id, { firstUnacknowledged, responses }]) => ({
-      id,
-      firstUnacknowledged,
-      responses: [...responses],
-    })),
-  };
-}
-
-/** Replaces all sessions with those of a snapshot. */
-export function restoreSessions<Response>(
-  sessions: Sessions<Response>,
-  image: SessionsImage<Response>,
-): void {
-  sessions.byId.clear();
-  for (const { id, firstUnacknowledged, responses } of image.sessions)
-    sessions.byId.set(id, { firstUnacknowledged, responses: new Map(responses) });
-}
-
 function acknowledge<Response>(session: Session<Response>, firstUnacknowledged: number): void {
   if (firstUnacknowledged <= session.firstUnacknowledged) return;
   session.firstUnacknowledged = firstUnacknowledged;
