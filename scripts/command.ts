@@ -2,6 +2,7 @@
 // can hang a run.
 
 import { existsSync } from "node:fs";
+import { mkdir, readdir } from "node:fs/promises";
 import { delimiter, join, resolve } from "node:path";
 import spawn from "cross-spawn";
 
@@ -85,6 +86,19 @@ export async function runCommand(
   if (process.platform !== "win32") endGroup(pid);
   if (pid !== undefined) running.delete(pid);
   return { passed: status === 0, status, output };
+}
+
+/** Runs a command, and throws its output if it fails. */
+export async function mustRun(command: Command, folder?: string): Promise<void> {
+  const { passed, output } = await runCommand(command, folder);
+  if (!passed) throw new Error(`${command.join(" ")} failed:\n${output}`);
+}
+
+/** Packs the package in `folder` into a new folder `destination`, and returns the path of the tarball. */
+export async function pack(folder: string, destination: string): Promise<string> {
+  await mkdir(destination);
+  await mustRun(["npm", "pack", "--pack-destination", destination], folder);
+  return join(destination, (await readdir(destination))[0] as string);
 }
 
 /** Returns the program that the variable `setting` names, or else those with these names on PATH and in `folders`. */

@@ -7,8 +7,8 @@ import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { readArguments, unknownChoice } from "../src/tools/cli/command-line.ts";
 import { wrapLine } from "../src/tools/wrap.ts";
-import { isCi, runCommand } from "./command.ts";
-import { Checkout, pack } from "./releases/checkout.ts";
+import { isCi, pack, runCommand } from "./command.ts";
+import { Checkout } from "./releases/checkout.ts";
 import { brokenTests, fileOf, suspectFiles } from "./releases/compare.ts";
 import { corrections, releases, rewordedTests } from "./releases/corrections.ts";
 import { unmatchedPatterns } from "./releases/selection.ts";
@@ -52,7 +52,7 @@ const [checkout, current] = await Promise.all([
 const isSelected = (file: string): boolean =>
   (filters.length === 0 || filters.some((part) => file.includes(part))) &&
   !(changed && checkout.isStillTested(file));
-const listed = corrections.flatMap(({ tests }) => tests[release] ?? []);
+const listed = corrections[release] ?? [];
 
 const files = await checkout.testFiles();
 const unmatched = release === releases.at(-1) ? unmatchedPatterns(files) : [];

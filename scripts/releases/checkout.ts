@@ -12,7 +12,7 @@ import {
 } from "node:fs/promises";
 import { join, relative, sep } from "node:path";
 import type { JsonTestResults } from "vitest/node";
-import { type Command, runCommand } from "../command.ts";
+import { mustRun, pack, runCommand } from "../command.ts";
 import { hasChanged } from "./changed.ts";
 import { writeFacades } from "./facades.ts";
 import { isSlow, selectTests } from "./selection.ts";
@@ -26,13 +26,6 @@ export default (env) => mergeConfig(own.test ? own : own(env), { test: { setupFi
 
 /** The results by name: null for a pass, otherwise the reason. A name starts with a file and ": ". */
 export type Results = ReadonlyMap<string, string | null>;
-
-/** Packs the package in `folder` into a new folder `destination`, and returns the path of the tarball. */
-export async function pack(folder: string, destination: string): Promise<string> {
-  await mkdir(destination);
-  await mustRun(["npm", "pack", "--pack-destination", destination], folder);
-  return join(destination, (await readdir(destination))[0] as string);
-}
 
 export class Checkout {
   /** The release's own package. */
@@ -155,9 +148,4 @@ export class Checkout {
       throw new Error(`the compiler has missed a planted error:\n${output}`);
     return errors;
   }
-}
-
-async function mustRun(command: Command, folder: string): Promise<void> {
-  const { passed, output } = await runCommand(command, folder);
-  if (!passed) throw new Error(`${command.join(" ")} failed:\n${output}`);
 }
