@@ -13,7 +13,7 @@ import {
 } from "@microsoft/api-extractor";
 import { readArguments } from "../src/tools/cli/command-line.ts";
 import { entryPoints, gainedMembers, mergeNames, parseNames, readSurface } from "./api/surface.ts";
-import { runCommand } from "./command.ts";
+import { mustRun } from "./command.ts";
 
 const isCheck = await readArguments(
   { name: "api", help: "usage: npm run api -- [--check]\n", options: { check: "boolean" } },
@@ -50,15 +50,7 @@ function configOf([name, path]: readonly [string, string]): ExtractorConfig {
   });
 }
 
-const built = await runCommand([
-  "tsc",
-  "-p",
-  "tsconfig.build.json",
-  "--emitDeclarationOnly",
-  "--outDir",
-  scratch,
-]);
-if (!built.passed) throw new Error(built.output);
+await mustRun(["tsc", "-p", "tsconfig.build.json", "--emitDeclarationOnly", "--outDir", scratch]);
 
 const configs = entryPoints(root).map(configOf);
 const additionalEntryPoints = configs.map((config) => config.mainEntryPointFilePath);

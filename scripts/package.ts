@@ -4,13 +4,13 @@
 // tarball. Tools that cannot be installed are reported as not run, which in CI is a failure.
 
 import { existsSync } from "node:fs";
-import { cp, mkdir, mkdtemp, readdir, readFile, rm, symlink, writeFile } from "node:fs/promises";
+import { cp, mkdir, mkdtemp, readFile, rm, symlink, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { transform } from "esbuild";
 import { readArguments, UnknownNameError } from "../src/tools/cli/command-line.ts";
-import { isCi, runCommand } from "./command.ts";
-import type { Place, Target } from "./package/attempts.ts";
+import { isCi, pack, runCommand } from "./command.ts";
+import { INSTALL, type Place, type Target } from "./package/attempts.ts";
 import { targets } from "./package/targets.ts";
 
 /** Programs that use the package like its users do, on any platform. */
@@ -26,7 +26,6 @@ const alsoCommonJs = [
 ];
 /** Packages of this repository to link into the project. */
 const own = ["vitest", "vite", "typescript", "typescript-6"];
-const install = ["npm", "install", "--no-audit", "--no-fund", "--prefer-offline"];
 /** Errors of npm that are not the package's fault. */
 const noRegistry = /ENOTFOUND|EAI_AGAIN|ECONNREFUSED|ECONNRESET|ETIMEDOUT|ERR_SOCKET_TIMEOUT|E50\d/;
 
@@ -54,7 +53,7 @@ const total = { passed: 0, failed: 0, notRun: 0 };
 const scratch = await mkdtemp(join(tmpdir(), "goroutine-kit-installed-"));
 
 try {
-  const project = await installPackage(values.package ?? (await pack()));
+  const project = await installPackage(values.package ?? (await pack(".", join(scratch, "pack"))));
   if (project !== null) for (const target of wanted) await tryTarget(target, project);
 } catch (error) {
   report("packing and installing", false, String(error));
@@ -79,20 +78,12 @@ function errorLineOf(output: string): string {
   return lines.find((line) => /error/i.test(line)) ?? lines.at(-1) ?? "no output";
 }
 
-/** Builds and packs the package, and returns the path of the tarball. */
-async function pack(): Promise<string> {
-  const { passed, output } = await runCommand(["npm", "pack", "--pack-destination", scratch]);
-  const tarball = (await readdir(scratch)).find((name) => name.endsWith(".tgz"));
-  if (!passed || tarball === undefined) throw new Error(`npm pack failed:\n${output}`);
-  return join(scratch, tarball);
-}
-
 /** Creates an empty project with the package installed. Returns null if the registry does not respond. */
 async function installPackage(tarball: string): Promise<string | null> {
   const project = join(scratch, "project");
   await mkdir(project);
   await writeFile(join(project, "package.json"), `{"private": true}`);
-  const installed = await runCommand([...install, resolve(tarball)], project);
+  const installed = await runCommand([...INSTALL, resolve(tarball)], project);
   if (!installed.passed && noRegistry.test(installed.output)) {
     report(
       "everything",
@@ -124,7 +115,7 @@ async function reportInstalled(project: string): Promise<void> {
 
 async function tryTarget({ name: target, tools, run }: Target, project: string): Promise<void> {
   if (tools !== undefined) {
-    const installed = await runCommand([...install, "--ignore-scripts", ...tools], project);
+    const installed = await runCommand([...INSTALL, "--ignore-scripts", ...tools], project);
     if (!installed.passed) {
       report(target, null, `cannot be installed: ${errorLineOf(installed.output)}`);
       return;

@@ -8,6 +8,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
+import { keyOf } from "../bench/suites/operations/store-node.ts";
 import { KvClient, type KvStatus, QuotaError } from "../src/extras/kv/index.ts";
 import { readArguments, wholeNumber } from "../src/tools/cli/command-line.ts";
 import { freePorts } from "../test/free-ports.ts";
@@ -54,9 +55,6 @@ const megabytes = (bytes: number): string => `${Math.round(bytes / 1e6)} MB`;
 
 const data = await mkdtemp(join(tmpdir(), "goroutine-kit-memory-"));
 const [address, http] = (await freePorts(2)).map((port) => `127.0.0.1:${port}`) as [string, string];
-/** Returns a key of 10 bytes. Consecutive ones are far apart. */
-const keyOf = (number: number): string =>
-  String(Math.imul(number, 2_654_435_761) >>> 0).padStart(10, "0");
 
 async function measure(use: (client: KvClient) => Promise<string>): Promise<void> {
   const flags = [

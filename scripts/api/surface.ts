@@ -68,21 +68,10 @@ export function readSurface(root: string): Surface {
         );
       if (!key.endsWith("Options")) continue;
       for (const { name, valueDeclaration: option } of members) {
-        if (
-          option === undefined ||
-          !ts.isPropertySignature(option) ||
-          !option.questionToken ||
-          !option.type
-        )
-          continue;
-        if (
-          checker.isTypeAssignableTo(
-            checker.getUndefinedType(),
-            checker.getTypeFromTypeNode(option.type),
-          )
-        )
-          continue;
-        optionsRejectingUndefined.push(`${key}.${name}`);
+        const isOptional = option && ts.isPropertySignature(option) && option.questionToken;
+        const type = isOptional && option.type && checker.getTypeFromTypeNode(option.type);
+        if (type && !checker.isTypeAssignableTo(checker.getUndefinedType(), type))
+          optionsRejectingUndefined.push(`${key}.${name}`);
       }
     }
   };

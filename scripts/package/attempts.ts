@@ -1,7 +1,7 @@
 // The types and helpers of `npm run test:package`. A target is a runtime, browser or tool in which the package must
 // work. An attempt is one check in a target, such as importing the package or bundling a program.
 
-import { type Command, type Ending, runCommand } from "../command.ts";
+import { type Command, runCommand } from "../command.ts";
 
 /** The folder in which a target is tested. */
 export interface Place {
@@ -32,6 +32,8 @@ export interface Target {
   readonly run: (place: Place) => AsyncIterable<Attempt>;
 }
 
+export const INSTALL: Command = ["npm", "install", "--no-audit", "--no-fund", "--prefer-offline"];
+
 /** Enough for an install from git, which builds the package, on a slow, busy machine. */
 const limitMs = 480_000;
 
@@ -41,12 +43,13 @@ export async function attempt(
   folder: string,
   ...commands: Command[]
 ): Promise<Attempt> {
-  let ending: Ending = { passed: false, status: null, output: "no command" };
+  let output = "";
   for (const command of commands) {
-    ending = await runCommand(command, folder, limitMs);
-    if (!ending.passed) break;
+    const ending = await runCommand(command, folder, limitMs);
+    output += `${ending.output}\n(${command.join(" ")}: status ${ending.status})\n`;
+    if (!ending.passed) return { name, passed: false, output };
   }
-  return { name, passed: ending.passed, output: `${ending.output}\n(${ending.status})` };
+  return { name, passed: commands.length > 0, output };
 }
 
 /** Runs a command that must exit with this status and print this text. */

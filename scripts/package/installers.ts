@@ -5,8 +5,8 @@ import { chmod, copyFile, mkdir, readdir, readFile, writeFile } from "node:fs/pr
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { snippetsOf } from "../../test/docs/snippets.ts";
-import { type Command, runCommand } from "../command.ts";
-import type { Attempt, Place, Target } from "./attempts.ts";
+import type { Command } from "../command.ts";
+import { type Attempt, attempt, type Place, type Target } from "./attempts.ts";
 
 export const GUIDE = "docs/where-it-works.md";
 /** The path that stands for the clone in the guide. */
@@ -67,20 +67,6 @@ export function instructionsOf(guide: string, clone: string): Instructions {
   };
 }
 
-async function runAll(
-  name: string,
-  folder: string,
-  commands: readonly Command[],
-): Promise<Attempt> {
-  let all = "";
-  for (const command of commands) {
-    const { passed, output } = await runCommand(command, folder);
-    all += `${command.join(" ")}\n${output}`;
-    if (!passed) return { name, passed, output: all };
-  }
-  return { name, passed: true, output: all };
-}
-
 /** Returns a folder outside the other targets' project, so that Node cannot resolve the package to their copy. */
 function projectOf(name: string, folder: string): string {
   return join(folder, "../..", name.replaceAll(/\W+/g, "-"));
@@ -94,11 +80,8 @@ async function followWithYarn(
 ): Promise<Attempt> {
   const [program] = snippetsOf(await readFile(page, "utf8"));
   await writeFile(join(project, "first.mts"), program?.source ?? "");
-  const { name, passed, output } = await runAll(
-    `yarn 4, the first program of ${page}`,
-    project,
-    steps,
-  );
+  const name = `yarn 4, the first program of ${page}`;
+  const { passed, output } = await attempt(name, project, ...steps);
   const isRight =
     output.includes(program?.output ?? "no output") &&
     !/TypeScript.* is not installed/.test(output);
@@ -117,7 +100,7 @@ async function installAndRun(
   await writeFile(join(project, "package.json"), '{ "private": true }');
   for (const file of await readdir(folder))
     if (file.endsWith(".mjs")) await copyFile(join(folder, file), join(project, file));
-  return runAll(name, project, [install, [...node, "run-smoke.mjs"], [...node, "parallel.mjs"]]);
+  return attempt(name, project, install, [...node, "run-smoke.mjs"], [...node, "parallel.mjs"]);
 }
 
 /** Clones the last commit and follows the guide. The README has the same commands for npm. */
@@ -133,11 +116,11 @@ export const readme: Target = {
       return path.endsWith("js") ? [node, path] : [path];
     };
     const clone = join(place.folder, "../../clone");
-    yield await runAll("git clone", ".", [["git", "clone", "--quiet", ".", clone]]);
+    yield await attempt("git clone", ".", ["git", "clone", "--quiet", ".", clone]);
     const { pack, tarball, git, yarn } = instructionsOf(await readFile(GUIDE, "utf8"), clone);
     const newest = await programOf("npm 12");
     const byNewest = pack.map(([, ...args]) => [...newest, ...args]);
-    const packed = await runAll("the tarball, packed by npm 12", clone, byNewest);
+    const packed = await attempt("the tarball, packed by npm 12", clone, ...byNewest);
     yield packed;
     if (!packed.passed) return;
     for (const { name } of MANAGERS) {

@@ -4,7 +4,7 @@ import { chmod, cp, mkdtemp } from "node:fs/promises";
 import { join, resolve } from "node:path";
 import { SUCCESS, writeProject } from "../../test/set-ups/project.ts";
 import { COMMON_SET_UPS, SET_UPS, type SetUp, TOOLS } from "../../test/set-ups/table.ts";
-import { type Attempt, attempt, type Place, type Target } from "./attempts.ts";
+import { type Attempt, attempt, INSTALL, type Place, type Target } from "./attempts.ts";
 
 /** Tries the set-ups with the program `node`, and the packages in the folder `tools`. */
 async function* attemptAll(
@@ -51,7 +51,7 @@ export function setUpsOn(version: string, tool: string): Target {
       const node = join(place.folder, `../node_modules/node-${version}/bin/node`);
       await chmod(node, 0o755);
       // In the target's own folder, since other targets use another TypeScript.
-      const install = ["npm", "install", "--no-audit", "--prefer-offline", "--ignore-scripts"];
+      const install = [...INSTALL, "--ignore-scripts"];
       const installed = await attempt("the tools", place.folder, [...install, ...TOOLS]);
       if (!installed.passed) yield { ...installed, passed: null };
       else yield* attemptAll(setUps, place, node, join(place.folder, "node_modules"));

@@ -7,7 +7,7 @@ import { pathToFileURL } from "node:url";
 import { buildSync } from "esbuild";
 import { BROWSER_PATHS, type Browser, findBrowser, runInBrowser } from "../browser.ts";
 import type { Command } from "../command.ts";
-import { type Attempt, attempt, type Target } from "./attempts.ts";
+import { type Attempt, attempt, INSTALL, type Target } from "./attempts.ts";
 import { readme } from "./installers.ts";
 import { compilers } from "./module-modes.ts";
 import { readPage, serveFiles, startServer } from "./page.ts";
@@ -69,15 +69,7 @@ const git: Target = {
   isSlow: true,
   async *run({ folder }) {
     const address = `git+${pathToFileURL(process.cwd()).href}`;
-    const install = [
-      "npm",
-      "install",
-      "--no-audit",
-      "--no-fund",
-      "--prefer-offline",
-      "--allow-git=root",
-      address,
-    ];
+    const install = [...INSTALL, "--allow-git=root", address];
     const cli = join(folder, "node_modules/.bin/goroutine-kit");
     const installed = await attempt("npm install", folder, install, [cli, "--version"]);
     yield installed;
@@ -264,14 +256,8 @@ const next: Target = {
   name: "next",
   tools: ["next", "react", "react-dom", "@types/node", "@types/react"],
   async *run({ folder, bin }) {
-    const serverOf = (mode: string) => [
-      bin("next"),
-      mode,
-      "--hostname",
-      "127.0.0.1",
-      "--port",
-      "0",
-    ];
+    const loopback = ["--hostname", "127.0.0.1", "--port", "0"];
+    const serverOf = (mode: string): Command => [bin("next"), mode, ...loopback];
     await writeNextFragments(folder);
     const built = await attempt("build", folder, [bin("next"), "build"]);
     yield built;
@@ -291,13 +277,10 @@ const jest: Target = {
     yield await attempt("CommonJS", folder, [...run, "**/commonjs.test.cjs"]);
     const modules = ["node", "--experimental-vm-modules", ...run, "**/modules.test.mjs"];
     yield await attempt("ES modules", folder, modules);
-    yield await attempt("jsdom", folder, [...run, "**/jsdom.test.cjs"]);
+    const jsdom = [...run, "**/jsdom.test.cjs"];
     const faked = ["--config", '{"fakeTimers":{"enableGlobally":true}}'];
-    yield await attempt("jsdom, timers faked from the start", folder, [
-      ...run,
-      "**/jsdom.test.cjs",
-      ...faked,
-    ]);
+    yield await attempt("jsdom", folder, jsdom);
+    yield await attempt("jsdom, timers faked from the start", folder, [...jsdom, ...faked]);
     for (const env of ["node", "jsdom"]) {
       const timers = [...run, "**/fake-timers.test.cjs", "--env", env];
       yield await attempt(`fake timers in ${env}`, folder, timers);
