@@ -36,12 +36,7 @@ ${rows.join("\n")}
 ${PATH_SEQUEL} ${SEQUEL.map(linkTo).join(" · ")}`;
 }
 
-interface Chapter {
-  readonly title: string;
-  readonly examples: readonly Example[];
-}
-
-function chaptersOf(examples: readonly Example[]): Chapter[] {
+function chaptersOf(examples: readonly Example[]): { title: string; examples: Example[] }[] {
   return [...new Set(examples.map(({ chapter }) => chapter))].map((title) => ({
     title,
     examples: examples.filter(({ chapter }) => chapter === title),

@@ -32,13 +32,9 @@ export interface NodeCode {
   readonly threads: readonly Routine[];
 }
 
-class CodeMissingError extends Error {
-  override readonly name = "CodeMissingError";
-  constructor(path: string, code: string) {
-    super(
-      `${path} has no \`${code}\`: name another line in site/live/node-code.ts, whose page shows it`,
-    );
-  }
+function missing(path: string, code: string): Error {
+  const advice = "name another line in site/live/node-code.ts, whose page shows it";
+  return new Error(`${path} has no \`${code}\`: ${advice}`);
 }
 
 const CSP = "src/raft/csp";
@@ -124,7 +120,7 @@ function caseCode(text: string, path: string, name: string): string {
     `^ +${name}: (?:.* (?:&&|\\?) )?((?:recv|send)\\(.*\\))(?: : null)?,$`,
     "m",
   ).exec(text)?.[1];
-  if (code === undefined) throw new CodeMissingError(path, `${name}: recv(…)`);
+  if (code === undefined) throw missing(path, `${name}: recv(…)`);
   return code.replace("this.#", "").replace("ch.", "");
 }
 
@@ -138,7 +134,7 @@ function markedIn(source: Source, path: string, marker: string): string {
   const channel = /for await \(.* of (.+)\)/.exec(line)?.[1];
   if (channel !== undefined) return `for await (… of ${channel})`;
   const from = line.indexOf("await ");
-  if (from === -1) throw new CodeMissingError(path, `await … ${comment}`);
+  if (from === -1) throw missing(path, `await … ${comment}`);
   let depth = 1;
   let end = line.indexOf("(", from) + 1;
   for (; depth > 0 && end < line.length; end++) {

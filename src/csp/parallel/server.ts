@@ -122,7 +122,7 @@ class Server implements Dispatcher, Runner {
       // A module that lacks one function can still run its others.
       const isMissing = error instanceof NotDeclaredError || error instanceof NotLoadedError;
       if (isMissing) this.#server.post(loaded());
-      else this.#server.postError(NOT_LOADED, address, error, (packed) => packed);
+      else this.#server.postError(NOT_LOADED, address, error);
       throw error;
     } finally {
       this.#liveGoroutines.imported();

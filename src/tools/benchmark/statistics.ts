@@ -6,10 +6,6 @@
  * depends on their results (rounds.ts).
  */
 
-class EmptySampleError extends Error {
-  override readonly name = "EmptySampleError";
-}
-
 /** Returns the quantile of a sample, with linear interpolation between neighbours. */
 export function quantile(sample: readonly number[], share: number): number {
   if (!(share >= 0 && share <= 1)) {
@@ -20,7 +16,7 @@ export function quantile(sample: readonly number[], share: number): number {
   const below = sorted[Math.floor(position)];
   const above = sorted[Math.ceil(position)];
   if (below === undefined || above === undefined) {
-    throw new EmptySampleError("quantile: the sample is empty");
+    throw new RangeError("quantile: the sample is empty");
   }
   return below + (above - below) * (position - Math.floor(position));
 }

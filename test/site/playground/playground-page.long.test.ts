@@ -247,7 +247,9 @@ describe.runIf(hasBrowser)("the playground", () => {
       await page.click(`.intros .${name} a`);
       const labels = await outcomes(page, /^\d+ seeds/);
       expect(new Set(labels).size).toBe(labels.length);
-      const all = await page.$$eval("#outcomes code", (codes) => codes.map(({ title }) => title));
+      const all = await page.$$eval("#outcomes code", (codes: HTMLElement[]) =>
+        codes.map(({ title }) => title),
+      );
       expect([...new Set(all.map((text) => text.replace(/\d+/g, "N")))]).toEqual([
         expect.stringMatching(/all nodes have stopped$/),
       ]);

@@ -122,14 +122,9 @@ function putWord(bytes: Uint8Array, at: number, word: number): void {
   bytes[at + 3] = word >>> 24;
 }
 
-/** A node has not applied exactly the confirmed commands, or differs from the other nodes. */
-class AppliedCommandsError extends Error {
-  override readonly name = "AppliedCommandsError";
-}
-
 const TIMEOUT_MS = 20_000;
 
-/** Waits until all nodes have applied `expected` commands. Throws AppliedCommandsError if their digests differ. */
+/** Waits until all nodes have applied `expected` commands. Throws if their digests differ. */
 export async function settled(
   digests: () => Promise<readonly Digest[]>,
   expected: number,
@@ -143,8 +138,8 @@ export async function settled(
   const [first] = found;
   for (const { count, disorder, sum } of found)
     if (count !== expected || disorder > 0 || sum !== first?.sum)
-      throw new AppliedCommandsError(
-        `${count} commands, ${disorder} out of order, with the sum ${sum}; ` +
+      throw new Error(
+        `a node has applied ${count} commands, ${disorder} out of order, with the sum ${sum}; ` +
           `expected ${expected} commands with the sum ${first?.sum}`,
       );
 }

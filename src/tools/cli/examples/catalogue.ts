@@ -66,14 +66,6 @@ export interface Example {
   readonly programs: readonly Program[];
 }
 
-/** A file of an example is missing or incomplete. */
-export class ExampleIncompleteError extends Error {
-  override readonly name = "ExampleIncompleteError";
-  constructor(folder: string, what: string) {
-    super(`examples/${folder}: ${what}`);
-  }
-}
-
 /** Receives a problem that does not stop the command. */
 export type Warn = (message: string) => void;
 
@@ -84,11 +76,11 @@ type Complain = (name: string, what: string) => void;
  * Returns all examples below `root`, in reading order. With `warn`, an incomplete example is reported and returned with
  * the files that it has.
  *
- * @throws {ExampleIncompleteError} if a file of an example is missing or incomplete, and there is no `warn`.
+ * @throws if a file of an example is missing or incomplete, and there is no `warn`.
  */
 export function readExamples(root: string = ROOT, warn?: Warn): Example[] {
   const complain: Complain = (name, what) => {
-    const error = new ExampleIncompleteError(name, what);
+    const error = new Error(`examples/${name}: ${what}`);
     if (warn === undefined) throw error;
     warn(error.message);
   };

@@ -4,7 +4,6 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import {
-  ExampleIncompleteError,
   findExample,
   isRecorded,
   type Program,
@@ -91,7 +90,6 @@ describe("the catalogue", () => {
     ["one.out", null, "has no one.ts.out and no one.out"],
   ])("refuses an example with %s as %j", (path, text, words) => {
     const root = rootWith({ [path]: text });
-    expect(() => readExamples(root)).toThrow(ExampleIncompleteError);
     expect(() => readExamples(root)).toThrow(`examples/01-one: ${words}`);
   });
 });
