@@ -159,8 +159,11 @@ it("keeps the fields of a thread's subclass, and does not initialise a local", (
   }
   const thread = new Sum({ name: "sum" });
   expect(inspect(thread)).toBe("<Sum(sum, initial)> { result: 42 }");
+  thread.result = [[[42]]];
+  expect(inspect(thread, { depth: 1 })).toContain("[ [Array] ]");
+  expect(inspect(thread, { depth: null })).toContain("[ [ [ 42 ] ] ]");
   thread.result = thread;
-  expect(inspect(thread, { depth: null }).length).toBeLessThan(200);
+  expect(inspect(thread, { depth: null })).toBe(`${thread} { result: ${thread} }`);
   expect(inspect(threading.local(() => ({ count: 0 })))).toBe("<local>");
 });
 

@@ -15,11 +15,11 @@ export function printAs<T>(
 ): void {
   (type.prototype as Record<symbol, unknown>)[Symbol.for("nodejs.util.inspect.custom")] = function (
     this: T,
-    depth: number,
-    _: unknown,
+    depth: number | null,
+    options: object,
     inspect: (value: unknown, options: object) => string,
   ) {
-    const show = (value: unknown): string => inspect(value, { depth: Math.min(depth ?? 1, 1) });
+    const show = (value: unknown): string => inspect(value, { ...options, depth });
     // `this` may be a proxy, which has no private fields.
     return (
       attempt(() => line(this, show)) ?? `an object of class ${(this as object).constructor?.name}`
@@ -33,8 +33,13 @@ export function printWithFields<T extends object>(
   line: (object: T) => string = String,
   shown?: keyof T,
 ): void {
+  const printing = new Set<T>(); // a field may lead back to its object
   printAs(type, (object, show) => {
     const fields = Object.entries(object).filter(([name]) => name !== shown);
-    return line(object) + (fields.length > 0 ? ` ${show(Object.fromEntries(fields))}` : "");
+    if (fields.length === 0 || printing.has(object)) return line(object);
+    printing.add(object);
+    const text = attempt(() => ` ${show(Object.fromEntries(fields))}`) ?? "";
+    printing.delete(object);
+    return line(object) + text;
   });
 }
