@@ -24,10 +24,6 @@ type NameChange = (names: Names) => void;
 /** Small enough that a test's writes span several pages. */
 const PAGE_BYTES = 32;
 
-class PowerLossError extends Error {
-  override readonly name = "PowerLossError";
-}
-
 export class FaultyDirectory implements Directory {
   readonly path = "a faulty directory";
   /** The number of operations so far. */
@@ -121,7 +117,7 @@ export class FaultyDirectory implements Directory {
   }
 
   #step(): void {
-    if (this.steps >= this.stopAt) throw new PowerLossError("the power has failed");
+    if (this.steps >= this.stopAt) throw new Error("the power has failed");
     this.steps++;
   }
 

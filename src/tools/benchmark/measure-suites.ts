@@ -32,7 +32,6 @@ import {
   type RunLength,
   roundCounts,
 } from "./row.ts";
-
 import type { Suite } from "./suite.ts";
 import { ruleOf } from "./verdicts.ts";
 
