@@ -163,7 +163,9 @@ it("keeps the fields of a thread's subclass, and does not initialise a local", (
   expect(inspect(thread, { depth: 1 })).toContain("[ [Array] ]");
   expect(inspect(thread, { depth: null })).toContain("[ [ [ 42 ] ] ]");
   thread.result = thread;
-  expect(inspect(thread, { depth: null })).toBe(`${thread} { result: ${thread} }`);
+  expect(inspect(thread, { depth: null })).toBe(
+    "<Sum(sum, initial)> { result: <Sum(sum, initial)> }",
+  );
   expect(inspect(threading.local(() => ({ count: 0 })))).toBe("<local>");
 });
 
@@ -192,4 +194,14 @@ it("the results of an executor's map print how many calls are still to be read",
   const results = pool.map((n: number) => n, [1, 2, 3]);
   await results.next();
   expect(inspect(results)).toBe("<Results: unread=2>");
+});
+
+it("prints the fields of each of a group of peers once, and runs no getter", () => {
+  const peers = Array.from({ length: 5 }, () => new threading.Queue());
+  for (const queue of peers) Object.assign(queue, { peers });
+  Object.defineProperty(peers[0], "lazy", { enumerable: true, get: expect.unreachable });
+  const text = inspect(peers[0], { depth: null });
+  expect(text.match(/peers:/g)).toHaveLength(5);
+  expect(text).toContain("lazy: [Getter]");
+  expect(inspect(peers[0], { depth: null })).toBe(text);
 });

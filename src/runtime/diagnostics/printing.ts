@@ -31,15 +31,15 @@ export function printAs<T>(
 export function printWithFields<T extends object>(
   type: { prototype: T },
   line: (object: T) => string = String,
-  shown?: keyof T,
+  shown: string = "",
 ): void {
-  const printing = new Set<T>(); // a field may lead back to its object
+  const seen = new Set<T>(); // objects may refer to each other, so one print expands each only once
   printAs(type, (object, show) => {
-    const fields = Object.entries(object).filter(([name]) => name !== shown);
-    if (fields.length === 0 || printing.has(object)) return line(object);
-    printing.add(object);
-    const text = attempt(() => ` ${show(Object.fromEntries(fields))}`) ?? "";
-    printing.delete(object);
+    const { [shown]: _, ...fields } = Object.getOwnPropertyDescriptors<object>(object);
+    if (Object.keys(fields).length === 0 || seen.has(object)) return line(object);
+    const isOutermost = seen.add(object).size === 1;
+    const text = attempt(() => ` ${show(Object.defineProperties({}, fields))}`) ?? "";
+    if (isOutermost) seen.clear();
     return line(object) + text;
   });
 }
