@@ -6,7 +6,7 @@ import { configDefaults, defineConfig } from "vitest/config";
 import { BaseSequencer, type TestSpecification } from "vitest/node";
 import manifest from "./package.json" with { type: "json" };
 import { compiledSources, importCompiled, sourceExports } from "./test/compiled.ts";
-import { gatePositionOf, isLongPart, leftOut, SLOW_TAGS } from "./test/selection.ts";
+import { gatePositionOf, leftOut, SLOW_TAGS } from "./test/selection.ts";
 
 /** The library runs compiled, which is faster, but coverage is only measured in sources that vitest has transformed. */
 const plugins = process.argv.includes("--coverage") ? [] : [importCompiled];
@@ -51,8 +51,8 @@ class GateSequencer extends BaseSequencer {
 export default defineConfig(({ mode }) => ({
   resolve: { alias },
   test: {
-    // Some tests wait, above all the long ones, so more workers than cores are useful.
-    maxWorkers: availableParallelism() + (isLongPart(mode) ? 2 : 1),
+    // Some tests wait, so more workers than cores are useful.
+    maxWorkers: availableParallelism() + 1,
     sequence: { sequencer: mode === "gate" ? GateSequencer : BaseSequencer },
     testTimeout: 60_000,
     // A poll waits for an event, which may take long on a busy machine.

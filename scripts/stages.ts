@@ -80,7 +80,6 @@ const gateStages: readonly Stage[] = [
     name: "checker",
     run: each(...smallRafts.map((file) => ["npm", "run", "simulate", "--", file])),
   },
-  { name: "slow-tests", isAlone: true, run: testsOf("slow") },
   { name: "gate-tests", needs: "build", isAlone: true, run: testsOf("gate") },
   { name: "long-conformance", needs: "gate-tests", run: conformanceOf("gate") },
 ];
@@ -115,6 +114,7 @@ const releaseStages: readonly Stage[] = [
     needs: "build",
     run: each(["npm", "run", "test:releases", "--", "--changed", "--package", tarball]),
   },
+  { name: "slow-tests", isAlone: true, run: testsOf("slow") },
   { name: "slow-platform-tests", isAlone: true, run: testsOf("slow-platform") },
   { name: "other-long-tests", needs: "build", isAlone: true, run: testsOf("long") },
 ];

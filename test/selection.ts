@@ -21,8 +21,7 @@ export const SLOW_TAGS = [
  * They start in this order. Keep the slowest first, so that no core is idle while the last file finishes.
  */
 export const GATE: readonly string[] = [
-  // Raft's seeds, planted bugs and processes
-  "raft/simulation/planted-bugs.",
+  // Raft's seeds and processes, and the bugs planted in its rules
   "raft/simulation/faults.",
   "raft/processes/exits.",
   "raft/processes/faults.",
@@ -52,7 +51,7 @@ export const GATE: readonly string[] = [
   "scripts/releases.",
 ];
 
-/** The exceptions to GATE: searches for leaks and tests of capacity, each of which takes over a minute. */
+/** The exceptions to GATE: slow searches for leaks, and tests of capacity. */
 const NOT_IN_GATE: readonly string[] = [
   "test/csp/parallel/memory.long.test.ts",
   "test/docs/leaks.long.test.ts",

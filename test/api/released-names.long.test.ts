@@ -1,4 +1,4 @@
-// names.isolated.test.ts checks the API against names.txt. This test keeps anyone from passing it by deleting a name there.
+// names.long.test.ts checks the API against names.txt. This test keeps anyone from passing it by deleting a name there.
 
 import { execFileSync, spawnSync } from "node:child_process";
 import { readFileSync } from "node:fs";

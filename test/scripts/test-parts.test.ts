@@ -13,7 +13,7 @@ it.each([
   ["test/examples/programs.test.ts", ["quick"]],
   ["test/seeds/mixture.seeds.test.ts", ["gate"]],
   [mixed, ["quick", "slow", "slow-platform"]],
-  ["test/api/names.isolated.test.ts", ["slow"]],
+  ["test/runtime/growth.isolated.test.ts", ["slow"]],
   ["test/csp/parallel/scheduling.isolated.test.ts", ["slow-platform"]],
   ["test/csp/parallel/scheduling.long.test.ts", ["gate"]],
   ["test/docs/leaks.long.test.ts", ["long"]],

@@ -1,5 +1,4 @@
 // Programs keep working: names.txt has the exports and members of every release, and all of them still exist.
-// @module-tag slow
 
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
