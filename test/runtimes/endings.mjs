@@ -1,7 +1,7 @@
 // Cancels busy, blocked and starting workers, while other threads exchange checksummed values and count under a mutex. No
 // value may change, every call must end, and shared memory must not grow. The workers import this module, too.
 
-import { sleep } from "goroutine-kit";
+import { dump, sleep } from "goroutine-kit";
 import {
   GOMAXPROCS,
   parallel,
@@ -112,7 +112,7 @@ const victim = parallel(import.meta.url, (state, mutex, count) => STATES[state](
 async function within(step, promise) {
   let timer;
   const late = new Promise((_, reject) => {
-    timer = setTimeout(reject, LIMIT_MS, new Error("it did not end"));
+    timer = setTimeout(() => reject(new Error(`it did not end\n${dump()}`)), LIMIT_MS);
   });
   try {
     await Promise.race([promise, late]);
@@ -128,16 +128,20 @@ async function cancelOne(state, random, mayBreak) {
   const call = victim.until(stop.signal, state, mutex, count).catch((error) => {
     if (error !== stop.signal.reason) throw error;
   });
-  while (Atomics.load(count, 0) === 0) await sleep(2);
+  const begin = async () => {
+    while (Atomics.load(count, 0) === 0) await sleep(2);
+  };
+  await within(`${state}, the start of the call`, begin());
   await sleep(random(30));
   stop.abort();
-  await call;
+  await within(`${state}, the cancelled call`, call);
   Atomics.store(count, 1, 1);
   Atomics.notify(count, 1);
-  await countUnder(mutex, count, 20).catch((error) => {
+  const counted = countUnder(mutex, count, 20).catch((error) => {
     if (!(mayBreak && state === "locking in a loop" && error.name === "WorkerDiedError"))
       throw error;
   });
+  await within(`${state}, the release of the worker's mutex`, counted);
 }
 
 /** Cancelling a call that has not begun ends no thread, so this recycles workers that are starting. */
@@ -185,7 +189,7 @@ async function stress(cancellations, mayBreak) {
     for (let n = 0; n * LANES < cancellations; n++) {
       const state = states[(n + 2 * first) % states.length];
       if (state === "starting") recyclings.push((await endStarting(random)).recycled);
-      else await within(state, cancelOne(state, random, mayBreak));
+      else await cancelOne(state, random, mayBreak);
     }
   };
   const exchanges = Promise.all(
