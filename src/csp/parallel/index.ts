@@ -13,15 +13,6 @@ export {
 } from "../../workers/errors.ts";
 export type { ResourceLimits } from "../../workers/platform/host.ts";
 export { transfer } from "../../workers/wire/transfer-list.ts";
-export { AtomicInt32, AtomicInt64 } from "./atomics.ts";
-export {
-  GOMAXPROCS,
-  NumCPU,
-  type RecycleOptions,
-  recycleWorkers,
-  shutdown,
-  type WarmUpOptions,
-} from "./controls.ts";
 export {
   NotAnIntegerError,
   OnMainThreadOnlyError,
@@ -31,13 +22,22 @@ export {
   StartedWhileImportedError,
   TooManyCasesError,
 } from "./errors.ts";
-export { type ParallelFunction, type ParallelResult, parallel } from "./parallel.ts";
-export { configureWorkers, type WorkerSettings } from "./settings.ts";
-export { type SharedChan, sharedChan } from "./shared-chan.ts";
-export { SharedCond } from "./shared-cond.ts";
-export { type SharedLocker, SharedMutex } from "./shared-mutex.ts";
-export { SharedOnce } from "./shared-once.ts";
-export { SharedRWMutex } from "./shared-rw-mutex.ts";
-export { SharedSemaphore } from "./shared-semaphore.ts";
-export { SharedWaitGroup } from "./shared-wait-group.ts";
-export type { ParallelGeneratorFunction } from "./streaming.ts";
+export {
+  GOMAXPROCS,
+  NumCPU,
+  type RecycleOptions,
+  recycleWorkers,
+  shutdown,
+  type WarmUpOptions,
+} from "./pool/controls.ts";
+export { type ParallelFunction, type ParallelResult, parallel } from "./pool/parallel.ts";
+export { configureWorkers, type WorkerSettings } from "./pool/settings.ts";
+export type { ParallelGeneratorFunction } from "./pool/streaming.ts";
+export { AtomicInt32, AtomicInt64 } from "./shared/atomics.ts";
+export { type SharedChan, sharedChan } from "./shared/chan.ts";
+export { SharedCond } from "./shared/cond.ts";
+export { type SharedLocker, SharedMutex } from "./shared/mutex.ts";
+export { SharedOnce } from "./shared/once.ts";
+export { SharedRWMutex } from "./shared/rw-mutex.ts";
+export { SharedSemaphore } from "./shared/semaphore.ts";
+export { SharedWaitGroup } from "./shared/wait-group.ts";

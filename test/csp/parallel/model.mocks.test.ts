@@ -2,9 +2,9 @@
 
 import fc from "fast-check";
 import { afterEach, describe, expect, it, vi } from "vitest";
-import { thePool } from "../../../src/csp/parallel/pool.ts";
-import { configureWorkers } from "../../../src/csp/parallel/settings.ts";
-import type { Call, PoolWorker } from "../../../src/csp/parallel/worker.ts";
+import { thePool } from "../../../src/csp/parallel/pool/pool.ts";
+import { configureWorkers } from "../../../src/csp/parallel/pool/settings.ts";
+import type { Call, PoolWorker } from "../../../src/csp/parallel/pool/worker.ts";
 import { addressOf, declare, THREW } from "../../../src/workers/index.ts";
 import {
   type Ending,

@@ -4,17 +4,17 @@
  *
  * Invariant: `isReady` is always false for such a case. A select on local channels first asks which cases are ready
  * and then completes one, but here another thread could take the value in between. So the select calls `attempt`,
- * which checks and completes under the channel's lock. If it has to wait, shared-select.ts takes over.
+ * which checks and completes under the channel's lock. If it has to wait, select.ts takes over.
  */
 
-import type { Cancel } from "../../runtime/cancellation/cancel.ts";
-import { signalOf } from "../../runtime/cancellation/cancel.ts";
-import type { Goroutine } from "../../runtime/goroutine.ts";
-import { park } from "../../runtime/scheduler.ts";
-import type { CaseWaiter } from "../../runtime/selecting.ts";
-import { DIED, immediateReceive, type SharedChannel } from "../../workers/index.ts";
-import { Case, type CaseResult } from "../case.ts";
-import { type ChannelCase, SelectAttempt, SharedSelect } from "./shared-select.ts";
+import type { Cancel } from "../../../runtime/cancellation/cancel.ts";
+import { signalOf } from "../../../runtime/cancellation/cancel.ts";
+import type { Goroutine } from "../../../runtime/goroutine.ts";
+import { park } from "../../../runtime/scheduler.ts";
+import type { CaseWaiter } from "../../../runtime/selecting.ts";
+import { DIED, immediateReceive, type SharedChannel } from "../../../workers/index.ts";
+import { Case, type CaseResult } from "../../case.ts";
+import { type ChannelCase, SelectAttempt, SharedSelect } from "./select.ts";
 
 /** A select case on a shared channel. */
 abstract class SharedCase<T, V> extends Case<V> implements ChannelCase {

@@ -11,14 +11,14 @@
  * - The caller sees the end of the generator only after the call has ended, so its worker is free by then.
  */
 
-import { type Cancel, signalOf } from "../../runtime/cancellation/cancel.ts";
-import { sched } from "../../runtime/running.ts";
-import { isMainThread } from "../../runtime/threads.ts";
-import { KeepAlive, packThrown } from "../../workers/index.ts";
+import { type Cancel, signalOf } from "../../../runtime/cancellation/cancel.ts";
+import { sched } from "../../../runtime/running.ts";
+import { isMainThread } from "../../../runtime/threads.ts";
+import { KeepAlive, packThrown } from "../../../workers/index.ts";
+import { SimulatedWorldError } from "../errors.ts";
+import { sharedChan } from "../shared/chan.ts";
+import { SharedMutex } from "../shared/mutex.ts";
 import type { WarmUpOptions } from "./controls.ts";
-import { SimulatedWorldError } from "./errors.ts";
-import { sharedChan } from "./shared-chan.ts";
-import { SharedMutex } from "./shared-mutex.ts";
 import {
   hangUp,
   type Link,

@@ -10,8 +10,8 @@
  * - A module that has an outage (recovery.ts) is left out until that ends, so a failed import does not recur in a replacement.
  */
 
-import { attempt } from "../../runtime/platform/host.ts";
-import { ShutdownError } from "./errors.ts";
+import { attempt } from "../../../runtime/platform/host.ts";
+import { ShutdownError } from "../errors.ts";
 import { MAX_FALSE_STARTS, moduleOf, type PoolWorker } from "./worker.ts";
 
 /** A scheduler, as its warmer sees it. */

@@ -8,10 +8,10 @@
  *   has ended: by returning, by an error or by Goexit.
  */
 
-import { warnOfCancel } from "../../runtime/argument-kinds.ts";
-import { type Cancel, rejectionIfAborted } from "../../runtime/cancellation/cancel.ts";
-import type { Operation, Parked } from "../../runtime/operation.ts";
-import { WaitQueue } from "../../runtime/waiter.ts";
+import { warnOfCancel } from "../../../runtime/argument-kinds.ts";
+import { type Cancel, rejectionIfAborted } from "../../../runtime/cancellation/cancel.ts";
+import type { Operation, Parked } from "../../../runtime/operation.ts";
+import { WaitQueue } from "../../../runtime/waiter.ts";
 import {
   BlockingOp,
   ImmediateOp,
@@ -21,11 +21,11 @@ import {
   registerShared,
   type SharedLocation,
   SharedObject,
-} from "../../workers/index.ts";
-import { NotAFunctionError } from "../errors.ts";
-import type { GoroutineBody } from "../go.ts";
-import { callAsync, callSteps, steps } from "../sync/call.ts";
-import { DOING, type Doable } from "../sync/operations.ts";
+} from "../../../workers/index.ts";
+import { NotAFunctionError } from "../../errors.ts";
+import type { GoroutineBody } from "../../go.ts";
+import { callAsync, callSteps, steps } from "../../sync/call.ts";
+import { DOING, type Doable } from "../../sync/operations.ts";
 
 const plan = { kind: KIND.once, words: once.ONCE_WORDS };
 

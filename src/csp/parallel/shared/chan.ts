@@ -9,11 +9,11 @@
  * (Channels that hold each other in a cycle exist until the process ends.)
  */
 
-import { warnOfCancel } from "../../runtime/argument-kinds.ts";
-import type { Cancel } from "../../runtime/cancellation/cancel.ts";
-import { printAs } from "../../runtime/diagnostics/printing.ts";
-import type { Operation } from "../../runtime/operation.ts";
-import { warnOfExtra } from "../../runtime/options.ts";
+import { warnOfCancel } from "../../../runtime/argument-kinds.ts";
+import type { Cancel } from "../../../runtime/cancellation/cancel.ts";
+import { printAs } from "../../../runtime/diagnostics/printing.ts";
+import type { Operation } from "../../../runtime/operation.ts";
+import { warnOfExtra } from "../../../runtime/options.ts";
 import {
   currentAgent,
   isClosed,
@@ -24,14 +24,14 @@ import {
   SharedChannel,
   sendBatch,
   sendBatchSync,
-} from "../../workers/index.ts";
-import type { Case } from "../case.ts";
-import type { Chan, Received } from "../chan-types.ts";
-import { FOREIGN, type ForeignChannel } from "../foreign.ts";
-import "./shared-context.ts";
-import "./crossable.ts";
-import "./shared-errors.ts";
-import { SharedReceive, SharedSend } from "./shared-cases.ts";
+} from "../../../workers/index.ts";
+import type { Case } from "../../case.ts";
+import type { Chan, Received } from "../../chan-types.ts";
+import { FOREIGN, type ForeignChannel } from "../../foreign.ts";
+import "./context.ts";
+import "../crossable.ts";
+import "../error-classes.ts";
+import { SharedReceive, SharedSend } from "./cases.ts";
 
 /** A channel shared between threads, made by `sharedChan`. */
 export class SharedChan<T> extends SharedChannel<T> implements Chan<T>, ForeignChannel<T> {

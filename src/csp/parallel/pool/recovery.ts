@@ -1,5 +1,5 @@
 /**
- * The recovery of one scheduler from imports that fail or hang. README.md has the table of its states.
+ * The recovery of one scheduler from imports that fail or hang. ../README.md has the table of its states.
  *
  * An *outage* of a module lasts from such an import until a retry succeeds or the workers are recycled. A thread never
  * repeats an import, so each retry needs a new one, a standby. Retries must therefore be limited.
@@ -13,9 +13,9 @@
  * - A worker that has other modules outlives the outage, with their streams, timers and variables.
  */
 
-import { Fifo } from "../../runtime/fifo.ts";
-import { macrotask } from "../../runtime/platform/tasks.ts";
-import { type CallEnd, copyOfThrown, type HostEnd } from "../../workers/index.ts";
+import { Fifo } from "../../../runtime/fifo.ts";
+import { macrotask } from "../../../runtime/platform/tasks.ts";
+import { type CallEnd, copyOfThrown, type HostEnd } from "../../../workers/index.ts";
 import { ImportLimits } from "./import-limits.ts";
 import { died, diedRetrying, reportFailedImport } from "./lost-workers.ts";
 import type { Warmer } from "./warmer.ts";

@@ -6,7 +6,7 @@
  * a type parameter of its own, for which nothing is inferred unless the function returns an async iterable.
  */
 
-import type { Checked } from "./crossable.ts";
+import type { Checked } from "../crossable.ts";
 import type { ParallelGeneratorFunction } from "./streaming.ts";
 
 /** Always `unknown`. The compiler infers from both branches, so `G` becomes the iterator of a function's result. */

@@ -37,20 +37,20 @@ import {
   unpackError,
   WAITS,
   withdraw,
-} from "../../workers/index.ts";
-import { CancelContext, nearestCancellable, polledSignal } from "../context/cancel-context.ts";
-import type { ChildRef } from "../context/children.ts";
-import { NEVER } from "../context/context.ts";
-import { restore } from "../context/errors.ts";
+} from "../../../workers/index.ts";
+import { CancelContext, nearestCancellable, polledSignal } from "../../context/cancel-context.ts";
+import type { ChildRef } from "../../context/children.ts";
+import { NEVER } from "../../context/context.ts";
+import { restore } from "../../context/errors.ts";
 import {
   background,
   Canceled,
   type Context,
   contextFromSignal,
   DeadlineExceeded,
-} from "../context/index.ts";
-import { propagate } from "../context/parents.ts";
-import "./crossable.ts";
+} from "../../context/index.ts";
+import { propagate } from "../../context/parents.ts";
+import "../crossable.ts";
 
 // The layout of a shared context, after the words of its counter.
 const FLAGS: number = counter.COUNTER_WORDS;

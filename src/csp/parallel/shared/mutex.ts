@@ -7,11 +7,11 @@
  *   thread dies does it matter which thread locked it.
  */
 
-import { warnOfCancel } from "../../runtime/argument-kinds.ts";
-import type { Cancel } from "../../runtime/cancellation/cancel.ts";
-import { printAs } from "../../runtime/diagnostics/printing.ts";
-import type { Operation } from "../../runtime/operation.ts";
-import { WaitQueue } from "../../runtime/waiter.ts";
+import { warnOfCancel } from "../../../runtime/argument-kinds.ts";
+import type { Cancel } from "../../../runtime/cancellation/cancel.ts";
+import { printAs } from "../../../runtime/diagnostics/printing.ts";
+import type { Operation } from "../../../runtime/operation.ts";
+import { WaitQueue } from "../../../runtime/waiter.ts";
 import {
   BlockingOp,
   DONE,
@@ -23,10 +23,10 @@ import {
   type SharedLocation,
   SharedObject,
   wordOf,
-} from "../../workers/index.ts";
-import { UnlockOfUnlockedMutexError } from "../sync/errors.ts";
-import { Guard } from "../sync/guard.ts";
-import { LOCKING, type Lockable } from "../sync/operations.ts";
+} from "../../../workers/index.ts";
+import { UnlockOfUnlockedMutexError } from "../../sync/errors.ts";
+import { Guard } from "../../sync/guard.ts";
+import { LOCKING, type Lockable } from "../../sync/operations.ts";
 
 /** A SharedMutex, a SharedRWMutex (for writing), or the `rLocker()` of one. */
 export interface SharedLocker extends Lockable {

@@ -1,14 +1,14 @@
 /** `configureWorkers`, and the settings that it stores for the pool. */
 
-import { describe, setting } from "../../runtime/describe.ts";
-import { type Known, warnOfUnknown } from "../../runtime/options.ts";
-import { isMainThread } from "../../runtime/threads.ts";
+import { describe, setting } from "../../../runtime/describe.ts";
+import { type Known, warnOfUnknown } from "../../../runtime/options.ts";
+import { isMainThread } from "../../../runtime/threads.ts";
 import {
   type ResourceLimits,
   type WorkerDiedError,
   warnIfLimitsIgnored,
-} from "../../workers/index.ts";
-import { OnMainThreadOnlyError } from "./errors.ts";
+} from "../../../workers/index.ts";
+import { OnMainThreadOnlyError } from "../errors.ts";
 
 /** The options of {@link configureWorkers}. */
 export interface WorkerSettings {

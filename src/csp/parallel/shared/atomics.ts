@@ -12,8 +12,8 @@ import {
   registerShared,
   type SharedLocation,
   SharedObject,
-} from "../../workers/index.ts";
-import { NotAnIntegerError } from "./errors.ts";
+} from "../../../workers/index.ts";
+import { NotAnIntegerError } from "../errors.ts";
 
 const plan32 = { kind: KIND.int32, words: 1 };
 

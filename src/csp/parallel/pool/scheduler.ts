@@ -11,8 +11,8 @@
  * - Recycling replaces the workers but not the queue, so the order of calls and the limit on `until` hold across it.
  */
 
-import { Fifo } from "../../runtime/fifo.ts";
-import { macrotask } from "../../runtime/platform/tasks.ts";
+import { Fifo } from "../../../runtime/fifo.ts";
+import { macrotask } from "../../../runtime/platform/tasks.ts";
 import { Recovery } from "./recovery.ts";
 import { Warmer } from "./warmer.ts";
 import type { Call, PoolWorker } from "./worker.ts";

@@ -1,15 +1,15 @@
 /** The errors and reports for a pool worker that has died, or has failed an import. */
 
-import { warnOnce } from "../../runtime/options.ts";
-import { throwUncaught } from "../../runtime/platform/exit.ts";
-import { writeReport } from "../../runtime/platform/output.ts";
+import { warnOnce } from "../../../runtime/options.ts";
+import { throwUncaught } from "../../../runtime/platform/exit.ts";
+import { writeReport } from "../../../runtime/platform/output.ts";
 import {
   currentAgent,
   type HostEnd,
   placeAt,
   standInFor,
   WorkerDiedError,
-} from "../../workers/index.ts";
+} from "../../../workers/index.ts";
 import { workerSettings } from "./settings.ts";
 import type { Call, PoolWorker } from "./worker.ts";
 

@@ -1,10 +1,10 @@
 /** The functions by which a program sizes, warms up, recycles and ends the pool's workers. */
 
-import { requireThat, warnOfCancel } from "../../runtime/argument-kinds.ts";
-import { sched } from "../../runtime/running.ts";
-import { isMainThread } from "../../runtime/threads.ts";
-import { addressOf, cores, type PortableFunction, placeOf } from "../../workers/index.ts";
-import { OnMainThreadOnlyError, ProcessorsError, SimulatedWorldError } from "./errors.ts";
+import { requireThat, warnOfCancel } from "../../../runtime/argument-kinds.ts";
+import { sched } from "../../../runtime/running.ts";
+import { isMainThread } from "../../../runtime/threads.ts";
+import { addressOf, cores, type PortableFunction, placeOf } from "../../../workers/index.ts";
+import { OnMainThreadOnlyError, ProcessorsError, SimulatedWorldError } from "../errors.ts";
 import { thePool } from "./pool.ts";
 import { checkOptions } from "./settings.ts";
 

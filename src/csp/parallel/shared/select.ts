@@ -14,10 +14,10 @@
  * - A value that was not sent is freed.
  */
 
-import { SendOnClosedError } from "../../runtime/channel-errors.ts";
-import { randomBelow } from "../../runtime/random.ts";
-import { fail, ready } from "../../runtime/scheduler.ts";
-import type { CaseWaiter, RemoteSelect, SelectWait } from "../../runtime/selecting.ts";
+import { SendOnClosedError } from "../../../runtime/channel-errors.ts";
+import { randomBelow } from "../../../runtime/random.ts";
+import { fail, ready } from "../../../runtime/scheduler.ts";
+import type { CaseWaiter, RemoteSelect, SelectWait } from "../../../runtime/selecting.ts";
 import {
   type Agent,
   beginSelect,
@@ -36,9 +36,9 @@ import {
   type Step,
   send,
   VALUE,
-} from "../../workers/index.ts";
-import type { CaseResult } from "../case.ts";
-import { TooManyCasesError } from "./errors.ts";
+} from "../../../workers/index.ts";
+import type { CaseResult } from "../../case.ts";
+import { TooManyCasesError } from "../errors.ts";
 
 /** A send or a receive on a shared channel, as a case of a select. */
 export interface ChannelCase {

@@ -10,7 +10,7 @@
  * - A worker that is draining or leaving gets no more calls, and a standby gets none yet.
  */
 
-import { throwUncaught } from "../../runtime/platform/exit.ts";
+import { throwUncaught } from "../../../runtime/platform/exit.ts";
 import {
   ABANDON,
   type Agent,
@@ -29,7 +29,7 @@ import {
   RUN,
   RUN_NO_RESULT,
   Tickets,
-} from "../../workers/index.ts";
+} from "../../../workers/index.ts";
 import { type Caller, Calls } from "./call.ts";
 import { startServer } from "./server.ts";
 import { workerSettings } from "./settings.ts";
@@ -111,7 +111,7 @@ export class PoolWorker {
   isDraining = false;
   /** True if it must complete certain imports before it enters service; see recovery.ts and reloader.ts. */
   isStandby = false;
-  /** The modules that it has imported, and those that it must not run; see README.md. */
+  /** The modules that it has imported, and those that it must not run; see ../README.md. */
   readonly modules: Map<string, "imported" | "barred"> = new Map();
   /** For a deputy, a function of the only module that it runs. */
   deputyFor: number | undefined;

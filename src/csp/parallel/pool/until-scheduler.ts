@@ -14,8 +14,8 @@
  *   for HOG_MS, since the goroutines cannot run then either.
  */
 
-import { writeReport } from "../../runtime/platform/output.ts";
-import { laterIfAlive } from "../../workers/index.ts";
+import { writeReport } from "../../../runtime/platform/output.ts";
+import { laterIfAlive } from "../../../workers/index.ts";
 import { Scheduler } from "./scheduler.ts";
 import type { PoolWorker } from "./worker.ts";
 

@@ -9,10 +9,10 @@
  * - A SharedCond holds a reference to its locker, so a thread that receives the SharedCond gets the locker too.
  */
 
-import { warnOfCancel } from "../../runtime/argument-kinds.ts";
-import { type Cancel, rejectionIfAborted } from "../../runtime/cancellation/cancel.ts";
-import type { Operation, Parked } from "../../runtime/operation.ts";
-import { WaitQueue } from "../../runtime/waiter.ts";
+import { warnOfCancel } from "../../../runtime/argument-kinds.ts";
+import { type Cancel, rejectionIfAborted } from "../../../runtime/cancellation/cancel.ts";
+import type { Operation, Parked } from "../../../runtime/operation.ts";
+import { WaitQueue } from "../../../runtime/waiter.ts";
 import {
   BlockingOp,
   condition,
@@ -22,12 +22,12 @@ import {
   registerShared,
   SharedLocation,
   SharedObject,
-} from "../../workers/index.ts";
-import { steps } from "../sync/call.ts";
-import { NotALockerError } from "../sync/errors.ts";
-import { LOCKING, WAITING, type Waitable } from "../sync/operations.ts";
-import { type SharedLocker, SharedMutex } from "./shared-mutex.ts";
-import { ReadSide, SharedRWMutex } from "./shared-rw-mutex.ts";
+} from "../../../workers/index.ts";
+import { steps } from "../../sync/call.ts";
+import { NotALockerError } from "../../sync/errors.ts";
+import { LOCKING, WAITING, type Waitable } from "../../sync/operations.ts";
+import { type SharedLocker, SharedMutex } from "./mutex.ts";
+import { ReadSide, SharedRWMutex } from "./rw-mutex.ts";
 
 /** The address of the locker, and whether it is the read side of an RWMutex. */
 const LOCKER = condition.CONDITION_WORDS;

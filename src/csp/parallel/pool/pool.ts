@@ -12,9 +12,9 @@
  *   background is in progress.
  */
 
-import "./crossable.ts";
-import { PanicError } from "../../runtime/panic.ts";
-import { throwUncaught } from "../../runtime/platform/exit.ts";
+import "../crossable.ts";
+import { PanicError } from "../../../runtime/panic.ts";
+import { throwUncaught } from "../../../runtime/platform/exit.ts";
 import {
   type Agent,
   CANCEL,
@@ -42,9 +42,9 @@ import {
   takeBody,
   unpackError,
   VACANT,
-} from "../../workers/index.ts";
+} from "../../../workers/index.ts";
+import { ShutdownError } from "../errors.ts";
 import { type Caller, Calls, type Dispatcher } from "./call.ts";
-import { ShutdownError } from "./errors.ts";
 import { died, diedWarmingUp, endImports, reportEnd } from "./lost-workers.ts";
 import { PlainScheduler } from "./plain-scheduler.ts";
 import { Reloader } from "./reloader.ts";

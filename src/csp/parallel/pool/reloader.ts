@@ -7,7 +7,7 @@
  *   hang. All waiting requests share the outcome of the latest set.
  */
 
-import { addressesIn, type CallEnd } from "../../workers/index.ts";
+import { addressesIn, type CallEnd } from "../../../workers/index.ts";
 import type { Scheduler } from "./scheduler.ts";
 import { moduleOf, type PoolWorker } from "./worker.ts";
 

@@ -10,10 +10,10 @@
  *   it is imported do not count: each worker has its own.
  */
 
-import { AsyncGeneratorError, YieldError } from "../../runtime/goroutine.ts";
-import { liveCount, liveGoroutines, lives, nameOf } from "../../runtime/live.ts";
-import { GOEXIT, startStack, swapPanicHandler } from "../../runtime/panic.ts";
-import type { AnyGoroutine } from "../../runtime/waiter.ts";
+import { AsyncGeneratorError, YieldError } from "../../../runtime/goroutine.ts";
+import { liveCount, liveGoroutines, lives, nameOf } from "../../../runtime/live.ts";
+import { GOEXIT, startStack, swapPanicHandler } from "../../../runtime/panic.ts";
+import type { AnyGoroutine } from "../../../runtime/waiter.ts";
 import {
   CANCEL,
   type CallChannels,
@@ -42,10 +42,10 @@ import {
   type Runner,
   role,
   VACANT,
-} from "../../workers/index.ts";
-import { goWithCompletion } from "../sync/completion.ts";
+} from "../../../workers/index.ts";
+import { goWithCompletion } from "../../sync/completion.ts";
+import { StartedWhileImportedError } from "../errors.ts";
 import { type Caller, Calls, type Dispatcher } from "./call.ts";
-import { StartedWhileImportedError } from "./errors.ts";
 
 /** An error that has escaped a goroutine. */
 export interface Panic {

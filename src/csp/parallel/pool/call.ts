@@ -7,10 +7,10 @@
  * - The number of an ended call is reused, so numbers stay small.
  */
 
-import { asyncWaiter, fail, park, ready } from "../../runtime/scheduler.ts";
-import { VALUE, type WaitedOn, type Waiter, WaitQueue } from "../../runtime/waiter.ts";
-import { type Agent, MAX_CALLS, type Message, takeAnswer } from "../../workers/index.ts";
-import { TooManyCallsError } from "./errors.ts";
+import { asyncWaiter, fail, park, ready } from "../../../runtime/scheduler.ts";
+import { VALUE, type WaitedOn, type Waiter, WaitQueue } from "../../../runtime/waiter.ts";
+import { type Agent, MAX_CALLS, type Message, takeAnswer } from "../../../workers/index.ts";
+import { TooManyCallsError } from "../errors.ts";
 
 /** Receives the outcome of a call, once. */
 export interface Caller {

@@ -6,12 +6,12 @@
  * - Goroutines wait only while the counter is above zero: all are woken in the step in which it becomes zero.
  */
 
-import { warnOfCancel } from "../../runtime/argument-kinds.ts";
-import type { Cancel } from "../../runtime/cancellation/cancel.ts";
-import { printAs } from "../../runtime/diagnostics/printing.ts";
-import type { Operation } from "../../runtime/operation.ts";
-import { GOEXIT } from "../../runtime/panic.ts";
-import { WaitQueue } from "../../runtime/waiter.ts";
+import { warnOfCancel } from "../../../runtime/argument-kinds.ts";
+import type { Cancel } from "../../../runtime/cancellation/cancel.ts";
+import { printAs } from "../../../runtime/diagnostics/printing.ts";
+import type { Operation } from "../../../runtime/operation.ts";
+import { GOEXIT } from "../../../runtime/panic.ts";
+import { WaitQueue } from "../../../runtime/waiter.ts";
 import {
   BlockingOp,
   counter,
@@ -23,12 +23,12 @@ import {
   type SharedLocation,
   SharedObject,
   wordOf,
-} from "../../workers/index.ts";
-import { NotAFunctionError } from "../errors.ts";
-import type { GoroutineBody } from "../go.ts";
-import { type Completion, goWithCompletion } from "../sync/completion.ts";
-import { DeltaError, NegativeCounterError, WaitGroupReusedError } from "../sync/errors.ts";
-import { WAITING, type Waitable } from "../sync/operations.ts";
+} from "../../../workers/index.ts";
+import { NotAFunctionError } from "../../errors.ts";
+import type { GoroutineBody } from "../../go.ts";
+import { type Completion, goWithCompletion } from "../../sync/completion.ts";
+import { DeltaError, NegativeCounterError, WaitGroupReusedError } from "../../sync/errors.ts";
+import { WAITING, type Waitable } from "../../sync/operations.ts";
 
 const plan = { kind: KIND.waitGroup, words: counter.COUNTER_WORDS };
 

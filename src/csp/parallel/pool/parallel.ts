@@ -13,12 +13,12 @@
  *   worker. It is counted and appears in dumps, and an error that escapes the function escapes it too.
  */
 
-import { type Cancel, signalOf } from "../../runtime/cancellation/cancel.ts";
-import type { Wrapper } from "../../runtime/live.ts";
-import type { Parked } from "../../runtime/operation.ts";
-import { warnOfExtra } from "../../runtime/options.ts";
-import { sched } from "../../runtime/running.ts";
-import type { GoroutineFunction } from "../../runtime/runqueue.ts";
+import { type Cancel, signalOf } from "../../../runtime/cancellation/cancel.ts";
+import type { Wrapper } from "../../../runtime/live.ts";
+import type { Parked } from "../../../runtime/operation.ts";
+import { warnOfExtra } from "../../../runtime/options.ts";
+import { sched } from "../../../runtime/running.ts";
+import type { GoroutineFunction } from "../../../runtime/runqueue.ts";
 import {
   type Agent,
   addressOf,
@@ -28,12 +28,12 @@ import {
   type PortableFunction,
   placeOf,
   putArguments,
-} from "../../workers/index.ts";
-import { type RemoteFunction, START_REMOTE } from "../go.ts";
+} from "../../../workers/index.ts";
+import { type RemoteFunction, START_REMOTE } from "../../go.ts";
+import type { Checked } from "../crossable.ts";
+import { SimulatedWorldError } from "../errors.ts";
 import { type Dispatcher, WaitingCaller } from "./call.ts";
 import { type WarmUpOptions, warmUp } from "./controls.ts";
-import type { Checked } from "./crossable.ts";
-import { SimulatedWorldError } from "./errors.ts";
 import { thePool } from "./pool.ts";
 import { isForeignWorker, thisServer } from "./server.ts";
 import { isAsyncGeneratorFunction, streaming } from "./streaming.ts";

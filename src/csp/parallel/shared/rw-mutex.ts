@@ -7,11 +7,11 @@
  *   readers.
  */
 
-import { warnOfCancel } from "../../runtime/argument-kinds.ts";
-import type { Cancel } from "../../runtime/cancellation/cancel.ts";
-import { printAs } from "../../runtime/diagnostics/printing.ts";
-import type { Operation } from "../../runtime/operation.ts";
-import { type WaitedOn, WaitQueue } from "../../runtime/waiter.ts";
+import { warnOfCancel } from "../../../runtime/argument-kinds.ts";
+import type { Cancel } from "../../../runtime/cancellation/cancel.ts";
+import { printAs } from "../../../runtime/diagnostics/printing.ts";
+import type { Operation } from "../../../runtime/operation.ts";
+import { type WaitedOn, WaitQueue } from "../../../runtime/waiter.ts";
 import {
   BlockingOp,
   DONE,
@@ -25,11 +25,11 @@ import {
   type SharedLocation,
   SharedObject,
   wordOf,
-} from "../../workers/index.ts";
-import { RUnlockOfUnlockedRWMutexError, UnlockOfUnlockedRWMutexError } from "../sync/errors.ts";
-import { Guard } from "../sync/guard.ts";
-import { LOCKING, READ_LOCKING, type ReadLockable } from "../sync/operations.ts";
-import type { SharedLocker } from "./shared-mutex.ts";
+} from "../../../workers/index.ts";
+import { RUnlockOfUnlockedRWMutexError, UnlockOfUnlockedRWMutexError } from "../../sync/errors.ts";
+import { Guard } from "../../sync/guard.ts";
+import { LOCKING, READ_LOCKING, type ReadLockable } from "../../sync/operations.ts";
+import type { SharedLocker } from "./mutex.ts";
 
 const plan = { kind: KIND.rwMutex, words: rwMutex.RW_MUTEX_WORDS };
 

@@ -4,11 +4,11 @@
  * Invariant: however the caller goes away, a generator whose worker lives gets to run its `finally` blocks.
  */
 
-import { CloseOfClosedError, SendOnClosedError } from "../../runtime/channel-errors.ts";
-import { END } from "../../runtime/iterators.ts";
-import { type PackedError, unpackError, WorkerDiedError } from "../../workers/index.ts";
-import type { SharedChan } from "./shared-chan.ts";
-import type { SharedMutex } from "./shared-mutex.ts";
+import { CloseOfClosedError, SendOnClosedError } from "../../../runtime/channel-errors.ts";
+import { END } from "../../../runtime/iterators.ts";
+import { type PackedError, unpackError, WorkerDiedError } from "../../../workers/index.ts";
+import type { SharedChan } from "../shared/chan.ts";
+import type { SharedMutex } from "../shared/mutex.ts";
 
 /** The connection between a generator and its caller. */
 export interface Link {

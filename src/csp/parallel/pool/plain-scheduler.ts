@@ -22,7 +22,7 @@
  * - Stolen calls move from worker to worker, never back to the queue, where they would depend on the main thread.
  */
 
-import { attempt } from "../../runtime/platform/host.ts";
+import { attempt } from "../../../runtime/platform/host.ts";
 import { isRegular, Scheduler } from "./scheduler.ts";
 import type { PoolWorker } from "./worker.ts";
 

@@ -8,7 +8,7 @@
  * - A limit doubles each time that it cuts an import short, so every set-up that can finish does so in the end.
  */
 
-import { WorkerDiedError } from "../../workers/index.ts";
+import { WorkerDiedError } from "../../../workers/index.ts";
 import { type Call, moduleOf, type PoolWorker } from "./worker.ts";
 
 const MIN_LIMIT_MS = 10_000;

@@ -7,13 +7,13 @@
  * - What a thread holds is released if it dies.
  */
 
-import { warnOfCancel } from "../../runtime/argument-kinds.ts";
-import { isInteger } from "../../runtime/arguments.ts";
-import type { Cancel } from "../../runtime/cancellation/cancel.ts";
-import { printAs } from "../../runtime/diagnostics/printing.ts";
-import type { Operation } from "../../runtime/operation.ts";
-import { warnOfAnyExtra, warnOfExtra } from "../../runtime/options.ts";
-import { WaitQueue } from "../../runtime/waiter.ts";
+import { warnOfCancel } from "../../../runtime/argument-kinds.ts";
+import { isInteger } from "../../../runtime/arguments.ts";
+import type { Cancel } from "../../../runtime/cancellation/cancel.ts";
+import { printAs } from "../../../runtime/diagnostics/printing.ts";
+import type { Operation } from "../../../runtime/operation.ts";
+import { warnOfAnyExtra, warnOfExtra } from "../../../runtime/options.ts";
+import { WaitQueue } from "../../../runtime/waiter.ts";
 import {
   amountOf,
   BlockingOp,
@@ -28,10 +28,10 @@ import {
   SharedObject,
   semaphore,
   wordOf,
-} from "../../workers/index.ts";
-import { ReleasedMoreThanHeldError, SemaphoreSizeError, WeightError } from "../sync/errors.ts";
-import { Permit } from "../sync/guard.ts";
-import { ACQUIRING, type Acquirable } from "../sync/operations.ts";
+} from "../../../workers/index.ts";
+import { ReleasedMoreThanHeldError, SemaphoreSizeError, WeightError } from "../../sync/errors.ts";
+import { Permit } from "../../sync/guard.ts";
+import { ACQUIRING, type Acquirable } from "../../sync/operations.ts";
 
 const plan = { kind: KIND.semaphore, words: semaphore.SEMAPHORE_WORDS };
 
