@@ -231,7 +231,11 @@ class Run {
         throw new Error("a module has lost its state");
     }
     const standbys = this.#faulty.size + (this.#isReloading ? this.#mostProcessors : 0);
-    this.#checkBound(this.#mostProcessors, standbys, (each) => !each.isDraining && !each.isLeaving);
+    this.#checkBound(
+      this.#mostProcessors,
+      standbys,
+      (each) => each.duty !== "draining" && !each.isLeaving,
+    );
   }
 
   #checkBound(processors: number, standbys: number, counts: (worker: PoolWorker) => boolean): void {

@@ -42,7 +42,7 @@ interface Lag {
   isStall: boolean;
 }
 
-const isUsable = (worker: PoolWorker): boolean => !worker.isBlocked && !worker.isDraining;
+const isUsable = (worker: PoolWorker): boolean => !worker.isBlocked && worker.duty !== "draining";
 
 export class PlainScheduler extends Scheduler {
   protected readonly isDedicated = false;

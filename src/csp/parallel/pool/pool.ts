@@ -159,7 +159,7 @@ class Pool implements Dispatcher, WorkerListener, SchedulerHost {
   }
 
   #replaceAll(standbys: readonly PoolWorker[]): Promise<unknown> {
-    const old = [...this.#workers].filter(({ isStandby }) => !isStandby);
+    const old = [...this.#workers].filter(({ duty }) => duty !== "standby");
     this.#plain.recycle(standbys);
     this.#until.recycle(standbys);
     return Promise.all(old.map(({ ended }) => ended));
@@ -290,7 +290,7 @@ class Pool implements Dispatcher, WorkerListener, SchedulerHost {
 
   ended(worker: PoolWorker, end: HostEnd, wasExpected: boolean): void {
     this.#workers.delete(worker);
-    if (!worker.isStandby) return this.#workerEnded(worker, end, wasExpected);
+    if (worker.duty !== "standby") return this.#workerEnded(worker, end, wasExpected);
     if (this.#reloader.has(worker)) this.#reloader.fail(diedWarmingUp(worker, end));
     else this.#schedulerOf(worker).recovery.standbyEnded(worker, end);
     this.hasRoom();

@@ -143,7 +143,7 @@ export class Recovery {
   }
 
   importSucceeded(worker: PoolWorker, fn: number, tookMs: number): void {
-    if (worker.accepts(fn) && !worker.isDraining && !worker.isLeaving)
+    if (worker.accepts(fn) && worker.duty !== "draining" && !worker.isLeaving)
       this.#limits.succeeded(moduleOf(fn), tookMs, () =>
         this.#scheduler.inService.filter((each) => this.#awaitedOn(each).includes(moduleOf(fn))),
       );
@@ -188,7 +188,7 @@ export class Recovery {
     );
     // A module that kills workers would otherwise cost several threads for each call.
     for (const call of suspects)
-      if (call.worker === worker && !wasExpected && !worker.isDraining)
+      if (call.worker === worker && !wasExpected && worker.duty !== "draining")
         this.#begin(call.fn, died(worker, call, end, loading));
     // The worker may have held a lock or a port that a retry needs.
     for (const outage of this.#outages.values()) {

@@ -124,20 +124,20 @@ export abstract class Scheduler {
         `parallel: cannot start a worker, because ${MAX_SPARE_WORKERS} extra ones are blocked or have yet to finish their work`,
       );
     const standby = this.host.startWorker(this.isDedicated);
-    standby.isStandby = true;
+    standby.duty = "standby";
     return standby;
   }
 
   /** Puts a standby into service. It comes first, because calls prefer the first worker and a surplus ends from the last. */
   enlist(standby: PoolWorker, fn?: number): void {
     this.#assign(standby, fn);
-    standby.isStandby = false;
+    standby.duty = "serving";
     this.workers = [standby, ...this.workers];
   }
 
   /** Takes a worker out of service. It ends once it has finished its work. */
   drain(worker: PoolWorker): void {
-    worker.isDraining = true;
+    worker.duty = "draining";
     this.#hasDraining = true;
   }
 
@@ -217,7 +217,11 @@ export abstract class Scheduler {
       this.workers.push(worker);
       return worker;
     } catch (error) {
-      if (this.workers.every((each) => each.isDraining || (fn !== undefined && !each.accepts(fn))))
+      if (
+        this.workers.every(
+          (each) => each.duty === "draining" || (fn !== undefined && !each.accepts(fn)),
+        )
+      )
         throw error;
       return undefined;
     }
@@ -300,7 +304,7 @@ export abstract class Scheduler {
   }
 
   #retireDrained(): void {
-    const draining = this.workers.filter((worker) => worker.isDraining);
+    const draining = this.workers.filter((worker) => worker.duty === "draining");
     for (const worker of draining) {
       if (worker.isLeaving || !isUnused(worker)) continue;
       // To leave, a worker would first have to finish starting, at the expense of its replacement.

@@ -70,7 +70,7 @@ export class UntilScheduler extends Scheduler {
       (worker) =>
         !this.#abandoned.has(worker) &&
         !worker.isOverdue &&
-        (worker.load > 0 || !worker.isDraining),
+        (worker.load > 0 || worker.duty !== "draining"),
     );
     const busy = serving.filter((worker) => worker.load > 0 || worker.isLeaving);
     if (busy.length >= processors) return undefined;

@@ -58,7 +58,7 @@ export class Warmer {
       asked = this.#workers.inService.filter((worker) => worker.accepts(fn));
       await Promise.all(asked.map((worker) => imported(worker, fn)));
       throwIfShutDown();
-    } while (asked.some((worker) => worker.isDraining || !worker.accepts(fn)));
+    } while (asked.some((worker) => worker.duty === "draining" || !worker.accepts(fn)));
     this.#functions.add(fn);
     // Workers may have come or gone during the wait.
     for (const worker of this.#workers.inService)

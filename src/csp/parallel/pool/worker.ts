@@ -53,6 +53,14 @@ export interface Call {
   falseStarts: number;
 }
 
+/**
+ * The use that its scheduler makes of a worker. It only moves forward, and the worker may leave or die in any of them.
+ * - "standby": it must complete certain imports before it enters service; see recovery.ts and reloader.ts.
+ * - "serving": it takes calls.
+ * - "draining": it has been recycled or has failed an import, and leaves when its calls and goroutines have ended.
+ */
+type Duty = "standby" | "serving" | "draining";
+
 /** A request to import a module. */
 interface Import {
   readonly fn: number;
@@ -107,10 +115,7 @@ export class PoolWorker {
   readonly cancels: Map<number, (reason: unknown) => void> = new Map();
   /** True if it was told to end at least ENDING_MS ago, or terminated on a host that stops it late. */
   isOverdue = false;
-  /** True once it has been recycled or has failed an import. It leaves when its calls and goroutines have ended. */
-  isDraining = false;
-  /** True if it must complete certain imports before it enters service; see recovery.ts and reloader.ts. */
-  isStandby = false;
+  duty: Duty = "serving";
   /** The modules that it has imported, and those that it must not run; see ../README.md. */
   readonly modules: Map<string, "imported" | "barred"> = new Map();
   /** For a deputy, a function of the only module that it runs. */
@@ -171,7 +176,7 @@ export class PoolWorker {
 
   /** True unless it is a standby, draining or leaving. */
   get isInService(): boolean {
-    return !this.#isLeaving && !this.isDraining && !this.isStandby;
+    return !this.#isLeaving && this.duty === "serving";
   }
 
   /** Reports whether it has imported the module of `fn`. */
