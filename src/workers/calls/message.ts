@@ -43,10 +43,10 @@ export const IMPORT = 13;
 export const IMPORTED = 14;
 /**
  * From a worker: it has imported the module of a function, whatever caused that. It precedes the answers that depend on the
- * import. In place of a call number, it has the milliseconds that the import took. No body.
+ * import. The body is the number of milliseconds that the import took.
  */
 export const LOADED = 15;
-/** Like LOADED, for a failed import. It has the function's address in place of a call number, and a body like that of THREW. */
+/** Like LOADED, for a failed import. The body is like that of THREW. */
 export const NOT_LOADED = 16;
 /** To a worker: stops waiting for the import of a function's module, whose calls have been taken back. No body. */
 export const ABANDON = 17;
@@ -56,9 +56,9 @@ export const MAX_CALLS = 0x7fff_ffff;
 
 export interface Message {
   readonly kind: number;
-  /** The number of the call that the message belongs to. */
+  /** The number of the call that the message belongs to, or 0. */
   readonly call: number;
-  /** The address of the function to run; see portable.ts. */
+  /** The address of the function to run or to import, or 0; see portable.ts. */
   readonly fn: number;
   /** The ticket of a call that can be taken back (tickets.ts); otherwise 0. */
   readonly ticket: number;

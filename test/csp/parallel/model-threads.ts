@@ -130,8 +130,8 @@ export class ModelThread {
     world.later(1, () => this.#listener.onMessage(sent));
   }
 
-  #sendError(kind: number, call: number): void {
-    packThrown("down", (packed) => this.#send(message(kind, call, pack(this.#agent, packed))));
+  #sendError(kind: number, call: number, fn = 0): void {
+    packThrown("down", (packed) => this.#send(message(kind, call, pack(this.#agent, packed), fn)));
   }
 
   #take(taken: Message): void {
@@ -177,13 +177,13 @@ export class ModelThread {
 
   #succeed(fn: number, tookMs: number): void {
     this.loaded.add(fn);
-    this.#send(message(protocol.LOADED, tookMs, null, fn));
+    this.#send(message(protocol.LOADED, 0, pack(this.#agent, tookMs), fn));
     this.#ready.push(...this.#endSearch(fn));
     this.#beginReady();
   }
 
   #fail(fn: number): void {
-    this.#sendError(protocol.NOT_LOADED, fn);
+    this.#sendError(protocol.NOT_LOADED, 0, fn);
     for (const { kind, call, ticket } of this.#endSearch(fn)) {
       if (this.#tickets.claim(ticket)) this.#sendError(protocol.THREW, call);
       else if (kind === protocol.IMPORT) this.#sendError(protocol.IMPORTED, call);

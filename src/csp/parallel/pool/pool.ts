@@ -252,11 +252,16 @@ class Pool implements Dispatcher, WorkerListener, SchedulerHost {
     else takeAnswer(this.agent, message(THREW, call, body), worker.where, end);
   }
 
-  #loaded(worker: PoolWorker, { kind, call, fn, body }: Message): void {
+  #loaded(worker: PoolWorker, { kind, fn, body }: Message): void {
     this.#checkLater();
     const { recovery } = this.#schedulerOf(worker);
-    if (kind === LOADED) return recovery.importSucceeded(worker, fn, call);
-    const failed = (error: unknown): void => recovery.importFailed(worker, call, error);
+    if (kind === LOADED)
+      return recovery.importSucceeded(
+        worker,
+        fn,
+        this.agent.slots.take(body as Int32Array, 0) as number,
+      );
+    const failed = (error: unknown): void => recovery.importFailed(worker, fn, error);
     takeAnswer(this.agent, message(THREW, 0, body), worker.where, {
       returned: failed,
       threw: failed,

@@ -36,6 +36,7 @@ import {
   PANICKED,
   type Place,
   type PortableFunction,
+  packThrown,
   RUN,
   RUN_DEDICATED,
   RUN_NO_RESULT,
@@ -113,16 +114,17 @@ class Server implements Dispatcher, Runner {
 
   async find(place: Place, address: number): Promise<PortableFunction> {
     const beganMs = performance.now();
-    const loaded = () => message(LOADED, Math.ceil(performance.now() - beganMs), null, address);
+    const postLoaded = (): void =>
+      this.#server.postValue(LOADED, 0, Math.ceil(performance.now() - beganMs), address);
     try {
       const fn = await find(place);
-      this.#server.post(loaded());
+      postLoaded();
       return fn;
     } catch (error) {
       // A module that lacks one function can still run its others.
       const isMissing = error instanceof NotDeclaredError || error instanceof NotLoadedError;
-      if (isMissing) this.#server.post(loaded());
-      else this.#server.postError(NOT_LOADED, address, error);
+      if (isMissing) postLoaded();
+      else packThrown(error, (packed) => this.#server.postValue(NOT_LOADED, 0, packed, address));
       throw error;
     } finally {
       this.#liveGoroutines.imported();
@@ -154,8 +156,9 @@ class Server implements Dispatcher, Runner {
   #postPanic(goroutine: AnyGoroutine, thrown: unknown): void {
     const { id, name } = goroutine;
     const started = startStack(goroutine) ?? null;
-    const toBody = (error: unknown): Panic => ({ id, name, started, error });
-    this.#server.postError(PANICKED, 0, thrown, toBody);
+    packThrown(thrown, (error) =>
+      this.#server.postValue(PANICKED, 0, { id, name, started, error } satisfies Panic),
+    );
   }
 }
 
