@@ -29,8 +29,10 @@ export {
   recycleWorkers,
   shutdown,
   type WarmUpOptions,
+  workerStats,
 } from "./pool/controls.ts";
 export { type ParallelFunction, type ParallelResult, parallel } from "./pool/parallel.ts";
+export type { WorkerStats } from "./pool/pool.ts";
 export { configureWorkers, type WorkerSettings } from "./pool/settings.ts";
 export type { ParallelGeneratorFunction } from "./pool/streaming.ts";
 export { AtomicInt32, AtomicInt64 } from "./shared/atomics.ts";

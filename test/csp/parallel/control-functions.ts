@@ -11,6 +11,7 @@ import {
   isMainThread,
   parallel,
   recycleWorkers,
+  workerStats,
 } from "../../../src/csp/parallel/index.ts";
 
 export interface Setup {
@@ -50,6 +51,11 @@ export const leak = parallel(
 );
 
 export const useControls = parallel(import.meta.url, () => {
-  const uses = [async () => configureWorkers({}), recycleWorkers, () => inspect.warmUp()];
+  const uses = [
+    async () => configureWorkers({}),
+    recycleWorkers,
+    () => inspect.warmUp(),
+    async () => workerStats(),
+  ];
   return Promise.all(uses.map((use) => use().then(String, String)));
 });

@@ -12,6 +12,7 @@ import {
   sharedChan,
   shutdown,
   WorkerDiedError,
+  workerStats,
 } from "../../../src/csp/parallel/index.ts";
 import { chan } from "../../../src/index.ts";
 import { runProgram } from "../../run-program.ts";
@@ -52,6 +53,29 @@ beforeEach(() => {
 afterEach(async () => {
   await shutdown();
   configureWorkers({ resourceLimits: undefined, onError: undefined });
+});
+
+describe("workerStats", () => {
+  it("starts no thread", () => {
+    expect([workerStats(), started]).toEqual([{ workers: 0, running: 0, waiting: 0 }, 0]);
+  });
+
+  it("counts the calls of both kinds, wherever they wait", async () => {
+    const [state, gate, stop] = [new AtomicInt32(), sharedChan<number>(), new AbortController()];
+    const plain = [act("compute", state)];
+    const until = [stay.until(never, gate), stay.until(stop.signal, gate).catch(() => {})];
+    await gate.recv();
+    await eventually(() => state.load()).toBe(-1);
+    plain.push(act("return", new AtomicInt32()));
+    expect(workerStats()).toEqual({ workers: 2, running: 2, waiting: 2 });
+    state.store(0);
+    await Promise.all(plain);
+    expect(workerStats()).toEqual({ workers: 2, running: 1, waiting: 1 });
+    stop.abort();
+    expect(workerStats()).toEqual({ workers: 2, running: 1, waiting: 0 });
+    gate.close();
+    await Promise.all(until);
+  });
 });
 
 describe("configureWorkers", () => {
@@ -276,9 +300,9 @@ describe("warmUp", () => {
   });
 });
 
-it("refuses all three controls on a worker", SLOW, async () => {
+it("refuses the controls on a worker", SLOW, async () => {
   expect(await useControls()).toEqual(
-    ["configureWorkers", "recycleWorkers", "warmUp"].map(
+    ["configureWorkers", "recycleWorkers", "warmUp", "workerStats"].map(
       (name) => `OnMainThreadOnlyError: ${name} can only be called on the main thread`,
     ),
   );

@@ -1,11 +1,11 @@
-/** The functions by which a program sizes, warms up, recycles and ends the pool's workers. */
+/** The functions by which a program sizes, watches, warms up, recycles and ends the pool's workers. */
 
 import { requireThat, warnOfCancel } from "../../../runtime/argument-kinds.ts";
 import { sched } from "../../../runtime/running.ts";
 import { isMainThread } from "../../../runtime/threads.ts";
 import { addressOf, cores, type PortableFunction, placeOf } from "../../../workers/index.ts";
 import { OnMainThreadOnlyError, ProcessorsError, SimulatedWorldError } from "../errors.ts";
-import { thePool } from "./pool.ts";
+import { poolStats, thePool, type WorkerStats } from "./pool.ts";
 import { checkOptions } from "./settings.ts";
 
 /**
@@ -32,11 +32,30 @@ export function NumCPU(): number {
 }
 
 /**
+ * Returns the number of workers, and of running and waiting calls, for a server's metrics. It counts them when you ask, so
+ * calls pay nothing for it, and it starts no thread. A cancelled call no longer counts, nor does a goroutine that has outlived
+ * its call.
+ *
+ * @throws {OnMainThreadOnlyError} on a worker.
+ *
+ * @example
+ * ```ts
+ * import { workerStats } from "goroutine-kit/parallel";
+ *
+ * console.log(workerStats()); // => { workers: 0, running: 0, waiting: 0 }
+ * ```
+ */
+export function workerStats(): WorkerStats {
+  if (!isMainThread) throw new OnMainThreadOnlyError("workerStats");
+  return poolStats();
+}
+
+/**
  * Ends all workers; resolves when they have ended. Parallel goroutines that are running or waiting to run
  * fail with a ShutdownError, so wait for them first. A parallel goroutine started later starts new workers,
  * which are no longer kept warm. The settings of `configureWorkers` remain.
  *
- * Outside Node, it waits at most about five seconds for a worker that the host does not stop, which then keeps its locks.
+ * In a browser and on Deno, it waits at most about five seconds for a worker that the host does not stop, which then keeps its locks.
  *
  * Most programs need not call this: workers do not keep the process alive.
  *

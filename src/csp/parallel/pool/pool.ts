@@ -58,6 +58,16 @@ const CHECK_MS = 10;
 /** The most that one interval counts towards a time limit. In a longer one, the workers may have been suspended too. */
 const LONGEST_TICK_MS = 1000;
 
+/** The load of the pool at one moment, as `workerStats` returns it. Calls made with `until` and their workers count too. */
+export interface WorkerStats {
+  /** The workers that have not ended, including those that are starting or ending. So it can exceed GOMAXPROCS. */
+  readonly workers: number;
+  /** The calls that have begun and not ended, whether they are computing or awaiting. An unfinished generator is one. */
+  readonly running: number;
+  /** The calls that have not begun, because their worker is busy, starting or importing, or none is free. */
+  readonly waiting: number;
+}
+
 class Pool implements Dispatcher, WorkerListener, SchedulerHost {
   readonly agent: Agent = currentAgent();
   readonly #calls: Calls<Call> = new Calls();
@@ -90,6 +100,12 @@ class Pool implements Dispatcher, WorkerListener, SchedulerHost {
     this.#plain.warmer.fill();
     this.#until.warmer.fill();
     this.hasRoom();
+  }
+
+  get stats(): WorkerStats {
+    let running = 0;
+    for (const worker of this.#workers) running += worker.load - worker.notStarted().length;
+    return { workers: this.#workers.size, running, waiting: this.#calls.size - running };
   }
 
   dispatch(fn: number, args: Int32Array, caller: Caller): void {
@@ -379,6 +395,11 @@ async function stayAliveFor(promise: Promise<unknown>): Promise<void> {
 }
 
 let pool: Pool | undefined;
+
+/** Returns the pool's load, without making the pool or its shared memory. */
+export function poolStats(): WorkerStats {
+  return pool?.stats ?? { workers: 0, running: 0, waiting: 0 };
+}
 
 /** Returns the pool. The first call makes it. */
 export function thePool(): Pool {
