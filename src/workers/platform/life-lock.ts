@@ -7,16 +7,20 @@ let prefix: string | undefined;
 
 /** Returns the start of this program's lock names. All tabs of an origin share their locks, so it is random. */
 export function lockPrefix(): string {
-  // The time is for programs that replace `Math.random` with a seeded one.
-  prefix ??= startData()?.lockPrefix ?? `goroutine-kit ${performance.timeOrigin} ${Math.random()}`;
+  // Tests often replace both `Math.random` and the clock.
+  prefix ??=
+    startData()?.lockPrefix ?? `goroutine-kit ${crypto.getRandomValues(new Uint32Array(4)).join()}`;
   return prefix;
 }
 
-/** Takes the lock of this thread. Resolves with false if the platform has no locks, or refuses them. */
+/** Takes the lock of this thread. Resolves with false if the platform has no locks, or refuses this one. */
 export function takeLifeLock(number: number): Promise<boolean> {
   return new Promise((resolve) => {
-    const hold = (): Promise<never> => new Promise(() => resolve(true));
-    const held = attempt(() => navigator.locks.request(`${lockPrefix()} ${number}`, hold));
+    const hold = (lock: unknown) => (lock ? new Promise(() => resolve(true)) : resolve(false));
+    // If a test has replaced `crypto` too, another tab may have this name. Waiting for it would hang the thread.
+    const held = attempt(() =>
+      navigator.locks.request(`${lockPrefix()} ${number}`, { ifAvailable: true }, hold),
+    );
     if (held === undefined) resolve(false);
     else held.catch(() => resolve(false));
   });
