@@ -102,6 +102,11 @@ function runtime(
       yield* asModules(folder, [path, ...flags]);
       if (name.startsWith("node")) yield* asCommonJs(folder, [path]);
       yield await attempt("beside ts-chan", folder, [path, ...flags, "peer.mjs"]);
+      yield await attempt("a cancellation in WebAssembly", folder, [
+        path,
+        ...flags,
+        "webassembly.mjs",
+      ]);
       const stress = [path, ...flags, "run-endings.mjs", `${cancellations}`];
       yield await attempt(`${cancellations} cancellations`, folder, stress);
       if (!name.startsWith("node"))

@@ -154,9 +154,9 @@ class Worker implements CallThreadListener {
     this.#ended = ended;
     this.#waiting = new WaitQueue("OsThread", thread);
     this.#worker = new CallThread(this.#agent, this, (channels, onEnd) =>
-      startOsThread({ name, ident, channels, end: locationOf(ended).address }, name, onEnd, () =>
-        ended.set(),
-      ),
+      startOsThread({ name, ident, channels, end: locationOf(ended).address }, name, onEnd, {
+        onDeath: () => ended.set(),
+      }),
     );
     this.#worker.post(message(RUN_NO_RESULT, 0, args, addressOf(this.#agent.heap, target)));
     this.#agent.slots.sent(args, 0);

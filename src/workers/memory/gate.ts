@@ -1,13 +1,19 @@
 /**
- * Keeps a thread that is being ended away from the locks of futex.ts, on hosts other than Node (threads/ending.ts).
+ * Lets a thread be terminated only between its operations on shared memory.
  *
- * A thread that waits for such a lock handles no events, and these hosts report a stop only as an event. So if the
- * lock's owner were stopped meanwhile, a page would freeze. A worker therefore passes its *gate* before each lock. Its
- * parent closes the gate, and terminates the worker once that is outside.
+ * A thread that stops inside a lock of futex.ts breaks that lock, and one that stops with a value in its hands never frees
+ * it. So a thread passes its *gate* before such a stretch of code, and is *inside* until the end of it. Its parent closes the
+ * gate, and terminates the thread once that is outside (threads/ending.ts).
+ *
+ * Passing the gate costs two atomic operations. So on Node, only the workers of `until` have one, and the threads that they
+ * start. Elsewhere all have one: those hosts report a stop only as an event, which a page that spins for the lock of a
+ * stopped worker would never get. On a thread without a gate, this file's functions do nothing.
  *
  * Invariants:
  * - The gate is one word, so the worker and its parent agree on which of them came first.
- * - A thread that finds its gate closed, and holds no lock, *halts*: it blocks until the host stops it.
+ * - A thread that finds its gate closed as it enters or leaves *halts*: it blocks until the host stops it.
+ * - Outside, a thread holds no lock, and threads/recovery.ts can find the memory that it owns. The exceptions are the values
+ *   of a batch or a full outbox, and a value that waits for its transfer.
  */
 
 import { GATE, READY, recordOf } from "./thread-records.ts";
@@ -18,11 +24,14 @@ const JOINED = 2;
 const HALTED = 4;
 /** The thread holds the Web Lock that tells when it has stopped. */
 const HAS_LIFE_LOCK = 8;
-/** The higher bits count the locks that the thread holds or waits for. */
+/** The higher bits count the copies of the package in which the thread is inside. */
 const INSIDE = 16;
 
 /** This thread's gate, if it has one. */
 let own: Int32Array | null = null;
+/** The number of nested entries. Only the outermost touches the gate. */
+let depth = 0;
+let isHeld = false;
 
 /** Gives this thread its gate. Call it before anything else touches the memory. */
 export function useGate(words: Int32Array, number: number): void {
@@ -32,15 +41,48 @@ export function useGate(words: Int32Array, number: number): void {
 }
 
 export function enterGate(): void {
-  if (own === null) return;
+  if (own === null || depth++ > 0) return;
   const before = Atomics.add(own, 0, INSIDE);
-  if ((before & CLOSED) === 0 || before >= INSIDE) return;
-  Atomics.add(own, 0, HALTED - INSIDE);
-  for (;;) Atomics.wait(own, 0, Atomics.load(own, 0));
+  if (isClosedAndEmpty(before)) halt(own, HALTED - INSIDE);
 }
 
 export function leaveGate(): void {
-  if (own !== null) Atomics.sub(own, 0, INSIDE);
+  if (own === null || --depth > 0) return;
+  const after = Atomics.sub(own, 0, INSIDE) - INSIDE;
+  if (isClosedAndEmpty(after)) halt(own, HALTED);
+}
+
+const isClosedAndEmpty = (gate: number): boolean => (gate & CLOSED) !== 0 && gate < INSIDE;
+
+function halt(gate: Int32Array, change: number): never {
+  Atomics.add(gate, 0, change);
+  for (;;) Atomics.wait(gate, 0, Atomics.load(gate, 0));
+}
+
+/** Calls `act` inside the gate. It must not wait for the program. */
+export function withinGate<T>(act: () => T): T {
+  enterGate();
+  try {
+    return act();
+  } finally {
+    leaveGate();
+  }
+}
+
+/**
+ * Keeps the thread inside until `releaseGate`. This is for the time that it has a waiter in hand, which begins and ends in
+ * different functions. The calls do not nest, so an exception between them is put right by the next operation.
+ */
+export function holdGate(): void {
+  if (own === null || isHeld) return;
+  enterGate();
+  isHeld = true;
+}
+
+export function releaseGate(): void {
+  if (!isHeld) return;
+  isHeld = false;
+  leaveGate();
 }
 
 export function haltIfClosed(): void {

@@ -24,7 +24,7 @@ import { loadersOf, missingLoaderAdvice } from "./typescript.ts";
 /** A thread of the platform, as seen by the thread that started it. It does not keep the process alive. */
 export interface Host {
   /** Only a thread of the kind "node" has certainly stopped when its end is reported; see threads/ending.ts. */
-  readonly kind: "node" | "deno" | "other";
+  readonly kind: "node" | "bun" | "deno" | "other";
   /** True once the thread has ended by itself, or Bun has reported its end. */
   hasExited: boolean;
   /** Terminates the thread. Resolves when its end has been reported. */
@@ -72,7 +72,7 @@ export function startHost(
   limits?: ResourceLimits,
 ): Host {
   if (limits !== undefined) warnIfLimitsIgnored();
-  const initial = isNode ? data : { ...data, lockPrefix: lockPrefix() };
+  const initial = isNode ? data : withLifeLock(data);
   const reportEnd = (end: HostEnd): void => {
     if (workerEnds.hasSubscribers) workerEnds.publish({ name, ...end });
     onEnd(end);
@@ -83,6 +83,11 @@ export function startHost(
   return workerThreads === undefined
     ? startInBrowser(initial, name, reportEnd)
     : startInNode(workerThreads, initial, name, reportEnd, limits);
+}
+
+/** Returns the initial data of a thread that may run on after its termination. */
+function withLifeLock(data: StartData): StartData {
+  return { ...data, hasGate: true, lockPrefix: lockPrefix() };
 }
 
 function portsOf({ lifeline, port }: StartData): Port[] {
@@ -126,7 +131,7 @@ function watchNodeWorker(worker: NodeWorker, onEnd: (end: HostEnd) => void): Hos
   let failure: unknown;
   let isTerminated = false;
   const host: Host = {
-    kind: isNode ? "node" : "Deno" in globalThis ? "deno" : "other",
+    kind: isNode ? "node" : "Deno" in globalThis ? "deno" : "bun",
     hasExited: false,
     terminate: async () => {
       isTerminated = true;
@@ -169,7 +174,7 @@ function beginWebWorker(
     onEnd({ error, status });
   };
   const host: Host = {
-    kind: "other",
+    kind: "Bun" in globalThis ? "bun" : "other",
     hasExited: false,
     terminate: async () => {
       await worker.terminate();
@@ -190,7 +195,7 @@ function beginWebWorker(
     end(undefined, status);
   };
   unref(worker);
-  sendStartData(worker, { ...initial, isWebWorker: true, lockPrefix: lockPrefix() });
+  sendStartData(worker, { ...withLifeLock(initial), isWebWorker: true });
   return host;
 }
 

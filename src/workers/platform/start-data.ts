@@ -33,6 +33,8 @@ export interface StartData {
   readonly failureFlag: Int32Array;
   /** True if the starter holds a Web Worker, and so learns of this thread's end only from a message. */
   readonly isWebWorker?: boolean;
+  /** True if this thread must not be terminated at just any instruction; see memory/gate.ts. */
+  readonly hasGate: boolean;
   /** Set if this thread may run on after its termination; see life-lock.ts. */
   readonly lockPrefix?: string;
 }

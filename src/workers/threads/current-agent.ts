@@ -7,7 +7,7 @@
 
 import { Agent } from "../agent.ts";
 import { NoSharedMemoryError } from "../errors.ts";
-import { useGate } from "../memory/gate.ts";
+import { useGate, withinGate } from "../memory/gate.ts";
 import { makeHeap } from "../memory/heap.ts";
 import { canShareMemory, isShared } from "../platform/shared-memory.ts";
 import { startData } from "../platform/start-data.ts";
@@ -29,8 +29,8 @@ export function currentAgent(): Agent {
     const initial = startData();
     if (!canShareMemory() || (initial && !isShared(initial.memory)))
       throw new NoSharedMemoryError();
-    if (initial?.lockPrefix !== undefined) useGate(new Int32Array(initial.memory), initial.number);
-    agent = new Agent(initial?.memory ?? makeHeap(), initial?.number);
+    if (initial?.hasGate === true) useGate(new Int32Array(initial.memory), initial.number);
+    agent = withinGate(() => new Agent(initial?.memory ?? makeHeap(), initial?.number));
     transfers = new Transfers(agent, initial?.port ?? null);
     agent.slots.transport = transfers;
     agent.heap.pacer.onDue = () => collectEverywhere(currentAgent());

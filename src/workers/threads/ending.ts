@@ -1,16 +1,18 @@
 /**
- * Finds out when a thread has really stopped, on hosts other than Node. Until then, its memory and its locks must
- * remain its own. The HTML standard lets a worker run on after `terminate`, and the hosts differ:
+ * Terminates a thread that has a gate (memory/gate.ts), and finds out when it has really stopped. Until then, its memory and
+ * its locks must remain its own. The HTML standard lets a worker run on after `terminate`, and the hosts differ:
  *
  * | Host                       | A busy worker stops             | The sign of that    |
  * |----------------------------|---------------------------------|---------------------|
+ * | Node                       | at once, or after a native call | `exit`              |
  * | Chromium                   | after two seconds               | its life lock       |
  * | Firefox, WebKit            | at once                         | its life lock       |
- * | Bun                        | at once                         | `close` or `exit`   |
+ * | Bun                        | at once, or after WebAssembly   | `close` or `exit`   |
  * | Deno's Web Worker          | only when it next awaits        | its life lock       |
  * | Deno's node:worker_threads | at once, if it holds a Web Lock | none; all are early |
  *
- * A thread that has halted at its gate (memory/gate.ts) counts as stopped everywhere. Without a sign, a delay stands in.
+ * A thread that has halted at its gate counts as stopped everywhere. Without a sign, a delay stands in. On Bun,
+ * that goes for the threads that the worker has started, and for a parent that is blocked and so gets no events.
  *
  * Invariants:
  * - The clean-up waits for the thread and for all that it has started.
@@ -64,6 +66,9 @@ export class Ending {
   readonly #number: number;
   readonly #host: Host;
   readonly #beganMs = performance.now();
+  #checkedMs = this.#beganMs;
+  /** The time that the thread has had to leave its gate. */
+  #insideMs = 0;
   #terminatedMs: number | undefined;
   /** The threads whose life locks were found free. */
   readonly #released = new Set<number>();
@@ -76,22 +81,33 @@ export class Ending {
     this.reported = new Promise((report, fail) => void this.#watch(report).catch(fail));
   }
 
-  /** Takes the next step, and reports whether the clean-up may begin. A thread that gets no events can call it too. */
-  advance(): boolean {
+  /** Takes the next step, and reports whether the clean-up may begin. */
+  advance(getsEvents: boolean): boolean {
     const family = this.#closeGates(this.#number);
     const isInside = family.some(([, gate]) => gate.isInside);
     if (this.#terminatedMs === undefined) {
-      if (isInside && performance.now() - this.#beganMs < LEAVE_MS) return false;
+      if (isInside && this.#hasTimeToLeave()) return false;
       this.#terminatedMs = performance.now();
       this.#host.terminate().catch(throwUncaught);
     }
     const sinceMs = performance.now() - this.#terminatedMs;
-    return family.every(([number, gate]) => this.#hasStopped(number, gate, sinceMs));
+    return family.every(([number, gate]) => this.#hasStopped(number, gate, sinceMs, getsEvents));
   }
 
-  #hasStopped(number: number, gate: ClosedGate, sinceMs: number): boolean {
+  // While this thread is held up, the other may be too, or may wait for its lock. So one long gap does not use up the time.
+  #hasTimeToLeave(): boolean {
+    const nowMs = performance.now();
+    this.#insideMs += Math.min(nowMs - this.#checkedMs, LEAVE_MS / 2);
+    this.#checkedMs = nowMs;
+    return this.#insideMs < LEAVE_MS;
+  }
+
+  #hasStopped(number: number, gate: ClosedGate, sinceMs: number, getsEvents: boolean): boolean {
     if (gate.isHarmless || this.#released.has(number)) return true;
-    const hasExited = number === this.#number && this.#host.hasExited;
+    if (this.#host.kind === "node") return this.#host.hasExited;
+    const isChild = number === this.#number;
+    const hasExited = isChild && this.#host.hasExited;
+    if (this.#host.kind === "bun" && isChild && getsEvents) return hasExited;
     if (!gate.hasLifeLock) return hasExited || sinceMs >= STOPPED_MS;
     if (this.#host.kind === "deno") return hasExited || sinceMs >= INTERRUPTED_MS;
     // A page may be spinning for a lock of this thread, and then cannot ask for its life lock.
@@ -107,7 +123,7 @@ export class Ending {
   }
 
   async #watch(report: () => void): Promise<void> {
-    while (!this.advance()) {
+    while (!this.advance(true)) {
       const ms = performance.now() - this.#beganMs;
       if (ms >= REPORT_MS) report();
       await new Promise<void>((wake) => laterIfAlive(Math.min(ms / 16, LONGEST_PAUSE_MS), wake));

@@ -45,16 +45,22 @@ export interface StartedThread {
  * @param argument passed to the role's function; structured clone must be able to copy it.
  * @param name the name of the thread, for debuggers.
  * @param onEnd called once, when the thread has ended.
- * @param onDeath called after the clean-up, even if this thread is blocked at the time. Must not run user code.
  * @throws {TooManyThreadsError} if the shared memory has no record left for another thread.
  */
 export type Start<A> = (
   argument: A,
   name: string,
   onEnd: (end: HostEnd) => void,
-  onDeath?: () => void,
-  limits?: ResourceLimits,
+  options?: StartOptions,
 ) => StartedThread;
+
+interface StartOptions {
+  /** Called after the clean-up, even if this thread is blocked at the time. Must not run user code. */
+  readonly onDeath?: () => void;
+  readonly limits?: ResourceLimits | undefined;
+  /** True to terminate the thread only between its operations on shared memory, which makes these slower. */
+  readonly hasGate?: boolean;
+}
 
 /** Reports whether a copy of the package has already declared `name` and runs it as this thread's role. */
 export function isRoleTaken(name: string): boolean {
@@ -80,7 +86,7 @@ export function role<A>(name: string, entry: string, run: (argument: A) => unkno
       else prepareForEnd(initial).then(begin).catch(throwUncaught);
     }, 0);
   }
-  return (argument, threadName, onEnd, onDeath, limits) => {
+  return (argument, threadName, onEnd, { onDeath, limits, hasGate = false } = {}) => {
     const { heap } = currentAgent();
     if (typeof MessageChannel !== "function") throw new Error(NO_PORTS);
     noteWaking();
@@ -102,16 +108,18 @@ export function role<A>(name: string, entry: string, run: (argument: A) => unkno
       argument,
       argv: initial?.argv ?? node?.argv,
       failureFlag: sharedFailureFlag(),
+      // A thread is terminated with its parent.
+      hasGate: hasGate || initial?.hasGate === true,
     };
     const start = (ended: (end: HostEnd) => void): Host =>
       startHost(data, threadName, ended, limits);
-    return supervise(number, watchOtherEnd(line), start, onEnd, onDeath);
+    return supervise(data, watchOtherEnd(line), start, onEnd, onDeath);
   };
 }
 
-/** Starts the thread numbered `number`, and cleans up after it once it has stopped. */
+/** Starts a thread, and cleans up after it once it has stopped. */
 function supervise(
-  number: number,
+  { number, hasGate }: StartData,
   hasEnded: () => boolean,
   start: (onEnd: (end: HostEnd) => void) => Host,
   onEnd: (end: HostEnd) => void,
@@ -122,7 +130,7 @@ function supervise(
   let ending: Ending | undefined;
   const endLate = (): Promise<void> => (ending ??= new Ending(words, number, host)).reported;
   addChild(number, {
-    hasEnded: () => hasEnded() || ending?.advance() === true,
+    hasEnded: () => hasEnded() || ending?.advance(false) === true,
     recover: () => {
       currentTransfers().remove(number);
       recoverFromDeath(currentAgent(), number);
@@ -151,7 +159,7 @@ function supervise(
   const terminate = (): Promise<void> => {
     noteWaking();
     markEnding(words, number);
-    return stopsLate ? endLate() : host.terminate();
+    return stopsLate || hasGate ? endLate() : host.terminate();
   };
   return { number, stopsLate, terminate };
 }

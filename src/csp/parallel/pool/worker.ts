@@ -155,13 +155,10 @@ export class PoolWorker {
         },
       },
       (channels, onEnd) =>
-        startServer(
-          channels,
-          `goroutine-kit ${number}`,
-          onEnd,
-          undefined,
-          workerSettings().resourceLimits,
-        ),
+        startServer(channels, `goroutine-kit ${number}`, onEnd, {
+          limits: workerSettings().resourceLimits,
+          hasGate: isDedicated,
+        }),
       this.tickets,
     );
   }
