@@ -5,6 +5,7 @@
  * thread's end while answers are still in the channel, so that report is held back until they have been read.
  *
  * Invariants:
+ * - The listener is never called from the constructor or a method.
  * - All answers of the thread are delivered before its end is reported.
  * - The end is reported once. The messages that the thread had not received are discarded.
  */
