@@ -10,6 +10,7 @@ import { SharedHeap } from "./memory/heap.ts";
 import { recordOf } from "./memory/thread-records.ts";
 import { EventLoop } from "./waiting/event-loop.ts";
 import { Thread } from "./waiting/thread.ts";
+import { waiterAllocator } from "./waiting/waiter-list.ts";
 import { Handles } from "./wire/handles.ts";
 import { Slots } from "./wire/slots.ts";
 
@@ -35,11 +36,11 @@ export class Agent {
   constructor(buffer: SharedArrayBuffer, number?: number) {
     this.heap = new SharedHeap(buffer, number);
     const { heap } = this;
-    const allocate = (words: number) => heap.allocateToWait(words);
     const spins = { lock: LOCK_SPINS, ready: READY_SPINS };
     const record = recordOf(heap.words, heap.threadNumber);
+    const allocate = waiterAllocator(heap, record);
     this.thread = new Thread(heap.words, record, heap.threadNumber, allocate, spins);
-    this.loop = new EventLoop(this.thread, (notice) => heap.freeNotice(notice));
+    this.loop = new EventLoop(this.thread, (waiter) => heap.freeToSegment(waiter));
     this.handles = new Handles(this);
     this.slots = new Slots(heap, this.handles);
   }

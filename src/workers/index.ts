@@ -24,6 +24,7 @@ export {
   SharedChannel,
 } from "./channel/shared-channel.ts";
 export * from "./errors.ts";
+export { releaseGate, withinGate } from "./memory/gate.ts";
 export { makeHeap } from "./memory/heap.ts";
 export { KIND, type Kind } from "./memory/object-head.ts";
 export { cores } from "./platform/cores.ts";

@@ -12,6 +12,7 @@ import type { WaitedOn } from "../runtime/waiter.ts";
 import type { Agent } from "./agent.ts";
 import { diedError } from "./errors.ts";
 import type { MonitorAddress, Outcome } from "./memory/addresses.ts";
+import { withinGate } from "./memory/gate.ts";
 import type { Kind } from "./memory/object-head.ts";
 import { attempt, type Step, setRequest } from "./sync/monitor.ts";
 import { currentAgent } from "./threads/current-agent.ts";
@@ -63,8 +64,7 @@ export abstract class SharedObject implements Handle, WaitedOn {
       return;
     }
     if (at !== undefined) warnOfAnyExtra(new.target.name, at);
-    this.#location = make(plan);
-    this.#location.agent.handles.hold(this, this.#location.address);
+    this.#location = withinGate(() => make(plan, this));
   }
 
   [ADDRESS](): number {
@@ -86,10 +86,11 @@ export function wordOf(object: SharedObject, offset: number): number {
   return Atomics.load(agent.heap.words, address + offset);
 }
 
-function make({ kind, words, init }: Plan): SharedLocation {
+function make({ kind, words, init }: Plan, handle: object): SharedLocation {
   const agent = currentAgent();
   const address = agent.handles.allocate(kind, words);
   init?.(agent.heap.words, address);
+  agent.handles.hold(handle, address);
   return new SharedLocation(agent, address);
 }
 

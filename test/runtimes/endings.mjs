@@ -16,10 +16,8 @@ const SEED = 1;
 const LANES = 4;
 /** Much longer than any step takes. */
 const LIMIT_MS = 90_000;
-/** A thread's waiters and a value in its hands are never freed. Its free lists and its channels take 2 KiB or more each. */
-const BYTES_PER_THREAD = 1024;
-/** What the main thread's own free lists and the published functions can take. */
-const SLACK_BYTES = 96 * 1024;
+/** What the main thread's own free lists and the published functions can take, however many workers are cancelled. */
+const MAX_BYTES = 96 * 1024;
 
 function seeded(seed) {
   let state = seed;
@@ -98,7 +96,7 @@ const STATES = {
   "sending in a loop": (_, count) => {
     Atomics.add(count, 0, 1);
     for (const own = sharedChan(1), random = seeded(SEED); ; own.recvSync())
-      own.sendSync(newValue(random));
+      own.sendSync(newValue(random).text.repeat(10));
   },
   "waiting for a busy thread": async (mutex, count) => {
     const thread = new OsThread({ target: hog, args: [2500, mutex, count] });
@@ -123,7 +121,7 @@ async function within(step, promise) {
   }
 }
 
-async function cancelOne(state, random, mayBreak) {
+async function cancelOne(state, random) {
   const [mutex, count, stop] = [new SharedMutex(), newWords(), new AbortController()];
   const call = victim.until(stop.signal, state, mutex, count).catch((error) => {
     if (error !== stop.signal.reason) throw error;
@@ -137,11 +135,7 @@ async function cancelOne(state, random, mayBreak) {
   await within(`${state}, the cancelled call`, call);
   Atomics.store(count, 1, 1);
   Atomics.notify(count, 1);
-  const counted = countUnder(mutex, count, 20).catch((error) => {
-    if (!(mayBreak && state === "locking in a loop" && error.name === "WorkerDiedError"))
-      throw error;
-  });
-  await within(`${state}, the release of the worker's mutex`, counted);
+  await within(`${state}, the release of the worker's mutex`, countUnder(mutex, count, 20));
 }
 
 /** Cancelling a call that has not begun ends no thread, so this recycles workers that are starting. */
@@ -176,7 +170,7 @@ async function exchange(running, mutex, count, random) {
   if (sent.length > 0) throw new Error("values were lost");
 }
 
-async function stress(cancellations, mayBreak) {
+async function stress(cancellations) {
   const states = ["starting", ...Object.keys(STATES)];
   const [running, mutex, count, recyclings] = [
     { isOver: false },
@@ -189,7 +183,7 @@ async function stress(cancellations, mayBreak) {
     for (let n = 0; n * LANES < cancellations; n++) {
       const state = states[(n + 2 * first) % states.length];
       if (state === "starting") recyclings.push((await endStarting(random)).recycled);
-      else await cancelOne(state, random, mayBreak);
+      else await cancelOne(state, random);
     }
   };
   const exchanges = Promise.all(
@@ -229,17 +223,15 @@ async function watchMemory() {
   };
 }
 
-/** @param mayBreak whether the host terminates a worker at any instruction, and so may break the mutex that it is using. */
-export async function endings(cancellations, mayBreak = false) {
+export async function endings(cancellations) {
   const bytesInUse = await watchMemory();
   GOMAXPROCS(LANES);
-  await stress(cancellations, mayBreak);
-  const limit = SLACK_BYTES + cancellations * BYTES_PER_THREAD;
-  for (const endMs = Date.now() + LIMIT_MS; bytesInUse() > limit && Date.now() < endMs; )
+  await stress(cancellations);
+  for (const endMs = Date.now() + LIMIT_MS; bytesInUse() > MAX_BYTES && Date.now() < endMs; )
     await sleep(200);
   const bytes = bytesInUse();
   return {
-    failed: bytes > 0 && bytes <= limit ? 0 : 1,
-    lines: [`${bytes} bytes in use, of at most ${limit}`],
+    failed: bytes > 0 && bytes <= MAX_BYTES ? 0 : 1,
+    lines: [`${bytes} bytes in use, of at most ${MAX_BYTES}`],
   };
 }

@@ -10,9 +10,6 @@ if (kind === "web")
   workersFrom(
     () => new Worker(new URL("./endings-script.mjs", import.meta.url), { type: "module" }),
   );
-const { failed, lines } = await endings(
-  Number(cancellations),
-  !("Bun" in globalThis || "Deno" in globalThis),
-);
+const { failed, lines } = await endings(Number(cancellations));
 console.log(lines.join("\n"));
 process.exitCode = failed;

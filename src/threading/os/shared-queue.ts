@@ -28,6 +28,7 @@ import {
   SECOND_VALUE,
   SharedLocation,
   SharedObject,
+  withinGate,
   wordOf,
 } from "../../workers/index.ts";
 import { checkShutdown } from "../checks.ts";
@@ -73,7 +74,7 @@ export class SharedQueue<T> extends SharedObject {
     const { agent, address } = locationOf(this);
     this.#putting = new BlockingOp<void>(agent, address, new WaitQueue("Queue.put", this), {
       step: queue.put,
-      discard: (entry) => freeCell(agent, amountOf(agent.heap.words, entry)),
+      discard: (entry) => queue.freeCell(agent, amountOf(agent.heap.words, entry)),
       conclude: (outcome, entry) => {
         if (outcome !== DONE) throw new ShutDown();
         const refusal = agent.slots.sent(agent.heap.words, entry + SECOND_VALUE);
@@ -138,6 +139,10 @@ export class SharedQueue<T> extends SharedObject {
 
   /** Stores `value` in a new cell, and returns a waiter that will put it. */
   #preparePut(value: T): number {
+    return withinGate(() => this.#packCell(value));
+  }
+
+  #packCell(value: T): number {
     const { heap, slots } = locationOf(this).agent;
     const cell = heap.allocate(queue.CELL_WORDS);
     try {
@@ -230,7 +235,7 @@ export class SharedQueue<T> extends SharedObject {
     if (!immediate) return;
     const { agent } = locationOf(this);
     for (let cell = -this.#discarding.take(); cell > 0; cell = -this.#discarding.take()) {
-      freeCell(agent, cell);
+      queue.freeCell(agent, cell);
     }
   }
 
@@ -282,18 +287,13 @@ function takeCell({ heap, slots }: Agent, cell: number): unknown {
   }
 }
 
-/** Frees a cell and its value, which no thread will receive. */
-function freeCell({ heap, slots }: Agent, cell: number): void {
-  slots.discard(heap.words, cell);
-  heap.free(cell, queue.CELL_WORDS);
-}
-
 registerShared(
   plan,
   (at) => new SharedQueue(at),
   (agent, address) => {
     const next = () => attempt(agent.thread, address, queue.discard, 0);
     // If a thread died while it held the queue's lock, the remaining values cannot be freed.
-    for (let cell = next(); cell !== DONE && cell !== DIED; cell = next()) freeCell(agent, -cell);
+    for (let cell = next(); cell !== DONE && cell !== DIED; cell = next())
+      queue.freeCell(agent, -cell);
   },
 );

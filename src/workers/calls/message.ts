@@ -2,7 +2,7 @@
  * Messages between a thread that runs calls and its caller. A pool worker can also send calls to the main
  * thread, which passes them on to another worker.
  *
- * A message is one channel value of two slots: a header and a body. The body is unpacked only when it is
+ * A message is one channel value of two slots: a body and a header. The body is unpacked only when it is
  * needed. For arguments, that is once the function's module has been imported, since that defines the classes
  * of shared objects.
  *
@@ -84,33 +84,41 @@ export function isCall({ kind }: Message): boolean {
   return kind === RUN || kind === RUN_NO_RESULT || kind === RUN_DEDICATED;
 }
 
-/** Writes a message to the two slots from `at`. */
+/**
+ * Writes a message to the two slots from `at`. The body comes first, so that it is freed like any other value if its channel
+ * or its waiter is. But the body of a call with a ticket may still belong to the caller. Its type is negated, which makes
+ * `Slots.discard` ignore it.
+ */
 export function putMessage(
   words: Int32Array,
   at: number,
   { kind, call, fn, ticket, body }: Message,
 ): void {
-  words[at] = kind;
-  words[at + 1] = call;
-  words[at + 2] = fn;
-  words[at + 3] = ticket;
   if (body === null)
-    words[at + SLOT_WORDS] = 0; // the type of no value
-  else copySlot(body, 0, words, at + SLOT_WORDS);
+    words[at] = 0; // the type of no value
+  else copySlot(body, 0, words, at);
+  if (ticket !== 0) words[at] = -(words[at] as number);
+  const header = at + SLOT_WORDS;
+  words[header] = kind;
+  words[header + 1] = call;
+  words[header + 2] = fn;
+  words[header + 3] = ticket;
 }
 
 /** Reads the message in the two slots from `at`. */
 export function messageAt(words: Int32Array, at: number): Message {
   let body: Int32Array | null = null;
-  if (words[at + SLOT_WORDS] !== 0) {
+  if (words[at] !== 0) {
     body = newSlot();
-    copySlot(words, at + SLOT_WORDS, body, 0);
+    copySlot(words, at, body, 0);
+    body[0] = Math.abs(words[at] as number);
   }
+  const header = at + SLOT_WORDS;
   return {
-    kind: words[at] as number,
-    call: words[at + 1] as number,
-    fn: words[at + 2] as number,
-    ticket: words[at + 3] as number,
+    kind: words[header] as number,
+    call: words[header + 1] as number,
+    fn: words[header + 2] as number,
+    ticket: words[header + 3] as number,
     body,
   };
 }

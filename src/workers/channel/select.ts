@@ -12,6 +12,7 @@
  */
 
 import type { MonitorAddress, Outcome, QueueAddress, WaiterAddress } from "../memory/addresses.ts";
+import { holdGate } from "../memory/gate.ts";
 import { enter, leave, outcomeOf, type Step, WAITS } from "../sync/monitor.ts";
 import { arm, cancel, DIED, entryOf, markUnused, winnerOf } from "../waiting/shared-waiter.ts";
 import type { Thread } from "../waiting/thread.ts";
@@ -101,6 +102,7 @@ export function leaveSelect(
   cases: readonly SharedCase[],
   winner = -1,
 ): void {
+  holdGate();
   cases.forEach(({ monitor }, index) => {
     // Nobody uses the queues of a broken monitor any more.
     if (index === winner || !enter(t, monitor)) return;

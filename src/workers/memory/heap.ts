@@ -141,8 +141,8 @@ export class SharedHeap {
     return this.#takeOrThrow(words, this.#segments.end);
   }
 
-  /** Frees a notice that any thread has allocated. It may be from a reserve, so it does not go into a free list. */
-  freeNotice(at: number): void {
+  /** Frees a waiter or a notice of any thread. It may be from a reserve, so it does not go into a free list. */
+  freeToSegment(at: number): void {
     this.#lock();
     this.#segments.giveBack(at);
     unlock(this.words, LOCK);

@@ -37,7 +37,8 @@ export const KIND_WORD: number = -1;
 
 /**
  * A thread's list of handles is a chain of parts of this size. The first word of a part is the address of the next
- * part. Each other word is the address of an object, or 0.
+ * part. Each other word is the address of an object, or 0. The address is negative if the thread only keeps the object
+ * because it holds it locked; see wire/handles.ts.
  */
 export const HANDLES_PART_WORDS = 64;
 
@@ -52,12 +53,10 @@ export interface HandledObject {
  * not change its handles meanwhile.
  */
 export function handledObjects(words: Int32Array, record: RecordAddress): HandledObject[] {
-  const objects: HandledObject[] = [];
+  const addresses = new Set<number>();
   for (let part = words[record + HANDLES] as number; part !== 0; part = words[part] as number) {
-    for (let place = part + 1; place < part + HANDLES_PART_WORDS; place++) {
-      const address = words[place] as number;
-      if (address !== 0) objects.push({ address, kind: words[address + KIND_WORD] as number });
-    }
+    for (let place = part + 1; place < part + HANDLES_PART_WORDS; place++)
+      if (words[place] !== 0) addresses.add(Math.abs(words[place] as number));
   }
-  return objects;
+  return [...addresses].map((address) => ({ address, kind: words[address + KIND_WORD] as number }));
 }

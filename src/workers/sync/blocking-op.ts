@@ -36,6 +36,7 @@ import type { Agent } from "../agent.ts";
 import { diedError, MustNotBlockError } from "../errors.ts";
 import type { EntryAddress, MonitorAddress, Outcome, WaiterAddress } from "../memory/addresses.ts";
 import { mayBlock, pause } from "../memory/futex.ts";
+import { releaseGate } from "../memory/gate.ts";
 import { DIED, entryOf, markUnused, winnerOf } from "../waiting/shared-waiter.ts";
 import {
   attempt,
@@ -245,6 +246,7 @@ export class BlockingOp<T> {
     if (arrival === undefined || outcome === DIED) return this.#conclude(waiter, outcome);
     const isHere = arrival(outcome, entryOf(waiter), this.#agent);
     if (isHere === null) return this.#conclude(waiter, outcome);
+    releaseGate();
     return isHere.then(() => this.#conclude(waiter, outcome));
   }
 

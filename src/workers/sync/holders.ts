@@ -4,13 +4,14 @@
  *
  * Invariants:
  * - A monitor has a list of holders, one per thread that uses it, protected by the lock of the monitor. They
- *   exist as long as the monitor.
+ *   exist as long as the monitor. That of a dead thread goes to the next thread that needs one.
  * - Their amounts add up to what is held. A thread may release more than it holds, since Go lets one
  *   goroutine lock and another unlock. The rest is then taken from other holders.
  */
 
 import type { Agent } from "../agent.ts";
 import type { HolderAddress, MonitorAddress } from "../memory/addresses.ts";
+import { isRecovered } from "../memory/thread-records.ts";
 import { attempt, DONE } from "./monitor.ts";
 
 const NEXT = 0;
@@ -23,6 +24,21 @@ export const HOLDER_WORDS = 3;
 export function holderOf(words: Int32Array, list: number, thread: number): HolderAddress {
   let holder = words[list] as number;
   while (holder !== 0 && words[holder + THREAD] !== thread) holder = words[holder + NEXT] as number;
+  return holder;
+}
+
+/** Reports whether the thread numbered `thread` holds anything in the list at `list`. */
+export function holdsAny(words: Int32Array, list: number, thread: number): boolean {
+  const holder = holderOf(words, list, thread);
+  return holder !== 0 && words[holder + AMOUNT] !== 0;
+}
+
+/** Gives `thread` a holder that a dead thread has left, and returns it; 0 if there is none. */
+function inheritHolder(words: Int32Array, list: number, thread: number): HolderAddress {
+  let holder = words[list] as number;
+  while (holder !== 0 && !isRecovered(words, words[holder + THREAD] as number))
+    holder = words[holder + NEXT] as number;
+  if (holder !== 0) words[holder + THREAD] = thread;
   return holder;
 }
 
@@ -85,6 +101,7 @@ export function joinHolders(
     monitor,
     (words) => {
       holder = holderOf(words, monitor + list, thread.threadNumber);
+      holder ||= inheritHolder(words, monitor + list, thread.threadNumber);
       if (holder === 0) addHolder(words, monitor + list, fresh, thread.threadNumber);
       return DONE;
     },

@@ -30,6 +30,7 @@ import type {
   WaiterAddress,
 } from "../memory/addresses.ts";
 import { lock, unlock } from "../memory/futex.ts";
+import { holdGate } from "../memory/gate.ts";
 import { deliver } from "../waiting/parker.ts";
 import {
   arm,
@@ -197,6 +198,7 @@ export function withdraw(
   if (!enter(t, monitor)) return false;
   const isCancelled = cancel(words, waiter);
   if (isCancelled) {
+    holdGate();
     unlink(words, entryOf(waiter));
     withdrawn(words, monitor, entryOf(waiter));
   }

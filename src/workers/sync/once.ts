@@ -43,9 +43,14 @@ export function leaveOnce(words: Int32Array, once: MonitorAddress): number {
   return DONE;
 }
 
+/** Reports whether the thread numbered `thread` is running its function. */
+export function isRunBy(words: Int32Array, once: MonitorAddress, thread: number): boolean {
+  return words[once + STAGE] === RUNNING && words[once + RUNNER] === thread;
+}
+
 /** If the thread `dead` died while running its function, lets the next waiter run its own. */
 export function recoverOnce(words: Int32Array, once: MonitorAddress, dead: number): void {
-  if (words[once + STAGE] !== RUNNING || words[once + RUNNER] !== dead) return;
+  if (!isRunBy(words, once, dead)) return;
   const next = dequeue(words, once + WAITING);
   if (next === 0) {
     words[once + STAGE] = FRESH;

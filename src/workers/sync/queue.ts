@@ -10,6 +10,7 @@
  * - After a shutdown no `put` and no `get` waits.
  */
 
+import type { Agent } from "../agent.ts";
 import type { EntryAddress, MonitorAddress } from "../memory/addresses.ts";
 import { dequeue, QUEUE_WORDS } from "../waiting/wait-queue.ts";
 import { SLOT_WORDS } from "../wire/slot-layout.ts";
@@ -100,6 +101,12 @@ export function discard(words: Int32Array, queue: MonitorAddress): number {
   const unfinished = words[queue + UNFINISHED] as number;
   if (unfinished > 0) setUnfinished(words, queue, unfinished - 1);
   return -cell;
+}
+
+/** Frees a cell and its value, which no thread will receive. */
+export function freeCell({ heap, slots }: Agent, cell: number): void {
+  slots.discard(heap.words, cell);
+  heap.free(cell, CELL_WORDS);
 }
 
 function setUnfinished(words: Int32Array, queue: MonitorAddress, unfinished: number): void {

@@ -13,6 +13,7 @@ import { canShareMemory, isShared } from "../platform/shared-memory.ts";
 import { startData } from "../platform/start-data.ts";
 import { collectEverywhere } from "./collection.ts";
 import { detectDeadlocks } from "./deadlock.ts";
+import { isHeld } from "./recovery.ts";
 import { Transfers } from "./transfers.ts";
 
 let agent: Agent | undefined;
@@ -31,6 +32,7 @@ export function currentAgent(): Agent {
       throw new NoSharedMemoryError();
     if (initial?.hasGate === true) useGate(new Int32Array(initial.memory), initial.number);
     agent = withinGate(() => new Agent(initial?.memory ?? makeHeap(), initial?.number));
+    if (initial !== undefined) agent.handles.isHeld = (address) => isHeld(currentAgent(), address);
     transfers = new Transfers(agent, initial?.port ?? null);
     agent.slots.transport = transfers;
     agent.heap.pacer.onDue = () => collectEverywhere(currentAgent());

@@ -7,13 +7,15 @@
  * - Afterwards, the dead thread is in no queue and has no locks and no references. Whatever it held has
  *   passed, in one step, to the waiter that has waited longest. Every other thread has been sent a notice, so
  *   that it ends its own lost waits.
+ * - Its waiters are freed, with the values of those that were parked. One that another thread is about to deliver comes to
+ *   this thread instead, which frees it then. Those in the queues of a broken monitor are lost.
  * - The threads started by a dead thread have died with it.
  */
 
 import type { Agent } from "../agent.ts";
-import * as channel from "../channel/channel.ts";
 import type { MonitorAddress, RecordAddress } from "../memory/addresses.ts";
-import { handledObjects, KIND } from "../memory/object-head.ts";
+import { withinGate } from "../memory/gate.ts";
+import { handledObjects, KIND_WORD } from "../memory/object-head.ts";
 import {
   livingThreads,
   markDead,
@@ -21,66 +23,23 @@ import {
   recordOf,
   startedBy,
 } from "../memory/thread-records.ts";
-import * as barrier from "../sync/barrier.ts";
-import * as condition from "../sync/condition.ts";
-import * as counter from "../sync/counter.ts";
-import { attempt, DONE } from "../sync/monitor.ts";
-import * as mutex from "../sync/mutex.ts";
-import * as once from "../sync/once.ts";
-import * as queue from "../sync/queue.ts";
-import * as rLock from "../sync/r-lock.ts";
-import * as rw from "../sync/rw-mutex.ts";
-import * as semaphore from "../sync/semaphore.ts";
-import { deliverNotice } from "../waiting/parker.ts";
-import { makeNotice, VALUE, waiterWords } from "../waiting/shared-waiter.ts";
+import { attempt, DONE, outcomeOf } from "../sync/monitor.ts";
+import { deliverNotice, forwardDeliveries } from "../waiting/parker.ts";
+import {
+  ARMED,
+  entryOf,
+  isParked,
+  lockOf,
+  makeNotice,
+  NEXT,
+  QUEUE,
+  STATE,
+  waiterWords,
+  winnerOf,
+} from "../waiting/shared-waiter.ts";
 import { removeAllOf } from "../waiting/wait-queue.ts";
-
-/** The recovery of one kind of monitor. */
-interface Rule {
-  readonly queues: readonly number[];
-  /**
-   * Called under the lock, after the dead thread's waits were removed from `queues`. `waits` is how many
-   * there were.
-   */
-  readonly recover?: (
-    words: Int32Array,
-    monitor: MonitorAddress,
-    dead: number,
-    waits: number,
-  ) => void;
-  /** The queue whose entries hold values to send. These values are freed when the dead thread's waits are removed. */
-  readonly values?: number;
-}
-
-const ofMutex: Rule = { queues: [mutex.WAITING], recover: mutex.recoverMutex };
-const ofCounter: Rule = { queues: [counter.WAITING] };
-const ofCondition: Rule = { queues: [condition.WAITING] };
-const ofSemaphore: Rule = {
-  queues: [semaphore.WAITING, semaphore.OVERSIZED],
-  recover: semaphore.recoverSemaphore,
-};
-
-const rules: Readonly<Record<number, Rule>> = {
-  [KIND.channel]: { queues: [channel.RECEIVERS, channel.SENDERS], values: channel.SENDERS },
-  [KIND.context]: ofCounter,
-  [KIND.mutex]: ofMutex,
-  [KIND.lock]: ofMutex,
-  [KIND.rLock]: { queues: [rLock.WAITING], recover: rLock.recoverRLock },
-  [KIND.rwMutex]: {
-    queues: [rw.WAITING_READERS, rw.WAITING_WRITERS],
-    recover: rw.recoverRWMutex,
-  },
-  [KIND.waitGroup]: ofCounter,
-  [KIND.event]: ofCounter,
-  [KIND.once]: { queues: [once.WAITING], recover: once.recoverOnce },
-  [KIND.cond]: ofCondition,
-  [KIND.condition]: ofCondition,
-  [KIND.semaphore]: ofSemaphore,
-  [KIND.countingSemaphore]: ofSemaphore,
-  [KIND.boundedSemaphore]: ofSemaphore,
-  [KIND.queue]: { queues: [queue.GETTERS, queue.PUTTERS, queue.JOINERS] },
-  [KIND.barrier]: { queues: [barrier.WAITING], recover: barrier.recoverBarrier },
-};
+import { type ListedWaiter, takeWaiters } from "../waiting/waiter-list.ts";
+import { type Rule, rules } from "./monitor-rules.ts";
 
 /** Cleans up after the thread numbered `dead`. */
 export function recoverFromDeath(agent: Agent, dead: number): void {
@@ -88,11 +47,16 @@ export function recoverFromDeath(agent: Agent, dead: number): void {
   agent.loop.sleeper?.loopWoke(); // the platform woke it, without a delivery
   markDead(words, dead);
   const record = recordOf(words, dead);
-  // A thread can only wait on, and hold, objects of which it has a handle.
+  const waiters = takeWaiters(agent.heap, record);
+  const parked = waiters.filter(({ waiter }) => isParked(words, waiter));
+  const intact = new Map<MonitorAddress, Rule>();
+  // A thread can only wait on, and hold, the objects in its list of handles.
   for (const { address, kind } of handledObjects(words, record)) {
     const rule = rules[kind];
-    if (rule !== undefined) recoverAt(agent, address, rule, dead);
+    if (rule !== undefined && recoverAt(agent, address, rule, dead)) intact.set(address, rule);
   }
+  for (const each of parked) discardValues(agent, each, intact);
+  freeWaiters(agent, record, waiters);
   agent.handles.dropAllOf(record);
   agent.heap.reclaim(record);
   for (const child of startedBy(words, dead)) recoverFromDeath(agent, child);
@@ -100,26 +64,61 @@ export function recoverFromDeath(agent: Agent, dead: number): void {
   markRecovered(words, dead);
 }
 
-// Has no effect if the dead thread held the lock: the monitor is broken for good.
-function recoverAt(
-  { slots, thread }: Agent,
-  monitor: MonitorAddress,
-  rule: Rule,
-  dead: number,
-): void {
-  const unsent: number[] = [];
+/** Returns false if a dead thread held the lock: the monitor is broken for good. */
+function recoverAt({ thread }: Agent, monitor: MonitorAddress, rule: Rule, dead: number): boolean {
   const step = (words: Int32Array): number => {
     let waits = 0;
-    for (const place of rule.queues) {
-      const removed = removeAllOf(words, monitor + place, recordOf(words, dead));
-      if (place === rule.values) unsent.push(...removed);
-      waits += removed.length;
-    }
+    for (const offset of rule.queues)
+      waits += removeAllOf(words, monitor + offset, recordOf(words, dead));
     rule.recover?.(words, monitor, dead, waits);
     return DONE;
   };
-  attempt(thread, monitor, step, 0);
-  for (const entry of unsent) slots.discard(thread.words, entry + VALUE);
+  return attempt(thread, monitor, step, 0) === DONE;
+}
+
+function discardValues(
+  agent: Agent,
+  { waiter, entries }: ListedWaiter,
+  intact: ReadonlyMap<MonitorAddress, Rule>,
+): void {
+  const { words } = agent.heap;
+  // It was in no intact queue. The thread may have died while it joined them, so its entries cannot be trusted.
+  if (Atomics.load(words, waiter + STATE) === ARMED) return;
+  const winner = winnerOf(words, waiter);
+  for (let index = 0; index < entries; index++) {
+    const entry = entryOf(waiter, index);
+    const queue = Math.abs(words[entry + QUEUE] as number);
+    const outcome = index === winner ? outcomeOf(words, waiter) : undefined;
+    intact.get(lockOf(queue))?.discard?.(agent, entry, queue - lockOf(queue), outcome);
+  }
+}
+
+function freeWaiters(
+  { heap, thread }: Agent,
+  record: RecordAddress,
+  waiters: readonly ListedWaiter[],
+): void {
+  const { words } = heap;
+  // Its deliveries include notices, and waiters that it was to free for a thread that had died before.
+  const unused = new Set<number>();
+  let delivered = forwardDeliveries(words, record, thread.record);
+  for (; delivered !== 0; delivered = words[delivered + NEXT] as number) unused.add(delivered);
+  for (const { waiter, entries } of waiters) {
+    let isInUse = isParked(words, waiter);
+    for (let index = 0; index < entries; index++)
+      isInUse ||= (words[entryOf(waiter, index) + QUEUE] as number) > 0;
+    if (!isInUse) unused.add(waiter);
+  }
+  for (const waiter of unused) heap.freeToSegment(waiter);
+}
+
+/** Reports whether the object at `address` is a lock that would have to be released if this thread died now. */
+export function isHeld({ thread }: Agent, address: number): boolean {
+  const test = rules[thread.words[address + KIND_WORD] as number]?.isHeld;
+  if (test === undefined) return false;
+  const step = (words: Int32Array): number =>
+    test(words, address, thread.threadNumber) ? DONE : DONE - 1;
+  return attempt(thread, address, step, 0) === DONE;
 }
 
 /**
@@ -127,9 +126,11 @@ function recoverAt(
  * for waits that were lost by the death of `dead`. With COLLECT in place of a thread, it starts a garbage collection.
  */
 export function notify({ heap }: Agent, record: RecordAddress, dead = 0): void {
-  const notice = heap.allocateNotice(waiterWords(1));
-  makeNotice(heap.words, notice, record, dead);
-  deliverNotice(heap.words, notice);
+  withinGate(() => {
+    const notice = heap.allocateNotice(waiterWords(1));
+    makeNotice(heap.words, notice, record, dead);
+    deliverNotice(heap.words, notice);
+  });
 }
 
 /** Delivers such a notice to every living thread. */

@@ -40,6 +40,7 @@ import {
   QUEUE,
   queueOfWinner,
   STATE,
+  unpark,
 } from "./shared-waiter.ts";
 
 /**
@@ -49,8 +50,10 @@ import {
 export function endIfLost(words: Int32Array, waiter: WaiterAddress, dead: number): boolean {
   const state = Atomics.load(words, waiter + STATE);
   const isLost = state === ARMED ? isStranded(words, waiter) : committerOf(state) === dead;
-  if (isLost && !hasOutcome(words, waiter, state)) words[waiter + OUTCOME] = DIED;
-  return isLost;
+  if (!isLost) return false;
+  unpark(words, waiter);
+  if (!hasOutcome(words, waiter, state)) words[waiter + OUTCOME] = DIED;
+  return true;
 }
 
 // Reports whether the dead thread completed its step. If so, the outcome must be kept: it may have handed the waiter

@@ -15,12 +15,13 @@
  * - The thread takes the whole stack at once, which rules out the ABA problem: a waiter that is reused
  *   quickly does no harm.
  * - Waiters are passed on in the order in which they were delivered.
+ * - After a thread's death, its READY is the negative record of its *heir*, which gets its deliveries and frees them.
  */
 
 import type { RecordAddress, WaiterAddress } from "../memory/addresses.ts";
 import { childHasEnded, untilCheckMs } from "../memory/children.ts";
 import { ASLEEP, READY } from "../memory/thread-records.ts";
-import { NEXT, THREAD } from "./shared-waiter.ts";
+import { NEXT, THREAD, unpark } from "./shared-waiter.ts";
 
 let onWaking: (() => void) | undefined;
 
@@ -37,9 +38,13 @@ export function noteWaking(): void {
 /** Returns a waiter, whose wait the caller has ended, to its thread and wakes that thread. */
 export function deliver(words: Int32Array, waiter: WaiterAddress): void {
   noteWaking();
-  const thread = words[waiter + THREAD] as number;
+  let thread = words[waiter + THREAD] as number;
   for (;;) {
     const head = Atomics.load(words, thread + READY);
+    if (head < 0) {
+      thread = -head;
+      continue;
+    }
     words[waiter + NEXT] = head;
     if (Atomics.compareExchange(words, thread + READY, head, waiter) !== head) continue;
     // Wakes all: besides the blocked thread, its own `waitAsync` may be waiting on the same word.
@@ -72,10 +77,23 @@ export function isAsleep(words: Int32Array, thread: RecordAddress): boolean {
 
 /** Takes all waiters that were delivered, linked by NEXT, oldest first. Returns 0 if there are none. */
 export function takeReady(words: Int32Array, thread: RecordAddress): WaiterAddress {
-  let rest = Atomics.exchange(words, thread + READY, 0);
+  return takeStack(words, Atomics.exchange(words, thread + READY, 0));
+}
+
+/** Like `takeReady`, for a dead thread. Later deliveries to it go to `heir`. */
+export function forwardDeliveries(
+  words: Int32Array,
+  dead: RecordAddress,
+  heir: RecordAddress,
+): WaiterAddress {
+  return takeStack(words, Atomics.exchange(words, dead + READY, -(heir as number)));
+}
+
+function takeStack(words: Int32Array, head: number): WaiterAddress {
   let oldest = 0;
-  while (rest !== 0) {
+  for (let rest = head; rest > 0; ) {
     const next = words[rest + NEXT] as number;
+    unpark(words, rest);
     words[rest + NEXT] = oldest;
     oldest = rest;
     rest = next;

@@ -27,7 +27,7 @@ import { SLOT_WORDS } from "../wire/slot-layout.ts";
 export const STATE = 0;
 /** The number of entries while the waiter is armed. After that, the link in a list of waiters to deliver. */
 export const NEXT = 1;
-/** The record of the waiting thread. */
+/** The record of the waiting thread. Negative once that thread has the delivered waiter back. */
 export const THREAD = 2;
 /**
  * The outcome of the wait: DIED, or a number whose meaning depends on the kind of monitor. In the notice of a
@@ -84,9 +84,26 @@ export function arm(
   thread: number,
   entries: number,
 ): void {
-  words[waiter + THREAD] = thread;
   words[waiter + NEXT] = entries;
   Atomics.store(words, waiter + STATE, ARMED);
+  words[waiter + THREAD] = thread; // last, or it would look parked with the outcome of its previous wait
+}
+
+/** Returns the record of the thread that a waiter or a notice is for. */
+export function threadOf(words: Int32Array, waiter: WaiterAddress): number {
+  return Math.abs(words[waiter + THREAD] as number);
+}
+
+/** Notes that the waiter's thread has it back, and is responsible for its values again. */
+export function unpark(words: Int32Array, waiter: WaiterAddress): void {
+  words[waiter + THREAD] = -threadOf(words, waiter);
+}
+
+/** Reports whether a waiter was armed, and its thread has neither cancelled it nor got it back. */
+export function isParked(words: Int32Array, waiter: WaiterAddress): boolean {
+  return (
+    (words[waiter + THREAD] as number) > 0 && Atomics.load(words, waiter + STATE) !== CANCELLED
+  );
 }
 
 /**

@@ -8,16 +8,18 @@
  * Invariants:
  * - A thread has its own free list of waiters. Taking one and putting it back does not touch shared words.
  * - A delivered waiter goes to the goroutine that blocks for it or else to `onReady`, once.
+ * - A waiter that is neither free nor parked may hold a value that only this thread knows of. So the thread stays inside its
+ *   gate (memory/gate.ts) while it has one in hand.
  */
 
 import type { WaitQueue } from "../../runtime/waiter.ts";
 import type { RecordAddress, WaiterAddress } from "../memory/addresses.ts";
 import { recoverChildren } from "../memory/children.ts";
-import { haltIfClosed } from "../memory/gate.ts";
+import { enterGate, haltIfClosed, holdGate, leaveGate, releaseGate } from "../memory/gate.ts";
 import { AdaptiveSpin, LONG_SPIN_MS } from "./adaptive-spin.ts";
 import { endIfLost } from "./death.ts";
 import { hasReady, sleep, takeReady } from "./parker.ts";
-import { NEXT, OUTCOME, waiterWords } from "./shared-waiter.ts";
+import { NEXT, OUTCOME } from "./shared-waiter.ts";
 
 /** Is told when a blocked thread has slept for a long time. The deadlock detector implements it. */
 export interface Sleeper {
@@ -48,7 +50,7 @@ export class Thread {
   blockedIn: WaitQueue | null = null;
   /** Set by deadlock.ts. */
   sleeper: Sleeper | null = null;
-  readonly #allocate: (words: number) => number;
+  readonly #allocate: (entries: number) => WaiterAddress;
   // The threads whose death was noticed since this thread last checked whether the wait that it blocks for is lost.
   #dead: number[] = [];
   // The waiter that was put back last. Most operations take one waiter and put it back.
@@ -57,14 +59,14 @@ export class Thread {
   readonly #freeLists: number[][] = [[], []];
 
   /**
-   * @param allocate allocates shared memory for a waiter.
+   * @param allocate makes a waiter with that many entries.
    * @param spins the values of `lockSpins` and `readySpins`. With 0 the thread never spins.
    */
   constructor(
     words: Int32Array,
     record: RecordAddress,
     threadNumber: number,
-    allocate: (words: number) => number,
+    allocate: (entries: number) => WaiterAddress,
     spins: { readonly lock: number; readonly ready: number },
   ) {
     this.words = words;
@@ -77,12 +79,13 @@ export class Thread {
 
   /** Takes a waiter with that many entries from the free list, or makes one. */
   waiter(entries = 1): WaiterAddress {
+    holdGate();
     const spare = this.#spare;
     if (entries === 1 && spare !== 0) {
       this.#spare = 0;
       return spare;
     }
-    return this.#freeLists[entries]?.pop() ?? this.#allocate(waiterWords(entries));
+    return this.#freeLists[entries]?.pop() ?? this.#allocate(entries);
   }
 
   /**
@@ -90,6 +93,7 @@ export class Thread {
    * armed.
    */
   putBack(waiter: WaiterAddress, entries = 1): void {
+    releaseGate();
     if (entries === 1 && this.#spare === 0) {
       this.#spare = waiter;
       return;
@@ -109,6 +113,7 @@ export class Thread {
       if (this.#isLost(waiter)) return true;
       const left = leftMs();
       if (!(left > 0)) return false;
+      releaseGate();
       if (!this.spinBriefly() && !this.#spinLong()) this.#sleep(left);
     }
     return true;
@@ -171,12 +176,18 @@ export class Thread {
 
   #handOn(awaited: number): boolean {
     let found = false;
-    let waiter = takeReady(this.words, this.record);
-    while (waiter !== 0) {
-      const next = this.words[waiter + NEXT] as number;
-      if (waiter === awaited) found = true;
-      else this.onReady(waiter);
-      waiter = next;
+    enterGate();
+    try {
+      let waiter = takeReady(this.words, this.record);
+      while (waiter !== 0) {
+        const next = this.words[waiter + NEXT] as number;
+        if (waiter === awaited) found = true;
+        else this.onReady(waiter);
+        waiter = next;
+      }
+      if (found) holdGate();
+    } finally {
+      leaveGate();
     }
     return found;
   }

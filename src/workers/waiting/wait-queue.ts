@@ -24,7 +24,7 @@ import {
   LATER,
   QUEUE,
   STATE,
-  THREAD,
+  threadOf,
   WAITER,
 } from "./shared-waiter.ts";
 
@@ -95,21 +95,17 @@ export function entriesOf(words: Int32Array, queue: QueueAddress): EntryAddress[
   return entries;
 }
 
-/** Ends and removes all waits of a dead thread, whose record is at `record`. Returns the removed entries. */
-export function removeAllOf(
-  words: Int32Array,
-  queue: QueueAddress,
-  record: RecordAddress,
-): number[] {
-  const removed: number[] = [];
+/** Ends and removes all waits of a dead thread, whose record is at `record`. Returns their number. */
+export function removeAllOf(words: Int32Array, queue: QueueAddress, record: RecordAddress): number {
+  let removed = 0;
   let entry = words[queue + FIRST] as number;
   while (entry !== 0) {
     const later = words[entry + LATER] as number;
     const waiter = words[entry + WAITER] as number;
-    if (words[waiter + THREAD] === record) {
+    if (threadOf(words, waiter) === record) {
       cancel(words, waiter);
       unlink(words, entry);
-      removed.push(entry);
+      removed++;
     }
     entry = later;
   }

@@ -22,11 +22,14 @@
  *   uses the object must refer to the handle to keep the object alive.
  * - The list of a thread's handles is in shared memory, so that their references can be dropped if the thread
  *   dies.
+ * - That list is also how a dead thread's locks are found. So if a handle is collected while its thread holds the lock, the
+ *   thread *keeps* the entry, until the lock is released or only such entries refer to it.
  * - Objects that refer to each other in a cycle exist until the process ends.
  */
 
 import { KindError } from "../errors.ts";
 import type { RecordAddress } from "../memory/addresses.ts";
+import { withinGate } from "../memory/gate.ts";
 import type { SharedHeap } from "../memory/heap.ts";
 import {
   HANDLES_PART_WORDS,
@@ -93,8 +96,16 @@ interface HandleRef {
   readonly onCollected: OnCollected<Joined> | undefined;
 }
 
+/**
+ * The number of references that a kept entry counts as. It is more than a lock has otherwise, so the remainder of the count
+ * tells whether any thread can still use the lock.
+ */
+const KEPT = 2 ** 16;
+
 /** The handles of one thread. */
 export class Handles implements SharedObjects {
+  /** Reports whether the object at `address` is a lock that this thread holds, and that its death would have to release. */
+  isHeld: (address: number) => boolean = () => false;
   readonly #agent: Joined;
   readonly #handles: Map<number, HandleRef> = new Map();
   readonly #registry: FinalizationRegistry<HandleRef>;
@@ -106,7 +117,7 @@ export class Handles implements SharedObjects {
 
   constructor(agent: Joined) {
     this.#agent = agent;
-    this.#registry = new FinalizationRegistry((collected) => this.#release(collected));
+    this.#registry = new FinalizationRegistry((ref) => withinGate(() => this.#collected(ref)));
   }
 
   /**
@@ -142,6 +153,29 @@ export class Handles implements SharedObjects {
     return handle;
   }
 
+  /** Like `refer`, for a reference that is dropped if this thread dies. Returns the argument for `unpin`. */
+  pin(address: number): number {
+    return withinGate(() => {
+      const place = this.#places.pop() ?? this.#newPlace();
+      this.refer(address);
+      this.#agent.heap.words[place] = address;
+      return place;
+    });
+  }
+
+  /** Removes an entry from this thread's list, and drops its reference. */
+  unpin(place: number): void {
+    withinGate(() => this.#dropEntry(place));
+    this.#places.push(place);
+  }
+
+  #dropEntry(place: number): void {
+    const { words } = this.#agent.heap;
+    const entry = words[place] as number;
+    words[place] = 0;
+    if (entry !== 0) this.drop(Math.abs(entry), entry < 0 ? KEPT : 1);
+  }
+
   depart(value: object): number {
     const object = this.#shared(value);
     if (object === null) return 0;
@@ -175,8 +209,8 @@ export class Handles implements SharedObjects {
   }
 
   // Disposing of an object may drop others. They are disposed of in a loop rather than recursively.
-  drop(address: number): void {
-    if (Atomics.sub(this.#agent.heap.words, address + REFERENCES_WORD, 1) !== 1) return;
+  drop(address: number, count = 1): void {
+    if (Atomics.sub(this.#agent.heap.words, address + REFERENCES_WORD, count) !== count) return;
     this.#dead.push(address);
     if (this.#disposing) return;
     this.#disposing = true;
@@ -197,10 +231,7 @@ export class Handles implements SharedObjects {
     heap.words[record + HANDLES] = 0;
     while (part !== 0) {
       const next = heap.words[part] as number;
-      for (let place = part + 1; place < part + HANDLES_PART_WORDS; place++) {
-        const address = heap.words[place] as number;
-        if (address !== 0) this.drop(address);
-      }
+      for (let place = part + 1; place < part + HANDLES_PART_WORDS; place++) this.#dropEntry(place);
       heap.free(part, HANDLES_PART_WORDS);
       part = next;
     }
@@ -215,14 +246,25 @@ export class Handles implements SharedObjects {
     return null;
   }
 
-  #release(ref: HandleRef): void {
+  #collected(ref: HandleRef): void {
     const { address, place, onCollected } = ref;
     onCollected?.(this.#agent, address);
-    // A new handle may have taken the place of the collected one.
-    if (this.#handles.get(address) === ref) this.#handles.delete(address);
-    this.#agent.heap.words[place] = 0;
-    this.#places.push(place);
-    this.drop(address);
+    // A new handle may have taken the place of the collected one, and then its entry serves for the lock.
+    if (this.#handles.get(address) === ref) {
+      if (this.#keeps(ref)) return this.#registry.register({}, ref); // ask again at the next collection
+      this.#handles.delete(address);
+    }
+    this.unpin(place);
+  }
+
+  #keeps({ address, place }: HandleRef): boolean {
+    if (!this.isHeld(address)) return false;
+    const { words } = this.#agent.heap;
+    if (words[place] === address) {
+      Atomics.add(words, address + REFERENCES_WORD, KEPT - 1);
+      words[place] = -address;
+    }
+    return Atomics.load(words, address + REFERENCES_WORD) % KEPT !== 0;
   }
 
   #newPlace(): number {

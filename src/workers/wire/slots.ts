@@ -16,6 +16,7 @@
 
 import { NoTransportError } from "../errors.ts";
 import type { BlockAddress } from "../memory/addresses.ts";
+import { withinGate } from "../memory/gate.ts";
 import type { SharedHeap } from "../memory/heap.ts";
 import { asNodeBuffer, copyBytes, copyOf, isNodeBuffer } from "../platform/bytes.ts";
 import { Attachments, type SharedObjects, type Transport } from "./attachments.ts";
@@ -167,7 +168,7 @@ export class Slots {
       case SHARED:
         return this.#objects.arrive(block);
       case WITH_ATTACHMENTS:
-        return this.#takeWithAttachments(block, length);
+        return withinGate(() => this.#takeWithAttachments(block, length));
       case BYTES:
         return this.#takeBytes(block, length);
       case DROPPED:

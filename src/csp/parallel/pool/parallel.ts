@@ -28,6 +28,7 @@ import {
   type PortableFunction,
   placeOf,
   putArguments,
+  withinGate,
 } from "../../../workers/index.ts";
 import { type RemoteFunction, START_REMOTE } from "../../go.ts";
 import type { Checked } from "../crossable.ts";
@@ -67,9 +68,10 @@ export interface ParallelFunction<A extends unknown[], R> {
    * worker. Workers are reused, and a process can start 65,535 in all. Workers can call `until` too.
    *
    * The worker's locks are released once it has really stopped, which in Chromium takes two seconds if it is computing. A
-   * value that it was sending or receiving is lost. Node may also stop it inside the internal lock of a shared channel, mutex
-   * or other object. That breaks the object: every later use fails with a WorkerDiedError, on all threads. This is likely
-   * if the function uses the object in a tight loop, so let such a function poll a context instead.
+   * value that it was sending or receiving is lost. The worker first finishes an operation on a shared channel or lock that it
+   * has begun, unless that takes over a second, so these stay intact. This makes such operations somewhat slower than in a
+   * plain call. Its shared memory is freed too, except for a batch that it was sending or receiving, and for the names of the
+   * parallel functions that it has called itself.
    *
    * Leftover goroutines keep their worker occupied, so later calls get new workers until there are twice GOMAXPROCS.
    * After that, a call shares a worker with them. Cancelling such a call rejects at once. If its function then blocks
@@ -219,17 +221,19 @@ function onWorkers<A extends unknown[], R>(
     const { slots, heap } = agent;
     address ||= addressOf(heap, placeOf(fn));
     const slot = newSlot();
-    putArguments(slots, bodyOf(args), slot);
-    const caller = new WaitingCaller<ParallelResult<R>>(agent, name, wantsResult, isBackground);
-    try {
-      dispatch(address, slot, caller);
-    } catch (error) {
-      slots.discard(slot, 0);
-      throw error;
-    }
-    slots.sent(slot, 0);
-    caller.wait();
-    return caller.promise;
+    return withinGate(() => {
+      putArguments(slots, bodyOf(args), slot);
+      const caller = new WaitingCaller<ParallelResult<R>>(agent, name, wantsResult, isBackground);
+      try {
+        dispatch(address, slot, caller);
+      } catch (error) {
+        slots.discard(slot, 0);
+        throw error;
+      }
+      slots.sent(slot, 0);
+      caller.wait();
+      return caller.promise;
+    });
   }
 
   function start(args: unknown[], wantsResult: boolean): Promise<ParallelResult<R>> {

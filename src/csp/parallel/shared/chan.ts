@@ -24,6 +24,7 @@ import {
   SharedChannel,
   sendBatch,
   sendBatchSync,
+  withinGate,
 } from "../../../workers/index.ts";
 import type { Case } from "../../case.ts";
 import type { Chan, Received } from "../../chan-types.ts";
@@ -125,8 +126,10 @@ export class SharedChan<T> extends SharedChannel<T> implements Chan<T>, ForeignC
 export function sharedChan<T>(capacity = 0): SharedChan<T> {
   if (arguments.length === 2) warnOfExtra("sharedChan", arguments[1]);
   const agent = currentAgent();
-  const address = makeChannel(agent, capacity);
-  return agent.handles.hold(new SharedChan<T>(agent, address), address);
+  return withinGate(() => {
+    const address = makeChannel(agent, capacity);
+    return agent.handles.hold(new SharedChan<T>(agent, address), address);
+  });
 }
 
 reviveChannelsAs(SharedChan);

@@ -273,6 +273,7 @@ function errorOf(agent: Agent, address: number): Error {
  */
 function watch(agent: Agent, address: number, onEnd: () => void): () => void {
   const { handles, loop, thread } = agent;
+  const pin = handles.pin(address);
   const waiter = thread.waiter();
   let isQueued = true;
   const check = (): void => {
@@ -282,7 +283,7 @@ function watch(agent: Agent, address: number, onEnd: () => void): () => void {
     }
     loop.noticeListeners.delete(check);
     onEnd();
-    handles.drop(address);
+    handles.unpin(pin);
   };
   const leaveQueue = (): void => {
     isQueued = false;
@@ -292,7 +293,6 @@ function watch(agent: Agent, address: number, onEnd: () => void): () => void {
     leaveQueue();
     check();
   };
-  handles.refer(address);
   if (begin(thread, address, counter.waitForZero, waiter) === WAITS) loop.awaitUnref(waiter, woken);
   else woken();
   return () => {
@@ -300,7 +300,7 @@ function watch(agent: Agent, address: number, onEnd: () => void): () => void {
       leaveQueue();
       loop.forget(waiter);
     } else if (!loop.noticeListeners.delete(check)) return;
-    handles.drop(address);
+    handles.unpin(pin);
   };
 }
 

@@ -31,6 +31,7 @@ import {
   leaveSelect,
   MAX_ENTRIES,
   receive,
+  releaseGate,
   type Selected,
   type SharedCase,
   type Step,
@@ -233,8 +234,9 @@ export class SharedSelect implements RemoteSelect {
     };
     const arrival = attempt.arrival(selected);
     this.#isDecided = arrival !== null;
-    if (arrival === null) finish();
-    else arrival.then(finish, () => {}); // it never rejects
+    if (arrival === null) return finish();
+    releaseGate();
+    arrival.then(finish, () => {}); // it never rejects
   }
 }
 
