@@ -47,7 +47,12 @@ const folders = [
   "test/workers",
 ];
 /** Tests import these as sources, since they find other files from their own paths. */
-const fromSource = ["src/tools/", "test/conformance/process.ts", "test/workers/model/"];
+const fromSource = [
+  "src/tools/",
+  "test/conformance/process.ts",
+  "test/csp/parallel/injection/trials.ts",
+  "test/workers/model/",
+];
 
 /** Globs of the compiled files. Vitest does not load these itself, so watch mode must be told about them. */
 export const compiledSources: readonly string[] = folders.map(

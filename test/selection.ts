@@ -51,8 +51,9 @@ export const GATE: readonly string[] = [
   "scripts/releases.",
 ];
 
-/** The exceptions to GATE: slow searches for leaks, and tests of capacity. */
+/** The exceptions to GATE: the full set of injected faults, slow searches for leaks, and tests of capacity. */
 const NOT_IN_GATE: readonly string[] = [
+  "test/csp/parallel/injection/every-step.long.test.ts",
   "test/csp/parallel/memory.long.test.ts",
   "test/docs/leaks.long.test.ts",
   "test/docs/service-load.long.test.ts",

@@ -5,7 +5,7 @@ import { threadId } from "node:worker_threads";
 import { type AtomicInt32, parallel, type SharedChan } from "../../../src/csp/parallel/index.ts";
 import { go, sleep } from "../../../src/index.ts";
 
-export type Action = "return" | "wait" | "compute" | "die";
+type Action = "return" | "wait" | "compute" | "die";
 
 /** Counts its beginning in `state`. "compute" keeps the thread until `state` is changed. */
 export const act = parallel(import.meta.url, async (action: Action, state: AtomicInt32) => {

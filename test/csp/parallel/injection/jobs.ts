@@ -1,0 +1,159 @@
+// The functions that the scenarios run on workers. Each takes the number of its call first, and reports to the main thread
+// through the probe's marks, which the library knows nothing about.
+
+import type { Context } from "goroutine-kit";
+import {
+  background,
+  go,
+  parallel,
+  recv,
+  type SharedChan,
+  type SharedMutex,
+  type SharedRWMutex,
+  type SharedSemaphore,
+  select,
+  send,
+  sharedChan,
+  transfer,
+} from "./library.ts";
+import { atomics, currentProbe } from "./probe.ts";
+
+// The marks of a call.
+export const RUNS = 0;
+/** The number of the worker that ran it. */
+export const WORKER = 1;
+/** Its position among the calls that began, from 1. */
+export const TURN = 2;
+/** Set when it has got as far as it can alone. */
+export const HAS_ARRIVED = 3;
+/** Set by the scenario. */
+export const MAY_GO_ON = 4;
+export const HAS_SENT_RESULT = 5;
+
+/** The index of a mark. Calls are numbered from 1. */
+export const markOf = (call: number, mark: number): number => 8 * call + mark;
+
+export function setMark(call: number, mark: number, value = 1): void {
+  atomics.store(currentProbe().marks, markOf(call, mark), value);
+  atomics.notify(currentProbe().marks, markOf(call, mark));
+}
+
+/** The result of a call. It is too long for a slot, so it takes a block of shared memory. */
+export const textOf = (call: number): string => `call ${call}; `.repeat(10);
+
+/** Enough bytes to be moved through a port, rather than copied. */
+export const TRANSFER_BYTES = 70_000;
+
+function begin(call: number): void {
+  const { marks, worker } = currentProbe();
+  atomics.add(marks, markOf(call, RUNS), 1);
+  setMark(call, WORKER, worker);
+  setMark(call, TURN, atomics.add(marks, 0, 1) + 1);
+}
+
+/** Keeps the thread as busy as a computation would, until the scenario lets it go on. */
+function compute(call: number): void {
+  setMark(call, HAS_ARRIVED);
+  atomics.wait(currentProbe().marks, markOf(call, MAY_GO_ON), 0);
+}
+
+function end(call: number, text: string): string {
+  // The answer is sent in the microtasks that follow the return.
+  setImmediate(setMark, call, HAS_SENT_RESULT);
+  return text;
+}
+
+export const echo = parallel(import.meta.url, function echo(call: number, text: string) {
+  begin(call);
+  return end(call, text);
+});
+
+export const slowEcho = parallel(import.meta.url, function slowEcho(call: number, text: string) {
+  begin(call);
+  compute(call);
+  return end(call, text);
+});
+
+export const fail = parallel(import.meta.url, function fail(call: number, text: string): string {
+  begin(call);
+  throw new RangeError(text);
+});
+
+export const exit = parallel(import.meta.url, function exit(call: number, _text: string): string {
+  begin(call);
+  return process.exit(7);
+});
+
+export const move = parallel(import.meta.url, function move(call: number, bytes: Uint8Array) {
+  begin(call);
+  return transfer(bytes, [bytes.buffer as ArrayBuffer]);
+});
+
+export const stream = parallel(import.meta.url, async function* stream(call: number, text: string) {
+  begin(call);
+  for (;;) yield text;
+});
+
+/** Has another worker run the call with the next number. */
+export const delegate = parallel(
+  import.meta.url,
+  async function delegate(call: number, text: string) {
+    begin(call);
+    return end(call, await slowEcho.until(background(), call + 1, text));
+  },
+);
+
+export interface Locks {
+  readonly mutex: SharedMutex;
+  readonly rwMutex: SharedRWMutex;
+  readonly semaphore: SharedSemaphore;
+}
+
+/** Takes each kind of lock, and passes values by each kind of operation. */
+export const useObjects = parallel(
+  import.meta.url,
+  async function useObjects(call: number, text: string, locks: Locks, out: SharedChan<unknown>) {
+    begin(call);
+    locks.mutex.lockSync();
+    locks.mutex.unlock();
+    await locks.mutex.lock();
+    locks.rwMutex.rLockSync();
+    locks.semaphore.acquireSync();
+    const own = sharedChan<unknown>(1);
+    own.trySend({ text, locks });
+    own.recvSync();
+    await select({ sent: send(own, text) });
+    own.tryRecv();
+    out.sendSync(text);
+    await out.send(text);
+    compute(call);
+    return end(call, text);
+  },
+);
+
+/** Leaves each kind of wait behind. The scenario ends those on `later` while this thread is too busy to notice. */
+export const leaveWaits = parallel(
+  import.meta.url,
+  function leaveWaits(call: number, text: string, later: SharedChan<string>, ctx: Context) {
+    begin(call);
+    const [empty, full] = [sharedChan<string>(), sharedChan<string>()];
+    const both = select({ received: recv(later), sent: send(full, text) });
+    Promise.all([empty.recv(ctx), full.send(text), later.recv(), both]).catch(() => {});
+    compute(call);
+    return end(call, text);
+  },
+);
+
+/** Leaves a goroutine behind, which takes the mutex and then never pauses. */
+export const leaveGoroutine = parallel(
+  import.meta.url,
+  function leaveGoroutine(call: number, text: string, { mutex }: Locks, start: SharedChan<string>) {
+    begin(call);
+    go(async () => {
+      await start.recv();
+      mutex.lockSync();
+      compute(call);
+    });
+    return end(call, text);
+  },
+);

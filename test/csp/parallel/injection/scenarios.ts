@@ -1,0 +1,173 @@
+// The programs into which faults are injected. A fault may fail any call, so a scenario only makes calls and waits for them.
+// The Run records their outcomes, and judges them afterwards.
+
+import assert from "node:assert/strict";
+import * as jobs from "./jobs.ts";
+import { background, recycleWorkers, sharedChan, transfer, withCancel } from "./library.ts";
+import type { Run } from "./run.ts";
+
+export interface Scenario {
+  /** Whether its calls are plain ones, or are made with `until`. */
+  readonly kind: "plain" | "until";
+  readonly processors?: number;
+  /** True if a worker calls a parallel function, whose name then stays in shared memory. */
+  readonly publishes?: boolean;
+  play(run: Run): Promise<void>;
+}
+
+async function generator(run: Run): Promise<void> {
+  await run.track(async (call, text, signal) => {
+    const values = signal ? jobs.stream.until(signal, call, text) : jobs.stream(call, text);
+    const first = await values.next();
+    await values.next();
+    await values.return(undefined as never);
+    return first.value;
+  }).ended;
+}
+
+async function recycling(run: Run): Promise<void> {
+  const running = run.call(jobs.slowEcho);
+  await running.arrival();
+  run.call(jobs.echo);
+  const recycled = run.recycled(recycleWorkers());
+  run.call(jobs.echo);
+  running.goOn();
+  await recycled;
+}
+
+export const scenarios: Readonly<Record<string, Scenario>> = {
+  "plain calls": {
+    kind: "plain",
+    async play(run) {
+      await run.call(jobs.echo).ended;
+      run.call(jobs.fail).mayFailWith("RangeError");
+      run.call(jobs.echo);
+    },
+  },
+
+  "calls behind a busy worker": {
+    kind: "plain",
+    processors: 2,
+    async play(run) {
+      const busy = run.call(jobs.slowEcho);
+      const others = [run.call(jobs.echo), run.call(jobs.echo), run.call(jobs.echo)];
+      // If the second worker dies as it starts, nothing moves until a later call has tried another.
+      await Promise.all(others.map(({ result }) => result)).catch(() => {});
+      busy.goOn();
+    },
+  },
+
+  "a worker that exits after its answers": {
+    kind: "plain",
+    async play(run) {
+      run.probe.wakesLate = true;
+      run.call(jobs.echo);
+      run.call(jobs.echo);
+      run.call(jobs.exit).mayFailWith("WorkerDiedError");
+      run.call(jobs.echo);
+    },
+  },
+
+  "calls queued behind a cancelled one": {
+    kind: "until",
+    async play(run) {
+      const running = run.call(jobs.slowEcho);
+      const queued = [run.call(jobs.echo), run.call(jobs.echo), run.call(jobs.echo)];
+      queued[1]?.cancelBeforeItBegins();
+      await running.arrival();
+      running.cancel();
+    },
+  },
+
+  "a cancelled holder of locks": {
+    kind: "until",
+    async play(run) {
+      const out = sharedChan<unknown>();
+      const holder = run.call(jobs.useObjects, run.locks, out);
+      const reading = run.unlessBroken(async () => {
+        for await (const value of out) assert.equal(value, holder.text);
+      });
+      await holder.arrival();
+      holder.cancel();
+      await run.takeLocks();
+      await run.unlessBroken(() => out.close());
+      await reading;
+    },
+  },
+
+  "a cancelled worker's waits": {
+    kind: "until",
+    async play(run) {
+      const [later, [ctx, cancel]] = [sharedChan<string>(), withCancel(background())];
+      const waiter = run.call(jobs.leaveWaits, later, ctx);
+      await waiter.arrival();
+      await run.unlessBroken(() => later.trySend(waiter.text) && later.trySend(waiter.text));
+      waiter.cancel();
+      await run.call(jobs.echo).ended;
+      cancel();
+    },
+  },
+
+  "a generator": { kind: "plain", play: generator },
+  "a generator with until": { kind: "until", play: generator },
+
+  transfers: {
+    kind: "plain",
+    async play(run) {
+      for (let n = 0; n < 2; n++)
+        run.track(async (call, text) => {
+          const bytes = new Uint8Array(jobs.TRANSFER_BYTES);
+          const { written } = new TextEncoder().encodeInto(text, bytes);
+          const back = await jobs.move(call, transfer(bytes, [bytes.buffer]));
+          return new TextDecoder().decode(back.subarray(0, written));
+        });
+    },
+  },
+
+  "a call from a worker": {
+    kind: "plain",
+    publishes: true,
+    async play(run) {
+      const outer = run.call(jobs.delegate);
+      const inner = run.track((_, text) => outer.result.then(() => text));
+      await inner.arrival();
+      // If the outer call has failed, only the pool can end the inner one.
+      if (!outer.hasEnded) inner.goOn();
+    },
+  },
+
+  "a recycling": { kind: "plain", play: recycling },
+  "a recycling with until": { kind: "until", play: recycling },
+
+  "a recycling with warmFirst": {
+    kind: "plain",
+    async play(run) {
+      await run.unlessEnded(jobs.echo.warmUp());
+      const recycled = run.recycled(recycleWorkers({ warmFirst: true }));
+      run.call(jobs.echo);
+      await recycled;
+    },
+  },
+
+  "a shutdown beside calls": {
+    kind: "until",
+    async play(run) {
+      const calls = [run.call(jobs.slowEcho), run.call(jobs.echo)];
+      await calls[0]?.arrival();
+      for (const call of calls) call.mayFailWith("ShutdownError");
+      await run.shutdown();
+    },
+  },
+
+  "a shutdown beside a leftover goroutine": {
+    kind: "plain",
+    async play(run) {
+      const start = sharedChan<string>(1);
+      const left = run.call(jobs.leaveGoroutine, run.locks, start);
+      await left.ended;
+      await run.unlessBroken(() => start.send("now"));
+      await left.arrival();
+      await run.shutdown();
+    },
+  },
+};
