@@ -46,7 +46,7 @@ const mutations: Readonly<Record<string, Mutation>> = {
   "the waiters of a dead thread stay in the queue": {
     program: "a thread dies while it waits for a mutex",
     file: "waiting/wait-queue.ts",
-    original: "if (words[waiter + THREAD] === record) {",
+    original: "if (threadOf(words, waiter) === record) {",
     replacement: "if (false) {",
     fault: /handed to the dead/,
   },
