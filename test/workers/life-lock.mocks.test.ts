@@ -30,7 +30,10 @@ it("gives each tab its own locks, although they have the same clock and Math.ran
   expect(await lockInTwoTabs()).toEqual([true, true]);
 });
 
-it("goes without a lock if crypto is replaced too", async () => {
-  vi.stubGlobal("crypto", { getRandomValues: (words: Uint32Array) => words });
-  expect(await lockInTwoTabs()).toEqual([true, false]);
-});
+it.each([{ getRandomValues: (words: Uint32Array) => words }, {}])(
+  "goes without a lock if crypto is replaced by %o",
+  async (fake) => {
+    vi.stubGlobal("crypto", fake);
+    expect(await lockInTwoTabs()).toEqual([true, false]);
+  },
+);

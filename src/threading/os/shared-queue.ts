@@ -234,9 +234,10 @@ export class SharedQueue<T> extends SharedObject {
     this.#shutting.take();
     if (!immediate) return;
     const { agent } = locationOf(this);
-    for (let cell = -this.#discarding.take(); cell > 0; cell = -this.#discarding.take()) {
-      queue.freeCell(agent, cell);
-    }
+    withinGate(() => {
+      for (let cell = -this.#discarding.take(); cell > 0; cell = -this.#discarding.take())
+        queue.freeCell(agent, cell);
+    });
   }
 
   /** True if the queue was shut down. */

@@ -27,6 +27,7 @@ import type { Agent } from "../agent.ts";
 import { diedError, isTemporary } from "../errors.ts";
 import type { ChannelAddress, Outcome, WaiterAddress } from "../memory/addresses.ts";
 import { mayBlock } from "../memory/futex.ts";
+import { withinGate } from "../memory/gate.ts";
 import { KIND } from "../memory/object-head.ts";
 import { canTakeMessages } from "../platform/node.ts";
 import { BlockingOp, type OpRules } from "../sync/blocking-op.ts";
@@ -304,10 +305,12 @@ export class SharedChannel<T> implements WaitedOn, Handle, AsyncIterable<T> {
    * @throws {CloseOfClosedError} if the channel is already closed.
    */
   close(): void {
-    const outcome = attempt(this.agent.thread, this.address, close, 0);
-    if (outcome === DIED) throw diedError();
-    if (outcome === CLOSED) throw new CloseOfClosedError();
-    freeBuffer(this.agent, outcome);
+    withinGate(() => {
+      const outcome = attempt(this.agent.thread, this.address, close, 0);
+      if (outcome === DIED) throw diedError();
+      if (outcome === CLOSED) throw new CloseOfClosedError();
+      freeBuffer(this.agent, outcome);
+    });
   }
 
   // ------------------------------------------------------------------------------ for threads that block

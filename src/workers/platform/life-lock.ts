@@ -7,9 +7,10 @@ let prefix: string | undefined;
 
 /** Returns the start of this program's lock names. All tabs of an origin share their locks, so it is random. */
 export function lockPrefix(): string {
-  // Tests often replace both `Math.random` and the clock.
-  prefix ??=
-    startData()?.lockPrefix ?? `goroutine-kit ${crypto.getRandomValues(new Uint32Array(4)).join()}`;
+  // Tests often replace both `Math.random` and the clock, and sometimes `crypto`.
+  const random = () =>
+    attempt(() => crypto.getRandomValues(new Uint32Array(4)).join()) ?? Math.random();
+  prefix ??= startData()?.lockPrefix ?? `goroutine-kit ${performance.timeOrigin} ${random()}`;
   return prefix;
 }
 

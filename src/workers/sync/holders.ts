@@ -11,6 +11,7 @@
 
 import type { Agent } from "../agent.ts";
 import type { HolderAddress, MonitorAddress } from "../memory/addresses.ts";
+import { withinGate } from "../memory/gate.ts";
 import { isRecovered } from "../memory/thread-records.ts";
 import { attempt, DONE } from "./monitor.ts";
 
@@ -89,7 +90,11 @@ export function takeAll(words: Int32Array, holder: HolderAddress): number {
  *
  * @throws {SharedMemoryError} if shared memory is full.
  */
-export function joinHolders(
+export function joinHolders(agent: Agent, monitor: MonitorAddress, list: number): HolderAddress {
+  return withinGate(() => findOrAddHolder(agent, monitor, list));
+}
+
+function findOrAddHolder(
   { heap, thread }: Agent,
   monitor: MonitorAddress,
   list: number,

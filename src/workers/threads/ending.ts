@@ -11,7 +11,7 @@
  * | Deno's Web Worker          | only when it next awaits        | its life lock       |
  * | Deno's node:worker_threads | at once, if it holds a Web Lock | none; all are early |
  *
- * A thread that has halted at its gate counts as stopped everywhere. Without a sign, a delay stands in. On Bun,
+ * A thread that has halted at its gate counts as stopped, except on Node. Without a sign, a delay stands in. On Bun,
  * that goes for the threads that the worker has started, and for a parent that is blocked and so gets no events.
  *
  * Invariants:
@@ -103,8 +103,9 @@ export class Ending {
   }
 
   #hasStopped(number: number, gate: ClosedGate, sinceMs: number, getsEvents: boolean): boolean {
-    if (gate.isHarmless || this.#released.has(number)) return true;
+    // Even a halted thread may have writes to a file in progress, for which Node's exit waits.
     if (this.#host.kind === "node") return this.#host.hasExited;
+    if (gate.isHarmless || this.#released.has(number)) return true;
     const isChild = number === this.#number;
     const hasExited = isChild && this.#host.hasExited;
     if (this.#host.kind === "bun" && isChild && getsEvents) return hasExited;

@@ -13,7 +13,12 @@
  */
 
 import type { Agent } from "../agent.ts";
-import type { MonitorAddress, RecordAddress } from "../memory/addresses.ts";
+import type {
+  EntryAddress,
+  MonitorAddress,
+  RecordAddress,
+  WaiterAddress,
+} from "../memory/addresses.ts";
 import { withinGate } from "../memory/gate.ts";
 import { handledObjects, KIND_WORD } from "../memory/object-head.ts";
 import {
@@ -34,6 +39,7 @@ import {
   NEXT,
   QUEUE,
   STATE,
+  WAITER,
   waiterWords,
   winnerOf,
 } from "../waiting/shared-waiter.ts";
@@ -48,14 +54,17 @@ export function recoverFromDeath(agent: Agent, dead: number): void {
   markDead(words, dead);
   const record = recordOf(words, dead);
   const waiters = takeWaiters(agent.heap, record);
-  const parked = waiters.filter(({ waiter }) => isParked(words, waiter));
+  const parked = new Map(
+    waiters.filter(({ waiter }) => isParked(words, waiter)).map((each) => [each.waiter, each]),
+  );
   const intact = new Map<MonitorAddress, Rule>();
   // A thread can only wait on, and hold, the objects in its list of handles.
   for (const { address, kind } of handledObjects(words, record)) {
     const rule = rules[kind];
-    if (rule !== undefined && recoverAt(agent, address, rule, dead)) intact.set(address, rule);
+    if (rule !== undefined && recoverAt(agent, address, rule, dead, parked))
+      intact.set(address, rule);
   }
-  for (const each of parked) discardValues(agent, each, intact);
+  for (const each of parked.values()) discardValues(agent, each, intact);
   freeWaiters(agent, record, waiters);
   agent.handles.dropAllOf(record);
   agent.heap.reclaim(record);
@@ -64,16 +73,31 @@ export function recoverFromDeath(agent: Agent, dead: number): void {
   markRecovered(words, dead);
 }
 
-/** Returns false if a dead thread held the lock: the monitor is broken for good. */
-function recoverAt({ thread }: Agent, monitor: MonitorAddress, rule: Rule, dead: number): boolean {
-  const step = (words: Int32Array): number => {
-    let waits = 0;
+/**
+ * Returns false if a dead thread held the lock: the monitor is broken for good.
+ *
+ * @param parked the waiters whose values `discardValues` will free. This frees those of any others in the queues.
+ */
+function recoverAt(
+  agent: Agent,
+  monitor: MonitorAddress,
+  rule: Rule,
+  dead: number,
+  parked: ReadonlyMap<WaiterAddress, unknown>,
+): boolean {
+  const { words } = agent.heap;
+  const removed: [entry: EntryAddress, offset: number][] = [];
+  const step = (): number => {
     for (const offset of rule.queues)
-      waits += removeAllOf(words, monitor + offset, recordOf(words, dead));
-    rule.recover?.(words, monitor, dead, waits);
+      for (const entry of removeAllOf(words, monitor + offset, recordOf(words, dead)))
+        removed.push([entry, offset]);
+    rule.recover?.(words, monitor, dead, removed.length);
     return DONE;
   };
-  return attempt(thread, monitor, step, 0) === DONE;
+  const isIntact = attempt(agent.thread, monitor, step, 0) === DONE;
+  for (const [entry, offset] of removed)
+    if (!parked.has(words[entry + WAITER] as number)) rule.discard?.(agent, entry, offset);
+  return isIntact;
 }
 
 function discardValues(

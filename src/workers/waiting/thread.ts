@@ -79,13 +79,11 @@ export class Thread {
 
   /** Takes a waiter with that many entries from the free list, or makes one. */
   waiter(entries = 1): WaiterAddress {
+    let waiter = this.#spare;
+    if (entries === 1 && waiter !== 0) this.#spare = 0;
+    else waiter = this.#freeLists[entries]?.pop() ?? this.#allocate(entries);
     holdGate();
-    const spare = this.#spare;
-    if (entries === 1 && spare !== 0) {
-      this.#spare = 0;
-      return spare;
-    }
-    return this.#freeLists[entries]?.pop() ?? this.#allocate(entries);
+    return waiter;
   }
 
   /**

@@ -95,9 +95,13 @@ export function entriesOf(words: Int32Array, queue: QueueAddress): EntryAddress[
   return entries;
 }
 
-/** Ends and removes all waits of a dead thread, whose record is at `record`. Returns their number. */
-export function removeAllOf(words: Int32Array, queue: QueueAddress, record: RecordAddress): number {
-  let removed = 0;
+/** Ends and removes all waits of a dead thread, whose record is at `record`. Returns the removed entries. */
+export function removeAllOf(
+  words: Int32Array,
+  queue: QueueAddress,
+  record: RecordAddress,
+): number[] {
+  const removed: number[] = [];
   let entry = words[queue + FIRST] as number;
   while (entry !== 0) {
     const later = words[entry + LATER] as number;
@@ -105,7 +109,7 @@ export function removeAllOf(words: Int32Array, queue: QueueAddress, record: Reco
     if (threadOf(words, waiter) === record) {
       cancel(words, waiter);
       unlink(words, entry);
-      removed++;
+      removed.push(entry);
     }
     entry = later;
   }

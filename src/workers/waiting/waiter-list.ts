@@ -2,8 +2,8 @@
  * The list of all waiters that a thread has allocated. A thread reuses its waiters and never frees them, so the one that
  * cleans up after its death needs this list to find them (threads/recovery.ts).
  *
- * The list is a chain of parts, each as large as the smallest waiter, so that it fits into the reserve for waits. A part has
- * the address of the next one, and then pairs of a waiter's address and its number of entries.
+ * The list is a chain of parts. A part has the address of the next one, and then pairs of a waiter's address and its number
+ * of entries. It takes no room from the reserve for waits, so a waiter that is made while memory is full may not be listed.
  *
  * Invariant: a listed waiter was zeroed first, so its words never are leftovers of another use.
  */
@@ -14,7 +14,7 @@ import type { SharedHeap } from "../memory/heap.ts";
 import { WAITERS } from "../memory/thread-records.ts";
 import { waiterWords } from "./shared-waiter.ts";
 
-const PART_WORDS = waiterWords(1);
+const PART_WORDS = 64;
 const FIRST_PAIR = 2;
 
 export interface ListedWaiter {
@@ -28,20 +28,21 @@ export function waiterAllocator(
   record: RecordAddress,
 ): (entries: number) => WaiterAddress {
   const { words } = heap;
-  let place = 0;
-  const allocate = (size: number): number => {
-    const at = heap.allocateToWait(size);
-    words.fill(0, at, at + size);
-    return at;
+  let [place, end] = [0, 0];
+  const addPart = (): void => {
+    const part = heap.tryAllocate(PART_WORDS);
+    if (part === 0) return;
+    words.fill(0, part, part + PART_WORDS);
+    words[part] = words[record + WAITERS] as number;
+    words[record + WAITERS] = part;
+    place = part + FIRST_PAIR;
+    end = part + PART_WORDS;
   };
   const add = (entries: number): WaiterAddress => {
-    if (place % PART_WORDS === 0) {
-      const part = allocate(PART_WORDS);
-      words[part] = words[record + WAITERS] as number;
-      words[record + WAITERS] = part;
-      place = part + FIRST_PAIR;
-    }
-    const waiter = allocate(waiterWords(entries));
+    const waiter = heap.allocateToWait(waiterWords(entries));
+    words.fill(0, waiter, waiter + waiterWords(entries));
+    if (place === end) addPart();
+    if (place === end) return waiter;
     words[place + 1] = entries;
     words[place] = waiter;
     place += 2;
@@ -60,7 +61,7 @@ export function takeWaiters(heap: SharedHeap, record: RecordAddress): ListedWait
     const next = words[part] as number;
     for (let place = part + FIRST_PAIR; place < part + PART_WORDS && words[place] !== 0; place += 2)
       waiters.push({ waiter: words[place] as number, entries: words[place + 1] as number });
-    heap.freeToSegment(part);
+    heap.free(part, PART_WORDS);
     part = next;
   }
   return waiters;

@@ -97,8 +97,8 @@ interface HandleRef {
 }
 
 /**
- * The number of references that a kept entry counts as. It is more than a lock has otherwise, so the remainder of the count
- * tells whether any thread can still use the lock.
+ * The number of references that a kept entry counts as. The remainder of the count then tells whether any thread can still
+ * use the lock. That errs only if its other references are an exact multiple of this at a collection.
  */
 const KEPT = 2 ** 16;
 

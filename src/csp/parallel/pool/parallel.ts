@@ -69,7 +69,8 @@ export interface ParallelFunction<A extends unknown[], R> {
    *
    * The worker's locks are released once it has really stopped, which in Chromium takes two seconds if it is computing. A
    * value that it was sending or receiving is lost. The worker first finishes an operation on a shared channel or lock that it
-   * has begun, unless that takes over a second, so these stay intact. This makes such operations somewhat slower than in a
+   * has begun, so these stay intact. It gets one second for that, including any getter of a value that it is sending and any
+   * listener of a signal that it has received. This makes such operations somewhat slower than in a
    * plain call. Its shared memory is freed too, except for a batch that it was sending or receiving, and for the names of the
    * parallel functions that it has called itself.
    *

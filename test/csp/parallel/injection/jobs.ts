@@ -29,6 +29,7 @@ export const HAS_ARRIVED = 3;
 /** Set by the scenario. */
 export const MAY_GO_ON = 4;
 export const HAS_SENT_RESULT = 5;
+export const HOLDS_LOCKS = 6;
 
 /** The index of a mark. Calls are numbered from 1. */
 export const markOf = (call: number, mark: number): number => 8 * call + mark;
@@ -119,11 +120,13 @@ export const useObjects = parallel(
     await locks.mutex.lock();
     locks.rwMutex.rLockSync();
     locks.semaphore.acquireSync();
+    setMark(call, HOLDS_LOCKS);
     const own = sharedChan<unknown>(1);
     own.trySend({ text, locks });
     own.recvSync();
     await select({ sent: send(own, text) });
     own.tryRecv();
+    own.close();
     out.sendSync(text);
     await out.send(text);
     compute(call);

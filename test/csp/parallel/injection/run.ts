@@ -232,7 +232,7 @@ export class Run {
       const guard = await lock();
       for (const call of this.#calls)
         assert(
-          call.mark(jobs.HAS_ARRIVED) === 0 || workers[call.mark(jobs.WORKER) - 1]?.hasExited,
+          call.mark(jobs.HOLDS_LOCKS) === 0 || workers[call.mark(jobs.WORKER) - 1]?.hasExited,
           "a lock was handed on before its holder had stopped",
         );
       guard[Symbol.dispose]();
