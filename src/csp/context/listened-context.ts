@@ -15,20 +15,13 @@
 import { watchListeners } from "../../runtime/platform/signal-listeners.ts";
 import { CancelContext } from "./cancel-context.ts";
 
-/**
- * The context of each signal. An entry keeps its context alive for as long as the signal lives. parents.ts uses it to
- * recognise such a signal when that is given as a parent.
- */
-export const listenedContexts: WeakMap<AbortSignal, CancelContext> = new WeakMap();
-
 export class ListenedContext extends CancelContext {
   protected override keepAliveFor(signal: AbortSignal): void {
-    listenedContexts.set(signal, this);
-    watchListeners(signal, (hasListeners) => this.listenersChanged(hasListeners));
+    watchListeners(signal, this);
   }
 
   /** Called when its signal gets the first listener, and when it loses the last. */
-  protected listenersChanged(hasListeners: boolean): void {
+  listenersChanged(hasListeners: boolean): void {
     if (hasListeners) this.holdAlive();
     else this.releaseHold();
   }

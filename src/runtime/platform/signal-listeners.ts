@@ -6,68 +6,125 @@
  * - A listener for "abort" counts from `addEventListener` or `onabort` until it is removed.
  * - A signal that `AbortSignal.any` has made from this one counts too, until it is garbage-collected, if the platform
  *   reveals that. Only Node does, in a private property. Other platforms also hide the listener of their `fetch`.
+ *
+ * A call of `map` may make a signal only to pass it to `fetch`. So all watched signals share their methods, and the state of
+ * each is one small object, whose parts are made on first use.
  */
 
 type Arguments = Parameters<EventTarget["addEventListener"]>;
 
-class ListenerCount {
-  readonly #onChange: (hasListeners: boolean) => void;
+/** Is told when a signal gets its first listener for "abort", and when it loses its last. */
+export interface ListenerObserver {
+  listenersChanged(hasListeners: boolean): void;
+}
+
+const WATCH = Symbol("watch");
+type Watched = AbortSignal & { [WATCH]: Watch };
+
+class Watch {
+  readonly #signal: AbortSignal;
+  readonly #observer: ListenerObserver;
   #count = 0;
+  /** By `capture`, since a function can be added once for each phase. */
+  #listeners: Set<unknown>[] | undefined;
+  #handler: AbortSignal["onabort"] = null;
+  #callHandler: ((event: Event) => unknown) | undefined;
+  #dependents: Dependents | undefined;
 
-  constructor(onChange: (hasListeners: boolean) => void) {
-    this.#onChange = onChange;
+  constructor(signal: AbortSignal, observer: ListenerObserver) {
+    this.#signal = signal;
+    this.#observer = observer;
   }
 
-  add(): void {
-    if (++this.#count === 1) this.#onChange(true);
+  get observer(): ListenerObserver {
+    return this.#observer;
   }
 
-  remove(): void {
-    if (--this.#count === 0) this.#onChange(false);
+  set dependents(dependents: Dependents) {
+    this.#dependents = dependents;
+  }
+
+  get dependents(): Dependents {
+    return (this.#dependents ??= new Dependents(this));
+  }
+
+  count(change: 1 | -1): void {
+    this.#count += change;
+    if (this.#count === (change === 1 ? 1 : 0)) this.#observer.listenersChanged(change === 1);
+  }
+
+  add(args: Arguments): void {
+    platformOf(this.#signal).addEventListener.apply(this.#signal, args);
+    const [type, listener, options] = args;
+    const known = this.#listenersFor(options);
+    if (type !== "abort" || !listener || known.has(listener)) return;
+    known.add(listener);
+    this.count(1);
+  }
+
+  remove(args: Arguments): void {
+    platformOf(this.#signal).removeEventListener.apply(this.#signal, args);
+    if (args[0] === "abort" && this.#listenersFor(args[2]).delete(args[1])) this.count(-1);
+  }
+
+  #listenersFor(options: Arguments[2]): Set<unknown> {
+    const capture = typeof options === "object" ? options?.capture : options;
+    return ((this.#listeners ??= [])[capture ? 1 : 0] ??= new Set());
+  }
+
+  get onabort(): AbortSignal["onabort"] {
+    return this.#handler;
+  }
+
+  set onabort(value: AbortSignal["onabort"]) {
+    this.#handler = typeof value === "function" ? value : null;
+    this.#callHandler ??= (event) => this.#handler?.call(this.#signal, event);
+    if (this.#handler === null) this.remove(["abort", this.#callHandler]);
+    else this.add(["abort", this.#callHandler]);
   }
 }
 
-/** Calls `onChange` when the new `signal` gets its first listener for "abort", and when it loses its last. */
-export function watchListeners(
-  signal: AbortSignal,
-  onChange: (hasListeners: boolean) => void,
-): void {
-  const platform = Object.getPrototypeOf(signal) as EventTarget;
-  /** By `capture`, since a function can be added once for each phase. */
-  const listeners: Set<unknown>[] = [];
-  const count = new ListenerCount(onChange);
-  const listenersFor = (options: Arguments[2]) => {
-    const capture = typeof options === "object" ? options?.capture : options;
-    return (listeners[capture ? 1 : 0] ??= new Set());
-  };
-  const add = (...args: Arguments) => {
-    platform.addEventListener.apply(signal, args);
-    const [type, listener, options] = args;
-    const known = listenersFor(options);
-    if (type !== "abort" || !listener || known.has(listener)) return;
-    known.add(listener);
-    count.add();
-  };
-  const remove = (...args: Arguments) => {
-    platform.removeEventListener.apply(signal, args);
-    if (args[0] === "abort" && listenersFor(args[2]).delete(args[1])) count.remove();
-  };
-  let handler: AbortSignal["onabort"] = null;
-  const callHandler = (event: Event) => handler?.call(signal, event);
-  Object.defineProperties(signal, {
-    addEventListener: { value: add, writable: true, configurable: true },
-    removeEventListener: { value: remove, writable: true, configurable: true },
-    onabort: {
-      get: () => handler,
-      set(value) {
-        handler = typeof value === "function" ? value : null;
-        (handler === null ? remove : add)("abort", callHandler);
-      },
-      configurable: true,
+const platformOf = (signal: AbortSignal): EventTarget =>
+  Object.getPrototypeOf(signal) as EventTarget;
+
+/** The own properties of every watched signal. Its prototype stays the platform's. */
+let overrides: PropertyDescriptorMap | undefined;
+
+function makeOverrides(): PropertyDescriptorMap {
+  const method = (name: "add" | "remove"): PropertyDescriptor => ({
+    value(this: Watched, ...args: Arguments) {
+      this[WATCH][name](args);
     },
+    writable: true,
+    configurable: true,
   });
-  dependentsKey ??= findDependentsKey();
-  if (dependentsKey !== false) Reflect.set(signal, dependentsKey, new Dependents(count));
+  const accessor = (name: "onabort" | "dependents"): PropertyDescriptor => ({
+    get(this: Watched) {
+      return this[WATCH][name];
+    },
+    set(this: Watched, value: unknown) {
+      Reflect.set(this[WATCH], name, value);
+    },
+    configurable: true,
+  });
+  dependentsKey = findDependentsKey();
+  return {
+    addEventListener: method("add"),
+    removeEventListener: method("remove"),
+    onabort: accessor("onabort"),
+    ...(dependentsKey !== false && { [dependentsKey]: accessor("dependents") }),
+  };
+}
+
+/** Tells `observer` about the listeners of the new `signal`, which keeps it alive. */
+export function watchListeners(signal: AbortSignal, observer: ListenerObserver): void {
+  (signal as Watched)[WATCH] = new Watch(signal, observer);
+  Object.defineProperties(signal, (overrides ??= makeOverrides()));
+}
+
+/** Returns the observer of a signal; undefined if it is not watched. */
+export function observerOf(signal: AbortSignal): ListenerObserver | undefined {
+  return (signal as Partial<Watched>)[WATCH]?.observer;
 }
 
 /** True if a watched signal may have listeners that are not counted. */
@@ -77,12 +134,12 @@ export function hidesListeners(): boolean {
 
 /** Adds a listener that `watchListeners` does not see. */
 export function listenUnwatched(signal: AbortSignal, listener: () => void): void {
-  (Object.getPrototypeOf(signal) as EventTarget).addEventListener.call(signal, "abort", listener);
+  platformOf(signal).addEventListener.call(signal, "abort", listener);
 }
 
 /** The private property in which Node lists the signals that `AbortSignal.any` has made from one; false elsewhere. */
 let dependentsKey: symbol | false | undefined;
-let collected: FinalizationRegistry<WeakRef<ListenerCount>> | undefined;
+let collected: FinalizationRegistry<WeakRef<Watch>> | undefined;
 
 function findDependentsKey(): symbol | false {
   const controller = new AbortController();
@@ -94,20 +151,20 @@ function findDependentsKey(): symbol | false {
 }
 
 class Dependents extends Set<WeakRef<AbortSignal>> {
-  readonly #count: ListenerCount;
+  readonly #watch: Watch;
 
-  constructor(count: ListenerCount) {
+  constructor(watch: Watch) {
     super();
-    this.#count = count;
+    this.#watch = watch;
   }
 
   override add(ref: WeakRef<AbortSignal>): this {
     const dependent = ref.deref?.();
     if (dependent !== undefined) {
-      this.#count.add();
-      collected ??= new FinalizationRegistry((count) => count.deref()?.remove());
+      this.#watch.count(1);
+      collected ??= new FinalizationRegistry((watch) => watch.deref()?.count(-1));
       // Weakly, since Node keeps a dependent signal that has listeners as long as its sources live.
-      collected.register(dependent, new WeakRef(this.#count));
+      collected.register(dependent, new WeakRef(this.#watch));
     }
     return super.add(ref);
   }
