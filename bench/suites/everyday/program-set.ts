@@ -12,6 +12,30 @@ type Step = (n: number) => PromiseLike<number>;
 
 export const same = async (n: number): Promise<number> => n;
 
+/** Like `same`, for a call that can be cancelled, as one of `fetch` would be. */
+export function sameUnlessAborted(n: number, signal: AbortSignal): Promise<number> {
+  signal.throwIfAborted();
+  return same(n);
+}
+
+/** Gives `call` a signal of its own, which is aborted with `parent` or if the call fails. p-map and p-retry have none. */
+export async function withOwnSignal<T>(
+  parent: AbortSignal,
+  call: (signal: AbortSignal) => Promise<T>,
+): Promise<T> {
+  const controller = new AbortController();
+  const abort = (): void => controller.abort(parent.reason);
+  parent.addEventListener("abort", abort);
+  try {
+    return await call(controller.signal);
+  } catch (error) {
+    controller.abort(error);
+    throw error;
+  } finally {
+    parent.removeEventListener("abort", abort);
+  }
+}
+
 export async function* counting(size: number): AsyncGenerator<number> {
   for (let n = 0; n < size; n++) yield n;
 }

@@ -64,7 +64,25 @@ export const PUBLISHED = {
     500,
     "maps",
   ),
+  "map-signals": repeated(
+    "map of 4 items, with a signal for each call",
+    "a map of 4 items, 2 at a time, whose calls each read an AbortSignal of their own",
+    200,
+    "maps",
+  ),
   retry: repeated("retry that succeeds", "a call succeeds at its first attempt", 2000, "calls"),
+  "retry-context": repeated(
+    "retry that can be cancelled",
+    "a call that can be cancelled succeeds at its first attempt",
+    2000,
+    "calls",
+  ),
+  "retry-signals": repeated(
+    "retry, with a signal for each attempt",
+    "a call reads an AbortSignal of its own, and succeeds at its first attempt",
+    1000,
+    "calls",
+  ),
   limit: repeated("concurrency limit", "a call waits for one of 8 places", 10_000, "calls at once"),
   priorities: repeated(
     "concurrency limit with priorities",
@@ -139,7 +157,7 @@ export function programsOf(name: WorkloadName): readonly [ours: string, ...other
   if (name in ECHOES || name.startsWith("small-calls") || name === "worker-generator")
     return ["ours-worker", "piscina-worker"];
   if (name.startsWith("sparse-calls")) return ["ours-sparse", "piscina-sparse"];
-  if (name === "retry") return ["ours", "p-retry"];
+  if (name.startsWith("retry")) return ["ours", "p-retry"];
   if (name === "limit") return ["ours", "p-limit"];
   if (name === "priorities") return ["ours", "p-queue"];
   return ["ours", name.startsWith("map") ? "p-map" : "effection"];

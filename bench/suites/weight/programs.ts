@@ -47,7 +47,7 @@ export function makeProject(built: string, folder: string = newFolder()): Projec
   try {
     const modules = join(folder, "node_modules");
     mkdirSync(modules);
-    for (const library of [...LIBRARIES, "effection"])
+    for (const library of [...LIBRARIES, "effection", "p-map"])
       symlinkSync(join(ROOT, "node_modules", library), join(modules, library), "junction");
     symlinkSync(built, join(modules, OURS), "junction");
   } catch (error) {
@@ -174,9 +174,9 @@ export const WEIGHT_ROWS: readonly WeightRow[] = [
     title: "bundle of channels and select",
     unit: "bytes",
     programs: {
-      [OURS]: bundleOf(`import { chan, go, recv, select } from "goroutine-kit";
+      [OURS]: bundleOf(`import { chan, recv, select } from "goroutine-kit";
         const a = chan(), b = chan();
-        go(() => a.send(2));
+        a.send(2);
         select({ a: recv(a), b: recv(b) }).then((event) => console.log(event.value));`),
       "ts-chan": bundleOf(`import { Chan, Select, recv } from "ts-chan";
         const a = new Chan(), b = new Chan();
@@ -231,9 +231,8 @@ export const WEIGHT_ROWS: readonly WeightRow[] = [
     programs: {
       [OURS]: bundleOf(`import { map } from "goroutine-kit/pipeline";
         map([1], async (n) => n + 1, { limit: 2 }).then(([n]) => console.log(n));`),
-      "p-limit": bundleOf(`import pLimit from "p-limit";
-        const limit = pLimit(2);
-        Promise.all([1].map((n) => limit(async () => n + 1))).then(([n]) => console.log(n));`),
+      "p-map": bundleOf(`import pMap from "p-map";
+        pMap([1], async (n) => n + 1, { concurrency: 2 }).then(([n]) => console.log(n));`),
     },
   },
 ];

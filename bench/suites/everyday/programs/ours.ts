@@ -11,6 +11,7 @@ import {
   type ProgramSet,
   priorityOf,
   same,
+  sameUnlessAborted,
   sumOf,
 } from "../program-set.ts";
 
@@ -53,7 +54,20 @@ export const programSet: ProgramSet = {
     const [first] = await map([n, 1, 2, 3], (each, _ctx) => same(each), { limit: 2 }, server);
     return first as number;
   }),
+  "map-signals": inLanes(1, async (n) => {
+    const [first] = await map(
+      [n, 1, 2, 3],
+      (each, ctx) => sameUnlessAborted(each, ctx.signal),
+      { limit: 2 },
+      server,
+    );
+    return first as number;
+  }),
   retry: inLanes(1, (n) => retry(() => same(n), { attempts: 3 })),
+  "retry-context": inLanes(1, (n) => retry(() => same(n), { attempts: 3 }, server)),
+  "retry-signals": inLanes(1, (n) =>
+    retry((_, ctx) => sameUnlessAborted(n, ctx.signal), { attempts: 3 }, server),
+  ),
   limit: allAtOnce((n) => withLock(places, () => same(n))),
   priorities: allAtOnce((n) => withLock(places, () => same(n), { priority: priorityOf(n) })),
   spawn,
