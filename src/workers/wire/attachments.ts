@@ -34,8 +34,11 @@ export interface Transport {
    * transferred rather than copied.
    */
   pack(objects: readonly object[], transferList: readonly object[]): number;
-  /** Sends a transfer, after its value was sent. Returns an error for the sender if the platform refuses it. */
-  send(transfer: number): Error | null;
+  /**
+   * Sends a transfer, after its value was sent or, if it `isAhead`, just before. Returns an error for the sender if the
+   * platform refuses it.
+   */
+  send(transfer: number, isAhead: boolean): Error | null;
   /**
    * Discards a transfer whose value nobody will take, whether it was sent or not. The transfer is identified by its
    * sender's number and its own.

@@ -21,10 +21,11 @@ import type { SharedHeap } from "../memory/heap.ts";
 import { asNodeBuffer, copyBytes, copyOf, isNodeBuffer } from "../platform/bytes.ts";
 import { Attachments, type SharedObjects, type Transport } from "./attachments.ts";
 import { GraphPacker } from "./graph-packer.ts";
+import { type MovedView, movedViewOf } from "./moved-view.ts";
 import { isBytes, NOT_PLAIN, Packer } from "./packer.ts";
 import { INTEGER, putNumber, putScalar, takeScalar } from "./scalars.ts";
 import { areSmallBuffers, detachCopied, movable, transferOf } from "./transfer-list.ts";
-import { unpack } from "./unpacker.ts";
+import { unpack, viewOf } from "./unpacker.ts";
 import type { Memory, Writer } from "./writer.ts";
 
 // The types of slots that own memory. Other types are in scalars.ts.
@@ -38,10 +39,12 @@ const WITH_ATTACHMENTS = 18;
 const BYTES = 19;
 /** The same, for a Buffer. */
 const NODE_BUFFER = 20;
+/** A list of one moved view (moved-view.ts). The next words are the sender, the view's kind and the number of the transfer. */
+const MOVED_VIEW = 21;
 /** A value that is not in shared memory yet. The next word is its key in `#kept`. */
-const KEPT = 21;
+const KEPT = 22;
 /** A value that was dropped because shared memory stayed full. The next word is its size in words. */
-const DROPPED = 22;
+const DROPPED = 23;
 
 // The layout of a block with attachments: the number of shared objects; the thread and the number of the
 // transfer, which is 0 if there is none; then the addresses of the objects. The slot also holds the number of
@@ -112,13 +115,16 @@ export class Slots {
   }
 
   /**
-   * Like `put`, for a sender that can wait. If shared memory is full, the value is kept on this thread until
+   * Like `put`, for the body of a message, whose sender can wait. If shared memory is full, the value is kept on this thread until
    * `settle` moves it there or `drop` gives it up.
    *
    * @throws {SharedMemoryError} if the value is larger than all of shared memory.
    */
-  putOrKeep(value: unknown, slots: Int32Array, at: number): void {
-    if (!putScalar(value, slots, at)) this.#putBlock(value, slots, at, true);
+  putOrKeep(value: unknown, slots: Int32Array, at: number, isResult = false): void {
+    if (putScalar(value, slots, at)) return;
+    const view = movedViewOf(value, isResult);
+    if (view === null) this.#putBlock(value, slots, at, true);
+    else this.#putMovedView(view, slots, at);
   }
 
   /** Moves a kept value to shared memory. Returns false if there is still no room for it. */
@@ -169,6 +175,8 @@ export class Slots {
         return this.#objects.arrive(block);
       case WITH_ATTACHMENTS:
         return withinGate(() => this.#takeWithAttachments(block, length));
+      case MOVED_VIEW:
+        return [viewOf(length, this.#transport.receive(block, slots[at + 3] as number)[0])];
       case BYTES:
         return this.#takeBytes(block, length);
       case DROPPED:
@@ -196,27 +204,28 @@ export class Slots {
    * @param blockMs the time for which to block the thread first, if that can complete the value.
    */
   arrival(slots: Int32Array, at: number, blockMs = 0): Promise<void> | null {
-    if (slots[at] !== WITH_ATTACHMENTS || slots[at + 3] === 0) return null;
-    const from = this.#heap.words[(slots[at + 1] as number) + FROM] as number;
-    return this.#transport.arrival(from, slots[at + 3] as number, blockMs);
+    if (!hasTransfer(slots, at)) return null;
+    return this.#transport.arrival(this.#senderOf(slots, at), slots[at + 3] as number, blockMs);
   }
 
   /** Reports whether `take` need not wait. The value may still be in its channel. */
   hasArrived(slots: Int32Array, at: number): boolean {
-    if (slots[at] !== WITH_ATTACHMENTS || slots[at + 3] === 0) return true;
-    const from = this.#heap.words[(slots[at + 1] as number) + FROM] as number;
-    return this.#transport.hasArrived(from, slots[at + 3] as number);
+    if (!hasTransfer(slots, at)) return true;
+    return this.#transport.hasArrived(this.#senderOf(slots, at), slots[at + 3] as number);
+  }
+
+  #senderOf(slots: Int32Array, at: number): number {
+    const word = slots[at + 1] as number;
+    return slots[at] === MOVED_VIEW ? word : (this.#heap.words[word + FROM] as number);
   }
 
   /**
    * Called after the value in the slot was sent. Sends its transfer. If the platform refuses that, the receiver's `take`
    * throws, and this returns an error for the sender. A call can ignore it, since the receiver's error ends the call.
    */
-  sent(slots: Int32Array, at: number): Error | null {
-    const type = slots[at] as number;
-    if (type === WITH_ATTACHMENTS && slots[at + 3] !== 0)
-      return this.#transport.send(slots[at + 3] as number);
-    if (type === KEPT) (this.#kept.get(slots[at + 1] as number) as Kept).isSent = true;
+  sent(slots: Int32Array, at: number, isAhead = false): Error | null {
+    if (hasTransfer(slots, at)) return this.#transport.send(slots[at + 3] as number, isAhead);
+    if (slots[at] === KEPT) (this.#kept.get(slots[at + 1] as number) as Kept).isSent = true;
     return null;
   }
 
@@ -226,6 +235,7 @@ export class Slots {
     if (type < PACKED || type > KEPT) return;
     const block = slots[at + 1] as number;
     if (type === SHARED) this.#objects.drop(block);
+    else if (type === MOVED_VIEW) this.#transport.discard(block, slots[at + 3] as number);
     else if (type === WITH_ATTACHMENTS)
       this.#discardWithAttachments(block, slots[at + 2] as number);
     else if (type === KEPT) {
@@ -235,6 +245,14 @@ export class Slots {
   }
 
   // ------------------------------------------------------------------------------------------- packing
+
+  #putMovedView({ kind, buffer }: MovedView, slots: Int32Array, at: number): void {
+    const list = [buffer];
+    slots[at + 3] = this.#transport.pack(list, list);
+    slots[at] = MOVED_VIEW;
+    slots[at + 1] = this.#heap.threadNumber;
+    slots[at + 2] = kind;
+  }
 
   #putBlock(value: unknown, slots: Int32Array, at: number, keeps: boolean): void {
     if (!keeps && isBytes(value) && transferOf(value) === null) this.#putBytes(value, slots, at);
@@ -388,6 +406,10 @@ export class Slots {
     if (this.transport === null) throw new NoTransportError();
     return this.transport;
   }
+}
+
+function hasTransfer(slots: Int32Array, at: number): boolean {
+  return slots[at] === MOVED_VIEW || (slots[at] === WITH_ATTACHMENTS && slots[at + 3] !== 0);
 }
 
 function blockWords(bytes: number): number {

@@ -121,7 +121,7 @@ function objectionTo(object: object): string | null {
 }
 
 /** The size up to which buffers cross faster as copies in shared memory than through a port. */
-const SMALL_BYTES = 65_536;
+export const SMALL_BYTES = 65_536;
 
 /** Reports whether `list` has only ArrayBuffers, none of them empty, and these are small in all. */
 export function areSmallBuffers(list: readonly object[]): boolean {

@@ -295,6 +295,13 @@ function classNamed(name: string): Construct {
   return (globalThis as unknown as Record<string, Construct>)[name] as Construct;
 }
 
+/** Makes a view of the class with the index `kind` in VIEWS. */
+export function viewOf(kind: number, buffer: unknown, begins?: number, length?: number): object {
+  const name = VIEWS[kind] as string;
+  if (name !== "Buffer") return new (classNamed(name))(buffer, begins, length);
+  return asNodeBuffer(new Uint8Array(buffer as ArrayBuffer, begins, length));
+}
+
 /** A graph that is being read. */
 class Graph {
   readonly #visited: unknown[] = [];
@@ -425,15 +432,13 @@ class Graph {
 
   #view(): object {
     const number = this.#visited.push(null) - 1;
-    const name = oneOf(VIEWS);
-    const View = classNamed(name === "Buffer" ? "Uint8Array" : name);
+    const kind = VIEWS.indexOf(oneOf(VIEWS));
     const begins = varint();
     const length = varint();
     const buffer = this.read();
     if (!Object.prototype.toString.call(buffer).endsWith("ArrayBuffer]"))
       throw new TypeError("a view has no buffer");
-    const made = new View(buffer, begins, length);
-    const view = name === "Buffer" ? asNodeBuffer(made as Uint8Array<ArrayBuffer>) : made;
+    const view = viewOf(kind, buffer, begins, length);
     this.#visited[number] = view;
     return view;
   }

@@ -107,3 +107,13 @@ export const readOne = parallel(
     return (await stream.getReader().read()).value;
   },
 );
+
+/** Returns a part of a large array, and then overwrites the array, which throws if it has been moved. */
+export const keepAndReturn = parallel(
+  import.meta.url,
+  async function keepAndReturn(asBuffer: boolean) {
+    const kept = asBuffer ? Buffer.alloc(400_000, 7) : new Uint8Array(400_000).fill(7);
+    setImmediate(() => kept.fill(0));
+    return kept.subarray(100);
+  },
+);

@@ -8,6 +8,7 @@ import {
   giveBack,
   greet,
   increment,
+  keepAndReturn,
   measure,
   openStreams,
   produce,
@@ -18,6 +19,15 @@ import {
 
 GOMAXPROCS(2);
 afterAll(shutdown);
+
+it.each([false, true])(
+  "a large result arrives as a copy of its own class (Buffer: %s)",
+  async (asBuffer) => {
+    const bytes = await keepAndReturn(asBuffer);
+    expect([Buffer.isBuffer(bytes), bytes.buffer.byteLength]).toEqual([asBuffer, 399_900]);
+    expect(new Set(bytes)).toEqual(new Set([7]));
+  },
+);
 
 describe("a transferred buffer", () => {
   it.each(["blocking", "async"] as const)("moves to a worker and back (%s)", async (mode) => {

@@ -122,6 +122,16 @@ export const samples: Readonly<Record<string, () => Promise<Sample>>> = {
   "an empty buffer": moved(() => new ArrayBuffer(0)),
   "a small buffer": moved(() => bytes(8), itsBuffer),
   "a large buffer": moved(() => bytes(LARGE).subarray(5, 9), itsBuffer),
+  "a large array of floats": moved(() => Float64Array.from(bytes(LARGE)), itsBuffer),
+  "a large DataView": moved(() => new DataView(bytes(LARGE).buffer), itsBuffer),
+  "a large WebAssembly memory": moved(
+    () => new Uint8Array(new WebAssembly.Memory({ initial: 2 }).buffer),
+    itsBuffer,
+  ),
+  "a large array that is not in its list": moved(
+    () => bytes(3 * LARGE),
+    () => [],
+  ),
   "a pooled Buffer": moved(() => Buffer.from("text"), itsBuffer),
   "a pooled Buffer beside a port": moved(
     () => ({ text: Buffer.from("text"), port: port() }),

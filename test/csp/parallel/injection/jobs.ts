@@ -42,8 +42,8 @@ export function setMark(call: number, mark: number, value = 1): void {
 /** The result of a call. It is too long for a slot, so it takes a block of shared memory. */
 export const textOf = (call: number): string => `call ${call}; `.repeat(10);
 
-/** Enough bytes to be moved through a port, rather than copied. */
-export const TRANSFER_BYTES = 70_000;
+/** Enough bytes to go through a port, rather than shared memory. */
+export const TRANSFER_BYTES = 300_000;
 
 function begin(call: number): void {
   const { marks, worker } = currentProbe();
@@ -58,10 +58,10 @@ function compute(call: number): void {
   atomics.wait(currentProbe().marks, markOf(call, MAY_GO_ON), 0);
 }
 
-function end(call: number, text: string): string {
+function end<T>(call: number, result: T): T {
   // The answer is sent in the microtasks that follow the return.
   setImmediate(setMark, call, HAS_SENT_RESULT);
-  return text;
+  return result;
 }
 
 export const echo = parallel(import.meta.url, function echo(call: number, text: string) {
@@ -85,9 +85,10 @@ export const exit = parallel(import.meta.url, function exit(call: number, _text:
   return process.exit(7);
 });
 
+/** Returns its bytes by a transfer or, in every second call, as a copy. */
 export const move = parallel(import.meta.url, function move(call: number, bytes: Uint8Array) {
   begin(call);
-  return transfer(bytes, [bytes.buffer as ArrayBuffer]);
+  return end(call, call % 2 === 0 ? bytes : transfer(bytes, [bytes.buffer as ArrayBuffer]));
 });
 
 export const stream = parallel(import.meta.url, async function* stream(call: number, text: string) {
