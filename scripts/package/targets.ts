@@ -1,7 +1,7 @@
 // The runtimes, browsers and tools in which the package is tested, and how each runs the programs of
 // test/runtimes.
 
-import { chmod, mkdir, readdir, readFile, symlink, writeFile } from "node:fs/promises";
+import { chmod, copyFile, mkdir, readdir, readFile, symlink, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { buildSync } from "esbuild";
@@ -185,6 +185,17 @@ const vitest: Target = {
   },
 };
 
+/** Checks that the scripts in `folder` have one copy of the code for workers between them. */
+async function attemptOneCopy(folder: string): Promise<Attempt> {
+  const copies: string[] = [];
+  for (const file of await readdir(folder, { recursive: true })) {
+    const code = file.endsWith(".js") ? await readFile(join(folder, file), "utf8") : "";
+    if (code.includes("waitAsync")) copies.push(file);
+  }
+  const output = `it is in: ${copies.join(", ")}`;
+  return { name: "one copy of the library", passed: copies.length === 1, output };
+}
+
 const esbuild: Target = {
   name: "esbuild",
   async *run({ folder }) {
@@ -199,19 +210,43 @@ const esbuild: Target = {
       yield await attempt(format, folder, bundle, ["node", out]);
     }
     const both = ["esbuild", "page.js", "workers.js", "--bundle", "--format=esm", "--outdir=out"];
-    const built = await attempt("page with workers", folder, [...both, "--target=es2022"]);
+    const built = await attempt("page with workers", folder, [
+      ...both,
+      "--splitting",
+      "--target=es2022",
+    ]);
     yield built.passed ? await attemptPage(built.name, folder) : built;
+    yield await attemptOneCopy(join(folder, "out"));
   },
 };
 
 const vite: Target = {
   name: "vite",
   async *run({ folder }) {
-    const built = await attempt("build", folder, ["vite", "build", "--logLevel", "warn"]);
+    const build: Command = ["vite", "build", "--logLevel", "warn"];
+    const served = ["--config", "vite.config.mjs", "--port", "0"];
+    const preview: Command = ["vite", "preview", ...served];
+    const built = await attempt("build", folder, build);
     yield built;
     if (built.passed) {
-      yield await attemptPage("page with workers", folder, ["vite", "preview", "--port", "0"]);
+      yield await attemptPage("page with workers", folder, preview);
     }
+    // The manual's recipe takes the place of the page's own call of `workersFrom`.
+    await writeFragments("Vite", folder);
+    await copyFile(join(folder, "workers.js"), join(folder, "workers.ts"));
+    const threads = await readFile(join(folder, "threads.js"), "utf8");
+    await writeFile(
+      join(folder, "threads.js"),
+      threads.replace(/workersFrom\(.*?\);/s, 'await import("./start-workers.ts");'),
+    );
+    yield await attempt("build with a shared file", folder, [
+      ...build,
+      "--config",
+      "vite.config.ts",
+    ]);
+    yield await attemptOneCopy(join(folder, "dist"));
+    yield await attemptPage("page with a shared file", folder, preview);
+    yield await attemptPage("the same in development", folder, ["vite", ...served]);
   },
 };
 
@@ -245,10 +280,10 @@ const rspack: Target = {
   },
 };
 
-/** Writes each fragment of the manual's section on Next.js to the file that its first line names. */
-async function writeNextFragments(folder: string): Promise<void> {
+/** Writes each fragment of a section of the manual to the file that its first line names. */
+async function writeFragments(title: string, folder: string): Promise<void> {
   const page = await readFile("docs/where-it-works.md", "utf8");
-  const section = page.split(/^### /m).find((each) => each.startsWith("Next.js")) ?? "";
+  const section = page.split(/^### /m).find((each) => each.startsWith(title)) ?? "";
   for (const [, path = "", code = ""] of section.matchAll(
     /^```ts fragment\s+\/\/ (\S+)(.*?)^```/gms,
   )) {
@@ -263,7 +298,7 @@ const next: Target = {
   async *run({ folder, bin }) {
     const loopback = ["--hostname", "127.0.0.1", "--port", "0"];
     const serverOf = (mode: string): Command => [bin("next"), mode, ...loopback];
-    await writeNextFragments(folder);
+    await writeFragments("Next.js", folder);
     const built = await attempt("build", folder, [bin("next"), "build"]);
     yield built;
     if (built.passed) {
