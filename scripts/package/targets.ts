@@ -190,7 +190,7 @@ async function attemptOneCopy(folder: string): Promise<Attempt> {
   const copies: string[] = [];
   for (const file of await readdir(folder, { recursive: true })) {
     const code = file.endsWith(".js") ? await readFile(join(folder, file), "utf8") : "";
-    if (code.includes("waitAsync")) copies.push(file);
+    if (code.includes("a worker died")) copies.push(file);
   }
   const output = `it is in: ${copies.join(", ")}`;
   return { name: "one copy of the library", passed: copies.length === 1, output };
