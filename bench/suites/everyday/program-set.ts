@@ -12,7 +12,7 @@ type Step = (n: number) => PromiseLike<number>;
 
 export const same = async (n: number): Promise<number> => n;
 
-/** Like `same`, for a call that can be cancelled, as one of `fetch` would be. */
+/** Like `same`, for a call that checks its signal. It adds no listener. */
 export function sameUnlessAborted(n: number, signal: AbortSignal): Promise<number> {
   signal.throwIfAborted();
   return same(n);

@@ -7,8 +7,8 @@
  * - A signal that `AbortSignal.any` has made from this one counts too, until it is garbage-collected, if the platform
  *   reveals that. Only Node does, in a private property. Other platforms also hide the listener of their `fetch`.
  *
- * A call of `map` may make a signal only to pass it to `fetch`. So all watched signals share their methods, and the state of
- * each is one small object, whose parts are made on first use.
+ * A call of `map` may make a signal only to pass it to `fetch`. So all watched signals share their accessors, which lets V8
+ * give them one shape, and the state of each is one small object, whose parts are made on first use.
  */
 
 type Arguments = Parameters<EventTarget["addEventListener"]>;
@@ -18,8 +18,9 @@ export interface ListenerObserver {
   listenersChanged(hasListeners: boolean): void;
 }
 
+/** The key of a function that returns the signal's Watch. A proxy around the signal might wrap the Watch itself. */
 const WATCH = Symbol("watch");
-type Watched = AbortSignal & { [WATCH]: Watch };
+type Watched = AbortSignal & { [WATCH](): Watch };
 
 class Watch {
   readonly #signal: AbortSignal;
@@ -36,8 +37,8 @@ class Watch {
     this.#observer = observer;
   }
 
-  get observer(): ListenerObserver {
-    return this.#observer;
+  observerOf(signal: AbortSignal): ListenerObserver | undefined {
+    return signal === this.#signal ? this.#observer : undefined;
   }
 
   set dependents(dependents: Dependents) {
@@ -87,30 +88,20 @@ class Watch {
 const platformOf = (signal: AbortSignal): EventTarget =>
   Object.getPrototypeOf(signal) as EventTarget;
 
-/** The own properties of every watched signal. Its prototype stays the platform's. */
-let overrides: PropertyDescriptorMap | undefined;
+let accessors: PropertyDescriptorMap | undefined;
 
-function makeOverrides(): PropertyDescriptorMap {
-  const method = (name: "add" | "remove"): PropertyDescriptor => ({
-    value(this: Watched, ...args: Arguments) {
-      this[WATCH][name](args);
-    },
-    writable: true,
-    configurable: true,
-  });
+function makeAccessors(): PropertyDescriptorMap {
   const accessor = (name: "onabort" | "dependents"): PropertyDescriptor => ({
     get(this: Watched) {
-      return this[WATCH][name];
+      return this[WATCH]()[name];
     },
     set(this: Watched, value: unknown) {
-      Reflect.set(this[WATCH], name, value);
+      Reflect.set(this[WATCH](), name, value);
     },
     configurable: true,
   });
   dependentsKey = findDependentsKey();
   return {
-    addEventListener: method("add"),
-    removeEventListener: method("remove"),
     onabort: accessor("onabort"),
     ...(dependentsKey !== false && { [dependentsKey]: accessor("dependents") }),
   };
@@ -118,13 +109,18 @@ function makeOverrides(): PropertyDescriptorMap {
 
 /** Tells `observer` about the listeners of the new `signal`, which keeps it alive. */
 export function watchListeners(signal: AbortSignal, observer: ListenerObserver): void {
-  (signal as Watched)[WATCH] = new Watch(signal, observer);
-  Object.defineProperties(signal, (overrides ??= makeOverrides()));
+  const watch = new Watch(signal, observer);
+  const define = (name: PropertyKey, value: unknown) =>
+    Object.defineProperty(signal, name, { value, writable: true, configurable: true });
+  define(WATCH, () => watch);
+  define("addEventListener", (...args: Arguments) => watch.add(args));
+  define("removeEventListener", (...args: Arguments) => watch.remove(args));
+  Object.defineProperties(signal, (accessors ??= makeAccessors()));
 }
 
-/** Returns the observer of a signal; undefined if it is not watched. */
+/** Returns the observer of a signal; undefined if it is not watched, or only wraps one that is. */
 export function observerOf(signal: AbortSignal): ListenerObserver | undefined {
-  return (signal as Partial<Watched>)[WATCH]?.observer;
+  return (signal as Partial<Watched>)[WATCH]?.().observerOf(signal);
 }
 
 /** True if a watched signal may have listeners that are not counted. */

@@ -36,7 +36,7 @@ import type { Agent } from "../agent.ts";
 import { SharedMemoryError } from "../errors.ts";
 import type { RecordAddress } from "../memory/addresses.ts";
 import { publish, published } from "../memory/heap.ts";
-import { isAnyDying, livingThreads, recordOf } from "../memory/thread-records.ts";
+import { isAnyDying, livingThreads, MAIN, recordOf } from "../memory/thread-records.ts";
 import { hasEmptyLoopEvent, KeepAlive, laterIfAlive, onLoopEmpty } from "../platform/keep-alive.ts";
 import type { LoopSleeper } from "../waiting/event-loop.ts";
 import {
@@ -72,9 +72,6 @@ const MOST_PROBED_WAITS = 2000;
 
 /** The answer of a thread whose report does not fit into shared memory. */
 const NO_MEMORY = -1;
-
-/** The number of the main thread, which has made the memory. */
-const MAIN = 1;
 
 class DeadlockDetector implements Sleeper, LoopSleeper {
   readonly #agent: Agent;

@@ -28,18 +28,18 @@ const LARGE_BYTES = 2 ** 18;
 /**
  * Returns the moved view for the arguments or the result of a call, or null if they need the general path.
  *
- * @param isResult true to move a copy of a large byte array that is not transferred. Only Node lets the receiver read a port at
- *   once, even after the sender's end, so that the result arrives just when it would through shared memory. Arguments must
- *   not do this, since a call with a transfer cannot begin while the main thread computes.
+ * @param isForMain true for a result that goes to the main thread. A large byte array is then moved even if it was not
+ *   transferred, as a copy. Any other receiver would have to wait for the main thread to pass it on. Only Node lets the main
+ *   thread read a port at once, even after the sender's end, so that the result arrives just when it would through shared memory.
  */
-export function movedViewOf(values: unknown, isResult: boolean): MovedView | null {
+export function movedViewOf(values: unknown, isForMain: boolean): MovedView | null {
   const view: unknown = Array.isArray(values) && values.length === 1 ? values[0] : undefined;
   if (!ArrayBuffer.isView(view) || view.byteLength <= SMALL_BYTES) return null;
   const kind = kindOf(view);
   if (kind < 0) return null;
   const list = transferOf(view);
   if (list === null) {
-    const movesCopy = isResult && isNode && view.byteLength >= LARGE_BYTES && isBytes(view);
+    const movesCopy = isForMain && isNode && view.byteLength >= LARGE_BYTES && isBytes(view);
     return movesCopy ? { kind, buffer: copyOf(view).buffer } : null;
   }
   const buffer = view.buffer as ArrayBuffer & { resizable?: boolean };

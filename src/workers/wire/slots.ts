@@ -120,9 +120,9 @@ export class Slots {
    *
    * @throws {SharedMemoryError} if the value is larger than all of shared memory.
    */
-  putOrKeep(value: unknown, slots: Int32Array, at: number, isResult = false): void {
+  putOrKeep(value: unknown, slots: Int32Array, at: number, isForMain = false): void {
     if (putScalar(value, slots, at)) return;
-    const view = movedViewOf(value, isResult);
+    const view = movedViewOf(value, isForMain);
     if (view === null) this.#putBlock(value, slots, at, true);
     else this.#putMovedView(view, slots, at);
   }
