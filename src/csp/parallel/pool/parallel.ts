@@ -68,11 +68,12 @@ export interface ParallelFunction<A extends unknown[], R> {
    * worker. Workers are reused, and a process can start 65,535 in all. Workers can call `until` too.
    *
    * The worker's locks are released once it has really stopped, which in Chromium takes two seconds if it is computing. A
-   * value that it was sending or receiving is lost. The worker first finishes an operation on a shared channel or lock that it
-   * has begun, so these stay intact. It gets one second for that, including any getter of a value that it is sending and any
-   * listener of a signal that it has received. This makes such operations somewhat slower than in a
-   * plain call. Its shared memory is freed too, except for a batch that it was sending or receiving, and for the names of the
-   * parallel functions that it has called itself.
+   * value that it was sending or receiving is lost. Its shared memory is freed, except for a batch that it was sending or
+   * receiving, and for the names of the parallel functions that it has called itself.
+   *
+   * Shared channels and locks stay intact, because the worker first finishes an operation on them that it has begun. It gets
+   * one second for that, including any getter of a value that it is sending and any listener of a signal that it has received.
+   * On Node, the price is that uncontended operations are slower than in a plain call.
    *
    * Leftover goroutines keep their worker occupied, so later calls get new workers until there are twice GOMAXPROCS.
    * After that, a call shares a worker with them. Cancelling such a call rejects at once. If its function then blocks
