@@ -130,6 +130,8 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
     async play(run) {
       const outer = run.call(jobs.delegate);
       const inner = run.track((_, text) => outer.result.then(() => text));
+      // This thread sees only the outer call's outcome, so an error is judged there, once.
+      inner.mayFailWith("WorkerDiedError");
       await inner.arrival();
       // If the outer call has failed, only the pool can end the inner one.
       if (!outer.hasEnded) inner.goOn();
