@@ -67,6 +67,7 @@ export class Probe {
   #ownLockWord = 0;
   #targets: Map<string, number> | undefined;
   #lastLoad: unknown;
+  #repeats = 0;
 
   constructor(trial: Trial, shared?: Probe) {
     const words = (length: number) => new Int32Array(new SharedArrayBuffer(4 * length));
@@ -93,8 +94,9 @@ export class Probe {
 
   /** Performs one call of `Atomics`. */
   step(name: string, perform: () => unknown, [, index, expected, replacement]: unknown[]): unknown {
-    // A spin loop is one step.
-    if (name === "load" && index === this.#lastLoad) return perform();
+    // The rest of a spin loop has no steps. Its first loads do, since code may also read one word twice by mistake.
+    this.#repeats = name === "load" && index === this.#lastLoad ? this.#repeats + 1 : 0;
+    if (this.#repeats > 2) return perform();
     this.#lastLoad = name === "load" ? index : undefined;
     if (name === "compareExchange") atomics.add(this.words, PROGRESS, 1);
     const isPaused = this.#visit(name);

@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { setTimeout as sleep } from "node:timers/promises";
 import * as jobs from "./jobs.ts";
 import {
+  configureWorkers,
   GOMAXPROCS,
   type ParallelFunction,
   SharedMutex,
@@ -97,6 +98,7 @@ export class Run {
   /** Plays the scenario, and ends all workers. Rejects if the pool breaks a promise. */
   async play(): Promise<void> {
     GOMAXPROCS(this.#scenario.processors ?? 1);
+    configureWorkers({ onError: (death) => assert(this.#hasCrashed, death) });
     const { words, trial } = this.probe;
     const watching = Promise.resolve(atomics.waitAsync(words, VICTIM, 0).value).then(() => {
       if (this.#victim !== 0 && trial.fault !== "crash") this.#react();
@@ -113,6 +115,7 @@ export class Run {
     await this.#reaction;
     this.#stage = "the locks";
     await this.takeLocks();
+    configureWorkers({ onError: undefined });
     this.#checkCalls();
     assert.deepEqual(workerStats(), { workers: 0, running: 0, waiting: 0 });
   }

@@ -20,11 +20,14 @@ import {
 /** Some faults need a thread to run on after a pause, so neighbouring steps go to different trials. */
 const PAUSE_TRIALS = 2;
 const END_TRIALS = 2;
+/** A cancellation must leave no trace at all, so these trials check the most. */
+const CANCEL_TRIALS = 7;
 
 function sampleOf(all: Trial): Trial[] {
   if (all.fault === "pause")
     return dealt(all.steps, PAUSE_TRIALS).map((steps) => ({ ...all, steps }));
-  const samples = dealt(singleSteps(all), Math.ceil(all.steps.length / END_TRIALS));
+  const count = all.fault === "cancel" ? CANCEL_TRIALS : END_TRIALS;
+  const samples = dealt(singleSteps(all), Math.ceil(all.steps.length / count));
   return samples[(SEED + 7 * all.scenario.length) % samples.length] ?? [];
 }
 
