@@ -42,7 +42,8 @@ export function NumCPU(): number {
  * ```ts
  * import { workerStats } from "goroutine-kit/parallel";
  *
- * console.log(workerStats()); // => { workers: 0, running: 0, waiting: 0 }
+ * const { running, waiting } = workerStats();
+ * console.log(running + waiting); // => 0
  * ```
  */
 export function workerStats(): WorkerStats {
