@@ -1,11 +1,11 @@
-// `npm run docs:api`: writes docs/api.md from the doc comments of the main entry point. `-- --check` changes nothing,
-// and fails if the page is out of date.
+// `npm run docs:api`: writes the reference pages, docs/api*.md, from the doc comments. `-- --check` changes nothing,
+// and fails if a page is out of date.
 
-import { writeFileSync } from "node:fs";
+import { existsSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { readArguments } from "../src/tools/cli/command-line.ts";
 import { ROOT, readText } from "../src/tools/root.ts";
-import { referenceOf } from "./api/reference.ts";
+import { referencesOf } from "./api/reference.ts";
 
 const isCheck = await readArguments(
   {
@@ -15,11 +15,12 @@ const isCheck = await readArguments(
   },
   ({ check }) => check,
 );
-const file = join(ROOT, "docs/api.md");
-const page = referenceOf(ROOT);
 
-if (!isCheck) writeFileSync(file, page);
-else if (readText(file) !== page) {
-  console.error("docs/api.md does not match the sources. Run: npm run generate");
-  process.exitCode = 1;
+for (const [path, page] of referencesOf(ROOT)) {
+  const file = join(ROOT, path);
+  if (!isCheck) writeFileSync(file, page);
+  else if (!existsSync(file) || readText(file) !== page) {
+    console.error(`${path} does not match the sources. Run: npm run generate`);
+    process.exitCode = 1;
+  }
 }

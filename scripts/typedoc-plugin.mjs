@@ -1,5 +1,5 @@
 // Adapts typedoc to this project: documents common members in one place, omits internal ones, documents
-// object types as a whole, gives modules the names that users import, and groups the main one by topic.
+// object types as a whole, gives modules the names that users import, and groups their exports by topic.
 
 import { readFileSync } from "node:fs";
 import { Comment, Converter, ReferenceType, ReflectionGroup, ReflectionKind } from "typedoc";
@@ -18,21 +18,11 @@ const SAME_EVERYWHERE = new Map([
 const OWN = /^\[([A-Z_]+|parked)\]$/;
 
 /** Internals that a release has exported. They keep working, but are no part of the manual. */
-const LEAKED = [
-  /testing\.(replay|Origin)$/,
-  /transport\.weightOf$/,
-  /raft\.noConfiguration$/,
-  /\.(SharedChan|Inbox)\.(address|agent|sendq|recvq|sending|receiving|receivingOk|bring|bringSlot|receiveCase|sendCase|receiveOkOperation)$/,
-  /\.SharedR?Lock\.(acquiring|releasing)$/,
-  /\.Group\.constructor\.\w+\.(cancel|results)$/,
-  /\.KvStore\.(refound|hasAnswered|copy)$/,
-  /\.KvService\.foundCluster$/,
-  /\.TcpTransport\.(clusterIdKnown|reportOf)$/,
-];
+const LEAKED = readJson("scripts/api/leaked.json").map((pattern) => new RegExp(pattern));
 
 /** The entry points of the package by typedoc's name, each with its import path and source. */
 const ENTRY_POINTS = new Map(
-  Object.entries(JSON.parse(readFileSync("package.json", "utf8")).exports)
+  Object.entries(readJson("package.json").exports)
     .filter(([, target]) => target.default !== undefined)
     .map(([subpath, target]) => {
       const path = target.default.replace(/^\.\/dist\/modules\/|\.js$/g, "");
@@ -41,7 +31,11 @@ const ENTRY_POINTS = new Map(
     }),
 );
 
-const TOPICS = JSON.parse(readFileSync("scripts/api/topics.json", "utf8"));
+const TOPICS = readJson("scripts/api/topics.json");
+
+function readJson(path) {
+  return JSON.parse(readFileSync(path, "utf8"));
+}
 
 /** @param {import("typedoc").Application} app */
 export function load(app) {
@@ -60,7 +54,7 @@ export function load(app) {
       delete reflection.comment;
     }
     for (const { comment } of all) if (comment !== undefined) moveExamplesUp(comment);
-    for (const { comment } of all) comment?.getTags("@throws").forEach(nameErrorClass);
+    for (const { comment } of all) if (comment !== undefined) listErrors(comment);
     for (const reflection of all) {
       const text = SAME_EVERYWHERE.get(reflection.name);
       const told = reflection.signatures ?? [reflection];
@@ -84,9 +78,9 @@ export function load(app) {
     }
   });
   app.converter.on(Converter.EVENT_END, ({ project }) => {
-    const main = project.getChildByName(["goroutine-kit"]);
-    groupByTopic(main);
-    nameCases(project, main.getChildByName(["Cases"]));
+    for (const [name, topics] of Object.entries(TOPICS))
+      groupByTopic(project.getChildByName([name]), topics);
+    nameCases(project, project.getChildByName(["goroutine-kit", "Cases"]));
   });
 }
 
@@ -98,22 +92,32 @@ function moveExamplesUp(comment) {
   comment.removeTags("@example");
 }
 
-/** Begins the text of `@throws {SomeError}` with the class. */
-function nameErrorClass(tag) {
-  const name = tag.typeAnnotation?.slice(1, -1).replaceAll(", ", "` or `");
-  if (name) tag.content.unshift({ kind: "text", text: `\`${name}\` ` });
-  delete tag.typeAnnotation;
+/** Merges the `@throws` tags, each of which would get a heading, into one list. An item begins with the error's class. */
+function listErrors(comment) {
+  const [first, ...others] = comment.getTags("@throws");
+  if (first === undefined) return;
+  first.content = [first, ...others].flatMap(({ typeAnnotation, content }) => {
+    const name = typeAnnotation?.slice(1, -1).replaceAll(", ", "` or `");
+    return [{ kind: "text", text: name ? `\n- \`${name}\` ` : "\n- " }, ...content];
+  });
+  delete first.typeAnnotation;
+  comment.blockTags = comment.blockTags.filter((tag) => !others.includes(tag));
 }
 
-/** Replaces the groups by kind. Exports without a topic are errors; `npm run docs:api` checks that. */
-function groupByTopic(module) {
-  const listed = Object.values(TOPICS).flat();
-  const errors = module.children.map(({ name }) => name).filter((name) => !listed.includes(name));
-  module.groups = Object.entries({ ...TOPICS, Errors: errors }).map(([title, names]) => {
-    const group = new ReflectionGroup(title, module);
-    group.children = names.flatMap((name) => module.children.filter((each) => each.name === name));
-    return group;
-  });
+/** Replaces the groups by kind. Only options and errors have no topic; `npm run docs:api` checks that. */
+function groupByTopic(module, topics) {
+  const listed = Object.values(topics).flat();
+  const others = module.children.map(({ name }) => name).filter((name) => !listed.includes(name));
+  const all = Object.entries({ ...topics, "Options and errors": others });
+  module.groups = all
+    .filter(([, names]) => names.length > 0)
+    .map(([title, names]) => {
+      const group = new ReflectionGroup(title, module);
+      group.children = names.flatMap((name) =>
+        module.children.filter((each) => each.name === name),
+      );
+      return group;
+    });
   module.children = module.groups.flatMap(({ children }) => children);
   module.childrenIncludingDocuments = module.children;
 }

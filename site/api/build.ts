@@ -16,6 +16,8 @@ export async function buildApi(root: string, folder: string): Promise<boolean> {
       ...["--plugin", "./scripts/typedoc-plugin.mjs", "--plugin", "./site/api/frame.ts"],
       ...["--plugin", "./site/api/search.ts"],
       ...["--readme", "site/api/README.md", "--hideGenerator", "--logLevel", "Warn"],
+      // The README links to pages of the site, which are not files beside it.
+      ...["--validation.invalidPath", "false"],
     ],
     { cwd: root, stdio: "inherit" },
   );

@@ -1,14 +1,25 @@
-/** A typedoc plugin that adds the site's header, footer and style to the API documentation. */
+/** A typedoc plugin that adds the site's header, footer, style and code colours to the API documentation. */
 
-import { type Application, JSX } from "typedoc";
+import { Application, JSX } from "typedoc";
+import { highlighted } from "../../bench/report/document/highlight.ts";
+import { languageOf } from "../layout/languages.ts";
 import { siteAssets, siteFooter, siteHeader } from "../layout/layout.ts";
 
-export function load({ renderer: { hooks } }: Application): void {
+export function load(app: Application): void {
+  // Typedoc resets its options after it has loaded the plugins.
+  app.on(Application.EVENT_BOOTSTRAP_END, () => {
+    app.options.setValue("markdownItLoader", (parser) => void parser.set({ highlight }));
+  });
+  const { hooks } = app.renderer;
   hooks.on("head.end", ({ page }) => raw(siteAssets(`api/${page.url}`, "api")));
   hooks.on("body.begin", ({ page }) => raw(siteHeader(`api/${page.url}`)));
   hooks.on("body.end", ({ page }) => raw(siteFooter(`api/${page.url}`)));
   hooks.on("content.begin", () => raw('<main id="main-content">'));
   hooks.on("content.end", () => raw("</main>"));
+}
+
+function highlight(code: string, fence: string): string {
+  return `<pre tabindex="0"><code>${highlighted(code.trimEnd(), languageOf(fence))}</code></pre>`;
 }
 
 function raw(html: string): JSX.Element {

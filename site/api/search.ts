@@ -1,6 +1,6 @@
-/** A typedoc plugin that writes the API's part of the search index. */
+/** A typedoc plugin that writes the API's part of the search index. It leads to the manual's reference pages where it can. */
 
-import { writeFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import {
   type Application,
@@ -10,6 +10,8 @@ import {
   ReflectionKind,
   RendererEvent,
 } from "typedoc";
+import { anchorOf } from "../../bench/report/document/document.ts";
+import { REFERENCE_PAGES } from "../../scripts/api/pages.ts";
 import { type Entry, INDEX_FILES, indexScript } from "../search/entry.ts";
 
 const EXPORTS =
@@ -24,14 +26,32 @@ const MEMBERS = ReflectionKind.Method | ReflectionKind.Accessor | ReflectionKind
 export function load({ renderer }: Application): void {
   renderer.on(RendererEvent.END, ({ project, outputDirectory }) => {
     const all = project.getReflectionsByKind(EXPORTS | MEMBERS) as DeclarationReflection[];
+    const headings = referenceHeadings();
     const entries = all.filter(isListed).flatMap((each): Entry[] => {
       if (!renderer.router?.hasUrl(each)) return [];
-      const href = `api/${renderer.router.getFullUrl(each)}`;
+      const inManual = headings.get(each.getFullName());
+      // The index of the pages already has the exports.
+      if (inManual !== undefined && !each.kindOf(MEMBERS)) return [];
+      const href = inManual ?? `api/${renderer.router.getFullUrl(each)}`;
       const title = each.kindOf(MEMBERS) ? `${each.parent?.name}.${each.name}` : each.name;
       return [{ href, title, parent: moduleOf(each.parent), area: "API", text: textOf(each) }];
     });
     writeFileSync(join(outputDirectory, basename(INDEX_FILES.api)), indexScript(entries));
   });
+}
+
+/** The addresses of the exports and methods on the reference pages, by their full names. */
+function referenceHeadings(): Map<string, string> {
+  const headings = REFERENCE_PAGES.flatMap(({ name: page, entryPoints }) =>
+    [...readFileSync(`docs/${page}.md`, "utf8").matchAll(/^#{3,4} (`(.+)`.*)/gm)].flatMap(
+      ([, heading = "", name]) =>
+        entryPoints.map(
+          (entryPoint) =>
+            [`${entryPoint}.${name}`, `guides/${page}.html#${anchorOf(heading)}`] as const,
+        ),
+    ),
+  );
+  return new Map(headings);
 }
 
 /** Leaves out inherited members, and those of anonymous types. */

@@ -3,6 +3,7 @@
 import { existsSync, readdirSync } from "node:fs";
 import { basename, join } from "node:path";
 import type { Chart } from "../../bench/report/charts/draw.ts";
+import { REFERENCE_PAGES } from "../../scripts/api/pages.ts";
 import { withoutLinks } from "../../src/tools/cli/examples/catalogue.ts";
 import { readText } from "../../src/tools/root.ts";
 import { inline, type Page } from "../layout/layout.ts";
@@ -32,6 +33,7 @@ const GROUPS: Readonly<Record<string, readonly string[]>> = {
     "worker-threads",
     "shared-objects",
   ],
+  API: REFERENCE_PAGES.map(({ name }) => name),
   Raft: ["raft", "raft-reference", "raft-exercises", "raft-checker", "raft-paper"],
   Benchmarks: [
     "results",
@@ -42,7 +44,7 @@ const GROUPS: Readonly<Record<string, readonly string[]>> = {
     "benchmark-reference",
     "benchmark-method",
   ],
-  Reference: ["api", "commands", "where-it-works", "how-it-works", "changelog"],
+  Reference: ["commands", "where-it-works", "how-it-works", "changelog"],
   Extras: ["store", "store-http", "store-operations", "nats", "code-metrics"],
 };
 

@@ -46,7 +46,7 @@ export function entriesOf(page: Page): Entry[] {
 
 function areaOf({ file, kind }: Page): Area | undefined {
   if (file === "paper.html") return "Paper";
-  if (file === "guides/api.html") return "API";
+  if (file.startsWith("guides/api")) return "API";
   if (kind === "example") return "Examples";
   return kind === "guide" ? "Guides" : undefined;
 }

@@ -1,20 +1,59 @@
-// docs/api.md is up to date, and has every export of the main entry point.
+// The reference pages, docs/api*.md, are up to date, have every export of their entry points, and read as a caller needs.
 
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { referenceOf } from "../../scripts/api/reference.ts";
-import * as kit from "../../src/index.ts";
+import { anchorOf } from "../../bench/report/document/document.ts";
+import { isLeaked } from "../../scripts/api/exports.ts";
+import { REFERENCE_PAGES } from "../../scripts/api/pages.ts";
+import { referencesOf } from "../../scripts/api/reference.ts";
+import { parseNames } from "../../scripts/api/surface.ts";
 import { ROOT, readText } from "../../src/tools/root.ts";
 
-const page = readText(join(ROOT, "docs/api.md"));
+const read = (name: string): string => readText(join(ROOT, `docs/${name}.md`));
+const names = parseNames(readText(join(ROOT, "test/api/names.txt")));
 
-describe("docs/api.md", () => {
-  it("matches the sources", { timeout: 120_000 }, () => {
-    expect(page, "run: npm run generate").toBe(referenceOf(ROOT));
+/** The text from a heading to the next one. */
+function sectionOf(page: string, heading: string): string | undefined {
+  return read(page)
+    .split(/^#+ /m)
+    .find((section) => section.startsWith(`${heading}\n`));
+}
+
+describe("the reference pages", () => {
+  it("match the sources", { timeout: 120_000 }, () => {
+    const pages = referencesOf(ROOT);
+    for (const { name } of REFERENCE_PAGES)
+      expect(read(name), "run: npm run generate").toBe(pages.get(`docs/${name}.md`));
   });
 
-  it("has a heading or a row for every export", () => {
-    const isListed = (name: string) => new RegExp(`^(###|\\|) \`${name}[.\`]`, "m").test(page);
-    expect(Object.keys(kit).filter((name) => !isListed(name))).toEqual([]);
+  it("list options with the function that takes them, and link to those listed before", () => {
+    expect(sectionOf("api-pipeline", "`map`")).toMatch(/^- `stopOnError\?: boolean`\. \w/m);
+    expect(sectionOf("api-threading", "`Thread` (class)")).toMatch(/^- `daemon\?: boolean`\. \w/m);
+    expect(sectionOf("api-pipeline", "`mapUnordered`")).toMatch(/`stopOnError`.*\]\(#map\)/);
+  });
+
+  it("leave out what only the package or the compiler uses", () => {
+    const all = REFERENCE_PAGES.map(({ name }) => read(name)).join("\n");
+    expect(
+      all.match(/SharedLocation|LastResort|Checked\w*<|this\.#|`address|`replay`/g),
+    ).toBeNull();
+  });
+});
+
+describe.each(REFERENCE_PAGES)("docs/$name.md", ({ name: page, entryPoints }) => {
+  it.each(entryPoints)("has every export of %s", (entryPoint) => {
+    const exported = [...names.keys()]
+      .filter((key) => key.startsWith(`${entryPoint} `))
+      .map((key) => key.slice(entryPoint.length + 1))
+      .filter((name) => !isLeaked(entryPoint, name));
+    const isListed = (name: string): boolean =>
+      new RegExp(`^(### |\\| |- |\\*\\*Options\\*\\* \\()\`${name}[.\`]`, "m").test(read(page));
+    expect(exported).not.toEqual([]);
+    expect(exported.filter((name) => !isListed(name))).toEqual([]);
+  });
+
+  it("gives each heading an anchor of its own", () => {
+    const anchors = (read(page).match(/(?<=^#+ ).*/gm) ?? []).map(anchorOf);
+    expect(anchors.filter((anchor, i) => anchors.indexOf(anchor) !== i)).toEqual([]);
   });
 });

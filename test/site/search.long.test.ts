@@ -41,7 +41,9 @@ describe.runIf(hasBrowser)("the site", { timeout: 120_000 }, () => {
       ["prime sieve", "examples/21-prime-sieve.html"],
       ["philosofers deadlock", "examples/18-dining-philosophers-deadlock.html"],
       ["Kiederle conclusions", "paper.html#kiederles-conclusions-partly-hold"],
-      ["ThreadPoolExecutor", "api/classes/goroutine-kit_threading.ThreadPoolExecutor.html"],
+      ["ThreadPoolExecutor", "guides/api-threading.html#threadpoolexecutor-class"],
+      ["Queue.taskDone", "guides/api-threading.html#queuetaskdone"],
+      ["TcpTransport", "api/classes/goroutine-kit_raft_transport.TcpTransport.html"],
       ["rate limiter", "guides/pipelines.html#ratelimiter"],
     ] as const)
       expect.soft(await search(page, query), query).toContain(address);
@@ -50,9 +52,15 @@ describe.runIf(hasBrowser)("the site", { timeout: 120_000 }, () => {
     expect(faults).toEqual([]);
   });
 
-  it("names the class of each error on a page of the API", async () => {
-    const { page } = await site.open("api/functions/goroutine-kit.chan.html", LAPTOP);
-    expect(await page.textContent(".tsd-tag-throws p")).toMatch(/^CapacityError if capacity /);
+  it("lists a function's errors under one heading, each with its class", async () => {
+    const { page } = await site.open("api/functions/goroutine-kit.close.html", LAPTOP);
+    expect(await page.locator(".tsd-tag-throws").count()).toBe(1);
+    const errors = await page.locator(".tsd-tag-throws li").allTextContents();
+    expect(errors.map((text) => text.split(" ")[0])).toEqual([
+      "CloseOfNilError",
+      "CloseOfClosedError",
+      "NotAChannelError",
+    ]);
   });
 
   it("leads a beginner's question to the tutorial or the guide", async () => {
@@ -122,11 +130,11 @@ describe.runIf(hasBrowser)("the site", { timeout: 120_000 }, () => {
       where === "from disk" ? `${pathToFileURL(site.folder).href}/` : `${server.url}prefix/`;
     for (const from of ["guides/tutorial.html", "api/index.html"]) {
       const { page } = await site.open(root + from, PHONE);
-      await page.fill("header.site input", "sharedChan");
+      await page.fill("header.site input", "TcpTransport");
       await page.press("header.site input", "Enter");
       await page.locator("#found a[href^='api/']").first().click();
       expect(page.url().startsWith(`${root}api/`), page.url()).toBe(true);
-      expect(await page.textContent("h1")).toMatch(/sharedChan/i);
+      expect(await page.textContent("h1")).toMatch(/TcpTransport/);
       expect(await page.textContent("footer.site")).toContain(manifest.version);
       await page.close();
     }
