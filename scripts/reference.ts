@@ -14,11 +14,12 @@ import {
   objectionsToUpdate,
   pooled,
   updated,
-} from "../bench/report/pool.ts";
-import { INTRODUCTIONS } from "../bench/report/readme.ts";
+} from "../bench/publish/pool.ts";
+import { README_SECTIONS } from "../bench/publish/readme.ts";
+import { RESULTS_PAGES, resultCharts } from "../bench/publish/results.ts";
+import { withSections } from "../bench/publish/tables.ts";
+import { rowsCalled } from "../bench/report/published-rows.ts";
 import { REFERENCE_RUN, readReferenceRun, recordsOnLines } from "../bench/report/reference-run.ts";
-import { RESULTS_PAGES, resultCharts } from "../bench/report/results.ts";
-import { withSections } from "../bench/report/tables.ts";
 import { SUITES } from "../bench/suites.ts";
 import { gatherPageData } from "../site/page-data.ts";
 import { paperOf } from "../site/paper/paper.ts";
@@ -32,11 +33,11 @@ import { ROOT } from "../src/tools/root.ts";
 const HELP = `usage: npm run reference -- [--only SUITE/ROW,...] [--from FILE,...]
 
 Runs npm start -- --reference ${MIN_RUNS} times and pools the rounds. Then writes
-${REFERENCE_RUN}, the paper in docs, and the figures in the README, the
-guide and the results. It takes over an hour; use an idle machine.
+${REFERENCE_RUN}, the paper in docs, and the figures in the README and
+the results. It takes over an hour; use an idle machine.
 
-  --only  measure only these rows, and keep the other published ones; needs the
-          same processor, and the same versions of the other programs
+  --only  measure only these suites, groups or rows, and keep the others; needs
+          the same processor, and the same versions of the other programs
   --from  pool the results.json of ${MIN_RUNS} or more such runs instead of measuring,
           or regenerate the pages from ${REFERENCE_RUN}
   --help  show this help
@@ -68,7 +69,11 @@ async function publish({ from, only }: Values<typeof OPTIONS>, output: Output): 
     return 1;
   }
   const runs = files.map(readSavedRun).map(({ file: _file, ...run }): ResultSet => run);
-  const needed = only?.split(",").filter((name) => name.includes("/")) ?? rowsIn(REFERENCE);
+  const needed =
+    only
+      ?.split(",")
+      .flatMap(rowsCalled)
+      .filter((name) => name.includes("/")) ?? rowsIn(REFERENCE);
   const exact = SUITES.filter(({ rounds }) => rounds === 1).map(({ name }) => name);
   const given = runs.length === 1 && runs[0]?.runs !== undefined ? runs[0] : undefined;
   // A published run may predate some of the rows.
@@ -95,7 +100,7 @@ async function publish({ from, only }: Values<typeof OPTIONS>, output: Output): 
 
 async function writePages(results: ResultSet): Promise<void> {
   await writeFile(join(ROOT, REFERENCE_RUN), recordsOnLines(results));
-  for (const [path, sections] of Object.entries({ ...RESULTS_PAGES, ...INTRODUCTIONS }))
+  for (const [path, sections] of Object.entries({ ...RESULTS_PAGES, "README.md": README_SECTIONS }))
     await writeFile(
       join(ROOT, path),
       withSections(await readFile(join(ROOT, path), "utf8"), sections, results),

@@ -7,6 +7,7 @@ import { SESSION_HELP } from "../../src/tools/cli/compare/session.ts";
 import { helpLine, parameterHelp } from "../../src/tools/cli/compare/settings.ts";
 import { wrapText } from "../../src/tools/wrap.ts";
 import { missingLanguages } from "../harness/languages.ts";
+import { GROUPS } from "../report/published-rows.ts";
 import { SUITES } from "../suites.ts";
 
 const RAFT_PARAMETERS = parameterHelp(SUITES[0]?.parameters ?? []);
@@ -14,9 +15,9 @@ const RAFT_PARAMETERS = parameterHelp(SUITES[0]?.parameters ?? []);
 export const HELP = `usage: npm run bench -- [SUITE|FILE...] [parameters] [options]
 
 Without arguments, compares the two Rafts, with goroutines and with threads: on
-one event loop, on worker threads, and over TCP and disk. That takes about two
-minutes. Saves each run and its charts in "report". To compare goroutine-kit
-with ts-chan, p-limit and others, run the suite libraries.
+one event loop, on worker threads, and over TCP and disk. That takes two to two
+and a half minutes. Saves each run and its charts in "report". To compare
+goroutine-kit with ts-chan, p-limit and others, run the suite libraries.
 
 ${helpLine("SUITE", `${SUITES.map(({ name }) => name).join(", ")}; see --list and SUITE --help`)}
   SUITE/ROW,...    rows of the published results
@@ -35,7 +36,8 @@ ${SESSION_HELP}
 
 /** Lists the names that `--only` and `--peers` accept. */
 export function namesHelp(suite: Suite): string {
-  return `${helpLine("--only NAME,...", rowNames(suite).join(", "))}\n${helpLine("--peers NAME,...", programNames(suite).join(", "))}`;
+  const groups = Object.keys(GROUPS[suite.name] ?? {}).filter((name) => suite.aliases?.[name]);
+  return `${helpLine("--only NAME,...", [...rowNames(suite), ...groups].join(", "))}\n${helpLine("--peers NAME,...", programNames(suite).join(", "))}`;
 }
 
 function namedHelp({ name, named }: Suite): string {

@@ -14,6 +14,7 @@ import { SESSION_OPTIONS, type Session } from "../../src/tools/cli/compare/sessi
 import { readSettings } from "../../src/tools/cli/compare/settings.ts";
 import { readRunLength } from "../../src/tools/cli/run-options.ts";
 import { readStyle } from "../../src/tools/cli/style.ts";
+import { GROUPS } from "../report/published-rows.ts";
 import { withDeployments } from "../suites/raft/plain-run.ts";
 import { type OwnFile, ownRafts } from "../suites/small-raft/own-file.ts";
 import { installedLanguages, smallRafts } from "../suites/small-raft/suite.ts";
@@ -151,11 +152,15 @@ function defaultFor(saved: SavedRun | undefined, only = ""): string {
 }
 
 /**
- * Returns the first name in `only` that is a named row (one with fixed settings) and not also a row that takes
- * parameters.
+ * Returns the first name in `only` that is a named row (one with fixed settings) or a group of them, and not also a row
+ * that takes parameters.
  */
 function namedRowIn(suite: Suite, only = ""): string | undefined {
-  const [swept, named] = [rowNames(suite), rowNames(suite.named ?? suite)];
+  const swept = rowNames(suite);
+  const named = [
+    ...rowNames(suite.named ?? suite),
+    ...Object.keys((suite.named && GROUPS[suite.name]) ?? {}),
+  ];
   return only
     .split(",")
     .map((name) => withoutSuite(suite, name))

@@ -1,7 +1,7 @@
 /** The page of one `npm run bench`: its result, its tables and its charts, each of which is also saved as an SVG file. */
 
 import { existsSync, mkdirSync, mkdtempSync, writeFileSync } from "node:fs";
-import { join, relative, sep } from "node:path";
+import { join } from "node:path";
 import { settingText } from "../../src/tools/benchmark/parameters.ts";
 import { sweepCharts } from "../../src/tools/benchmark/report/charts.ts";
 import { programsOf } from "../../src/tools/benchmark/report/comparisons.ts";
@@ -20,7 +20,7 @@ import {
   withClock,
 } from "../../src/tools/benchmark/report/words.ts";
 import type { RowResult } from "../../src/tools/benchmark/results.ts";
-import { ROOT } from "../../src/tools/root.ts";
+import { besidePublished } from "./beside-published.ts";
 import { barsChart } from "./charts/bars.ts";
 import { type Chart, standalone } from "./charts/draw.ts";
 import { colour } from "./charts/palette.ts";
@@ -43,11 +43,18 @@ import { toHtml } from "./document/html.ts";
 import { framed, inlinedAssets } from "./document/page.ts";
 import { reportSheet, wholeStyle } from "./style.ts";
 
+const DOTS = "A dot is a speed ratio, and its bar is the confidence interval.";
+
+/** Without this, a reader of a plain run would take its finding to be about OS threads. */
+const ABOUT_THREADS = paragraph(
+  "These threads are async functions, like the goroutines, and not OS threads.",
+);
+
 /** Writes the page and its charts into a new folder named after the run's file, and returns the path of the page. */
 export async function writeRunPage(report: readonly Findings[], runFile: string): Promise<string> {
   const stem = runFile.replace(/\.json$/, "");
   const folder = existsSync(stem) ? mkdtempSync(`${stem}-`) : stem;
-  const document = runDocument(report, folder);
+  const document = runDocument(report);
   mkdirSync(folder, { recursive: true });
   for (const { name, svg, footnote } of chartsOf(document))
     writeFileSync(join(folder, `${name}.svg`), standalone({ svg }, footnote));
@@ -61,8 +68,7 @@ export async function writeRunPage(report: readonly Findings[], runFile: string)
   return page;
 }
 
-/** @param folder the place of the page, from which it links to the manual. */
-export function runDocument(report: readonly Findings[], folder: string = ROOT): Document {
+export function runDocument(report: readonly Findings[]): Document {
   const { suite, results } = report[0] as Findings;
   const warnings = [
     ...renderWarnings(results, (_suite, { title }) => `“${title}”`),
@@ -70,7 +76,7 @@ export function runDocument(report: readonly Findings[], folder: string = ROOT):
   ].map((text) => notice(escaped(text)));
   if (report.length === 1) {
     const [result, ...rest] = suiteBlocks(report[0] as Findings, 2);
-    const about = suite.rows.some(({ isExtra }) => isExtra) ? [aboutThreads(folder)] : [];
+    const about = suite.rows.some(({ isExtra }) => isExtra) ? [ABOUT_THREADS] : [];
     const blocks = [result, ...about, ...warnings, ...rest];
     return { title: capitalized(suite.title), byline: "", blocks };
   }
@@ -88,15 +94,6 @@ export function runDocument(report: readonly Findings[], folder: string = ROOT):
   };
 }
 
-/** Without this, a reader of a plain run would take its finding to be about OS threads. */
-function aboutThreads(folder: string): Block {
-  const page = encodeURI(relative(folder, join(ROOT, "docs", "results.md")).replaceAll(sep, "/"));
-  return paragraph(
-    "These threads are async functions, like the goroutines, and not OS threads. " +
-      `[Our results](${page}#where-the-gap-comes-from) explain where the difference comes from.`,
-  );
-}
-
 /** Returns the sentence that states the result, followed by the tables, the charts and the details of the run. */
 function suiteBlocks(findings: Findings, level: 2 | 3): readonly [Block, ...Block[]] {
   const { presentation, rows, swept, sideBySide, conditions, cores, legend, notes } = findings;
@@ -104,15 +101,21 @@ function suiteBlocks(findings: Findings, level: 2 | 3): readonly [Block, ...Bloc
     blocks.length === 0 ? [] : [heading(level, escaped(title)), ...blocks];
   const paragraphs = (texts: readonly string[]): readonly Block[] =>
     texts.filter(Boolean).map((text) => paragraph(escaped(text)));
-  const metrics = findings.hasUsualReport ? findings.metrics : [];
+  const published = besidePublished(findings);
+  const metrics = findings.hasUsualReport && !published ? findings.metrics : [];
   const hasOneRatioChart = sideBySide !== undefined && swept.length === 0;
   const details = [conditions, ...derivedSettings(findings), ...originOf(findings)];
   return [
     paragraph(escaped(resultInWords(findings))),
     ...section("Results", [
-      ...tablesOf(findings).flatMap((each) => [tableBlock(each), ...paragraphs([each.note ?? ""])]),
+      ...(published ? [published.table, ...paragraphs([published.note])] : []),
+      ...tablesOf(findings, findings.hasUsualReport && !published).flatMap((each) => [
+        tableBlock(each),
+        ...paragraphs([each.note ?? ""]),
+      ]),
       ...paragraphs([...notes, `${cores} ${legend}`.trim()]),
       ...(hasOneRatioChart ? ratioChart(findings, metrics, "ratios") : []),
+      ...withLink(findings, `${DOTS} A ring is the published ratio.`, published?.chart),
     ]),
     ...section(
       "Overview",
@@ -214,15 +217,6 @@ function ratioChart(
         }),
       ),
   );
-  const chart = ratiosChart(
-    name,
-    `Speed of ${sides[0]} relative to ${sides[1]}`,
-    `faster than ${sides[1]}`,
-    lines,
-  );
-  return withLink(
-    findings,
-    "A dot is a speed ratio, and its bar is the confidence interval.",
-    chart,
-  );
+  const chart = ratiosChart(name, `Speed of ${sides[0]} relative to ${sides[1]}`, lines);
+  return withLink(findings, DOTS, chart);
 }

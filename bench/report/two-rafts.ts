@@ -1,38 +1,76 @@
 /**
- * The report of a plain `npm run bench`, which compares the two full Rafts in three deployments. The reference run has
- * the same rows under the same names, so the guide prints its table with this code too.
+ * The comparison of the two full Rafts: their throughput and latency in three deployments. A plain `npm run bench` and
+ * the published results have the same six rows, and both take their labels and their finding from here.
  *
- * Invariant: the finding accounts for every row that can have a winner, and names one only where the table does.
+ * Invariant: the finding names each metric that it speaks of, and names a winner only where the table does.
  */
 
-import { fullRafts } from "../../src/tools/benchmark/raft/full-rafts.ts";
 import { METRICS } from "../../src/tools/benchmark/raft/metrics.ts";
-import { raftSweep } from "../../src/tools/benchmark/raft/sweep.ts";
-import { rowIn } from "../../src/tools/benchmark/report/comparisons.ts";
-import { Findings } from "../../src/tools/benchmark/report/findings.ts";
+import { comparisonBetween, programsOf } from "../../src/tools/benchmark/report/comparisons.ts";
 import type { Presentation } from "../../src/tools/benchmark/report/presentation.ts";
-import { capitalized, figure } from "../../src/tools/benchmark/report/words.ts";
-import type { Machine, ResultSet, RowResult } from "../../src/tools/benchmark/results.ts";
+import { amount, capitalized, figure } from "../../src/tools/benchmark/report/words.ts";
+import type { Machine, RowResult } from "../../src/tools/benchmark/results.ts";
+import type { Line } from "./published-rows.ts";
 
-/** The rows that a plain run adds to those on one event loop. Each is also the name of its metric. */
-export const WORKERS_ROW = "commit-throughput-workers";
-export const TCP_ROW = "commit-throughput-deployed";
+interface Deployment {
+  readonly heading: string;
+  /** Its place in a sentence. */
+  readonly where: string;
+  /** Its rows: the throughput of 256 clients, and the latency of one. */
+  readonly rows: readonly [throughput: string, latency: string];
+  readonly pair: readonly [goroutines: string, threads: string];
+}
 
-/** Extends the presentation of a Raft sweep to these rows. */
+const LOOP: Deployment = {
+  heading: "One event loop",
+  where: "on one event loop",
+  rows: ["commit-throughput", "commit-latency"],
+  pair: ["csp-event-loop", "threads-event-loop"],
+};
+
+/** In a plain run, each row of these two is also a metric of the same name. */
+export const WORKERS: Deployment = {
+  heading: "Worker threads",
+  where: "on worker threads",
+  rows: ["commit-throughput-workers", "commit-latency-workers"],
+  pair: ["csp-worker-threads", "threads-worker-threads"],
+};
+
+export const TCP: Deployment = {
+  heading: "TCP and disk",
+  where: "over TCP and disk",
+  rows: ["commit-throughput-deployed", "commit-latency-deployed"],
+  pair: ["csp-tcp", "threads-tcp"],
+};
+
+const LABELS = ["Throughput", "Latency, 1 client"] as const;
+
+/** The six rows, each with the heading of its deployment. */
+export const MAIN_LINES: readonly (readonly [heading: string, ...Line])[] = [
+  LOOP,
+  WORKERS,
+  TCP,
+].flatMap(({ heading, rows, pair }) =>
+  LABELS.map((label, i) => [heading, label, `raft/${rows[i]}`, ...pair] as const),
+);
+
+/** Extends the presentation of a Raft sweep to the rows of a plain run. */
 export const DEPLOYED: Required<Pick<Presentation, "metrics" | "summaryOf" | "mainHeading">> = {
-  mainHeading: "One event loop",
+  mainHeading: LOOP.heading,
   metrics: {
     ...METRICS,
-    [WORKERS_ROW]: {
-      title: "Throughput, worker threads",
-      narrow: { heading: "A worker thread for each node", title: "Throughput" },
-      csvUnit: "commits/s",
-    },
-    [TCP_ROW]: {
-      title: "Throughput, TCP and disk",
-      narrow: { heading: "Three processes over TCP and disk", title: "Throughput" },
-      csvUnit: "commits/s",
-    },
+    ...Object.fromEntries(
+      [WORKERS, TCP].flatMap(({ heading, where, rows }) =>
+        LABELS.map((title, i) => [
+          rows[i],
+          {
+            title: `${title}, ${where.replace(/^\w+ /, "")}`,
+            narrow: { heading, title },
+            ...(i === 0 && { csvUnit: "commits/s" }),
+          },
+        ]),
+      ),
+    ),
   },
   summaryOf: (rows, machine) =>
     rows.some(({ isExtra }) => isExtra)
@@ -40,81 +78,78 @@ export const DEPLOYED: Required<Pick<Presentation, "metrics" | "summaryOf" | "ma
       : undefined,
 };
 
-/** Returns the rows of a plain run from any run that has them, for `tablesOf` and `findingOf`. */
-export function plainRunIn(results: ResultSet): Findings {
-  const suite = { ...raftSweep(fullRafts()), ...DEPLOYED };
-  const planned = [
-    ...suite.plan("brief", "main").map(({ name, metric = name }) => ({ name, metric })),
-    ...[WORKERS_ROW, TCP_ROW].map((name) => ({ name, metric: name, isExtra: true as const })),
-  ];
-  const rows = planned.flatMap((own) => {
-    const row = rowIn(results.suites, `${suite.name}/${own.name}`);
-    return row === undefined ? [] : { ...row, ...own };
-  });
-  return new Findings(results, { name: suite.name, title: suite.title, rows }, suite);
-}
-
-/** The rows of each sentence, with the phrase that tells them apart. */
-const ON_THE_LOOP = {
-  "commit-throughput": "with 256 clients",
-  "commit-latency": "with one client",
-};
-const IN_PARALLEL = { [WORKERS_ROW]: "on worker threads", [TCP_ROW]: "over TCP and disk" };
-
-/**
- * Returns the finding of a plain run in two sentences, such as "On one event loop, the goroutines take 6% longer with 256
- * clients and 35% longer with one client. There is no difference on worker threads or over TCP and disk."
- */
-export function findingOf(rows: readonly RowResult[]): string {
-  const clauses = (phrases: Readonly<Record<string, string>>): string =>
-    joined(
-      Object.entries(phrases).map(([name, where]) =>
-        clauseOf(
-          rows.find((row) => row.name === name),
-          where,
-        ),
-      ),
-    );
-  return `On one event loop, ${clauses(ON_THE_LOOP)}. ${capitalized(clauses(IN_PARALLEL))}.`;
-}
-
 /** The outcome of one row. Two clauses with the same start share it, and `conjunction` joins their ends. */
 interface Clause {
   readonly start: string;
   readonly end: string;
   readonly conjunction: "and" | "or";
+  /** Without a winner: the largest lead, as a factor, that the interval allows either Raft. */
+  readonly bound?: number;
 }
 
-function clauseOf(row: RowResult | undefined, where: string): Clause {
-  const isOurs = (name: string): boolean => /^(csp|threads)-/.test(name);
-  const { verdict, ratio } = row?.comparisons.find(({ one }) => isOurs(one)) ?? {};
-  if (ratio !== undefined && (verdict === "better" || verdict === "worse")) {
-    const end = `${timeInWords(1 / ratio.mean)} ${where}`;
-    return { start: "the goroutines take", end, conjunction: "and" };
+/**
+ * Returns the finding of any run that has these rows, such as "On one event loop, the goroutines have 5% lower
+ * throughput and 35% (3.5 µs) higher single-client latency. On worker threads and over TCP and disk, there is no clear
+ * winner in throughput or latency (any difference is under 14%)." Deployments with the same outcome share a sentence.
+ */
+export function findingOf(rows: readonly RowResult[]): string {
+  const sentences = new Map<string, { places: readonly string[]; bounds: readonly number[] }>();
+  for (const { where, rows: names, pair } of [LOOP, WORKERS, TCP]) {
+    const clauses = names
+      .flatMap((name) => rows.find((row) => row.name === name) ?? [])
+      .map((row) => clauseOf(row, pair));
+    if (clauses.length === 0) continue;
+    // A bound ends the sentence, so its clause comes last.
+    const text = joined(clauses.toSorted((a, b) => Number("bound" in a) - Number("bound" in b)));
+    const { places = [], bounds = [] } = sentences.get(text) ?? {};
+    sentences.set(text, {
+      places: [...places, where],
+      bounds: [...bounds, ...clauses.flatMap(({ bound }) => bound ?? [])],
+    });
   }
-  if (verdict === "same") return { start: "there is no difference", end: where, conjunction: "or" };
-  if (verdict === "noisy" && ratio !== undefined) {
-    // Rounded up, since it is a bound. Beyond a factor of 2, it says nothing.
-    const percent = Math.ceil(100 * Math.max(ratio.high, 1 / ratio.low) - 100);
-    if (percent < 100)
-      return {
-        start: "neither is",
-        end: `more than ${percent}% faster ${where}`,
-        conjunction: "or",
-      };
-  }
-  if (verdict === "noisy")
-    return { start: "the result is undecided", end: where, conjunction: "and" };
-  // Figures have no verdict after a single round, or if comparing them would mislead.
-  const hasFigures = row?.programs.some(({ name, summary }) => isOurs(name) && summary);
-  const start = hasFigures ? "there is no verdict" : "nothing was measured";
-  return { start, end: where, conjunction: "or" };
+  return [...sentences]
+    .map(([text, { places, bounds }]) => {
+      const where = [places.slice(0, -1).join(", "), places.at(-1)].filter(Boolean).join(" and ");
+      return `${capitalized(where)}, ${text}${boundInWords(bounds)}.`;
+    })
+    .join(" ");
 }
 
-function timeInWords(factor: number): string {
-  if (factor >= 2) return `${figure(factor)} times as long`;
+function clauseOf(row: RowResult, [one, other]: Deployment["pair"]): Clause {
+  const metric = row.unit === "1/s" ? "throughput" : "latency";
+  const { verdict, ratio } = comparisonBetween(row, one, other) ?? {};
+  const [own, others] = programsOf(row, { one, other }).map((program) => program?.summary?.mean);
+  if (own === undefined || others === undefined)
+    return { start: "there is no figure for", end: metric, conjunction: "or" };
+  // Figures have no ratio after a single round, or if comparing them would mislead.
+  if (ratio === undefined)
+    return { start: "there is no verdict on", end: metric, conjunction: "or" };
+  if (verdict !== "better" && verdict !== "worse") {
+    const bound = Math.max(ratio.high, 1 / ratio.low);
+    return { start: "there is no clear winner in", end: metric, conjunction: "or", bound };
+  }
+  const end =
+    metric === "throughput"
+      ? changeInWords(ratio.mean, metric)
+      : changeInWords(
+          1 / ratio.mean,
+          "single-client latency",
+          ` (${amount(Math.abs(own - others), row.unit, 2)})`,
+        );
+  return { start: "the goroutines have", end, conjunction: "and" };
+}
+
+/** For example "5% lower throughput", or "2.5 times the throughput". */
+function changeInWords(factor: number, metric: string, difference = ""): string {
+  if (factor >= 2) return `${figure(factor)} times the ${metric}`;
   const percent = Math.round(100 * Math.abs(factor - 1));
-  return `${percent === 0 ? "slightly" : `${percent}%`} ${factor > 1 ? "longer" : "less time"}`;
+  return `${percent}%${difference} ${factor > 1 ? "higher" : "lower"} ${metric}`;
+}
+
+/** A bound is rounded up. Beyond a factor of 2, it says nothing. */
+function boundInWords(bounds: readonly number[]): string {
+  const percent = Math.floor(100 * Math.max(...bounds) - 100) + 1;
+  return bounds.length > 0 && percent < 100 ? ` (any difference is under ${percent}%)` : "";
 }
 
 function joined(clauses: readonly Clause[]): string {

@@ -2,14 +2,14 @@
 
 import type { RowPlan } from "../../src/tools/benchmark/row.ts";
 import type { Suite } from "../../src/tools/benchmark/suite.ts";
-import { LIBRARIES } from "../report/libraries.ts";
+import { LIBRARIES, winsAndLosses } from "../report/libraries.ts";
 import { channelsSuite } from "./channels/suite.ts";
 import { everydaySuite } from "./everyday/suite.ts";
 import { weightSuite } from "./weight/suite.ts";
 
 const OWNERS = [channelsSuite, everydaySuite, weightSuite];
 
-const ROWS = LIBRARIES.map(([rival, short, title, id, one, other]) => {
+const ROWS = LIBRARIES.map(([rival, short, , title, id, one, other]) => {
   const [suite, name = ""] = id.split("/");
   const owner = OWNERS.find((each) => each.name === suite) as Suite;
   const style = { title, narrow: { heading: "", title: short } };
@@ -21,7 +21,7 @@ const ownerOf = ({ name }: Pick<RowPlan, "name">): Suite =>
 
 export const librariesSuite: Suite = {
   name: "libraries",
-  title: "our library against ts-chan, p-limit, p-map and piscina",
+  title: "our library against its best-known alternatives",
   setting:
     "A time is the CPU time of one operation, or its wall time if it waits for a worker. Unsafe mode is ts-chan's faster one.",
   rounds: 6,
@@ -47,15 +47,10 @@ export const librariesSuite: Suite = {
       ownerOf(row).measure(runLength, [row])(row, ...rest),
   versions: () => Object.assign({}, ...OWNERS.map((owner) => owner.versions?.())),
   summaryOf(rows) {
-    const verdicts = rows.flatMap((row) =>
-      row.comparisons.filter(({ baseline }) => !baseline).map(({ verdict }) => verdict),
-    );
-    if (verdicts.length === 0) return undefined;
-    const [won, lost] = ["better", "worse"].map(
-      (kind) => verdicts.filter((each) => each === kind).length,
-    );
+    const finding = winsAndLosses(rows);
+    if (finding === "") return undefined;
     return {
-      finding: `goroutine-kit wins ${won} and loses ${lost} of ${verdicts.length}.`,
+      finding,
       method:
         'A ratio is our speed or size relative to the other library, with its 95% confidence interval. A lead of under 20% is only "close".',
     };

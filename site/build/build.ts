@@ -7,9 +7,9 @@
 import { statSync } from "node:fs";
 import { copyFile, cp, mkdir, writeFile } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
+import { resultCharts } from "../../bench/publish/results.ts";
 import { chartsOf } from "../../bench/report/document/document.ts";
 import { readReferenceRun } from "../../bench/report/reference-run.ts";
-import { resultCharts } from "../../bench/report/results.ts";
 import { fonts } from "../../bench/report/style.ts";
 import { readExamples } from "../../src/tools/cli/examples/catalogue.ts";
 import { stepsOf } from "../../src/tools/cli/examples/steps.ts";

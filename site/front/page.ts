@@ -1,6 +1,12 @@
 /** The home page: the two Rafts and their result, then a first program with the library. */
 
-import { ANSWER, EXPLANATION, NODES, raftsCaption, raftsChart } from "../../bench/report/answer.ts";
+import {
+  answerOf,
+  EXPLANATION,
+  NODES,
+  raftsCaption,
+  raftsChart,
+} from "../../bench/publish/answer.ts";
 import type { Language } from "../../bench/report/document/document.ts";
 import { highlighted } from "../../bench/report/document/highlight.ts";
 import { rowIn } from "../../src/tools/benchmark/report/comparisons.ts";
@@ -78,7 +84,7 @@ function comparison(results: ResultSet): string {
 <section class="halves" aria-labelledby="faster">
 <div>
 <h2 id="faster">Which is faster?</h2>
-<p><b>${escapeHtml(ANSWER)}</b> ${inline(EXPLANATION)}</p>
+<p><b>${escapeHtml(answerOf(results))}</b> ${inline(EXPLANATION)}</p>
 <p><a href="guides/results.html">These results</a> are for <a href="raft/index.html">our two full Rafts</a>, whose threads are async functions too. The code above is abridged from <a href="examples/27-raft.html">a smaller pair</a>. To measure on your own machine, run this in a clone of the repository:</p>
 <pre tabindex="0"><code>npm install &amp;&amp; npm run bench</code></pre>
 </div>

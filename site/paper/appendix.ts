@@ -88,7 +88,7 @@ function againstEtcd({ suites }: Run): readonly Block[] {
         ? [{ label: withClock(row.title, row), ratio, colour: "go" }]
         : [];
     });
-    return ratiosChart(name, title, "ours is faster", lines);
+    return ratiosChart(name, title, lines, ["ours", "etcd"]);
   });
   return charts(
     "Our throughput divided by etcd's. Its library runs in our harness. Its server does more for a write than our store, since it keeps the history of every key.",

@@ -6,6 +6,7 @@ import type { Chart } from "../../bench/report/charts/draw.ts";
 import { styleColourOf } from "../../bench/report/charts/programs.ts";
 import { ratiosChart } from "../../bench/report/charts/ratios.ts";
 import { ratiosByClients } from "../../bench/report/figures/clients.ts";
+import { LANGUAGES } from "../../bench/report/headlines/sentences.ts";
 import { withClock } from "../../src/tools/benchmark/report/words.ts";
 import { complexityChart } from "../charts/complexity.ts";
 import { timelineChart } from "../charts/timeline.ts";
@@ -51,8 +52,11 @@ export function timelines({ traces }: PageData): readonly Chart[] {
 function smallRaft(name: string, facts: Facts): Chart | undefined {
   const row = facts.row("small");
   if (row === undefined) return undefined;
-  const programs = ["go", "go-mutex", "csp", "threads", "python-queue", "python"].flatMap(
-    (program) => facts.program("small", program) ?? [],
+  const programs = LANGUAGES.flatMap(({ language, channels, lock }) =>
+    Object.entries({ channels, lock }).flatMap(([style, own]) => {
+      const program = facts.program("small", own);
+      return program ? { ...program, title: `${language}, ${style}` } : [];
+    }),
   );
   return barsChart(
     name,
@@ -76,6 +80,6 @@ function secondCore(row: string, title: string): Draw {
       const ratio = facts.ratio(row, `${program}-2`, program);
       return ratio === undefined ? [] : { ...line, ratio };
     });
-    return ratiosChart(name, `${title} (wall time)`, "two cores are faster", lines);
+    return ratiosChart(name, `${title} (wall time)`, lines);
   };
 }

@@ -1,6 +1,6 @@
 /** The placeholders of the paper's source, and the formats of its figures. README.md describes them. */
 
-import { ANSWER } from "../../bench/report/answer.ts";
+import { answerOf } from "../../bench/publish/answer.ts";
 import { escaped } from "../../bench/report/document/document.ts";
 import { limitsOf, whole } from "../../bench/report/figures/scale.ts";
 import { amount, figureOf, ratioText } from "../../src/tools/benchmark/report/words.ts";
@@ -49,7 +49,7 @@ const FORMATS: Readonly<Record<string, Format>> = {
       limitsOf(facts.program(row, program)).map(({ held }) => held);
     return rangeOf(sizes(one).flatMap((size) => sizes(other).map((by) => size / by)));
   },
-  finding: (_facts) => ANSWER,
+  finding: ({ pageData }) => answerOf(pageData.results),
   version: ({ pageData }, name) => pageData.results.versions[name],
   run({ pageData }, field) {
     const { startedAt, machine, runs = 1 } = pageData.results;

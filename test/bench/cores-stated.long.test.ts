@@ -51,13 +51,13 @@ it("a log on disk gets all cores, for the threads that write it", async () => {
 
 it.each([
   ["small-raft", "commit", "Each program ran on one core (GOMAXPROCS=1 in Go)."],
-  ["small-raft", "two-cores", "These could use 2 cores: Go on two cores; "],
+  ["small-raft", "two-cores", "These could use 2 cores: “Go on two cores”, "],
   ["raft", "commit-throughput-disk", "Each program could use all 8 cores."],
   ["raft", "commit-throughput-workers", "Each program could use all 8 cores."],
   [
     "everyday",
     "",
-    "These could use all 8 cores: small worker calls, back to back; to a worker and back",
+    "These could use all 8 cores: “small worker calls, back to back”, “to a worker and back",
   ],
   ["cores", "", "Each program could use 2 cores."],
   ["weight", "", "Each program could use all 8 cores."],

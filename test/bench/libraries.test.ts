@@ -26,7 +26,10 @@ it("prints one line for each row of the README's table, and needs no other langu
     "faster",
     "larger",
   ]);
-  expect(screen).toContain("wins 3 and loses 2 of 6");
+  expect(screen.replaceAll("\n", " ")).toContain(
+    "goroutine-kit beats ts-chan at ping-pong and select, and piscina at buffer transfers. " +
+      "It loses to p-map at short maps, and ts-chan at bundle size. It is close to p-limit at limiting concurrency.",
+  );
   expect(screen).not.toMatch(/.{81}/);
   for (const { programs } of session.rows)
     expect(programs.map(({ side }) => side)).toEqual(["ours", "library"]);

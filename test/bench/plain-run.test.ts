@@ -1,31 +1,43 @@
 // A plain `npm run bench`: its rows, its ending, and the rows that a machine cannot run.
 
 import { Server, Socket } from "node:net";
-import { join } from "node:path";
 import { afterEach, describe, expect, it, vi } from "vitest";
 import { Scratch } from "../../bench/build.ts";
 import { sessionOf } from "../../bench/cli/options.ts";
-import { readSavedRun } from "../../bench/cli/saved-run.ts";
+import { raftsChart } from "../../bench/publish/answer.ts";
+import { chartsOf } from "../../bench/report/document/document.ts";
+import { readReferenceRun } from "../../bench/report/reference-run.ts";
 import { runDocument } from "../../bench/report/run-page.ts";
-import { findingOf, plainRunIn, TCP_ROW, WORKERS_ROW } from "../../bench/report/two-rafts.ts";
+import { findingOf, MAIN_LINES, TCP, WORKERS } from "../../bench/report/two-rafts.ts";
 import { roundsFor } from "../../src/tools/benchmark/measure-suites.ts";
+import {
+  comparedRow,
+  comparisonBetween,
+  rowIn,
+} from "../../src/tools/benchmark/report/comparisons.ts";
 import { coresInWords } from "../../src/tools/benchmark/report/cores.ts";
 import { toCsv } from "../../src/tools/benchmark/report/csv.ts";
 import { resultInWords } from "../../src/tools/benchmark/report/result.ts";
+import { renderTable } from "../../src/tools/benchmark/report/table.ts";
+import { tablesOf } from "../../src/tools/benchmark/report/tables.ts";
+import { MEAN_LATENCY } from "../../src/tools/benchmark/report/uneven.ts";
+import { ratioText } from "../../src/tools/benchmark/report/words.ts";
 import type { RowResult } from "../../src/tools/benchmark/results.ts";
+import type { MeasuredProgram } from "../../src/tools/benchmark/row.ts";
+import { ONE_OPERATION, workOf } from "../../src/tools/benchmark/work.ts";
 import { runSession } from "../../src/tools/cli/compare/session.ts";
-import { ROOT } from "../../src/tools/root.ts";
 import { runCaptured } from "../run-captured.ts";
 import { costing, GOROUTINES, parseCsv, syntheticRun } from "./synthetic-run.ts";
 
 afterEach(() => void vi.restoreAllMocks());
 
 const ON_THE_LOOP = ["commit-throughput", "commit-latency", "failover"];
+const ALL = [...ON_THE_LOOP, ...WORKERS.rows, ...TCP.rows];
 
 it.each([
-  [{}, [...ON_THE_LOOP, WORKERS_ROW, TCP_ROW]],
-  [{ rounds: "5", csv: "a.csv" }, [...ON_THE_LOOP, WORKERS_ROW, TCP_ROW]],
-  [{ quick: true }, [...ON_THE_LOOP, WORKERS_ROW, TCP_ROW]],
+  [{}, ALL],
+  [{ rounds: "5", csv: "a.csv" }, ALL],
+  [{ quick: true }, ALL],
   [{ nodes: "3" }, ON_THE_LOOP],
   [{ disk: true }, ON_THE_LOOP],
   [{ peers: GOROUTINES }, ON_THE_LOOP],
@@ -48,14 +60,17 @@ it("ends with its table, the finding and three lines of method", async () => {
     " Throughput (CPU)    400,000/s  500,000/s  0.80x (0.80 to 0.80)  threads win",
     " Latency, 1 client     37.5 µs      30 µs  0.80x (0.80 to 0.80)  threads win",
     " Failover               300 ms     240 ms",
-    "A worker thread for each node",
+    "Worker threads",
     " Throughput (wall)   500,000/s  500,000/s  1.00x (1.00 to 1.00)  no difference",
-    "Three processes over TCP and disk",
+    " Latency, 1 client       30 µs      30 µs  1.00x (1.00 to 1.00)  no difference",
+    "TCP and disk",
     " Throughput (wall)   625,000/s  500,000/s  1.25x (1.25 to 1.25)  goroutines win",
+    " Latency, 1 client       24 µs      30 µs  1.25x (1.25 to 1.25)  goroutines win",
   ]);
   expect(finding.replaceAll("\n", " ")).toBe(
-    "On one event loop, the goroutines take 25% longer with 256 clients and 25% longer with one client. " +
-      "There is no difference on worker threads, and the goroutines take 20% less time over TCP and disk.",
+    "On one event loop, the goroutines have 20% lower throughput and 25% (7.5 µs) higher single-client latency. " +
+      "On worker threads, there is no clear winner in throughput or latency (any difference is under 1%). " +
+      "Over TCP and disk, the goroutines have 25% higher throughput and 20% (6 µs) lower single-client latency.",
   );
   expect(finding.replaceAll("\n", " ")).toBe(resultInWords(findings));
   expect(method.split("\n")).toHaveLength(3);
@@ -73,11 +88,45 @@ it("gives every ratio six rounds, even if the time is up", async () => {
   expect(compared.map((row) => roundsFor(request, suite, row).least)).toEqual([6, 6, 6]);
 });
 
-it("says what its threads are directly after the finding of its page", async () => {
+it("has the rows of the README's chart under the same labels, in a terminal of any width", async () => {
   const { findings } = await syntheticRun(await sessionOf(undefined, {}));
-  expect(runDocument([findings], join(ROOT, "report", "run")).blocks[1]).toMatchObject({
-    text: expect.stringMatching(/async functions.*\(\.\.\/\.\.\/docs\/results\.md#/),
+  const printed = tablesOf(findings).map((table) => renderTable(table, 200));
+  const drawn = raftsChart(readReferenceRun()).description.matchAll(
+    /[:,] ([A-Z][\w ]+): (Throughput|Latency, 1 client)/g,
+  );
+  const sections = printed.join().split(/\n(?=\S)/);
+  expect(
+    [...drawn].map(([, heading = "", label]) =>
+      sections.find((text) => text.startsWith(heading))?.includes(` ${label} `),
+    ),
+  ).toEqual(new Array(6).fill(true));
+});
+
+it("shows each figure once on its page, with the published ratio beside it", async () => {
+  const costs = costing({ [GOROUTINES]: [1.25] });
+  const page = runDocument([(await syntheticRun(await sessionOf(undefined, {}), costs)).findings]);
+  const [table, ...others] = page.blocks.flatMap((block) =>
+    block.kind === "table" ? block.table : [],
+  );
+  const { suites } = readReferenceRun();
+  const published = MAIN_LINES.map(([, , id, one, other]) => {
+    const ratio = comparisonBetween(rowIn(suites, id), one, other)?.ratio;
+    return ratio && ratioText(ratio);
   });
+  const column = table?.head.indexOf("published ratio") ?? -1;
+  expect(table?.rows.map((row) => row[column]).filter(Boolean)).toEqual(published);
+  expect(others).toEqual([]);
+  const drawn = chartsOf(page).map(({ svg }) => svg.replace(/<[^>]*>/g, " "));
+  expect(drawn).toEqual([expect.not.stringMatching(/\dx|\/s|µs/)]);
+  expect(page.blocks[1]).toMatchObject({ text: expect.stringContaining("async functions") });
+});
+
+it("puts the mean of an uneven latency under its own deployment", async () => {
+  const { screen } = await syntheticRun(await sessionOf(undefined, {}), (row, ...rest) => ({
+    ...costing()(row, ...rest),
+    ...(row.name === TCP.rows[1] && { beside: [workOf(MEAN_LATENCY, 9_000, "us")] }),
+  }));
+  expect(screen).toMatch(/^TCP and disk\n.*\n Latency, 1 client .*uneven\n Mean latency /m);
 });
 
 it("says which of its programs could use more cores", async () => {
@@ -100,60 +149,90 @@ it("exports its further rows after the others, each with its own setting", async
   expect(Object.keys(plain[0] ?? {})).toEqual(Object.keys(usual[0] ?? {}));
   expect(plain.slice(0, usual.length)).toEqual(usual);
   expect(plain.slice(usual.length).filter(({ verdict }) => verdict)).toMatchObject([
-    { metric: WORKERS_ROW, on: "workers", storage: "memory", bytes: "16", clock: "wall" },
-    { metric: TCP_ROW, on: "tcp", storage: "disk", bytes: "140", clock: "wall" },
+    {
+      metric: "commit-throughput-workers",
+      on: "workers",
+      storage: "memory",
+      bytes: "16",
+      clock: "wall",
+    },
+    { metric: "commit-latency-workers", on: "workers", clients: "1", unit: "ms" },
+    {
+      metric: "commit-throughput-deployed",
+      on: "tcp",
+      storage: "disk",
+      bytes: "140",
+      clock: "wall",
+    },
+    { metric: "commit-latency-deployed", on: "tcp", clients: "1", unit: "ms" },
   ]);
 });
 
 describe("the finding", () => {
-  const measured = { name: GOROUTINES, summary: {} };
-  const compared = (verdict: string, mean: number, low = mean, high = mean) => ({
-    programs: [measured],
-    comparisons: [{ one: GOROUTINES, verdict, ratio: { mean, low, high } }],
-  });
-  const OUTCOMES = {
-    wins: compared("better", 1.1),
-    "barely wins": compared("better", 1.004),
-    loses: compared("worse", 0.4),
-    ties: compared("same", 1.02),
-    noisy: compared("noisy", 1.5, 0.9, 2.5),
-    "may lose": compared("noisy", 0.95, 0.84, 1.07),
-    "may win": compared("noisy", 1.05, 0.98, 1.121),
-    "one round": { programs: [measured], comparisons: [] },
-    skipped: { programs: [{ name: GOROUTINES }], comparisons: [] },
-  };
-  const findingFor = (outcomes: readonly (keyof typeof OUTCOMES)[]): string =>
-    findingOf(
-      ["commit-throughput", "commit-latency", WORKERS_ROW, TCP_ROW].map(
-        (name, i) => ({ name, ...OUTCOMES[outcomes[i] ?? "skipped"] }) as unknown as RowResult,
+  /** The goroutines' speed in each round, relative to the threads'. */
+  const SPEEDS = {
+    wins: [1.1, 1.1, 1.1],
+    loses: [0.4, 0.4, 0.4],
+    ties: [1.015, 1.015, 1.015],
+    "may lose": [0.9, 0.95, 1],
+    noisy: [0.5, 1.5, 3],
+    "one round": [2],
+    skipped: [],
+  } as const;
+  type Speeds = keyof typeof SPEEDS;
+
+  function rowOf(index: number, speeds: readonly number[]): RowResult {
+    const [, , id = "", one = "", other = ""] = MAIN_LINES[index] ?? [];
+    const isRate = index % 2 === 0;
+    const program = (name: string, samples: readonly number[]): MeasuredProgram => ({
+      name,
+      title: name,
+      side: "ours",
+      outcome:
+        samples.length > 0
+          ? { kind: "measured", samples, work: ONE_OPERATION }
+          : { kind: "not reached" },
+    });
+    const programs = [
+      program(
+        one,
+        speeds.map((speed) => (isRate ? speed : 1 / speed)),
       ),
+      program(
+        other,
+        speeds.map(() => 1),
+      ),
+    ];
+    const kind = isRate
+      ? ({ unit: "1/s", better: "higher" } as const)
+      : ({ unit: "ms", better: "lower" } as const);
+    return comparedRow(
+      { name: id.replace("raft/", ""), title: "", operation: "", ...kind, programs },
+      [{ one, other }],
     );
+  }
 
-  it.each([
+  it.each<[readonly (Speeds | null)[], string]>([
     [
-      ["wins", "loses", "ties", "ties"],
-      "the goroutines take 9% less time with 256 clients and 2.5 times as long with one client. There is no difference on worker threads or over TCP and disk.",
+      ["wins", "loses", "ties", "may lose", "ties", "ties"],
+      "On one event loop, the goroutines have 10% higher throughput and 2.5 times the single-client latency. " +
+        "On worker threads and over TCP and disk, there is no clear winner in throughput or latency (any difference is under 21%).",
     ],
     [
-      ["noisy", "noisy", "barely wins", "skipped"],
-      "the result is undecided with 256 clients and with one client. The goroutines take slightly less time on worker threads, and nothing was measured over TCP and disk.",
+      ["ties", "wins", "noisy", "ties", "skipped", "skipped"],
+      "On one event loop, the goroutines have 9% (91 µs) lower single-client latency, and there is no clear winner in throughput (any difference is under 2%). " +
+        "On worker threads, there is no clear winner in throughput or latency. Over TCP and disk, there is no figure for throughput or latency.",
     ],
+    // A run that lacks a row says nothing about it.
     [
-      ["may lose", "wins", "may lose", "may win"],
-      "neither is more than 20% faster with 256 clients, and the goroutines take 9% less time with one client. Neither is more than 20% faster on worker threads or more than 13% faster over TCP and disk.",
+      ["one round", "one round", "ties", null, null, null],
+      "On one event loop, there is no verdict on throughput or latency. " +
+        "On worker threads, there is no clear winner in throughput (any difference is under 2%).",
     ],
-    [
-      ["ties", "one round", "skipped", "skipped"],
-      "there is no difference with 256 clients, and there is no verdict with one client. Nothing was measured on worker threads or over TCP and disk.",
-    ],
-  ] as const)("of %j", (outcomes, text) => {
-    expect(findingFor(outcomes)).toBe(`On one event loop, ${text}`);
-  });
-
-  it("can be drawn from the reference run", () => {
-    const findings = plainRunIn(readSavedRun("site/reference-run.json"));
-    expect(findings.rows.map(({ name }) => name)).toEqual([...ON_THE_LOOP, WORKERS_ROW, TCP_ROW]);
-    expect(findingOf(findings.rows)).not.toMatch(/nothing was measured|no verdict/i);
+  ])("of %j", (outcomes, text) => {
+    expect(findingOf(outcomes.flatMap((name, i) => (name ? rowOf(i, SPEEDS[name]) : [])))).toBe(
+      text,
+    );
   });
 });
 
@@ -177,7 +256,7 @@ describe.each([{ quick: true }, { rounds: "3" }])("with %j, the row over TCP", (
     const suite = { ...session.suite, prepare: async () => {} };
     const { signal: interrupted } = new AbortController();
     const { status, out } = await runCaptured((output) =>
-      runSession({ ...session, suite, rows: session.rows.slice(-1) }, options, {
+      runSession({ ...session, suite, rows: session.rows.slice(-2) }, options, {
         ...output,
         isTerminal: false,
         width: 100,

@@ -7,7 +7,8 @@ import {
   objectionsToUpdate,
   pooled,
   updated,
-} from "../../bench/report/pool.ts";
+} from "../../bench/publish/pool.ts";
+import { setupOf } from "../../bench/report/reference-run.ts";
 import { comparisonBetween, rowIn } from "../../src/tools/benchmark/report/comparisons.ts";
 import type { ResultSet } from "../../src/tools/benchmark/results.ts";
 import { resultsOf } from "../tools/benchmark/results.ts";
@@ -106,4 +107,15 @@ it("an update replaces and adds rows, keeps the others, and needs the same versi
     ...published.versions,
     b: "1.0",
   });
+});
+
+it("a row is credited to the version that measured it last", async () => {
+  const ids = ["raft/commit-latency", "raft/failover", "weight/import", "load/a@rate=1"];
+  const run = await resultsOf(Object.fromEntries(ids.map((id) => [id, { go: [1] }])));
+  const at = (version: string): ResultSet => ({ ...run, versions: { "goroutine-kit": version } });
+  const once = updated(at("1"), at("2"), "reference --only raft/deployments,weight");
+  const twice = updated(once, at("3"), "reference --only weight/import,load/a");
+  const versionsOf = (...rows: string[]) => /kit (.*) on Node/.exec(setupOf(twice, rows))?.[1];
+  expect(ids.map((id) => versionsOf(id))).toEqual(["2", "1", "3", "3"]);
+  expect(versionsOf(...ids)).toBe("1, 2 and 3");
 });

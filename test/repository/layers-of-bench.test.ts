@@ -1,4 +1,5 @@
-// Imports in bench go one way: from the commands to the suites, the harness and the report. The site builds on the report.
+// Imports in bench go one way: from the commands to the suites, the harness and the report. The published pages
+// and the site build on the report, and nothing else in bench uses them.
 // @module-tag slow
 
 import { dirname, join } from "node:path/posix";
@@ -21,7 +22,9 @@ function layerOf(path: string): number {
 }
 
 function isWrong(file: string, target: string): boolean {
-  if (file.startsWith("site/")) return /^bench\/(?!report\/)/.test(target);
+  if (file.startsWith("site/")) return /^bench\/(?!report\/|publish\/)/.test(target);
+  if (file.startsWith("bench/publish/")) return !/^(src|bench\/(report|publish))\//.test(target);
+  if (target.startsWith("bench/publish/")) return true;
   // The NATS suite starts its server as the tests do.
   if (target === "test/extras/nats/server.ts") return false;
   if (target.startsWith("site/")) return true;
@@ -43,14 +46,17 @@ function wrongImports(base: string): string[] {
 it("bench imports only downwards and never the site, and no suite imports another", () => {
   expect(wrongImports(root)).toEqual([]);
   const base = folderWith({
-    "bench/bench.ts": `import "../site/paper.ts";`,
+    "bench/bench.ts": `import "../site/paper.ts"; import "./publish/tables.ts";`,
+    "bench/publish/a.ts": `import "../report/b.ts"; import "../harness/a.ts";`,
     "bench/harness/a.ts": `import "../suites/one/b.ts";`,
     "bench/suites/one/b.ts": `import "../two/c.ts"; import "../../harness/a.ts"; import "./d.ts";`,
-    "site/paper.ts": `import "../bench/harness/a.ts"; import "../bench/report/tables.ts";`,
+    "site/paper.ts": `import "../bench/harness/a.ts"; import "../bench/publish/tables.ts";`,
   });
   expect(wrongImports(base).toSorted()).toEqual([
+    "bench/bench.ts imports bench/publish/tables.ts",
     "bench/bench.ts imports site/paper.ts",
     "bench/harness/a.ts imports bench/suites/one/b.ts",
+    "bench/publish/a.ts imports bench/harness/a.ts",
     "bench/suites/one/b.ts imports bench/suites/two/c.ts",
     "site/paper.ts imports bench/harness/a.ts",
   ]);

@@ -40,13 +40,12 @@ const ratioOf = (low: number, high: number) => ({
 
 describe("a chart of ratios", () => {
   it("describes each ratio with its interval, and is not drawn without one", () => {
-    const chart = ratiosChart("a", "Commits", "Go is faster", [
+    const chart = ratiosChart("a", "Commits", [
       { label: "Go", colour: "go", ratio: ratioOf(2, 8) },
     ]);
     expect(chart?.description).toBe("Commits: Go 4.0x (2.0 to 8.0).");
-    for (const svg of [chart?.svg, chart?.narrowSvg])
-      expect(svg).toContain("Right of 1: Go is faster");
-    expect(ratiosChart("a", "Commits", "", [])).toBeUndefined();
+    for (const svg of [chart?.svg, chart?.narrowSvg]) expect(svg).toMatch(/← slower.*faster →/);
+    expect(ratiosChart("a", "Commits", [])).toBeUndefined();
   });
 
   it.each([

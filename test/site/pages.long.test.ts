@@ -7,7 +7,8 @@ import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import type { Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { ANSWER } from "../../bench/report/answer.ts";
+import { answerOf } from "../../bench/publish/answer.ts";
+import { readReferenceRun } from "../../bench/report/reference-run.ts";
 import { hasBrowser, openSite, type Site } from "./open-site.ts";
 
 if (!hasBrowser) console.log("not run: the pages in a browser, since there is no Chromium");
@@ -146,12 +147,13 @@ describe.runIf(hasBrowser)("the site", () => {
   );
 
   it("gives the same finding on the home page, in the results and in the README", async () => {
+    const answer = answerOf(readReferenceRun());
     for (const file of ["index.html", "guides/results.html"]) {
       const { page } = await site.open(file);
-      expect(await page.textContent("main"), file).toContain(ANSWER);
+      expect(await page.textContent("main"), file).toContain(answer);
       await page.close();
     }
-    expect(await readFile("README.md", "utf8")).toContain(ANSWER);
+    expect(await readFile("README.md", "utf8")).toContain(answer);
   });
 
   it("keeps the equal lines of the two Go Rafts level, and marks the others", async () => {

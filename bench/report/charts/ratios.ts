@@ -6,7 +6,7 @@ import type { Ratio } from "../../../src/tools/benchmark/statistics.ts";
 import { verdictOf } from "../../../src/tools/benchmark/verdicts.ts";
 import { type Chart, drawTwice } from "./draw.ts";
 import { type ColourName, colour } from "./palette.ts";
-import { rowChart } from "./rows.ts";
+import { type LabelledRow, rowChart } from "./rows.ts";
 
 export interface Line {
   readonly label: string;
@@ -14,33 +14,39 @@ export interface Line {
   readonly ratio: Ratio;
   /** Default: by the usual verdict on the interval. */
   readonly isUndecided?: boolean;
+  /** Consecutive lines with the same heading stand below it. */
+  readonly heading?: string;
+  /** The published ratio, drawn as a ring. A table has the figures of such a line, so the chart prints none. */
+  readonly published?: number | undefined;
 }
 
-/** `faster` completes the caption "Right of 1: ...". Returns undefined if there are no lines. */
+/** `names` are short words for the first and the second program. Returns undefined if there are no lines. */
 export function ratiosChart(
   name: string,
   title: string,
-  faster: string,
   lines: readonly Line[],
+  names?: readonly [one: string, other: string],
 ): Chart | undefined {
   if (lines.length === 0) return undefined;
   const rows = lines.map(
-    ({ label, colour: own, ratio, isUndecided = verdictOf(ratio) === "noisy" }) => ({
+    ({ colour: own, ratio, isUndecided = verdictOf(ratio) === "noisy", ...line }) => ({
       ...ratio,
-      label,
+      ...line,
+      key: [line.heading, line.label].filter(Boolean).join(": "),
       colour: colour(own),
       value: `${isUndecided ? "undecided" : ""} ${ratioText(ratio, isUndecided)}`.trim(),
       brief: isUndecided ? "undecided" : times(ratio.mean),
     }),
   );
-  const description = `${title}: ${rows.map(({ label, value }) => `${label} ${value}`).join(", ")}.`;
-  const scale = ratioScale(rows);
+  const description = `${title}: ${rows.map(({ key, value }) => `${key} ${value}`).join(", ")}.`;
+  const rings = rows.flatMap(({ key, published: at }) => (at ? { key, low: at, high: at } : []));
+  const scale = ratioScale([...rows, ...rings]);
   const marks = [
     Plot.gridX(scale.ticks),
     Plot.axisX(scale.ticks, { text: tickText, label: null }),
     Plot.ruleX([1], { stroke: colour("ink") }),
     Plot.ruleY(rows, {
-      y: "label",
+      y: "key",
       x1: "low",
       x2: "high",
       stroke: "colour",
@@ -48,11 +54,22 @@ export function ratiosChart(
       strokeOpacity: 0.45,
       strokeLinecap: "round",
     }),
-    Plot.dot(rows, { y: "label", x: "mean", fill: "colour", r: 4 }),
+    Plot.dot(rows, { y: "key", x: "mean", fill: "colour", r: 4 }),
+    rings.length > 0 ? Plot.dot(rings, { y: "key", x: "low", stroke: colour("ink"), r: 6 }) : null,
   ];
+  const [least = 1, most = 1] = scale.domain ?? [];
+  const sides: readonly [string, string] = names
+    ? [`${names[1]}\n← faster`, `${names[0]}\nfaster →`]
+    : ["← slower", "faster →"];
+  const reading = { at: Math.log(1 / least) / Math.log(most / least), sides };
   const drawn = drawTwice(description, (width, isNarrow) => {
-    const shown = isNarrow ? rows.map((row) => ({ ...row, value: row.brief })) : rows;
-    return rowChart(shown, width, `Right of 1: ${faster}`, { x: scale, marks });
+    const shown = rows.flatMap(({ heading, label, key, value, brief }, i): LabelledRow[] => [
+      ...(heading && heading !== rows[i - 1]?.heading
+        ? [{ label: heading, value: "", isHeading: true } as const]
+        : []),
+      { label, key, value: rings.length > 0 ? "" : isNarrow ? brief : value },
+    ]);
+    return rowChart(shown, width, reading, { x: scale, marks });
   });
   return { name, title, description, ...drawn };
 }
@@ -68,7 +85,7 @@ const MAX_TICKS = 5;
 
 /** A log scale that contains 1 and all intervals, so that twice as fast and twice as slow are equally far from 1. */
 export function ratioScale(
-  ratios: readonly Ratio[],
+  ratios: readonly Pick<Ratio, "low" | "high">[],
 ): Plot.ScaleOptions & { readonly ticks: number[] } {
   const least = Math.min(1 / 1.01, ...ratios.map(({ low }) => low));
   const most = Math.max(1.01, ...ratios.map(({ high }) => high));

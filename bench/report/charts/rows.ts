@@ -13,31 +13,45 @@ import { colour } from "./palette.ts";
 export interface LabelledRow {
   readonly label: string;
   readonly value: string;
+  /** Its position on the y axis, if the labels are not unique. */
+  readonly key?: string;
+  /** Set if it only names the rows below it. */
+  readonly isHeading?: true;
 }
 
 const LINE_PX = FONT_SIZE * 1.15;
 const GAP_PX = 14;
 /** The largest share of the width that the names may take. */
-const MAX_NAMES = 0.42;
+const MAX_NAMES = 0.43;
 
-/** Returns the options of such a chart. `reading` stands below it, and says which side is better. */
+const keyOf = ({ key, label }: LabelledRow): string => key ?? label;
+
+/** Stands below a chart, and says which side is better. Two texts stand on both sides of a point, given as a share of the x axis. */
+type Reading = string | { readonly at: number; readonly sides: readonly [string, string] };
+
+/** Returns the options of such a chart. */
 export function rowChart(
   rows: readonly LabelledRow[],
   width: number,
-  reading: string,
+  reading: Reading,
   { x = {}, marks = [] }: Pick<Plot.PlotOptions, "x" | "marks">,
 ): Plot.PlotOptions {
   const cells = Math.floor((width * MAX_NAMES - GAP_PX) / CHARACTER_PX);
-  const names = rows.map(({ label }) => wrapLine(printable(label), cells, ""));
+  const names = rows.map(({ label, isHeading }) =>
+    isHeading ? [] : wrapLine(printable(label), cells, ""),
+  );
   const columnPx = (texts: readonly string[]): number =>
     GAP_PX + CHARACTER_PX * Math.max(...texts.map(cellsOf));
-  const [marginLeft, marginRight] = [
-    columnPx(names.flat()),
+  const marginLeft = columnPx(names.flat());
+  const marginRight = Math.max(
     columnPx(rows.map(({ value }) => value)),
-  ];
+    roomFor(reading, width - marginLeft),
+  );
   const rowPx = 12 + LINE_PX * Math.max(...names.map(({ length }) => length));
-  const marginBottom = x.axis === null ? 24 : 44;
-  const side = { y: "label", lineHeight: 1.15 } as const;
+  const lines = typeof reading === "string" ? 1 : reading.sides[1].split("\n").length;
+  const marginBottom = (x.axis === null ? 24 : 44) + LINE_PX * (lines - 1);
+  const side = { y: keyOf, lineHeight: 1.15 } as const;
+  const below = { frameAnchor: "bottom", dy: marginBottom - 5, fill: colour("faint") } as const;
   return {
     height: marginBottom + 4 + rowPx * rows.length,
     marginLeft,
@@ -45,7 +59,7 @@ export function rowChart(
     marginTop: 4,
     marginBottom,
     x,
-    y: { type: "band", domain: rows.map(({ label }) => label), axis: null, padding: 0 },
+    y: { type: "band", domain: rows.map(keyOf), axis: null, padding: 0 },
     marks: [
       ...marks,
       Plot.text(rows, {
@@ -64,11 +78,37 @@ export function rowChart(
         dx: GAP_PX - 4,
         fill: colour("ink"),
       }),
-      Plot.text([printable(reading)], {
-        frameAnchor: "bottom",
-        dy: marginBottom - 5,
-        fill: colour("faint"),
-      }),
+      ...rows
+        .filter(({ isHeading }) => isHeading)
+        .map((row) =>
+          Plot.text([row], {
+            ...side,
+            text: "label",
+            frameAnchor: "left",
+            textAnchor: "start",
+            dx: 4 - marginLeft,
+            fontWeight: 600,
+            fill: colour("ink"),
+          }),
+        ),
+      typeof reading === "string"
+        ? Plot.text([printable(reading)], below)
+        : reading.sides.map((text, i) =>
+            Plot.text([text], {
+              ...below,
+              frameAnchor: "bottom-left",
+              textAnchor: i === 0 ? "end" : "start",
+              dx:
+                reading.at * (width - marginLeft - marginRight) + (i === 0 ? -GAP_PX : GAP_PX) / 2,
+            }),
+          ),
     ],
   };
+}
+
+/** Returns the right margin with which the second side of a reading fits into `width`. */
+function roomFor(reading: Reading, width: number): number {
+  if (typeof reading === "string") return 0;
+  const textPx = GAP_PX / 2 + CHARACTER_PX * Math.max(...reading.sides[1].split("\n").map(cellsOf));
+  return width - (width - textPx) / reading.at;
 }

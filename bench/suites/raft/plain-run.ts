@@ -1,5 +1,5 @@
 /**
- * A plain `npm run bench`: the rows on one event loop, followed by two published rows whose nodes run in parallel. All
+ * A plain `npm run bench`: the rows on one event loop, followed by the published rows whose nodes run in parallel. All
  * of them share one time budget.
  *
  * Invariant: a row that lacks sockets or a writable folder is skipped with the reason, and does not fail the run.
@@ -15,7 +15,6 @@ import {
   estimateRoundMs,
   measureClusters,
 } from "../../../src/tools/benchmark/raft/round.ts";
-import { configIn } from "../../../src/tools/benchmark/raft/rows.ts";
 import type {
   Cost,
   MeasureRound,
@@ -26,15 +25,18 @@ import type {
 import type { Suite } from "../../../src/tools/benchmark/suite.ts";
 import type { Session } from "../../../src/tools/cli/compare/session.ts";
 import { BENCH_DIST, Scratch } from "../../build.ts";
-import { TCP_ROW, WORKERS_ROW } from "../../report/two-rafts.ts";
+import { TCP, WORKERS } from "../../report/two-rafts.ts";
 import { startOf } from "./program-list.ts";
 import { namedRows } from "./rows.ts";
 
+/** The rows of throughput. Their processes also measure the latency of one client. */
+const [[WORKERS_ROW], [TCP_ROW]] = [WORKERS.rows, TCP.rows];
+
 /**
- * The time for building and measuring. The run should end within two minutes, and in a fresh clone its start and its
- * charts take another seven. The rest is a margin, since the six rounds of a row are measured even if its time is up.
+ * The time for building and measuring. The run should end within 150 seconds, and in a fresh clone its start and its
+ * page take another seven. The rest is a margin, since the six rounds of a row are measured even if its time is up.
  */
-const BUDGET_MS = 100_000;
+const BUDGET_MS = 125_000;
 
 /**
  * Each row's claim on the budget; failover keeps its own. Between rounds, the ratio of the two Rafts varies by about 3%
@@ -43,8 +45,8 @@ const BUDGET_MS = 100_000;
  */
 const COSTS: Readonly<Record<string, Cost>> = {
   "commit-throughput": { ms: 20_000, rounds: 24, least: 6 },
-  [WORKERS_ROW]: { ms: 46_000, rounds: 16, least: 6 },
-  [TCP_ROW]: { ms: 34_000, rounds: 16, least: 6 },
+  [WORKERS_ROW]: { ms: 58_000, rounds: 16, least: 6 },
+  [TCP_ROW]: { ms: 44_000, rounds: 16, least: 6 },
 };
 
 /**
@@ -52,7 +54,7 @@ const COSTS: Readonly<Record<string, Cost>> = {
  * published rows would take several times as long as the measurement, and leave time for too few rounds.
  */
 const SHORT_WARM_UPS: Readonly<Record<string, readonly [many: number, one: number]>> = {
-  [WORKERS_ROW]: [12_000, 200],
+  [WORKERS_ROW]: [12_000, 2_000],
   [TCP_ROW]: [3_000, 0],
 };
 
@@ -60,12 +62,15 @@ const SHORT_WARM_UPS: Readonly<Record<string, readonly [many: number, one: numbe
 const SHORT_RUN_MS = 600;
 
 const CONDITIONS =
-  "Two more rows run the nodes in parallel: on a worker thread each, and as three processes over TCP with logs on disk and JSON commands.";
+  "They then run in parallel: on a worker thread each, and as three processes over TCP with logs on disk and JSON commands.";
 
-/** Adds the two rows to a session of the Raft suite in its default setting. */
+/** Adds the parallel deployments to a session of the Raft suite in its default setting. */
 export function withDeployments(session: Session, runLength: RunLength): Session {
   const { suite, rows } = session;
-  const extra = [extraRow(suite, WORKERS_ROW, "workers"), extraRow(suite, TCP_ROW, "tcp")];
+  const extra = [
+    ...extraRows(suite, WORKERS.rows, "workers"),
+    ...extraRows(suite, TCP.rows, "tcp"),
+  ];
   const clusters = clustersFor(runLength);
   return {
     ...session,
@@ -75,7 +80,10 @@ export function withDeployments(session: Session, runLength: RunLength): Session
       ...suite,
       conditions: (settings) => [...(suite.conditions?.(settings) ?? []), CONDITIONS],
       measure(length, wanted) {
-        const [usual, deployed] = [suite.measure(length, wanted), measureDeployed(clusters)];
+        const [usual, deployed] = [
+          suite.measure(length, wanted),
+          measureDeployed(wanted, clusters),
+        ];
         return (row, ...rest) => (row.isExtra ? deployed : usual)(row, ...rest);
       },
       roundMs: (row, wanted, length) =>
@@ -86,12 +94,19 @@ export function withDeployments(session: Session, runLength: RunLength): Session
   };
 }
 
-/** Returns a published row, with the parameters that describe it in the exports. */
-function extraRow({ parameters = [] }: Suite, name: string, on: string): RowPlan {
-  const row = namedRows("brief", "main").find((each) => each.name === name) as RowPlan;
-  const { storage, commandBytes: bytes } = configIn(row);
-  const setting: Setting = { ...productOf(parameters)[0], bytes, storage, on };
-  return { ...row, isExtra: true, metric: name, parameters: setting };
+/** Returns published rows, with the parameters that describe them in the exports. */
+function extraRows(
+  { parameters = [] }: Suite,
+  names: readonly string[],
+  on: string,
+): readonly RowPlan[] {
+  return namedRows("brief", "main")
+    .filter(({ name }) => names.includes(name))
+    .map((row) => {
+      const { storage, clients, commandBytes: bytes } = row.config;
+      const setting: Setting = { ...productOf(parameters)[0], clients, bytes, storage, on };
+      return { ...row, isExtra: true, metric: row.name, parameters: setting };
+    });
 }
 
 function clustersFor(runLength: RunLength): Clusters {
@@ -106,13 +121,14 @@ function clustersFor(runLength: RunLength): Clusters {
   };
 }
 
-function measureDeployed(clusters: Clusters): MeasureRound {
+function measureDeployed(wanted: readonly RowPlan[], clusters: Clusters): MeasureRound {
   return async (row, programs, ...rest) => {
-    if (row.name !== TCP_ROW) return measureClusters([], clusters)(row, programs, ...rest);
+    if (!TCP.rows.includes(row.name))
+      return measureClusters(wanted, clusters)(row, programs, ...rest);
     const scratch = new Scratch();
     const reason = (await lackOfSockets()) ?? (await lackOfFolder(scratch));
     if (reason !== undefined) return programs.map(() => ({ kind: "cannot", reason }));
-    const measure = measureClusters([], { ...clusters, scratch: scratch.folder });
+    const measure = measureClusters(wanted, { ...clusters, scratch: scratch.folder });
     return measure(row, programs, ...rest).finally(scratch.remove);
   };
 }

@@ -68,7 +68,7 @@ export interface ResultSet {
   /** The number of separate runs whose rounds are pooled here; missing for a single run. */
   readonly runs?: number;
   /** The rows that were measured later on the same kind of machine, each time in as many runs. */
-  readonly updates?: readonly Pick<ResultSet, "command" | "commit" | "startedAt" | "lastedMs">[];
+  readonly updates?: readonly Origin[];
   readonly rule: string;
   /** Warnings to show before any figures, for example that the machine was busy. */
   readonly notices: readonly string[];
@@ -84,6 +84,11 @@ export interface ResultSet {
   readonly baseline?: string;
   readonly versions: Readonly<Record<string, string>>;
   readonly suites: readonly SuiteResult[];
+}
+
+/** The run that measured a row. `version` is that of goroutine-kit, if it is not the one among the run's `versions`. */
+export interface Origin extends Pick<ResultSet, "command" | "commit" | "startedAt" | "lastedMs"> {
+  readonly version?: string | undefined;
 }
 
 /** The part of the results from which findings are drawn. */

@@ -24,9 +24,9 @@ const SAME = 1.1;
 
 /** The rule for a winner, in words that follow "its". */
 export const RULES: Readonly<Record<Rival, string>> = {
-  peer: "95% confidence interval; a winner needs it to exclude 1, and a lead of over 3%",
+  peer: "95% confidence interval; a winner needs it to exclude 1, and a ratio outside 0.97 to 1.03",
   library:
-    "95% confidence interval; a winner needs it to exclude 1, and a lead of over 3%, or of 20% against another library",
+    "95% confidence interval; a winner needs it to exclude 1, and a ratio outside 0.97 to 1.03, or a lead of 20% against another library",
   baseline: "99% confidence interval; a change counts only if all of it is more than 2% from 1",
 };
 

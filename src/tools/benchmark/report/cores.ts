@@ -5,6 +5,7 @@
 import type { Machine } from "../results.ts";
 import type { ProgramPlan, Row } from "../row.ts";
 import type { Presentation } from "./presentation.ts";
+import { listed } from "./words.ts";
 
 /** The measured rows of a suite. */
 interface Measurements {
@@ -56,14 +57,16 @@ export function coresInWords(machine: Machine, suites: readonly Measurements[]):
       const deployments = new Set(own.map(({ program }) => program.deployment));
       return ` Those with ${[...deployments].join(" or ")} could use ${inWords(cores)}.`;
     }
-    // If a program has a different number of cores in other rows, name the row instead of the program.
-    const elsewhere = all
-      .filter((each) => each.cores !== cores)
-      .map(({ program }) => program.title);
+    // A program stands for itself only if it has these cores wherever it runs, and others in its row do not.
+    const others = all.filter((each) => each.cores !== cores);
     const names = own.map(({ row, program }) =>
-      elsewhere.includes(program.title) ? row.title : program.title,
+      others.some((each) => each.row === row) &&
+      !others.some((each) => each.program.title === program.title)
+        ? program.title
+        : row.title,
     );
-    return ` These could use ${inWords(cores)}: ${[...new Set(names)].join("; ")}.`;
+    const quoted = [...new Set(names)].map((name) => `“${name}”`);
+    return ` These could use ${inWords(cores)}: ${listed(quoted)}.`;
   });
   return [
     least === 1 ? "Each program ran on one core" : `Each program could use ${inWords(least)}`,

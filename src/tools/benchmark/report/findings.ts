@@ -227,14 +227,15 @@ export class Findings {
 }
 
 function withMeanIfUneven(median: Metric): readonly Metric[] {
-  const { name, title, axes, rows } = median;
+  const { name, title, narrow, axes, rows } = median;
   if (!rows.some(({ programs }) => programs.some(({ isUneven }) => isUneven))) return [median];
   const own = title.replace(/^((median|commit) )?latency/i, "Mean latency");
   const mean: Metric = {
     name: `${name}-mean`,
     title: own,
     label: withClock(own, rows[0] as RowResult),
-    shortLabel: own,
+    shortLabel: own.replace(/, 1 client.*/, ""),
+    ...(narrow && { narrow }),
     legend: () =>
       "The mean latency is the number of clients divided by the throughput (Little's law).",
     axes,

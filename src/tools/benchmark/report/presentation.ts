@@ -27,7 +27,7 @@ export interface Presentation {
     rows?: readonly RowPlan[],
   ) => readonly string[];
   readonly metrics?: Readonly<Record<string, MetricStyle>>;
-  /** In a narrow terminal, the heading of the rows that come before the extra ones. */
+  /** In a terminal, the heading of the rows that come before the extra ones. */
   readonly mainHeading?: string;
   /** The first CSV columns, with their values where no parameter supplies one. Default: those of the parameters. */
   readonly leadingColumns?: Setting;

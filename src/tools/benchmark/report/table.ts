@@ -25,6 +25,8 @@ export interface Table {
   readonly rows: readonly (readonly Cell[])[];
   /** The sets of columns that may become section headings, in order of preference. Default: none. */
   readonly folds?: readonly (readonly number[])[];
+  /** Set to use the short labels and their headings in a terminal of any width. */
+  readonly isGrouped?: boolean;
   /** Printed below the table. */
   readonly note?: string;
   /** Aligns all columns after the first alike. By default, those that contain a number are aligned right. */
@@ -62,7 +64,7 @@ export function layoutOf(table: Table, folded: readonly number[] = [], isNarrow 
   const isText = kept.map((_, i) =>
     table.holds
       ? i === 0 || table.holds === "words"
-      : rows.every((row) => !/^[(<>-]? ?\d/.test(row[i] ?? "")),
+      : rows.every((row) => !/^(\*\*|[(<>-] ?| )?\d/.test(row[i] ?? "")),
   );
   return { head: kept.map((i) => read(table.head[i], "text")), sections, rows, isText };
 }
@@ -79,7 +81,9 @@ export function layoutsOf(table: Table): readonly Layout[] {
 /** Returns the table in the first layout that fits `width`, or else in the last. */
 export function renderTable(table: Table, width: number): string {
   const candidates = (table.folds ?? [[]]).flatMap((folded) =>
-    [false, true].map((isNarrow) => render(layoutOf(table, folded, isNarrow), width)),
+    (table.isGrouped ? [true] : [false, true]).map((isNarrow) =>
+      render(layoutOf(table, folded, isNarrow), width),
+    ),
   );
   const lines =
     candidates.find((each) => each.every((line) => cellsOf(line) <= width)) ??

@@ -172,6 +172,7 @@ function pairedTable(findings: Findings, { sides, verdicts, matches }: SideBySid
         ),
     ],
     folds: [...(swept.length > 0 ? [[0, 1]] : []), [1, ...settings], [0, 1, ...settings]],
+    isGrouped: mainHeading !== undefined,
   };
 }
 

@@ -17,7 +17,7 @@ import { MIN_ROUNDS, measuredJoined } from "../../src/tools/benchmark/rounds.ts"
 import { type Outcome, plainName, roundCounts } from "../../src/tools/benchmark/row.ts";
 import { sum } from "../../src/tools/benchmark/statistics.ts";
 import { ruleOf } from "../../src/tools/benchmark/verdicts.ts";
-import { headlinesOf } from "./headlines.ts";
+import { headlinesOf } from "../report/headlines.ts";
 
 /** The fewest runs whose results may be published. */
 export const MIN_RUNS = 3;
@@ -92,11 +92,12 @@ export function updated(published: ResultSet, later: ResultSet, command: string)
     ...new Map(items.map((each) => [each.name, each])).values(),
   ];
   const { commit, startedAt, lastedMs } = later;
+  const version = later.versions["goroutine-kit"];
   return {
     ...published,
     versions: Object.assign({}, published.versions, later.versions, published.versions),
     notices: [...new Set([...published.notices, ...later.notices])],
-    updates: [...(published.updates ?? []), { command, commit, startedAt, lastedMs }],
+    updates: [...(published.updates ?? []), { command, commit, startedAt, lastedMs, version }],
     suites: latest(all).map((suite) => ({
       ...suite,
       rows: latest(all.flatMap(({ name, rows }) => (name === suite.name ? rows : []))),

@@ -3,7 +3,8 @@
 import { comparisonBetween, rowIn } from "../../src/tools/benchmark/report/comparisons.ts";
 import { listed } from "../../src/tools/benchmark/report/words.ts";
 import type { Comparison } from "../../src/tools/benchmark/results.ts";
-import type { Line, Sections } from "./tables.ts";
+import type { Line } from "../report/published-rows.ts";
+import type { Sections } from "./tables.ts";
 
 function speedInWords(comparison: Comparison | undefined): string {
   if (comparison?.ratio === undefined) return "not measured";
@@ -12,8 +13,8 @@ function speedInWords(comparison: Comparison | undefined): string {
   const { mean } = comparison.ratio;
   if (comparison.verdict === "same") return "about as fast";
   const factor = Number(Math.max(mean, 1 / mean).toPrecision(2));
-  if (factor >= 2)
-    return `${factor === 2 ? "twice" : `${factor} times`} as ${mean > 1 ? "fast" : "slow"}`;
+  if (factor === 2) return `${mean > 1 ? "twice" : "half"} as fast`;
+  if (factor > 2) return `${factor} times as ${mean > 1 ? "fast" : "slow"}`;
   return `${Math.abs(Math.round(100 * mean) - 100)}% ${mean > 1 ? "faster" : "slower"}`;
 }
 
@@ -39,10 +40,10 @@ export const PORTS = ["csp-worker-threads", "csp-ports"] as const;
 const CHANNELS = ["ours-async", "go-1"] as const;
 
 export const ETCD_LEADS: Sections = {
-  "etcd lead": lead("Compared with etcd's Raft library, our goroutines are", [
+  "etcd lead": lead("Compared with etcd's Raft library, our Raft with goroutines is", [
     ["with one client", "raft/throughput-1-clients", ...ETCD],
     ["with 256 clients", FULL, ...ETCD],
-    ["when each command is allocated separately", `${FULL}-128-bytes-plain`, ...ETCD],
+    ["if every command gets a new `Uint8Array`", `${FULL}-128-bytes-plain`, ...ETCD],
   ]),
   "store lead": lead("Compared with etcd's server, our store is", [
     ["with one client", `${FULL}-processes-1`, ...STORES],
@@ -56,9 +57,9 @@ export const LANGUAGE_LEADS: Sections = {
     ["in TypeScript", SMALL, "csp", "threads"],
     ["in Python", SMALL, "python-queue", "python"],
   ]),
-  "languages lead": lead("In the lock style, Go is", [
-    ["when messages arrive at once", SMALL, "go-mutex", "python"],
-    ["when they take 5 ms", `${SMALL}-delay-5ms`, "go-mutex", "python"],
+  "languages lead": lead("Compared with Python in the lock style, Go is", [
+    ["with no network delay", SMALL, "go-mutex", "python"],
+    ["with a delay of 5 ms", `${SMALL}-delay-5ms`, "go-mutex", "python"],
   ]),
 };
 
@@ -68,7 +69,9 @@ export const LIBRARY_LEADS: Sections = {
     ["in a for-select loop", "channels/for-select-2", ...CHANNELS],
     ["in a buffered stream", "channels/stream-128", ...CHANNELS],
   ]),
-  "ports lead": lead("For messages that come one at a time, however, a shared channel is", [
+  "ports lead": lead("For single messages, a shared channel is", [
+    ["by median latency", "raft/ports-latency", ...PORTS],
+    ["by p99 latency", "raft/ports-p99", ...PORTS],
     ["by CPU time", "raft/ports-cpu", ...PORTS],
   ]),
   "everyday lead": lead("Compared with p-map, our `map` is", [

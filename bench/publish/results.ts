@@ -1,0 +1,331 @@
+/** The tables and charts of the pages of results. */
+
+import { rowIn, rowsOfSuite } from "../../src/tools/benchmark/report/comparisons.ts";
+import { renderMissing } from "../../src/tools/benchmark/report/summary.ts";
+import { markdownTable } from "../../src/tools/benchmark/report/table.ts";
+import { capitalized, digits, listed, shortTitle } from "../../src/tools/benchmark/report/words.ts";
+import type { Origin, ResultSet, RowResult } from "../../src/tools/benchmark/results.ts";
+import { plainName } from "../../src/tools/benchmark/row.ts";
+import { rankedBarsChart } from "../report/charts/bars.ts";
+import type { Chart } from "../report/charts/draw.ts";
+import { sweepChart } from "../report/charts/sweep.ts";
+import { electionCharts, medianTables } from "../report/figures/elections.ts";
+import { medianLimit } from "../report/figures/scale.ts";
+import { LANGUAGES } from "../report/headlines/sentences.ts";
+import { type Line, rowsCalled } from "../report/published-rows.ts";
+import { originOf } from "../report/reference-run.ts";
+import { MAIN_LINES } from "../report/two-rafts.ts";
+import { answerOf, raftsCaption, raftsChart } from "./answer.ts";
+import { ETCD_LEADS, LANGUAGE_LEADS, LIBRARY_LEADS, PORTS } from "./leads.ts";
+import { type Columns, figureCell, pairTable, type Sections, withCommands } from "./tables.ts";
+
+const [GOROUTINES, THREADS] = ["csp-event-loop", "threads-event-loop"];
+
+/** The rows of the library that are drawn, because they compare many programs. */
+const DRAWN = ["channels/ping-pong", "channels/stream-128", "channels/select-2", "channels/memory"];
+
+function libraryCharts({ suites }: ResultSet): readonly Chart[] {
+  return DRAWN.flatMap((id) => {
+    const row = rowIn(suites, id);
+    return (row && rankedBarsChart(id.replace("/", "-"), capitalized(row.title), row)) ?? [];
+  });
+}
+
+function downtimeChart(results: ResultSet): readonly Chart[] {
+  return electionCharts(rowsOfSuite(results.suites, "elections"))
+    .filter(({ name }) => name === "elections-randomness-no-pre-vote")
+    .flatMap((each) => sweepChart(each) ?? []);
+}
+
+/** The charts that the pages link, other than the paper's. */
+export function resultCharts(results: ResultSet): readonly Chart[] {
+  return [raftsChart(results), ...libraryCharts(results), ...downtimeChart(results)];
+}
+
+/** The title is enough for a chart whose figures are in a table on the same page. */
+function imageOf(chart: Chart, altText: string = chart.title): string {
+  return `![${altText}](charts/${chart.name}.svg)`;
+}
+
+type Lines = (results: ResultSet) => readonly Line[];
+
+/** Returns the rows of a run that belong to these groups or rows, in that order, with their ids. */
+function rowsNamed(
+  { suites }: ResultSet,
+  names: readonly string[],
+): readonly (readonly [id: string, row: RowResult])[] {
+  const all = suites.flatMap(({ name, rows }) =>
+    rows.map((row) => [`${name}/${row.name}`, row] as const),
+  );
+  return names
+    .flatMap(rowsCalled)
+    .flatMap((wanted) => all.filter(([name]) => plainName({ name }) === wanted));
+}
+
+/** A line for each of these rows, with the same two programs. */
+function between(one: string, other: string, ...names: readonly string[]): Lines {
+  return (results) => rowsNamed(results, names).map(([id, { title }]) => [title, id, one, other]);
+}
+
+/** A line for each program with which these rows compare their first one, which is ours. */
+function againstEach(...names: readonly string[]): Lines {
+  return (results) =>
+    rowsNamed(results, names).flatMap(([id, { title, programs }]) => {
+      const [ours, ...others] = programs.filter(({ summary }) => summary);
+      return others.map(
+        (other): Line => [
+          `${title}, against ${shortTitle(other)}`,
+          id,
+          ours?.name ?? "",
+          other.name,
+        ],
+      );
+    });
+}
+
+/** A line for each of these rows and pairs, by their labels. */
+function grid(
+  rows: Readonly<Record<string, string>>,
+  pairs: Readonly<Record<string, readonly [string, string]>>,
+): Lines {
+  return () =>
+    Object.entries(rows).flatMap(([what, id]) =>
+      Object.entries(pairs).map(([who, pair]): Line => [`${what}, ${who}`, id, ...pair]),
+    );
+}
+
+function table(columns: Columns, ...parts: readonly Lines[]): Sections[string] {
+  return (results) => {
+    const lines = parts.flatMap((part) => part(results));
+    return withCommands(
+      pairTable(results, lines, columns),
+      lines.map(([, id]) => id),
+    );
+  };
+}
+
+function electionsTable({ suites }: ResultSet): string {
+  const blocks = medianTables(rowsOfSuite(suites, "elections"))
+    .filter(({ rows }) => rows.length > 0)
+    .flatMap((each) => [`**${each.title}**`, markdownTable(each), each.note ?? []].flat());
+  return withCommands(blocks.join("\n\n"), ["elections"]);
+}
+
+const DELAYS = rowsCalled("small-raft/delays");
+
+function delaysTable({ suites }: ResultSet): string {
+  const rows = LANGUAGES.flatMap(({ language, channels, lock }) =>
+    Object.entries({ channels, lock }).map(([style, name]) => [
+      `${language}, ${style}`,
+      ...DELAYS.map((id) => figureCell(rowIn(suites, id), name)),
+    ]),
+  );
+  const head = ["Throughput (wall time)", "1 ms delay", "5 ms delay"];
+  return withCommands(markdownTable({ head, rows, holds: "figures" }), DELAYS);
+}
+
+/** The search is too coarse for more than two digits. */
+function largestClusterTable({ suites }: ResultSet): string {
+  const id = "scale/one-cluster";
+  const sizeOf = (name: string): string => {
+    const limit = medianLimit(rowIn(suites, id)?.programs.find((each) => each.name === name));
+    return limit?.held.toLocaleString("en", { maximumSignificantDigits: 2 }) ?? "not measured";
+  };
+  const rows = LANGUAGES.map(({ language, channels, lock }) => [
+    language,
+    sizeOf(channels),
+    sizeOf(lock),
+  ]);
+  const head = ["Nodes in one cluster", "Channels", "Lock"];
+  return withCommands(markdownTable({ head, rows, holds: "figures" }), [id]);
+}
+
+/** Single operations, by their rows in the suite `micro`: in an async function, and in a generator. */
+const OPERATIONS = [
+  [
+    "`trySend` and `tryRecv` through a buffer",
+    "synchronous/trysend-tryrecv-buffered",
+    "synchronous/trysend-tryrecv-buffered",
+  ],
+  [
+    "A receive that blocks and is woken",
+    "async/await-recv-that-parks-woken-by-trysend",
+    "generator/yield-recv-that-parks-woken-by-trysend",
+  ],
+  [
+    "`trySend`, then `select` with two cases",
+    "async/trysend-await-select-over-2-one-ready",
+    "generator/trysend-yield-select-over-2-one-ready",
+  ],
+  ["Lock and unlock a free mutex", "async/await-lock-unlock", "generator/yield-lock-unlock"],
+] as const;
+
+function operationsTable({ suites }: ResultSet): string {
+  const figure = (name: string): string => {
+    const row = rowIn(suites, `micro/${name}`);
+    return figureCell(row, row?.programs[0]?.name);
+  };
+  const text = markdownTable({
+    head: ["Operation (wall time)", "Async function", "Generator"],
+    rows: OPERATIONS.map(([label, ...names]) => [label, ...names.map(figure)]),
+    holds: "figures",
+  });
+  const ids = OPERATIONS.flatMap(([, ...names]) => names.map((name) => `micro/${name}`));
+  return withCommands(text, ids);
+}
+
+const SMALL = "small-raft/commit-throughput";
+const SECOND_CORE = {
+  Go: ["go-2", "go"],
+  Python: ["python-2", "python"],
+  "free-threaded Python": ["free-python-2", "free-python"],
+} as const;
+
+/** The other rows on one event loop, from the load to the environment. */
+const CONDITIONS = {
+  "16 clients": "commit-throughput-few",
+  "4,096 clients": "throughput-4096-clients",
+  "No batching": "commit-throughput-unbatched",
+  "Commands of 128 bytes": "commit-throughput-128-bytes",
+  "7 nodes": "throughput-7-nodes",
+  "15 nodes": "throughput-15-nodes",
+  "51 nodes": "throughput-51-nodes",
+  "Logs on disk": "commit-throughput-disk",
+  "Messages take 1 ms": "throughput-256-clients-delayed",
+  "Messages take 1 ms, one client": "throughput-1-clients-delayed",
+  "Tuned garbage collector": "commit-throughput-tuned-gc",
+  "Peak memory": "peak-memory",
+  Failover: "failover",
+};
+
+const RAFTS: Columns = { one: "Goroutines", other: "Threads" };
+
+const RAFT_SECTIONS: Sections = {
+  answer: (results) =>
+    [`**${answerOf(results)}**`, imageOf(raftsChart(results)), raftsCaption(results)].join("\n\n"),
+  deployments: table(RAFTS, () =>
+    MAIN_LINES.map(([heading, label, ...rest]) => [`${heading}: ${label.toLowerCase()}`, ...rest]),
+  ),
+  conditions: table(RAFTS, () =>
+    Object.entries(CONDITIONS).map(([label, row]) => [label, `raft/${row}`, GOROUTINES, THREADS]),
+  ),
+  load: table(RAFTS, between(GOROUTINES, THREADS, "load/commit-latency")),
+  origin: (results) =>
+    [runsOf(results), ...results.notices, renderMissing(results)].filter(Boolean).join("\n\n"),
+};
+
+const OTHER_RAFT_SECTIONS: Sections = {
+  ...ETCD_LEADS,
+  etcd: table({ other: "etcd's raft" }, between(GOROUTINES, "etcd-raft", "raft/etcd")),
+  store: table(
+    { one: "Our store", other: "etcd" },
+    between("csp-processes", "etcd-server", "raft/store"),
+  ),
+  elections: electionsTable,
+  "downtime chart": (results) =>
+    downtimeChart(results)
+      .map((chart) => imageOf(chart))
+      .join(),
+};
+
+const LANGUAGE_SECTIONS: Sections = {
+  ...LANGUAGE_LEADS,
+  delays: delaysTable,
+  runtimes: table({ label: "Variant", one: "Throughput" }, () => [
+    ["Go with a lock, on OS threads", SMALL, "go-os-threads", "go-mutex"],
+    ["Python with a queue, on asyncio", SMALL, "python-asyncio", "python-queue"],
+  ]),
+  cores: table(
+    { one: "Two cores", other: "One core" },
+    grid({ "small Raft": "small-raft/two-cores" }, SECOND_CORE),
+    grid(
+      { primes: "cores/computation" },
+      {
+        ...SECOND_CORE,
+        "TypeScript on worker threads": ["workers-2", "workers"],
+        "TypeScript on the event loop": ["event-loop-2", "event-loop"],
+      },
+    ),
+  ),
+  "one cluster": largestClusterTable,
+};
+
+const LIBRARY: Columns = { one: "goroutine-kit", other: "The other" };
+
+const LIBRARY_SECTIONS: Sections = {
+  ...LIBRARY_LEADS,
+  "async goroutines": table(
+    { one: "Async functions", other: "Go", third: ["ours-generator", "Generators"] },
+    between(
+      "ours-async",
+      "go-1",
+      ...["for-select-2", "for-select-15", "spawn", "spawn-100"].map((row) => `channels/${row}`),
+    ),
+  ),
+  "channel libraries": (results) => {
+    const charts = libraryCharts(results).map(
+      (chart) => `**${chart.title}**\n\n${imageOf(chart, chart.description)}`,
+    );
+    return withCommands(charts.join("\n\n"), DRAWN);
+  },
+  parallel: table(LIBRARY, againstEach("parallel/stream-128-object")),
+  ports: table({ one: "Shared channels", other: "MessagePorts" }, between(...PORTS, "raft/ports")),
+  threading: table(
+    { ...LIBRARY, one: "Our threads" },
+    againstEach("threading/queue", "threading/start"),
+  ),
+  everyday: table(LIBRARY, againstEach("everyday/tasks")),
+  workers: table({ ...LIBRARY, other: "piscina" }, (results) =>
+    rowsNamed(results, ["everyday/workers"]).map(([id, { title, programs }]) => {
+      const [ours = "", piscina = ""] = programs.map(({ name }) => name);
+      return [title, id, ours, piscina];
+    }),
+  ),
+  operations: operationsTable,
+  weight: table(LIBRARY, againstEach("weight/costs")),
+};
+
+/** The generated parts of each page of results, by its path. */
+export const RESULTS_PAGES: Readonly<Record<string, Sections>> = {
+  "docs/results.md": RAFT_SECTIONS,
+  "docs/results-other-rafts.md": OTHER_RAFT_SECTIONS,
+  "docs/results-languages.md": LANGUAGE_SECTIONS,
+  "docs/results-library.md": LIBRARY_SECTIONS,
+};
+
+/** A run records every installed package, including those that it does not measure. */
+function measuredVersions({ suites, versions }: ResultSet): readonly string[] {
+  const titles = suites.flatMap(({ rows }) =>
+    rows.flatMap(({ programs }) => programs.map(({ title }) => title.toLowerCase())),
+  );
+  const isMeasured = (name: string): boolean =>
+    ["Node", "V8"].includes(name) || titles.some((title) => title.includes(name.toLowerCase()));
+  return Object.entries(versions)
+    .filter(([name]) => name !== "goroutine-kit" && isMeasured(name))
+    .map((entry) => entry.join(" "));
+}
+
+/** Lists the runs from which the rows come. A run whose rows were all measured again is left out. */
+function runsOf(results: ResultSet): string {
+  const { machine, suites, versions, updates = [] } = results;
+  const { cores, cpu, memoryBytes, platform, arch } = machine;
+  const origins = suites.flatMap(({ name: suite, rows }) =>
+    rows.map(({ name }) => ({ suite, origin: originOf(results, `${suite}/${name}`) })),
+  );
+  const lines = [...updates.toReversed(), results].flatMap((run: Origin) => {
+    const own = origins.filter(({ origin }) => origin === run);
+    if (own.length === 0) return [];
+    const names = listed([...new Set(own.map(({ suite }) => `\`${suite}\``))]);
+    const rows =
+      run === results
+        ? `${updates.length > 0 ? "All other" : "All"} rows`
+        : `${own.length} row${own.length === 1 ? "" : "s"} of ${names}`;
+    const at = run.commit === null ? "" : ` (commit ${run.commit.slice(0, 7)})`;
+    return `- ${rows}: goroutine-kit ${run.version ?? versions["goroutine-kit"]}${at}, on ${run.startedAt.slice(0, 10)}`;
+  });
+  return [
+    ...lines,
+    `- Hardware: ${cores} cores of ${cpu}, ${digits(memoryBytes / 2 ** 30)} GiB, ${platform} ${arch}`,
+    `- Versions: ${measuredVersions(results).join(", ")}`,
+  ].join("\n");
+}
