@@ -18,6 +18,12 @@ it("offers to copy a whole patch, but not an excerpt", () => {
   expect(render("```diff\n-x\n+y\n```")).not.toContain('class="actions"');
 });
 
+it("colours the lines that a patch adds and removes, but not its header", () => {
+  expect(render("```diff\n--- a/x\n a - b\n-x < 1\n+y\n```")).toContain(
+    '<span class="hljs-comment">--- a/x</span>\n a - b\n<del>-x &lt; 1</del>\n<ins>+y</ins>',
+  );
+});
+
 it("leaves the controls of the live clusters out of the search", () => {
   const [entry] = entriesOf({ ...clustersPage(), file: "paper.html" });
   expect(entry?.text).toContain("five servers");
