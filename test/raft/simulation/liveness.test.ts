@@ -1,4 +1,4 @@
-// A sample of the checks under faults that last. faults.seeds.test.ts and cut-links.long.test.ts have the rest.
+// A sample of the checks under persistent faults. faults.seeds.test.ts and cut-links.long.test.ts have the rest.
 
 import { describe, expect, it } from "vitest";
 import { noFaults } from "../../../src/raft/simulation/bugs.ts";
