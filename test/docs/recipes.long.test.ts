@@ -1,0 +1,59 @@
+// What the guides say about their recipes beyond the printed output. snippets.long.test.ts runs them as they are.
+
+import { readFileSync, rmSync } from "node:fs";
+import { join } from "node:path";
+import { afterAll, expect, it } from "vitest";
+import { type Ended, programFolder, root, runNode, writeProgram } from "./programs.ts";
+import { snippetsOf } from "./snippets.ts";
+
+const folder = programFolder();
+afterAll(() => rmSync(folder, { recursive: true }));
+
+/** Runs the program of `page` that contains `text`, with `ending` in place of that text and all that follows it. */
+function runWithEnding(page: string, text: string, ending: string): Promise<Ended> {
+  const snippets = snippetsOf(readFileSync(join(root, `docs/${page}.md`), "utf8"));
+  const source = snippets.find((snippet) => snippet.source.includes(text))?.source ?? "";
+  expect(source).toContain(text);
+  writeProgram(join(folder, `${page}.ts`), source.slice(0, source.indexOf(text)) + ending);
+  return runNode([join(folder, `${page}.js`)]);
+}
+
+it("the feed of events lets a client leave quietly, and goes on for the next", async () => {
+  const ended = await runWithEnding(
+    "services",
+    "await changes.send(++score);",
+    `const url = "http://127.0.0.1:" + server.address().port;
+    const request = once(server, "request");
+    const leaving = await fetch(url);
+    const [, response] = await request;
+    const hasEnded = new Promise((resolve) => (response.end = resolve));
+    await leaving.body.cancel();
+    await hasEnded;
+    await changes.send(++score);
+    const next = await fetch(url);
+    changes.close();
+    console.log((await next.text()).trim());
+    server.close().closeAllConnections();`,
+  );
+  expect(ended).toEqual({ status: 0, stdout: "data: 1\n", stderr: "" });
+});
+
+it("the search effect survives React's remount in strict mode, and its cleanup cancels a search", async () => {
+  const ended = await runWithEnding(
+    "pipelines",
+    "const stop = startSearching",
+    `const { simulate } = await import("goroutine-kit/testing");
+    await simulate(1, async () => {
+      const typed = chan(100);
+      startSearching(typed)();
+      const cleanUp = startSearching(typed);
+      for (const query of ["quick", "slow"]) {
+        typed.trySend(query);
+        await sleep(300);
+      }
+      cleanUp();
+      await sleep(120_000);
+    }, { leaks: "fail" });`,
+  );
+  expect(ended).toEqual({ status: 0, stdout: "results for quick\n", stderr: "" });
+});
