@@ -10,7 +10,7 @@ import { Case, type CaseResult } from "./case.ts";
 import { SendOnClosedError } from "./errors.ts";
 import * as polls from "./poll.ts";
 
-// Local constants for speed; see "Hot paths" in docs/how-it-works.md.
+// Local constants for speed; see src/runtime/README.md.
 const performed = operations.performed;
 const performer = operations.performer;
 const resultOf = operations.resultOf;

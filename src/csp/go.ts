@@ -52,8 +52,7 @@ export interface RemoteFunction {
  * value is discarded. An error that escapes it is an uncaught exception that names the goroutine. A function
  * made by `parallel` from `goroutine-kit/parallel` runs on a worker thread.
  *
- * Goroutines started together begin before any timer or I/O callback, unless there are over 1,024 of them, or over 64
- * that take 10 ms in total, or goroutines have already spent about 10 ms starting or waking one another.
+ * Goroutines started together normally all begin before any timer or I/O callback.
  *
  * @throws {NotAFunctionError} if `fn` is not a function.
  * @throws {CannotCrossError} if `fn` runs on a worker thread and an argument cannot be sent to one.

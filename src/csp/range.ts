@@ -7,7 +7,7 @@ import type { Waiter, WaitQueue } from "../runtime/waiter.ts";
 import * as waiters from "../runtime/waiter.ts";
 import * as polls from "./poll.ts";
 
-// Local constants for speed; see "Hot paths" in docs/how-it-works.md.
+// Local constants for speed; see src/runtime/README.md.
 const completedWith = scheduler.completedWith;
 const parkAsync = scheduler.parkAsync;
 const ready = scheduler.ready;

@@ -27,7 +27,7 @@ import * as slices from "./time-slice.ts";
 import type { AnyGoroutine } from "./waiter.ts";
 import * as waiters from "./waiter.ts";
 
-// Local constants for speed; see "Hot paths" in docs/how-it-works.md.
+// Local constants for speed; see src/runtime/README.md.
 const sched = state.sched;
 const spend = slices.spend;
 const GOROUTINE = waiters.GOROUTINE;

@@ -22,7 +22,7 @@ interface Sched {
   stepping: boolean;
 }
 
-// A local constant for speed; see "Hot paths" in docs/how-it-works.md.
+// A local constant for speed; see src/runtime/README.md.
 const state: Sched = {
   running: null,
   ambient: null,

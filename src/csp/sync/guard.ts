@@ -20,7 +20,7 @@ export class Guard implements Disposable {
   /** Returns a resolved promise of a new guard. @internal */
   static resolved(locker: { unlock(): void }): Promise<Guard> {
     const guard = new Guard(locker);
-    // After this store V8 knows the shape, and need not look for a `then`; see "Hot paths" in docs/how-it-works.md.
+    // After this store V8 knows the shape, and need not look for a `then`; see src/runtime/README.md.
     guard.#locker = locker;
     return Promise.resolve(guard);
   }

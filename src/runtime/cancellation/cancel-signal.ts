@@ -141,7 +141,7 @@ class Follower extends CancelSignal {
   /** How often the last waiter has left, up to BUSY. At BUSY, the listener stays on the AbortSignal. */
   #ends = 0;
   #stopAwaiting: (() => void) | null = null;
-  // Not an arrow function; see "Hot paths" in docs/how-it-works.md.
+  // Not an arrow function; see src/runtime/README.md.
   readonly #onAbort: () => void = this.#abort.bind(this);
 
   constructor(signal: AbortSignal) {

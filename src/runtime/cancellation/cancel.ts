@@ -25,7 +25,7 @@ export {
   signalOf,
 } from "./cancel-signal.ts";
 
-// Local constants for speed; see "Hot paths" in docs/how-it-works.md.
+// Local constants for speed; see src/runtime/README.md.
 const signalOf = signals.signalOf;
 const asyncWaiter = scheduler.asyncWaiter;
 const fail = scheduler.fail;

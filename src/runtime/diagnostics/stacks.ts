@@ -33,10 +33,11 @@ const FRAME_LABELS = /^ +at .*? \(|\b(?:index|goroutine) \d+/gm;
  * Goroutines with the same stack are counted, and the one that has waited longest is shown; `dump` lists them all.
  *
  * It is safe in a running server: no wait is ended, delayed or reordered. It blocks the thread while it captures one
- * stack trace per wait. Each async goroutine that it has seen keeps about 0.5 kB more until it ends, and its stack
+ * stack trace per wait. Each async goroutine that it has seen keeps a small marker until it ends, and its stack
  * traces end with a frame such as `goroutine 7`.
  *
  * An `await` of an ordinary promise has no line. In a simulation, and on engines other than V8, lines need `trace`.
+ * The same goes for a worker thread in the SIGQUIT report of `main`, if it has more than 2,000 blocked operations.
  *
  * @example
  * ```ts

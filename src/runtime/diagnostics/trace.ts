@@ -17,7 +17,7 @@ let waitStacks: WeakMap<Waiter, string> | null = null;
  * waits, and which async goroutine each wait belongs to. Set the environment variable `GOROUTINE_KIT_TRACE=1`
  * to trace from the start of the program.
  *
- * Tracing captures a stack at every wait, which makes a channel round trip about 90 times slower. `stacks` finds most
+ * Tracing captures a stack at every wait, which makes a channel round trip many times slower. `stacks` finds most
  * waits without it.
  */
 export function trace(): void {

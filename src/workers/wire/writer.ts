@@ -12,7 +12,7 @@ import { copyBytes, writeString, writeWideString } from "../platform/bytes.ts";
 import { Shapes } from "./shapes.ts";
 import * as tags from "./tags.ts";
 
-// A local constant for speed; see "Hot paths" in docs/how-it-works.md.
+// A local constant for speed; see src/runtime/README.md.
 const TAG = tags.TAG;
 
 /** The length up to which checking characters one by one is faster. */

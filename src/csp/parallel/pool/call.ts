@@ -110,7 +110,7 @@ export class WaitingCaller<R> implements Caller {
   }
 
   answered(answer: Message, where: string): void {
-    // As fields, these functions would keep the result until a full collection; see "Hot paths" in docs/how-it-works.md.
+    // As fields, these functions would keep the result until a full collection; see src/runtime/README.md.
     takeAnswer(this.#agent, answer, where, {
       returned: (value) => this.#returned(value),
       threw: (error) => this.failed(error),
