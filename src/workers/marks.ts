@@ -6,7 +6,7 @@
  * Invariants:
  * - Variables, which come from a search of the source, count only if the file has changed.
  * - A mark identifies a function only if no other has it, in either version.
- * - If two marks point to different functions, neither is chosen.
+ * - If two marks point to different functions, neither is chosen, unless a named function is unedited and unmoved.
  */
 
 import { type Declaration, hasOnlyGrown, type Outline } from "./outline.ts";
@@ -24,6 +24,8 @@ const NOWHERE = -1;
 
 /** A minifier deals out names of up to this length anew in each build. */
 const MINIFIED_LENGTH = 3;
+
+const UNCALLED_WORDS = /(?<=function[\s*]+)[\w$]+|[\w$]+(?![\w$]|\s*[(<])/g;
 
 /** Removes the number that a bundler adds to a name which is taken, as in `run2` or `run$1`. */
 const stemOf = (name: string): string => name.replace(/(?:\$\d+|(?<!\d)\d)(?= |$)/, "");
@@ -47,6 +49,8 @@ export function positionOf(
   const byVariable = follow("variable", wanted, before, after);
   const byName = follow("name", wanted, before, after);
   const byText = follow("text", wanted, before, after);
+  const keptName = nameKeptAt(index, theirs, ours);
+  if (keptName && byText === index) return index;
 
   // 1. A variable or a name leads to the function, wherever it is now.
   const named = byVariable ?? byName;
@@ -56,6 +60,9 @@ export function positionOf(
   // 2. Otherwise it must be at its old position, under its old name. The same text confirms that.
   if (theirs.declarations[index]?.[0] !== ours.declarations[index]?.[0]) return NOWHERE;
   if (byText === index) return index;
+  // So does the name of a wrapper, if the call gives it. A name that the wrapper always has would fit any function.
+  const isGiven = [wanted, after[index]].every((marks) => mentions(marks?.text ?? "", keptName));
+  if (isGiven && byText === undefined) return index;
 
   // 3. It was edited, or looks like another. Trust the position if nothing suggests a replacement or a shift.
   const now = after[index]?.variable;
@@ -72,6 +79,21 @@ export function positionOf(
 
 function isEqual(theirs: readonly Declaration[], ours: readonly Declaration[]): boolean {
   return theirs.every(([name, hash], at) => name === ours[at]?.[0] && hash === ours[at][1]);
+}
+
+/** Returns the name that the function at `index`, and no other, has in both versions. It is empty if there is none. */
+function nameKeptAt(index: number, theirs: Outline, ours: Outline): string {
+  const name = theirs.declarations[index]?.[0] ?? "";
+  const isKept = ({ declarations }: Outline): boolean =>
+    index < declarations.length &&
+    declarations.every(([each], at) => (each === name) === (at === index));
+  return isKept(theirs) && isKept(ours) ? name : "";
+}
+
+/** Reports whether `source` has a word of `name`, other than as a function that it calls. */
+function mentions(source: string, name: string): boolean {
+  const words: readonly string[] = source.match(UNCALLED_WORDS) ?? [];
+  return name.split(/[^\w$]+/).some((word) => words.includes(word));
 }
 
 /** Returns the position in `after` of the function that a mark identifies, if there is one. */

@@ -68,7 +68,9 @@ function load(source: string) {
     function wrapper() {
       return fn();
     };
-  const globals = { parallel, wrap, kit: { parallel }, exports: {}, __filename: "" };
+  const named = (value: string, fn: () => string) =>
+    Object.defineProperty(wrap(fn), "name", { value });
+  const globals = { parallel, wrap, named, kit: { parallel }, exports: {}, __filename: "" };
   compileFunction(source, Object.keys(globals))(...Object.values(globals));
   return { outline, letters };
 }
@@ -112,6 +114,28 @@ it("tells a renamed variable from a replaced function, even behind a wrapper", (
     `const ${id} = parallel(__filename, wrap(() => "${text}"));`;
   expect(reached(file("a", "a"), file("z", "a"))).toEqual(["a"]);
   expect(reached(file("a", "a"), file("z", "z"))).toEqual([undefined]);
+});
+
+it("keeps a named function that is unedited and unmoved, although its variable has a successor", () => {
+  const job = (id: string, name: string, text: string) =>
+    `const ${id} = parallel(__filename, function ${name}() { return "${text}"; });`;
+  const [before, successor] = [job("resize", "bilinear", "a"), job("resize", "lanczos", "n")];
+  expect(reached(before, job("legacy", "bilinear", "a") + successor)).toEqual(["a"]);
+  expect(reached(before, job("legacy", "bilinear", "z") + successor)).toEqual([undefined]);
+});
+
+it("trusts the name of a wrapper only if the call gives it", () => {
+  const job = (id: string, name: string, text: string) =>
+    `const ${id} = parallel(__filename, named(${name}, () => "${text}"));`;
+  for (const name of ['"resize"', '"timed " + function resize() {}.name'])
+    expect(reached(job("a", name, "a"), job("z", name, "A"))).toEqual(["a"]);
+  expect(reached(job("a", '"resize"', "a"), job("z", '"crop"', "z"))).toEqual([undefined]);
+  // This wrapper gives every function its own name, "named".
+  expect(reached(job("a", '"nam" + "ed"', "a"), job("z", '"nam" + "ed"', "z"))).toEqual([
+    undefined,
+  ]);
+  const renamed = job("z", '"resize"', "z") + job("a", '"other"', "a");
+  expect(reached(job("a", '"resize"', "a"), renamed)).not.toEqual(["z"]);
 });
 
 it("does not follow the numbers that a bundler gives to equal variables", () => {
