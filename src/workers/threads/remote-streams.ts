@@ -5,6 +5,8 @@
  *
  * Invariants:
  * - Once the thread has ended, every read, write and close finishes or fails. A stream that it had sent in full finishes.
+ * - When the readable side of a TransformStream fails for that reason, so does its writable side, which makes a pipe
+ *   cancel its source.
  * - Until then, the stream in front buffers nothing, and passes on every error, cancellation and close.
  */
 
@@ -33,6 +35,14 @@ type Stream = ReadableStream | WritableStream;
 interface Front {
   readonly front: Stream;
   readonly connect: () => Lock;
+}
+
+/** What the two sides of a TransformStream share. Any other stream has one to itself. */
+interface Sides {
+  readonly locks: Lock[];
+  /** Set once the readable side was lost. */
+  error?: Error;
+  writable?: WritableStreamDefaultController;
 }
 
 /** The streams that one thread has sent. */
@@ -65,19 +75,19 @@ export class RemoteStreams {
     return front;
   }
 
-  #frontOf(stream: Stream, locks: Lock[] = []): Front {
+  #frontOf(stream: Stream, sides: Sides = { locks: [] }): Front {
     return stream instanceof ReadableStream
-      ? this.#readable(stream, locks)
-      : this.#writable(stream, locks);
+      ? this.#readable(stream, sides)
+      : this.#writable(stream, sides);
   }
 
   // A TransformStream cannot be made from two sides, and one with a locked side cannot be transferred. So a side is
   // connected only when the program uses it, and that is undone if the program passes the whole stream to `transfer`.
   #guardSides(stream: TransformStream): void {
-    const locks: Lock[] = [];
+    const sides: Sides = { locks: [] };
     const fronts: Record<string, Stream> = {};
     const guard = (side: Stream): Stream => {
-      const { front, connect } = this.#frontOf(side, locks);
+      const { front, connect } = this.#frontOf(side, sides);
       // A reader or a writer may do no more than wait for `closed`.
       const method = side instanceof ReadableStream ? "getReader" : "getWriter";
       const value = (...args: unknown[]): unknown => {
@@ -93,12 +103,12 @@ export class RemoteStreams {
     }
     beforeTransfer.set(stream, () => {
       if (Object.values(fronts).some(({ locked }) => locked)) return;
-      for (const lock of locks.splice(0)) lock.releaseLock();
+      for (const lock of sides.locks.splice(0)) lock.releaseLock();
       for (const name of SIDES) Reflect.deleteProperty(stream, name);
     });
   }
 
-  #readable(stream: ReadableStream, locks: Lock[]): Front {
+  #readable(stream: ReadableStream, sides: Sides): Front {
     let reader: ReadableStreamDefaultReader | undefined;
     let out: ReadableStreamDefaultController;
     let isOpen = true;
@@ -128,12 +138,15 @@ export class RemoteStreams {
     };
     const pull = async (): Promise<void> => {
       await forward();
-      if (isLost) throw new TransferLostError(ENDED);
+      if (!isLost) return;
+      sides.error = new TransferLostError(ENDED);
+      sides.writable?.error(sides.error);
+      throw sides.error;
     };
     const connect = (): ReadableStreamDefaultReader => {
       if (reader !== undefined) return reader;
       reader = stream.getReader();
-      locks.push(reader);
+      sides.locks.push(reader);
       reader.closed.then(forwardAll).catch(fail);
       this.#watch(reader.closed, () => {
         forwardAll().catch(fail);
@@ -149,16 +162,15 @@ export class RemoteStreams {
     return { front, connect };
   }
 
-  #writable(stream: WritableStream, locks: Lock[]): Front {
+  #writable(stream: WritableStream, sides: Sides): Front {
     let writer: WritableStreamDefaultWriter | undefined;
-    let out: WritableStreamDefaultController;
     let failWrite: (error: unknown) => void = ignore;
     const connect = (): WritableStreamDefaultWriter => {
       if (writer !== undefined) return writer;
       writer = stream.getWriter();
-      locks.push(writer);
+      sides.locks.push(writer);
       writer.closed.catch((error: unknown) => {
-        out.error(error);
+        sides.writable?.error(error);
         failWrite(error);
       });
       this.#watch(writer.closed, () => failWrite(new TransferLostError(ENDED)));
@@ -170,7 +182,7 @@ export class RemoteStreams {
       return connect();
     };
     const front = new WritableStream({
-      start: (controller) => void (out = controller),
+      start: (controller) => void (sides.writable = controller),
       write: (chunk) =>
         stayAliveFor(
           new Promise<void>((resolve, reject) => {
@@ -181,6 +193,7 @@ export class RemoteStreams {
       close: () => living().close(),
       abort: (reason) => connect().abort(reason),
     });
+    if (sides.error) sides.writable?.error(sides.error);
     return { front, connect };
   }
 

@@ -211,6 +211,18 @@ describe("a stream that a worker has returned", () => {
     }
   });
 
+  it("cancels the idle source of a pipe once its readable side has failed", async () => {
+    const [piped, later] = [(await openStreams()).transform, (await openStreams()).transform];
+    const reasons: unknown[] = [];
+    const source = () => new ReadableStream<number>({ cancel: (why) => void reasons.push(why) });
+    const reading = source().pipeThrough(piped).getReader().read().catch(String);
+    await shutdown();
+    expect(await reading).toMatch("TransferLostError");
+    await expect(later.readable.getReader().read()).rejects.toThrow("ended before the stream");
+    await expect(source().pipeTo(later.writable)).rejects.toThrow("ended before the stream");
+    expect(reasons).toMatchObject([{ name: "TransferLostError" }, { name: "TransferLostError" }]);
+  });
+
   it("fails when the worker ends, unless it was complete", async () => {
     const { silent, passedOn, empty, stuck, input, output, transform } = await openStreams();
     const endless = new ReadableStream({ pull: (out) => out.enqueue(1) });
