@@ -1,5 +1,6 @@
 /** The programs of a suite in other languages, built or located before a run. */
 
+import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { Command } from "../../src/tools/benchmark/processes/cores.ts";
@@ -57,15 +58,22 @@ export function nodeStart(
   };
 }
 
+function folderOf(suite: string): string {
+  return fileURLToPath(new URL(`../suites/${suite}`, import.meta.url));
+}
+
 /** Builds the package and the benchmark, and prepares the suite's programs in the languages that are `needed`. */
 export async function prepareLanguages(
   suite: string,
   signal: AbortSignal,
-  tree: Tree | undefined,
-  needed: readonly string[],
+  tree?: Tree,
+  needed: readonly string[] = [
+    "python",
+    ...(existsSync(join(folderOf(suite), "go")) ? ["go"] : []),
+  ],
 ): Promise<Languages> {
   await buildPrograms(signal, tree);
-  const folder = fileURLToPath(new URL(`../suites/${suite}`, import.meta.url));
+  const folder = folderOf(suite);
   const script = join(folder, "python", "main.py");
   return {
     go: needed.includes("go") ? await buildGo(join(folder, "go"), suite, signal) : NO_GO,

@@ -22,6 +22,7 @@ import {
   type Unavailable,
   type VariantSet,
 } from "../../src/tools/benchmark/row.ts";
+import { addSavedNames } from "../../src/tools/benchmark/saved-names.ts";
 import type { Suite } from "../../src/tools/benchmark/suite.ts";
 import {
   builtFile,
@@ -125,7 +126,7 @@ export function programSuite<Name extends string>(spec: ProgramSuite<Name>): Sui
         const own = { ...spec, workloads: workloadsAt(setting) };
         return names
           .filter((name) => name in own.workloads)
-          .map((name) => rowOf(own, name, runLength, variants));
+          .map((name) => addSavedNames(rowOf(own, name, runLength, variants)));
       };
       return settings?.some(({ size }) => size) ? sweep(parameters, settings, rowsAt) : rowsAt();
     },

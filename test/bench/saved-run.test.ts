@@ -2,12 +2,16 @@
 
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { expect, it } from "vitest";
-import { sessionOf } from "../../bench/cli/options.ts";
+import { describe, expect, it } from "vitest";
+import { savedReport, sessionOf } from "../../bench/cli/options.ts";
 import { readSavedRun } from "../../bench/cli/saved-run.ts";
-import { upgraded } from "../../bench/harness/older-suite.ts";
+import { upgraded } from "../../bench/harness/compat/older-suite.ts";
+import { channelsSuite } from "../../bench/suites/channels/suite.ts";
+import { raftSuite } from "../../bench/suites/raft/suite.ts";
+import { SUITES } from "../../bench/suites.ts";
 import { withSavedNames } from "../../src/tools/benchmark/saved-names.ts";
 import { type Suite } from "../../src/tools/benchmark/suite.ts";
+import { openOutlets, present } from "../../src/tools/cli/compare/present.ts";
 import { selectRows } from "../../src/tools/cli/compare/selection.ts";
 import { folderWith } from "../temporary-folder.ts";
 import { syntheticRun } from "./synthetic-run.ts";
@@ -86,4 +90,61 @@ it("runs a suite that has the names of saved runs, and leaves its parameters alo
   expect(screen.match(/^\w +go$/gm)).toEqual(["b  go"]);
   expect(findings.rows).toMatchObject([{ parameters, programs: [{ name: "b", style: "go" }] }]);
   expect(withSavedNames(findings.rows)).toMatchObject([{ parameters, subjects: [subjects[1]] }]);
+});
+
+describe("a suite sees the older keys", () => {
+  type Older = { subjects: { name: string; idiom?: string }[] };
+  const namesIn = (row: unknown) => (row as Older).subjects.map(({ name }) => name).join();
+  const programs = ["a", "b"].map((name) => ({ name, title: name, side: "ours" }));
+
+  it.each(["programs", "subjects"])("in nested callbacks, if its rows have %s", (key) => {
+    const base = {
+      name: "mine",
+      title: "mine",
+      plan: () => [{ name: "row", title: "row", [key]: programs, pairs: [] }],
+      metrics: { row: { title: "row", legend: namesIn } },
+      refuse: namesIn,
+    };
+    const suite = upgraded({ ...base, named: base } as unknown as Suite);
+    for (const each of [suite, suite.named as Suite]) {
+      const [row] = each.plan("full", "all") as never[];
+      expect(row).toMatchObject({ programs });
+      expect([each.metrics?.["row"]?.legend?.(row as never), each.refuse?.(row as never)]).toEqual([
+        "a,b",
+        "a,b",
+      ]);
+    }
+  });
+
+  it("in the rows of a built-in suite, which it can narrow", () => {
+    expect(SUITES.length).toBeGreaterThan(0); // loading the list prepares them
+    for (const builtIn of [channelsSuite, raftSuite, raftSuite.named as Suite]) {
+      const plan: Suite["plan"] = (...args) =>
+        builtIn
+          .plan(...args)
+          .map((row) => ({ ...row, subjects: (row as unknown as Older).subjects.slice(0, 1) }));
+      const rows = upgraded({ name: "mine", title: "mine", plan } as Suite).plan("full", "all");
+      expect(new Set(rows.map((row) => row.programs.length))).toEqual(new Set([1]));
+      expect(JSON.stringify(builtIn.plan("full", "all"))).not.toContain('"subjects"');
+    }
+  });
+});
+
+it("prints the same verdicts as JSON as in its tables", async () => {
+  const report = savedReport(
+    edited("suites[0].rows[0].answers[0].verdict", '"outdated"'),
+    {} as never,
+  );
+  let json = "";
+  const output = {
+    out: (text: string) => (json += text),
+    err() {},
+    interrupted: new AbortController().signal,
+    width: 80,
+    isTerminal: false,
+  };
+  await present(report, { ...openOutlets({ json: true }, output), isReplay: true });
+  const [shown] = report[0]?.rows[0]?.comparisons ?? [];
+  expect(shown?.verdict).not.toBe("outdated");
+  expect(JSON.parse(json).suites[0].rows[0].answers[0]).toMatchObject({ verdict: shown?.verdict });
 });
