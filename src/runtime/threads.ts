@@ -1,20 +1,30 @@
 /** The threads of the process, as far as the runtime must know them. `src/workers` has the rest. */
 
+import { attempt, type NodeProcess, node } from "./platform/host.ts";
+
 // ------------------------------------------------------------------------------------- this thread
 
 // Distinguishes the program's own thread from this package's worker threads.
 //
 // Invariants:
 // - The start data of a worker thread is stored on its global object, under a registered symbol, before any
-//   module is evaluated. Every copy of this file sees it, wherever a bundler has put the copy.
+//   module is evaluated. Every copy of this file sees it, wherever a bundler has put the copy. Only the files of
+//   Node's `--require` run earlier, and find it in `workerData`.
 // - The program's thread has no start data, even if it is itself somebody else's worker.
 
 /** The name of the registered symbol. */
 export const START_DATA = "goroutine-kit/start-data";
 
+const dataForPreloads: unknown = attempt(() => {
+  // Loading `node:worker_threads` takes milliseconds, so first check for a function that Node disables on workers.
+  if (!("disabled" in (node as NodeProcess).abort)) return undefined;
+  const data: unknown = node?.getBuiltinModule("node:worker_threads").workerData;
+  return START_DATA in (data as object) ? data : undefined;
+});
+
 /** The data that this thread was started with; undefined on the program's thread. */
 export function rawStartData(): unknown {
-  return (globalThis as Record<symbol, unknown>)[Symbol.for(START_DATA)];
+  return (globalThis as Record<symbol, unknown>)[Symbol.for(START_DATA)] ?? dataForPreloads;
 }
 
 /**

@@ -180,6 +180,8 @@ const NONE =
 const CHANGED = "the file has changed, so restore it or restart the process";
 const DIFFERS =
   "a module must declare the same functions on every thread, once, at its top level. Do not evaluate it again, as after vi.resetModules";
+const RELOADED =
+  '. Under a development server, give parallel and portable an id, "#name", instead of import.meta.url (see Vite on the server in docs/bundling.md)';
 
 /** A thread has imported a module and not found the expected function there. */
 export class NotDeclaredError extends Error {
@@ -194,7 +196,11 @@ export class NotDeclaredError extends Error {
       found === undefined
         ? `only ${declared.length}`
         : `${found === place.name ? "what may be another" : found} in its place`;
-    const cause = hasChanged ? CHANGED : declared.length === 0 ? NONE : DIFFERS;
+    const cause = hasChanged
+      ? CHANGED + RELOADED
+      : declared.length === 0
+        ? NONE
+        : DIFFERS + RELOADED;
     super(
       `another thread imported ${place.module} for its parallel function number ${place.index + 1}, ${place.name}, but found ${there}: ${cause}`,
     );

@@ -59,6 +59,7 @@ export function writeProject(
       isolatedModules: true,
       esModuleInterop: true,
       ...(isFancy && { experimentalDecorators: true, paths: { "@/*": ["./src/*"] } }),
+      ...(features.has("a package that a path shadows") && { baseUrl: "src" }),
     },
   });
   const entry = `src/main${setUp.test === undefined ? "" : ".test"}.${extension}`;
@@ -72,6 +73,9 @@ export function writeProject(
     `import { serve } from "goroutine-kit/worker"; serve(() => import("./jobs.js"));`,
   );
   write(join(lib, "src/state.mjs"), "export const state = {};");
+  write(join(lib, "src/legacy.cjs"), `module.exports = require("config").origin;`);
+  write(join(lib, "src/config.ts"), `export const origin = "the project";`);
+  write(join(lib, "node_modules/config/index.js"), `exports.origin = "the package";`);
   write(join(app, "bundle.cjs"), BUNDLE);
   return { app, entry };
 }
@@ -93,17 +97,19 @@ function selfOf(setUp: SetUp, extension: string, name: string): string {
 
 // `Canceled` would differ if the module had loaded a second copy of the package.
 function jobsOf(setUp: SetUp, extension: string, helper: string): string {
+  const isShadowed = setUp.with?.includes("a package that a path shadows");
   return `
     import { Canceled, type Context, type SendChan } from "goroutine-kit";
     import { isMainThread, parallel } from "goroutine-kit/parallel";
     import { portable } from "goroutine-kit/threading/os";
     import { square } from "${helper}";
+    ${isShadowed ? `import legacy from "./legacy.cjs"; export const origin = legacy;` : `export const origin = "";`}
     ${setUp.with?.includes("top-level await") ? "await null;" : ""}
     ${setUp.with?.includes("type stripping") && extension === "mts" ? ONE_COPY : ""}
-    export const squares = parallel(${selfOf(setUp, extension, "squares")}, async function squares(ctx: Context, out: SendChan<number>) {
+    export const squares = parallel(${selfOf(setUp, extension, "squares")}, async function squares(ctx: Context, out: SendChan<number>, expected: string) {
       for (const n of [1, 2, 3]) await out.send(square(n));
       out.close();
-      return !isMainThread && ctx.err() === Canceled;
+      return !isMainThread && ctx.err() === Canceled && origin === expected;
     });
     export const cube = portable(${selfOf(setUp, extension, "cube")}, (n: number) => n * square(n));`;
 }
@@ -119,7 +125,7 @@ function mainOf(setUp: SetUp, extension: string, jobs: string): string {
     import { parallel, sharedChan } from "goroutine-kit/parallel";
     import { ProcessPoolExecutor } from "goroutine-kit/threading/os";
     import { workersFrom } from "goroutine-kit/worker";
-    import { cube, squares } from "${jobs}";
+    import { cube, origin, squares } from "${jobs}";
     ${setUp.test ?? ""}
     ${hasScript ? `workersFrom(({ name }) => new Worker(new URL("./workers.js", pathToFileURL(__filename)), { name }));` : ""}
     const twice = (n: number) => 2 * n;
@@ -132,7 +138,7 @@ function mainOf(setUp: SetUp, extension: string, jobs: string): string {
       go(() => local.send(7));
       const { value } = await select({ local: recv(local), never: recv(chan()) });
       cancel();
-      const isOnWorker = await squares(ctx, out);
+      const isOnWorker = await squares(ctx, out, origin);
       let sum = 0;
       for await (const n of out) sum += n;
       const pool = new ProcessPoolExecutor({ maxWorkers: 1 });

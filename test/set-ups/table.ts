@@ -30,6 +30,7 @@ type Feature =
   | "type stripping"
   | "top-level await"
   | "resetModules"
+  | "a package that a path shadows"
   | "a job in the test"
   | "a worker script";
 
@@ -38,11 +39,13 @@ const cjs = { type: "commonjs" } as const;
 const byUrl = { self: "import.meta.url" };
 const fancy = { with: ["paths, enums and decorators"] } as const;
 const isolated = { with: ["a workspace", "tools in the app only"] } as const;
+const shadowed = { with: ["a package that a path shadows"] } as const;
 const script = { with: ["a worker script"] } as const;
 
 const npxTsx = { run: "TOOLS/tsx/dist/cli.mjs MAIN" };
 const tsx = { ...npxTsx, has: ["tsx"] };
 const importTsx = { ...tsx, run: "--import tsx MAIN" };
+const preloading = (entry: string) => ({ ...tsx, run: `--require ${entry} --import tsx MAIN` });
 const built = (build: string) => ({ build, has: ["typescript"], run: "dist/main.js" });
 const tsc = built("TOOLS/typescript/bin/tsc --noCheck");
 const tsup = (format: string) => built(`TOOLS/tsup/dist/cli-default.js MAIN --format ${format}`);
@@ -80,7 +83,8 @@ function needsTsx(setUp: SetUp): SetUp {
 export const COMMON_SET_UPS: Readonly<Record<string, SetUp>> = {
   "tsx, commonjs": { ...tsx, ...cjs },
   "tsx from npx, .mts": { ...npxTsx, ...cjs, extension: "mts" },
-  "vitest, commonjs": { ...vitest, ...cjs, ...byUrl },
+  "vitest, commonjs": { ...vitest, ...cjs, ...byUrl, ...shadowed },
+  "--require of the other copy": { ...esm, ...preloading("goroutine-kit/parallel") },
 };
 
 export const SET_UPS: Readonly<Record<string, SetUp>> = {
@@ -110,6 +114,16 @@ export const SET_UPS: Readonly<Record<string, SetUp>> = {
   "--import tsx, only the helper in .cts": { ...importTsx, ...esm, helperExtension: "cts" },
   "--import tsx, commonjs": { ...importTsx, ...cjs },
   "--import tsx, an isolated workspace": { ...importTsx, ...esm, ...isolated },
+  "--import tsx, a shadowed package": { ...importTsx, ...cjs, ...shadowed, extension: "mts" },
+  "--import tsx/esm, a shadowed package": {
+    ...tsx,
+    ...cjs,
+    ...shadowed,
+    extension: "mts",
+    run: "--import tsx/esm MAIN",
+  },
+  "--require of the same copy": { ...cjs, ...preloading("goroutine-kit/parallel") },
+  "--require of the core": { ...cjs, ...preloading("goroutine-kit") },
   "tsc, commonjs": { ...tsc, ...cjs },
   "tsc, module": { ...tsc, ...esm },
   "ts-node": needsTsx({ ...tsNode("TOOLS/ts-node/dist/bin.js -T"), ...cjs }),
@@ -148,7 +162,7 @@ export const SET_UPS: Readonly<Record<string, SetUp>> = {
     with: ["a job in the test"],
     limit: { says: /top level runs again/, remedy: { with: [] } },
   },
-  "ts-jest": needsTsx({ ...jest, ...cjs }),
+  "ts-jest": needsTsx({ ...jest, ...cjs, ...shadowed }),
   "mocha, module": { ...mocha("--import=tsx"), ...esm },
   "mocha, commonjs": { ...mocha("--require=tsx/cjs"), ...cjs },
   "node --test, module": { ...nodeTest, ...esm },

@@ -271,7 +271,7 @@ function startInNode(
   const argv = initial.argv?.slice(2);
   const worker = new Worker(NODE_BOOT, {
     eval: true,
-    workerData: initial,
+    workerData: { ...initial, [START_DATA]: true },
     transferList,
     name,
     argv,
@@ -280,12 +280,14 @@ function startInNode(
   return watchNodeWorker(worker, onEnd);
 }
 
+const POLICY_ADVICE = "; a Content-Security-Policy must allow it without a nonce or a hash";
+
 const BROWSER_BOOT = `
 onmessage = ({ data }) => {
   onmessage = null;
   globalThis[Symbol.for(${JSON.stringify(START_DATA)})] = data;
   import(data.entry).catch((cause) => setTimeout(() => {
-    throw new Error(data.entry + ${JSON.stringify(IMPORT_ADVICE)} + cause, { cause });
+    throw new Error(data.entry + ${JSON.stringify(IMPORT_ADVICE)} + cause + ${JSON.stringify(POLICY_ADVICE)}, { cause });
   }));
 };`;
 

@@ -22,6 +22,8 @@ export interface StartData {
    * A module whose `register` function enables the import of TypeScript. Undefined if `entry` is JavaScript.
    */
   readonly loader: string | undefined;
+  /** True if tsx resolves the main thread's calls of `require`. */
+  readonly requiresWithTsx: boolean;
   /** The port to the main thread. */
   readonly port: Port;
   /** A port that closes when this thread ends. */

@@ -89,13 +89,37 @@ async function register(loader: string): Promise<void> {
   ((await importAsIs(loader)) as { register(): void }).register();
 }
 
+/** Reports whether tsx resolves the main thread's calls of `require`. It then has a hook for each of these files. */
+export function requiresWithTsx(): boolean {
+  const hasHook = (extension: string): boolean => extension in requireFrom("/").extensions;
+  return startData()?.requiresWithTsx ?? attempt(() => [".ts", ".mjs"].every(hasHook)) === true;
+}
+
+type Resolve = (request: string, parent?: { filename?: string }, ...rest: unknown[]) => string;
+
+/**
+ * Registers tsx for `require`. Its resolver prefers the paths of tsconfig.json to packages. So unless the main thread has it
+ * too, a JavaScript file gets it only for what Node cannot find.
+ */
+async function registerForRequire(loader: string): Promise<void> {
+  const modules = builtIn.module() as unknown as { _resolveFilename: Resolve };
+  const byNode = modules._resolveFilename?.bind(modules);
+  await register(loader);
+  if (byNode === undefined || requiresWithTsx()) return;
+  const byTsx = modules._resolveFilename.bind(modules);
+  modules._resolveFilename = (...args) => {
+    const isFromJavaScript = /\.[cm]?js$/.test(args[1]?.filename ?? "");
+    return (isFromJavaScript && attempt(() => byNode(...args))) || byTsx(...args);
+  };
+}
+
 /** Leaves JavaScript to Node, or tsx would compile a second copy of each ES module that a dependency requires. */
 async function registerForTypeScript(
   loader: string,
   { extensions }: NodeJS.Require,
 ): Promise<void> {
   const before = extensions[".js"];
-  await register(loader);
+  await registerForRequire(loader);
   Object.assign(extensions, { ".cts": extensions[".ts"], ".js": before, ".mjs": before });
 }
 
@@ -114,7 +138,7 @@ export async function prepareFor(module: string): Promise<() => unknown> {
   if (forRequire !== undefined && !(".ts" in require.extensions))
     await (requireHook ??= isImported
       ? registerForTypeScript(forRequire, require)
-      : register(forRequire));
+      : registerForRequire(forRequire));
   if (isImported) return () => importAsIs(module);
   return () => {
     try {

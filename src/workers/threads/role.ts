@@ -13,6 +13,7 @@
  */
 
 import { sharedFailureFlag, throwUncaught } from "../../runtime/platform/exit.ts";
+import { START_DATA } from "../../runtime/threads.ts";
 import { addChild, recoverChild } from "../memory/children.ts";
 import { enrol } from "../memory/heap.ts";
 import { markEnding, setParent } from "../memory/thread-records.ts";
@@ -20,7 +21,7 @@ import { type Host, type HostEnd, type ResourceLimits, startHost } from "../plat
 import { urlOf } from "../platform/modules.ts";
 import { node, watchOtherEnd } from "../platform/node.ts";
 import { type StartData, startData } from "../platform/start-data.ts";
-import { loaderOf } from "../platform/typescript.ts";
+import { loaderOf, requiresWithTsx } from "../platform/typescript.ts";
 import { noteWaking } from "../waiting/parker.ts";
 import { currentAgent, currentTransfers } from "./current-agent.ts";
 import { Ending, prepareForEnd } from "./ending.ts";
@@ -77,7 +78,9 @@ export function isRoleTaken(name: string): boolean {
  */
 export function role<A>(name: string, entry: string, run: (argument: A) => unknown): Start<A> {
   const initial = startData();
-  if (initial?.role === name && !initial.isRoleTaken) {
+  // A preload may have loaded the other of the two copies that `import` and `require` get.
+  const mayTake = Symbol.for(START_DATA) in globalThis || urlOf(entry) === initial?.entry;
+  if (initial?.role === name && !initial.isRoleTaken && mayTake) {
     initial.isRoleTaken = true;
     // Wait until this module and those that import it have been evaluated.
     setTimeout(() => {
@@ -103,6 +106,7 @@ export function role<A>(name: string, entry: string, run: (argument: A) => unkno
       role: name,
       entry: url,
       loader: loaderOf(url),
+      requiresWithTsx: requiresWithTsx(),
       port,
       lifeline,
       argument,

@@ -2,13 +2,17 @@
 // hidden, and returns what a program sees. It imports the package only after it has hidden the internal.
 
 import { once } from "node:events";
-import { stat } from "node:fs";
+import { rmSync, stat } from "node:fs";
 import { createServer as createHttpServer, request } from "node:http";
+import Module, { createRequire } from "node:module";
 import { type AddressInfo, BlockList, connect, createServer, Socket } from "node:net";
+import { basename, join } from "node:path";
 import { finished } from "node:stream";
+import { pathToFileURL } from "node:url";
 import { runInThisContext } from "node:vm";
 import { Worker } from "node:worker_threads";
 import { createGzip } from "node:zlib";
+import { createFolder } from "../../temporary-folder.ts";
 import { hideMember, hideSymbols } from "./hiding.ts";
 
 export interface Probe {
@@ -171,6 +175,48 @@ export const probes: Readonly<Record<string, Probe>> = {
     },
     present: /^sent$/,
     hidden: /^waits$/,
+  },
+  disabled: {
+    async run(isHidden) {
+      const source = `(async () => {
+        if (${isHidden}) delete process.abort.disabled;
+        const { isMainThread } = await import(${JSON.stringify(import.meta.resolve("../../../src/runtime/threads.js"))});
+        require("node:worker_threads").parentPort.postMessage(isMainThread);
+      })();`;
+      const workerData = { "goroutine-kit/start-data": true };
+      const [isMainThread] = await once(new Worker(source, { eval: true, workerData }), "message");
+      return isMainThread ? "the main thread" : "a worker";
+    },
+    present: /^a worker$/,
+    hidden: /^the main thread$/,
+  },
+  _resolveFilename: {
+    async run(isHidden) {
+      const folder = createFolder({
+        "tsconfig.json": `{ "compilerOptions": { "baseUrl": "src" } }`,
+        "src/config.ts": "",
+        "node_modules/config/index.js": "",
+      });
+      process.once("exit", () => rmSync(folder, { recursive: true }));
+      process.env["TSX_TSCONFIG_PATH"] = join(folder, "tsconfig.json");
+      // Without the internal, the wrapper would have no effect.
+      const modules = Module as unknown as { _resolveFilename: unknown };
+      const { prepareFor } = await import("../../../src/workers/platform/typescript.ts");
+      let resolve = modules._resolveFilename;
+      const isOurs = () => new Error().stack?.split("\n")[3]?.includes("registerForRequire");
+      Object.defineProperty(modules, "_resolveFilename", {
+        get: () => resolve,
+        set: (next) => void (isHidden && isOurs() ? undefined : (resolve = next)),
+      });
+      Object.assign(globalThis, {
+        [Symbol.for("goroutine-kit/start-data")]: { requiresWithTsx: false },
+      });
+      process.execArgv.push("tsx");
+      await prepareFor(pathToFileURL(join(folder, "jobs.mts")).href);
+      return basename(createRequire(join(folder, "legacy.cjs")).resolve("config"));
+    },
+    present: /^index\.js$/,
+    hidden: /^config\.ts$/,
   },
   socket: {
     async run(isHidden) {
