@@ -10,7 +10,7 @@
 import { isInteger, mustBeInteger, refuseNull } from "../runtime/arguments.ts";
 import { warnOfUnknown, warnUnlessType } from "../runtime/options.ts";
 import "../runtime/dispose.ts";
-import { now } from "../runtime/clock.ts";
+import { visibleNow as now } from "../runtime/clock.ts";
 import { identityOf } from "../runtime/diagnostics/diagnostics.ts";
 import {
   type GoroutineInfo,

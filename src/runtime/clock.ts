@@ -4,13 +4,15 @@
  * Invariants:
  * - A timer never fires early, and fires at most once.
  * - A real timer does not fire while another clock is installed; it waits until the real clock is back.
- * - Reading `second` costs one load; its value is at most a second old.
+ * - Reading `second` costs one load; its value is from this turn of the event loop.
+ * - The clock goes on where it was when a test installs or removes fake timers, so a reading can be kept across that.
  * - When a test replaces `setTimeout` with fake timers, these determine the time: a timer fires when its fake
  *   one does, and the clock has then advanced by the same amount, whether or not `performance` is faked too.
  */
 
 import { fakeTimers, isolatesRequests, unfaked } from "./platform/host.ts";
-import { everySecond } from "./platform/tasks.ts";
+import { afterMicrotasks } from "./platform/tasks.ts";
+import { realMs } from "./time-slice.ts";
 
 /** A started timer. */
 export interface ClockTimer {
@@ -42,8 +44,31 @@ const PlatformDate = /* @__PURE__ */ unfaked(globalThis, "Date");
 /** The time by which fake timers have advanced the clock beyond `performance.now()`. */
 let aheadMs = 0;
 
-function monotonicMs(): number {
+/** The platform's clock. Fake timers restart it at 0, and it jumps again when they are removed. */
+function platformMs(): number {
   return performance.now() + aheadMs;
+}
+
+/** The fake `performance` of the last reading, if it had one, with its latest time and our time at its 0. */
+let fake: { readonly source: typeof performance; latestMs: number; startMs: number } | undefined;
+/** The time that has passed on earlier fake clocks. */
+let fakedMs = 0;
+
+/** Like `performance.now()`, but it never goes back. It ignores `swapClock`. */
+export function monotonicMs(): number {
+  const source = performance;
+  const ms = source.now();
+  const isFake = "clock" in source;
+  // Clearing all fake timers resets their clock too.
+  if (fake !== undefined && (source !== fake.source || ms < fake.latestMs)) {
+    fakedMs += Math.ceil(Math.max(fake.latestMs, fake.source.now())) + 1;
+    fake = undefined;
+  }
+  if (!isFake) return ms + aheadMs + fakedMs;
+  // A whole number, so that durations on the fake clock stay exact.
+  fake ??= { source, latestMs: ms, startMs: Math.ceil(realMs()) + fakedMs };
+  fake.latestMs = ms;
+  return ms + aheadMs + fake.startMs;
 }
 
 /**
@@ -141,6 +166,8 @@ class RealTimer implements ClockTimer {
 
   // Platform timers are rounded to whole milliseconds and can fire a fraction early.
   #elapsed(untilMs: number): void {
+    // Fake timers cannot clear a real one, nor can a request clear another's.
+    if (!this.pending) return;
     if (clock !== realClock) {
       overdue.push(this);
       return;
@@ -163,10 +190,11 @@ const realClock: Clock = {
 
 let clock: Clock = realClock;
 /**
- * The same as `clock.now`. Every wait needs `coarseSecond`, and if that referred to `clock`, every bundle would include
- * the timers.
+ * Reads the platform's clock, or the installed one. Every wait needs `coarseSecond`, and if that referred to `clock`, every
+ * bundle would include the timers.
  */
-let readClock: () => number = monotonicMs;
+let readClock: () => number = platformMs;
+let isClockSwapped = false;
 /** Real timers that came due while another clock was installed. */
 let overdue: RealTimer[] = [];
 
@@ -177,9 +205,8 @@ let overdue: RealTimer[] = [];
 export function swapClock(next: Clock): Clock {
   const before = clock;
   clock = next;
-  readClock = () => next.now();
-  stopTicking?.();
-  stopTicking = clock === realClock ? null : () => {};
+  isClockSwapped = clock !== realClock;
+  readClock = isClockSwapped ? () => next.now() : platformMs;
   clockMoved();
   if (clock === realClock) {
     const late = overdue;
@@ -197,6 +224,11 @@ export function clockMoved(): void {
 /** Monotonic milliseconds; the origin is arbitrary. */
 export function now(): number {
   return clock.now();
+}
+
+/** Like `now`, but under fake timers it is their own time, which a test may expect. */
+export function visibleNow(): number {
+  return readClock();
 }
 
 /** Milliseconds since the Unix epoch. */
@@ -222,36 +254,23 @@ class NeverTimer implements ClockTimer {
   }
 }
 
-/** The time in whole seconds, at most a second old, or -1 while nothing updates it. */
+/** The time in whole seconds, or -1 while it is not cached. */
 export let second = -1;
-let asked = false;
-/**
- * The first waits of a program bypass the cache, so that V8 sees the call of `coarseSecond` while it warms up.
- * Otherwise it would compile `park` without that call, and discard the compiled code of every goroutine when `second`
- * first expires.
- */
-let uncachedReads = 64;
-let stopTicking: (() => void) | null = null;
+/** Caching costs more than a few readings, so only a turn of the event loop with many waits does it. */
+const UNCACHED_READS = 16;
+let uncachedReads = 0;
 
-/** Returns the time in whole seconds and keeps `second` up to date for as long as it is read. */
+/** Returns the time in whole seconds. It may cache that in `second` until the microtasks have run, and sets no timer. */
 export function coarseSecond(): number {
-  if (uncachedReads > 0) uncachedReads--;
-  // Where requests are isolated, no timer outlives its request. On a fake clock, the test would see the timer.
-  if (uncachedReads > 0 || isolatesRequests || fakeTimers() !== undefined)
-    return Math.floor(readClock() / 1000);
-  asked = true;
-  if (stopTicking === null) stopTicking = everySecond(tick);
-  if (second < 0) second = Math.floor(readClock() / 1000);
-  return second;
-}
-
-// The timer should stop when nobody needs the time, but a read of `second` cannot be detected. So each tick resets it,
-// which makes the next reader call `coarseSecond`. If nobody has done so for a second, the timer stops.
-function tick(): void {
-  second = -1;
-  if (!asked) {
-    stopTicking?.();
-    stopTicking = null;
+  if (second >= 0) return second;
+  const current = Math.floor(readClock() / 1000);
+  if (isClockSwapped) second = current;
+  else if (++uncachedReads === UNCACHED_READS) {
+    uncachedReads = 0;
+    // Where requests are isolated, this one may end first. A fake clock can advance at any time.
+    if (isolatesRequests || fakeTimers() !== undefined) return current;
+    second = current;
+    afterMicrotasks(clockMoved);
   }
-  asked = false;
+  return current;
 }

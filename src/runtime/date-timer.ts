@@ -10,7 +10,7 @@
 
 import { type ClockTimer, isTimeReal, skewMs, startTimer, wallTime } from "./clock.ts";
 import { isolatesRequests } from "./platform/host.ts";
-import { everySecond } from "./platform/tasks.ts";
+import { afterMicrotasks, everySecond } from "./platform/tasks.ts";
 
 /** The milliseconds until `dateMs`, a time as returned by `Date.now()`; negative if it has passed. */
 export function untilDate(dateMs: number): number {
@@ -30,6 +30,7 @@ const WATCH_MS = 1000;
 /** The timers that are due later than the next check of the clock. */
 const watched: DateTimer[] = [];
 let stopWatching: (() => void) | null = null;
+let isStopping = false;
 
 function watch(timer: DateTimer): void {
   if (timer.place < 0) timer.place = watched.push(timer) - 1;
@@ -40,9 +41,6 @@ function watch(timer: DateTimer): void {
     const currentMs = skewMs();
     if (currentMs !== seenMs) for (const each of watched) each.restart();
     seenMs = currentMs;
-    if (watched.length > 0) return;
-    stopWatching?.();
-    stopWatching = null;
   });
 }
 
@@ -51,6 +49,17 @@ function unwatch(timer: DateTimer): void {
   const last = watched.pop() as DateTimer;
   if (last !== timer) watched[(last.place = timer.place)] = last;
   timer.place = -1;
+  if (watched.length > 0 || isStopping) return;
+  // Not at once, or a loop that sets one deadline after another would start an interval for each.
+  isStopping = true;
+  afterMicrotasks(stopIfIdle);
+}
+
+function stopIfIdle(): void {
+  isStopping = false;
+  if (watched.length > 0) return;
+  stopWatching?.();
+  stopWatching = null;
 }
 
 class DateTimer implements ClockTimer {

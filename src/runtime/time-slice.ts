@@ -42,7 +42,7 @@ import {
 // The platform's clock, captured at import since a test may replace it: a slice is real time.
 const performance = unfaked(globalThis, "performance");
 // Sinon and spies also shadow `now` on the original object.
-const realMs = attempt(() =>
+export const realMs = attempt(() =>
   // oxlint-disable-next-line typescript/unbound-method -- it is bound here.
   (Object.getPrototypeOf(performance).now ?? performance.now).bind(performance),
 ) as () => number;

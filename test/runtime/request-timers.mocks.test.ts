@@ -2,6 +2,7 @@
 // on the timers of another. This test imitates such a platform; `npm run test:package` runs the real one.
 // @module-tag slow-platform
 
+import { AsyncLocalStorage } from "node:async_hooks";
 import { afterEach, expect, it, vi } from "vitest";
 
 afterEach(() => {
@@ -49,4 +50,32 @@ it("goroutines run in a request that follows one that ended in the middle of a s
   });
   await wg.wait();
   expect(sum).toBe(49_995_000);
+});
+
+it("requests that share a limiter or the channel of after outlive the one that came first", async () => {
+  const requests = new AsyncLocalStorage<{ hasEnded: boolean }>();
+  const { setTimeout } = globalThis;
+  vi.stubGlobal("navigator", { userAgent: "Cloudflare-Workers" });
+  vi.stubGlobal("setTimeout", (fire: () => void, ms: number) => {
+    const owner = requests.getStore();
+    return setTimeout(() => owner?.hasEnded || fire(), ms);
+  });
+  vi.resetModules();
+  const { after } = await import("../../src/index.ts");
+  const { RateLimiter } = await import("../../src/csp/pipeline/index.ts");
+  const request = (handle: () => Promise<unknown>) => {
+    const state = { hasEnded: false };
+    return requests.run(state, () => handle().then(() => (state.hasEnded = true)));
+  };
+
+  const [limiter, paused, due] = [new RateLimiter(100, 1), new RateLimiter(0, 1), after(50)];
+  const leaving = new AbortController();
+  const answers = [
+    ...[1, 2, 3, 4].flatMap(() => [request(() => limiter.wait()), request(() => paused.wait())]),
+    request(async () => (paused.perSecond = 100)),
+    request(() => due.recv(leaving.signal).catch(() => {})),
+    request(() => due.recv()),
+  ];
+  leaving.abort();
+  expect(await Promise.all(answers)).toEqual(answers.map(() => true));
 });

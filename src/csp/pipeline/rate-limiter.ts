@@ -8,6 +8,8 @@
  * - The number of tokens can be negative: reservations and waits take tokens in advance, and later events wait longer.
  * - A reservation has a fixed time. Unlike in Go, a wait has only a place in a queue, which one timer serves. So it
  *   follows changes of the rate, and moves up when another wait is cancelled.
+ * - Where requests are isolated (runtime/platform/host.ts), that timer may end with the request that set it. So there each
+ *   waiter also has its own.
  * - Times are whole nanoseconds and tokens are computed as in Go, so that `allow` and `reserve` decide alike.
  */
 
@@ -22,6 +24,7 @@ import { afterCancelBatch } from "../../runtime/cancellation/cancel-batch.ts";
 import { type ClockTimer, now, startTimer } from "../../runtime/clock.ts";
 import { type Operation, operation } from "../../runtime/operation.ts";
 import { warnOfAnyExtra, warnUnlessType } from "../../runtime/options.ts";
+import { fakeTimers, isolatesRequests } from "../../runtime/platform/host.ts";
 import { asyncWaiter, completed, park, ready } from "../../runtime/scheduler.ts";
 import { VALUE, type Waiter, WaitQueue } from "../../runtime/waiter.ts";
 import { WAITING } from "../sync/operations.ts";
@@ -34,6 +37,8 @@ const NANOSECONDS_PER_SECOND = 1_000_000_000;
 const CATCH_UP_MS = 20;
 /** A delay that is only an error of rounding. */
 const ROUNDING_NS = 100;
+/** The longest delay of a waiter's own timer, and so how late it may notice that another request has let it move up. */
+const LONGEST_OWN_TIMER_MS = 1000;
 
 /** The value of a waiter in the queue. */
 interface Ticket {
@@ -45,6 +50,7 @@ interface Ticket {
    * later reservations, and of cancelled waits that could not return theirs.
    */
   reservedBefore: number;
+  ownTimer?: ClockTimer;
 }
 
 function nowNs(): number {
@@ -75,6 +81,8 @@ export class RateLimiter {
   #reserved = 0;
   #waits = 0;
   #timer: ClockTimer | null = null;
+  /** The fake timers, if any, that `#timer` belongs to. It never fires once a test has removed them. */
+  #fakeTimers: unknown;
 
   /**
    * @param perSecond how many events are allowed a second, on average; Infinity allows all. For one event every
@@ -196,11 +204,26 @@ export class RateLimiter {
     const ticket: Ticket = { n, number: ++this.#waits, reservedBefore: this.#reserved };
     w.value = ticket;
     park(w, this.#waiters);
-    if (w === this.#waiters.first) this.#serveIn(this.#nsUntil(ticket));
+    const first = this.#waiters.first?.value as Ticket;
+    if (first === ticket || this.#fakeTimers !== fakeTimers()) this.#serveIn(this.#nsUntil(first));
+    if (isolatesRequests) this.#startOwnTimer(w, ticket, nowNs() + this.#nsToEarn(-this.#tokens));
     if (cancel !== undefined) cancelWith(w, signalOf(cancel), () => this.#withdraw(ticket));
   }
 
-  #withdraw({ n, number, reservedBefore }: Ticket): void {
+  /** Serves the queue from the request of `w`, which expects its turn at `dueNs`, until it has been served. */
+  #startOwnTimer(w: Waiter, ticket: Ticket, dueNs: number): void {
+    const delayNs = Math.max(dueNs - nowNs(), this.#nsUntil(this.#waiters.first?.value as Ticket));
+    ticket.ownTimer = startTimer(
+      Math.min(delayNs / NANOSECONDS_PER_MS, LONGEST_OWN_TIMER_MS),
+      () => {
+        this.#serve();
+        if (w.value === ticket) this.#startOwnTimer(w, ticket, dueNs);
+      },
+    );
+  }
+
+  #withdraw({ n, number, reservedBefore, ownTimer }: Ticket): void {
+    ownTimer?.stop();
     this.#awaited -= n;
     if (reservedBefore === this.#reserved) this.#tokens += n;
     else {
@@ -227,6 +250,7 @@ export class RateLimiter {
         return;
       }
       this.#waiters.shift();
+      ticket.ownTimer?.stop();
       this.#awaited -= ticket.n;
       w.value = undefined;
       ready(w);
@@ -235,6 +259,7 @@ export class RateLimiter {
 
   #serveIn(delayNs: number): void {
     this.#timer?.stop();
+    this.#fakeTimers = fakeTimers();
     this.#timer = startTimer(delayNs / NANOSECONDS_PER_MS, () => this.#serve());
   }
 

@@ -9,6 +9,7 @@
 import "../../runtime/dispose.ts";
 import { type ClockTimer, now as monotonicMs, startTimer } from "../../runtime/clock.ts";
 import { warnOfExtra } from "../../runtime/options.ts";
+import { isolatesRequests } from "../../runtime/platform/host.ts";
 import { type Waiter, WaitQueue } from "../../runtime/waiter.ts";
 import { Channel, chan } from "../chan.ts";
 import { type Chan, type RecvChan } from "../chan-types.ts";
@@ -136,6 +137,8 @@ class TimedQueue extends WaitQueue {
 
   override push(w: Waiter): void {
     super.push(w);
+    // The timer of an earlier receiver may end with that one's request.
+    if (isolatesRequests) this.#timer = null;
     this.#timer ??= startTimer(this.#channel.dueMs - monotonicMs(), () => this.#channel.fire());
   }
 

@@ -20,7 +20,13 @@ const SCOPE_OPTIONS = { requireManualDestroy: false };
 export const captureScope: () => AsyncScope | null =
   attempt(() => {
     const { AsyncResource } = asyncHooks as NonNullable<typeof asyncHooks>;
-    const capture = () => new AsyncResource("goroutine", SCOPE_OPTIONS);
+    class Scope extends AsyncResource {
+      /** Tells a test runner's check for leaks that this keeps nothing alive. */
+      hasRef(): boolean {
+        return false;
+      }
+    }
+    const capture = () => new Scope("goroutine", SCOPE_OPTIONS);
     // Try the class once before relying on it: imitations of Node have one that throws.
     return capture().runInAsyncScope(() => capture);
   }) ?? (() => null);

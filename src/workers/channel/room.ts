@@ -5,6 +5,7 @@
 
 import { type Cancel, rejectionIfAborted } from "../../runtime/cancellation/cancel.ts";
 import { SendOnClosedError } from "../../runtime/channel-errors.ts";
+import { monotonicMs } from "../../runtime/clock.ts";
 import { realTimer } from "../../runtime/platform/host.ts";
 import type { Agent } from "../agent.ts";
 import { isTemporary, type SharedMemoryError } from "../errors.ts";
@@ -37,7 +38,7 @@ export async function sendWhenRoom<T>(
   full: SharedMemoryError,
   cancel: Cancel | undefined,
 ): Promise<void> {
-  const giveUpAtMs = performance.now() + GIVE_UP_MS;
+  const giveUpAtMs = monotonicMs() + GIVE_UP_MS;
   const { heap } = channel.agent;
   let lastError = full;
   for (;;) {
@@ -45,7 +46,7 @@ export async function sendWhenRoom<T>(
     const refused = cancel && rejectionIfAborted(cancel);
     if (refused) return refused;
     if (isClosed(heap.words, channel.address)) throw new SendOnClosedError();
-    const isLastTry = performance.now() >= giveUpAtMs;
+    const isLastTry = monotonicMs() >= giveUpAtMs;
     if (!isLastTry && !heap.hasRoomAfter(lastError)) continue;
     try {
       return channel.sending.enter(channel.bring(value), cancel && { cancel });

@@ -11,6 +11,8 @@
  * and a new thread does not mistake the memory that is already in use for growth.
  */
 
+import { monotonicMs } from "../../runtime/clock.ts";
+
 const KIB = 1024;
 const MIN_STEP = 2 ** 24;
 const MAX_STEP = 2 ** 28;
@@ -51,7 +53,7 @@ export class Pacer {
    * although more of the memory may have become garbage.
    */
   noteFull(): void {
-    const nowMs = performance.now();
+    const nowMs = monotonicMs();
     if (nowMs - this.#fullSinceMs < FULL_INTERVAL_MS) return;
     this.#fullSinceMs = nowMs;
     this.onDue();

@@ -154,6 +154,62 @@ describe.each(fakes)("under $name", ({ install, advance, uninstall }) => {
   });
 });
 
+describe("across a switch of clocks", () => {
+  const HOUR_MS = 3_600_000;
+  afterEach(() => {
+    vi.useRealTimers();
+  });
+
+  it("a limiter refills by the time that has passed on each", async () => {
+    const limiter = new RateLimiter(0.01, 1);
+    expect(limiter.allow()).toBe(true);
+    for (const end of [vi.useRealTimers, vi.clearAllTimers, () => {}]) {
+      vi.useFakeTimers();
+      vi.advanceTimersByTime(100_000);
+      expect([limiter.allow(), limiter.allow()]).toEqual([true, false]);
+      vi.advanceTimersByTime(HOUR_MS);
+      expect(limiter.allow()).toBe(true);
+      end();
+    }
+    vi.useRealTimers();
+    expect(limiter.allow()).toBe(false);
+    limiter.perSecond = 1000;
+    await limiter.wait();
+  });
+
+  it("a limiter serves waits behind one whose fake timer is gone", async () => {
+    vi.useFakeTimers();
+    const limiter = new RateLimiter(20, 1);
+    const earlier = [limiter.wait(), limiter.wait()];
+    vi.useRealTimers();
+    await expect(Promise.all([...earlier, limiter.wait()])).resolves.toHaveLength(3);
+  });
+
+  it("after and a reservation keep the time that is left", async () => {
+    const [due, limiter] = [after(HOUR_MS), new RateLimiter(1000 / HOUR_MS, 1)];
+    limiter.allow();
+    const reservation = limiter.reserve();
+    vi.useFakeTimers();
+    vi.advanceTimersByTime(HOUR_MS / 2);
+    expect(due.len).toBe(0);
+    vi.advanceTimersByTime(HOUR_MS / 2);
+    expect([due.len, reservation?.delayMs]).toEqual([1, 0]);
+    const soon = after(1);
+    vi.useRealTimers();
+    await soon.recv();
+  });
+
+  it("a real timer that is stopped under fake timers does not fire", async () => {
+    const fire = vi.fn();
+    const timer = afterFunc(1, fire);
+    vi.useFakeTimers();
+    timer.stop();
+    vi.useRealTimers();
+    await sleep(20);
+    expect(fire).not.toHaveBeenCalled();
+  });
+});
+
 it("now and sleep follow the real clock after useRealTimers", async () => {
   vi.useFakeTimers({ toFake: ["setTimeout"] });
   const [ctx] = withTimeout(background(), 3_600_000);

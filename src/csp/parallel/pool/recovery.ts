@@ -13,6 +13,7 @@
  * - A worker that has other modules outlives the outage, with their streams, timers and variables.
  */
 
+import { monotonicMs } from "../../../runtime/clock.ts";
 import { Fifo } from "../../../runtime/fifo.ts";
 import { macrotask } from "../../../runtime/platform/tasks.ts";
 import { type CallEnd, copyOfThrown, type HostEnd } from "../../../workers/index.ts";
@@ -112,7 +113,7 @@ export class Recovery {
 
   #serve(outage: Outage): void {
     if (outage.calls.length === 0 && outage.warmUps.length === 0 && !outage.isRetryWanted) return;
-    const isDue = performance.now() >= outage.nextRetryMs;
+    const isDue = monotonicMs() >= outage.nextRetryMs;
     outage.isRetryWanted = isDue && outage.state.name === "releasing";
     if (isDue && outage.state.name === "paused") this.#retry(outage);
     this.#scheduler.offerAll(outage.calls, true);
@@ -289,8 +290,7 @@ export class Recovery {
   #retryFailed(outage: Outage, error: unknown, standby?: PoolWorker): void {
     outage.error = error;
     const pauses = ++outage.failedRetries - PROMPT_RETRIES;
-    if (pauses >= 0)
-      outage.nextRetryMs = performance.now() + FIRST_PAUSE_MS * PAUSE_GROWTH ** pauses;
+    if (pauses >= 0) outage.nextRetryMs = monotonicMs() + FIRST_PAUSE_MS * PAUSE_GROWTH ** pauses;
     if (!this.#refuse(outage) && standby !== undefined)
       reportFailedImport(standby, outage.module, error);
   }
