@@ -2,7 +2,7 @@
 // test/runtimes.
 
 import { chmod, copyFile, mkdir, readdir, readFile, symlink, writeFile } from "node:fs/promises";
-import { dirname, join } from "node:path";
+import { dirname, join, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import { buildSync } from "esbuild";
 import { BROWSER_PATHS, type Browser, findBrowser, runInBrowser } from "../browser.ts";
@@ -247,6 +247,11 @@ const vite: Target = {
     yield await attemptOneCopy(join(folder, "dist"));
     yield await attemptPage("page with a shared file", folder, preview);
     yield await attemptPage("the same in development", folder, ["vite", ...served]);
+    const server = join(folder, "server");
+    await writeFragments("Vite on the server", server);
+    await mkdir(join(server, "node_modules"));
+    await symlink(resolve("node_modules/tsx"), join(server, "node_modules/tsx"), "junction");
+    yield await attempt("on the server: reloads, and a build", server, ["node", "check.mjs"]);
   },
 };
 
@@ -282,8 +287,8 @@ const rspack: Target = {
 
 /** Writes each fragment of a section of the manual to the file that its first line names. */
 async function writeFragments(title: string, folder: string): Promise<void> {
-  const page = await readFile("docs/where-it-works.md", "utf8");
-  const section = page.split(/^### /m).find((each) => each.startsWith(title)) ?? "";
+  const page = await readFile("docs/bundling.md", "utf8");
+  const section = page.split(/^## /m).find((each) => each.split(/\r?\n/)[0] === title) ?? "";
   for (const [, path = "", code = ""] of section.matchAll(
     /^```ts fragment\s+\/\/ (\S+)(.*?)^```/gms,
   )) {

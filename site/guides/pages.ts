@@ -32,6 +32,7 @@ const GROUPS: Readonly<Record<string, readonly string[]>> = {
     "observing",
     "worker-threads",
     "shared-objects",
+    "bundling",
   ],
   API: REFERENCE_PAGES.map(({ name }) => name),
   Raft: ["raft", "raft-reference", "raft-exercises", "raft-checker", "raft-paper"],

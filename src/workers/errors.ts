@@ -176,7 +176,7 @@ export class NotPortableError extends TypeError {
 }
 
 const NONE =
-  "declare it at the module's top level, with the copy of goroutine-kit that runs the thread (see Troubleshooting in docs/where-it-works.md)";
+  "declare it at the module's top level, with the copy of goroutine-kit that runs the thread (see Troubleshooting in docs/bundling.md)";
 const CHANGED = "the file has changed, so restore it or restart the process";
 const DIFFERS =
   "a module must declare the same functions on every thread, once, at its top level. Do not evaluate it again, as after vi.resetModules";

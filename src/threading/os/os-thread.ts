@@ -54,6 +54,10 @@ export interface OsThreadOptions<A extends readonly unknown[]> extends ThreadOpt
  * An operating system thread. It runs a function marked by `portable` with copies of its arguments. Shared
  * objects, such as a SharedLock, are not copied.
  *
+ * Unlike with a Thread, a subclass's `run` stays on the starting thread, and `daemon` is false inside the target, so the
+ * threads that it starts do not inherit it. `enumerate`, `activeCount` and `setExcepthook` cover only the threads that the
+ * calling OS thread has started.
+ *
  * ```ts
  * const thread = new OsThread({ target: work, args: [lock, queue] });
  * thread.start();

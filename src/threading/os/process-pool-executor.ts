@@ -46,6 +46,9 @@ const TERMINATED =
  * Runs calls in parallel, on workers of its own. The functions must be marked by `portable`, and their
  * arguments and results must be able to cross to another thread.
  *
+ * Each call runs as its worker's `MainThread`, and one that finds a free worker can no longer be cancelled. If a worker
+ * dies, the executor breaks with BrokenProcessPool.
+ *
  * ```ts
  * await using pool = new ProcessPoolExecutor({ maxWorkers: 2 });
  * const future = pool.submit(countPrimes, 2, 100_000);

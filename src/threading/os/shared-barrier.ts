@@ -39,7 +39,8 @@ const onTimeout = (): number => {
 
 /**
  * Lets a fixed number of OS threads wait for each other. It has no action, since a function could not be
- * shared between threads. Let the thread for which `wait` returns 0 do the work.
+ * shared between threads. Let the thread for which `wait` returns 0 do the work. The timeout may come second, and
+ * must be a non-negative integer.
  */
 export class SharedBarrier extends SharedObject {
   /** The number of threads that wait for each other. */

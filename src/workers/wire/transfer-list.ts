@@ -34,8 +34,17 @@ let isTransferUsed = false;
  * A stream's source or sink stays on the sender's thread, and does not keep a worker from ending. If that thread ends first,
  * a read or a write fails with a TransferLostError, or on another worker with an Error of the same message. A writer's `close` fails too.
  * An idle stream raises no error, so its `closed` and a `pipeTo` without chunks stay pending.
- * For a TransformStream, this holds only on the main thread, and once you have used one of its
- * sides there, only `transfer` can pass it on, not `postMessage`. A sender is not told when the receiver's thread ends.
+ * But once a read from a TransformStream has failed, its writable side fails too, so `pipeThrough` cancels its source. For
+ * a TransformStream, all this holds only on the main thread, and once you have used one of its sides there, only `transfer`
+ * can pass it on, not `postMessage`. A sender is not told when the receiver's thread ends.
+ *
+ * A browser delivers transferred objects, Blobs and SharedArrayBuffers only through the event loop, so receive values that
+ * contain them with `await` or `select`. There, `recvSync` throws and drops such a value, and `tryRecv` and `trySelect` may
+ * leave it in the channel.
+ *
+ * Deno does not check a transfer list until it moves the objects. So if a listed object is not transferable, the buffers beside
+ * it may be gone, and the receive fails as well as the send. Deno also drops the messages on a transferred port whose other end
+ * is closed. Bun cannot transfer streams.
  */
 export function transfer<T extends object>(value: T, list: readonly object[]): T {
   requireThat(Object(value) === value, "transfer: value", "an object", value);

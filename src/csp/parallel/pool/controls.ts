@@ -93,7 +93,8 @@ export function recycleWorkers(options: RecycleOptions | undefined): Promise<voi
 /**
  * Replaces all workers without disturbing their work, and resolves when the old ones have ended. Use it to release leaked
  * memory, to reload code, or after Node's `setEnvironmentData`. See `parallel` for how functions are found in a
- * reloaded module. It does not check that the modules load; for that, pass `{ warmFirst: true }`.
+ * reloaded module. It does not check that the modules load; for that, pass `{ warmFirst: true }`. Node resolves symbolic
+ * links once, so a deploy that switches a link such as `current` needs a restart.
  *
  * Every later call runs on a fresh worker, even before the promise resolves. A call that has not begun may run on either
  * kind. If it waits five seconds for an import on an old worker, it moves to a fresh one, and that time doubles with each move.

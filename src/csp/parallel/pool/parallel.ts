@@ -65,11 +65,15 @@ export interface ParallelFunction<A extends unknown[], R> {
    * run.
    *
    * Cancelling a call that has not begun only removes it. Otherwise the goroutines that it has started end with its
-   * worker. Workers are reused, and a process can start 65,535 in all. Workers can call `until` too.
+   * worker. Workers are reused, and a process can start 65,535 in all, counting those that are recycled. Workers can call `until` too.
    *
    * The worker's locks are released once it has really stopped, which in Chromium takes two seconds if it is computing. A
    * value that it was sending or receiving is lost. Its shared memory is freed, except for a batch that it was sending or
    * receiving, and for the names of the parallel functions that it has called itself.
+   *
+   * To tell when it has stopped, each worker in a browser or Deno holds a Web Lock, which may keep the page out of the back/forward
+   * cache. Without Web Locks, a worker counts as stopped after three seconds. Bun reports a stop only as an event, so that delay also
+   * applies there while the main thread blocks, as in `lockSync`, and to the threads that the worker has started.
    *
    * Shared channels and locks stay intact, because the worker first finishes an operation on them that it has begun. It gets
    * one second for that, including any getter of a value that it is sending and any listener of a signal that it has received.
@@ -126,7 +130,7 @@ export interface ParallelFunction<A extends unknown[], R> {
  * such arguments cannot begin while the main thread computes. A SharedMemoryError for a result that did not fit means
  * that the function has run.
  *
- * If shared memory is full, a call or an awaited `send` waits up to ten seconds for space, while other ways to send fail at once. A
+ * Copied values pass through 1 GiB of memory that all threads share. If it is full, a call or an awaited `send` waits up to ten seconds for space, while other ways to send fail at once. A
  * context that was sent stays in memory until a full garbage collection, so avoid a new one for each of many tiny calls.
  *
  * Queued calls move to any idle worker. When a goroutine blocks its worker, another takes its place, up to 256 extra ones. To
@@ -138,7 +142,9 @@ export interface ParallelFunction<A extends unknown[], R> {
  *
  * If the module's file has changed since the process started, a worker finds the function by the variable that it is
  * assigned to, or by its own unique name. The call fails with a NotDeclaredError if the function is gone, if an anonymous one was
- * edited and its variable renamed, or if its old text now belongs to another variable. Variables are unknown in a module where a
+ * edited and its variable renamed, or if its old text now belongs to another variable. A named function that is neither edited nor
+ * moved is always found. The name of a wrapper counts if it stays in place and the call spells it out, as in `timed("resize", fn)`.
+ * Variables are unknown in a module where a
  * helper, a loop or a condition declares functions, in code that is minified or over 256 KiB, on Deno and in browsers.
  * Nor do names count that differ only as a bundler's would, such as `run` and `run2`. An anonymous function then has
  * only its position: a change that may have shifted it is refused, but one that looks like an edit goes unnoticed.

@@ -21,6 +21,7 @@ export interface WorkerSettings {
    * generation, even from `NODE_OPTIONS`. A single large allocation, such as by a growing Map, can still abort the process.
    * On Node 26, a leak of small objects can grow well past the limit and slow its worker to a crawl. In a browser, on Bun and
    * with `workersFrom`, the limits only cause a warning; with `workersFrom` on Node, pass them to your own `new Worker`.
+   * Deno does not always report a worker that exceeds its heap, and the call then hangs, so make it with `until` and a timeout.
    */
   readonly resourceLimits?: ResourceLimits | undefined;
   /**

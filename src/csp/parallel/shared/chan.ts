@@ -117,7 +117,7 @@ export class SharedChan<T> extends SharedChannel<T> implements Chan<T>, ForeignC
 /**
  * Makes a channel that can be shared with other threads: as an argument of a parallel function, or through
  * another shared channel. The default capacity of 0 makes it unbuffered: a send waits for a receiver, on any
- * thread.
+ * thread. One `select` can have up to 2,730 cases on shared channels, and mix them with any other cases.
  *
  * @throws {CapacityError} if `capacity` is not an integer from 0 to 1,048,576.
  * @throws {SharedMemoryError} if the shared memory of the process has no room for the buffer, which takes 16
