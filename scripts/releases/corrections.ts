@@ -16,6 +16,7 @@ export const releases: readonly string[] = [
   "17be1f4e",
   "dd82770a",
   "ac250080",
+  "b7bef4f8",
 ];
 
 /** The corrected tests of each release, by the names that `npm run test:releases` prints. */

@@ -79,6 +79,8 @@ const withBackups = [
   "dd82770a/restored-data",
   "ac250080/data",
   "ac250080/restored-data",
+  "b7bef4f8/data",
+  "b7bef4f8/restored-data",
 ];
 
 it.each(["6f71040/data", "6f71040/marked-data", ...withBackups])(
