@@ -11,10 +11,11 @@ import { resultCharts } from "../../bench/publish/results.ts";
 import { chartsOf } from "../../bench/report/document/document.ts";
 import { readReferenceRun } from "../../bench/report/reference-run.ts";
 import { fonts } from "../../bench/report/style.ts";
-import { readExamples } from "../../src/tools/cli/examples/catalogue.ts";
+import { type Example, readExamples } from "../../src/tools/cli/examples/catalogue.ts";
+import { listingOf } from "../../src/tools/cli/examples/paper-path.ts";
 import { stepsOf } from "../../src/tools/cli/examples/steps.ts";
 import { contentsPage } from "../examples/contents.ts";
-import { examplePage } from "../examples/page.ts";
+import { type ExampleRun, examplePage } from "../examples/page.ts";
 import { variantPages } from "../examples/variants.ts";
 import { homePage } from "../front/page.ts";
 import { type Links, siteLinks } from "../guides/links.ts";
@@ -105,12 +106,20 @@ async function examplePages(root: string, links: Links): Promise<Page[]> {
   const examples = readExamples(root);
   const pages = [contentsPage(examples)];
   for (const [i, example] of examples.entries()) {
-    const program = example.programs.flatMap((one) => playable(example, one) ?? [])[0];
-    const run = program && { id: program.id, ...(await drawStill(program.source, program.seed)) };
+    const run = await exampleRun(example);
     const [previous, next] = [examples[i - 1], examples[i + 1]];
     pages.push(examplePage({ example, steps: stepsOf(root, example), run, previous, next, links }));
   }
   return pages;
+}
+
+/** Draws the TypeScript program that the example's page shows first. */
+async function exampleRun(example: Example): Promise<ExampleRun | undefined> {
+  const style = listingOf(example)?.language.style ?? "goroutines";
+  const [program] = example.programs
+    .filter(({ language }) => language.style === style)
+    .flatMap((each) => playable(example, each) ?? []);
+  return program && { id: program.id, style, ...(await drawStill(program.source, program.seed)) };
 }
 
 async function playgroundScript(root: string, programs: readonly ReadyProgram[]): Promise<string> {

@@ -1,76 +1,59 @@
 /** The list of all examples, as a page of the site and as examples/README.md. */
 
-import type { Example } from "../../src/tools/cli/examples/catalogue.ts";
-import {
-  PATH,
-  PATH_INTRODUCTION,
-  PATH_SEQUEL,
-  PATH_TITLE,
-  SEQUEL,
-} from "../../src/tools/cli/examples/paper-path.ts";
-import { renderMarkdown } from "../guides/markdown.ts";
+import { chaptersOf, type Example } from "../../src/tools/cli/examples/catalogue.ts";
+import { PAPER_TITLE, PAPER_URL, sectionOf } from "../../src/tools/cli/examples/paper-path.ts";
 import { escapeHtml, inline, type Page } from "../layout/layout.ts";
 
 const LEAD =
   "Each example solves one problem four times: with goroutines in TypeScript and Go, and with threads in TypeScript and Python.";
 
-/** The path through the student's paper, in Markdown. A link to an example is its folder followed by `ending`. */
-function pathTable(examples: readonly Example[], ending: string): string {
-  const linkTo = (name: string): string => {
-    const { title, folder } = examples.find((each) => each.name === name) as Example;
-    return `[${title}](${folder}${ending})`;
-  };
-  const rows = Object.entries(PATH).flatMap(([section, stops]) =>
-    stops.map(
-      ({ part, example }, i) => `| ${i === 0 ? section : ""} | ${part} | ${linkTo(example)} |`,
-    ),
-  );
-  return `## ${PATH_TITLE}
+/** The texts before and after the first chapter, in Markdown. */
+const PATH_INTRODUCTION = `These examples mirror [${PAPER_TITLE}](${PAPER_URL}), a seminar paper by Lukas Kiederle. Each names its section in his draft or in his finished paper. The first three are his own listings.`;
 
-${PATH_INTRODUCTION}
-
-| Section | Listing or topic | Our example |
-|---|---|---|
-${rows.join("\n")}
-
-${PATH_SEQUEL} ${SEQUEL.map(linkTo).join(" · ")}`;
-}
-
-function chaptersOf(examples: readonly Example[]): { title: string; examples: Example[] }[] {
-  return [...new Set(examples.map(({ chapter }) => chapter))].map((title) => ({
-    title,
-    examples: examples.filter(({ chapter }) => chapter === title),
-  }));
+function pathConclusion(ourPaper: string): string {
+  return `His conclusion asks about code length and complexity, which [our own paper measures](${ourPaper}#the-amount-of-code-stays-about-the-same).`;
 }
 
 export function contentsPage(examples: readonly Example[]): Page {
-  const chapters = chaptersOf(examples).map(
-    ({ title, examples: own }) => `<section>
-<h2>${escapeHtml(title)}</h2>
-<ol>${own.map((each) => `<li><a href="${each.folder}.html"><b>${inline(each.title)}</b><span>${inline(each.shows)}</span></a></li>`).join("\n")}</ol>
-</section>`,
-  );
+  const itemOf = (example: Example): string => {
+    const section = sectionOf(example);
+    return `<li><a href="${example.folder}.html"><b>${inline(example.title)}</b><span>${inline(example.shows)}${section ? ` <small>${escapeHtml(section)}</small>` : ""}</span></a></li>`;
+  };
+  const chapters = chaptersOf(examples).map(({ title, examples: own }, i) => {
+    const list = `<ol>${own.map(itemOf).join("\n")}</ol>`;
+    const path = `<p>${inline(PATH_INTRODUCTION)}</p>${list}<p>${inline(pathConclusion("../paper.html"))}</p>`;
+    return `<section>\n<h2>${escapeHtml(title)}</h2>\n${i === 0 ? path : list}\n</section>`;
+  });
   return {
     file: "examples/index.html",
     title: "Learn by example",
     description: LEAD,
     kind: "contents",
     body: `<div class="intro"><h1>Learn by example</h1><p class="lead">${LEAD}</p></div>
-<div class="path">${renderMarkdown(pathTable(examples, ".html"), (href) => href)}</div>
 ${chapters.join("\n")}`,
   };
 }
 
 export function contentsReadme(examples: readonly Example[]): string {
+  const linkTo = ({ title, folder }: Example): string => `[${title}](${folder})`;
+  const pathOf = (own: readonly Example[]): string => `${PATH_INTRODUCTION}
+
+| Example | What it shows | Kiederle's section |
+|---|---|---|
+${own.map((each) => `| ${linkTo(each)} | ${each.shows} | ${sectionOf(each)} |`).join("\n")}
+
+${pathConclusion("../docs/paper.md")}`;
+  const listOf = (own: readonly Example[]): string =>
+    own.map((each) => `- ${linkTo(each)}: ${each.shows}`).join("\n");
   const chapters = chaptersOf(examples).map(
-    ({ title, examples: own }) =>
-      `## ${title}\n\n${own.map((each) => `- [${each.title}](${each.folder}): ${each.shows}`).join("\n")}`,
+    ({ title, examples: own }, i) => `## ${title}\n\n${i === 0 ? pathOf(own) : listOf(own)}`,
   );
   return `# Examples
 
 ${LEAD}
+To run the first one, type \`npm run examples -- goroutine\`. There are [more commands](#running-an-example) below.
 
-${pathTable(examples, "")}
+${chapters.join("\n\n")}
 
 ## Running an example
 
@@ -81,10 +64,7 @@ ${pathTable(examples, "")}
 | compare the length and complexity of its programs | \`npm run metrics -- examples/27-raft\` |
 | search by keyword | \`npm run examples -- philosophers\` |
 
-In a project that has installed the package, \`npx goroutine-kit\` has the same commands. The chapters below are in reading
-order; the number of a folder only identifies it. There is also [a work queue on NATS](nats), in TypeScript and Go, which
-needs a server.
-
-${chapters.join("\n\n")}
+In a project that has installed the package, \`npx goroutine-kit\` has the same commands. There is also
+[a work queue on NATS](nats), in TypeScript and Go, which needs a server.
 `;
 }

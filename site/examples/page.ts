@@ -4,11 +4,17 @@ import { anchorOf } from "../../bench/report/document/document.ts";
 import { highlighted } from "../../bench/report/document/highlight.ts";
 import {
   type Example,
+  type Language,
   mapLinks,
   type Program,
   titleWithStyle,
 } from "../../src/tools/cli/examples/catalogue.ts";
-import { PAPER_URL } from "../../src/tools/cli/examples/paper-path.ts";
+import {
+  inReadingOrder,
+  LISTING_LABEL,
+  listingOf,
+  PAPER_URL,
+} from "../../src/tools/cli/examples/paper-path.ts";
 import { introductionOf, type Step } from "../../src/tools/cli/examples/steps.ts";
 import type { Links } from "../guides/links.ts";
 import { choice } from "../layout/choice.ts";
@@ -19,28 +25,12 @@ import { TIMELINE_LEGEND } from "../playground/page.ts";
 import { EXAMPLE_SEED, playable, whyUnplayable } from "../playground/programs.ts";
 import type { Still } from "../playground/still.ts";
 import { MAX_DRAWN } from "../playground/timeline.ts";
-
-/** The choices of programs to show at once. */
-const VIEWS = {
-  typescript: "Both styles in TypeScript",
-  goroutines: "Goroutines: TypeScript and Go",
-  threads: "Threads: TypeScript and Python",
-  originals: "Go and Python",
-  all: "All four",
-};
-
-/** The choices on a phone, which shows one program at a time. */
-const SINGLES = {
-  ts: "TypeScript <small>goroutines</small>",
-  threads: "TypeScript <small>threads</small>",
-  go: "Go <small>goroutines</small>",
-  py: "Python <small>threads</small>",
-};
+import { shownOutput } from "./output.ts";
 
 export interface ExamplePageOptions {
   readonly example: Example;
   readonly steps: readonly Step[];
-  /** A recorded run of the TypeScript program; undefined if it cannot run in a page. */
+  /** A recorded run of one TypeScript program; undefined if none can run in a page. */
   readonly run?: ExampleRun | undefined;
   readonly previous?: Example | undefined;
   readonly next?: Example | undefined;
@@ -51,11 +41,13 @@ export interface ExamplePageOptions {
 export interface ExampleRun extends Still {
   /** The program's id in the playground. */
   readonly id: string;
+  readonly style: Language["style"];
 }
 
 export function examplePage(options: ExamplePageOptions): Page {
   const { example, steps, run, previous, next, links } = options;
-  const { programs, title, shows, chapter, folder, paper } = example;
+  const { title, shows, chapter, folder, paper } = example;
+  const programs = inReadingOrder(example);
   const notes = example.notes.map((note) =>
     mapLinks(note, (text, href) => {
       const target = href.startsWith("https:")
@@ -72,7 +64,7 @@ export function examplePage(options: ExamplePageOptions): Page {
   const [advice, others] = [notes.slice(0, leading), notes.slice(leading)];
   return {
     file: `examples/${example.folder}.html`,
-    title,
+    title: title.replaceAll("`", ""),
     description: shows.replaceAll("`", ""),
     kind: "example",
     scripts: ["examples.js"],
@@ -83,10 +75,9 @@ export function examplePage(options: ExamplePageOptions): Page {
 ${advice.map(remarkOf).join("")}${isLong ? contentsOf(sections) : ""}
 </div>
 <div class="programs">
-${choice("view", VIEWS)}
-${choice("single", SINGLES)}
+${choicesOf(example, programs)}
 <p class="key">Tinted lines differ between the two TypeScript programs.</p>
-<div class="row heads"><div></div>${programs.map(headOf).join("")}</div>
+<div class="row heads"><div></div>${programs.map((program) => headOf(example, program)).join("")}</div>
 <div class="row intros"><div></div>${programs.map((program) => introOf(example, program)).join("")}</div>
 ${inSections(rows)
   .map((section) => sectionOf(section, programs))
@@ -99,6 +90,28 @@ ${[...(paper ? [`Paper: [${paper}](${PAPER_URL})`] : []), ...others].map(remarkO
 ${runOf(run)}
 ${pager("Examples", neighbourOf(previous), neighbourOf(next))}`,
   };
+}
+
+/** The tabs that choose two or four programs, and those of a phone, which shows one. A listing is selected at first. */
+function choicesOf(example: Example, programs: readonly Program[]): string {
+  const listing = listingOf(example);
+  const languagesWith = (style: Language["style"]): string =>
+    programs
+      .flatMap(({ language }) => (language.style === style ? language.title : []))
+      .join(" and ");
+  const views = {
+    typescript: "Both styles in TypeScript",
+    goroutines: `Goroutines: ${languagesWith("goroutines")}`,
+    threads: `Threads: ${languagesWith("threads")}`,
+    originals: "Go and Python",
+    all: "All four",
+  };
+  const singles = programs.map(({ language: { name, title, style } }) => [
+    name,
+    `${title} <small>${style}</small>`,
+  ]);
+  return `${choice("view", views, listing?.language.style)}
+${choice("single", Object.fromEntries(singles), listing?.language.name)}`;
 }
 
 function remarkOf(note: string): string {
@@ -119,9 +132,9 @@ function runOf(run: ExampleRun | undefined): string {
       ? `The first ${MAX_DRAWN} of ${run.steps.toLocaleString("en")} steps of one run.`
       : "One run, step by step.";
   return `<section class="run">
-<h2>Timeline of the TypeScript program</h2>
+<h2>Timeline of the ${run.style} in TypeScript</h2>
 <p class="remark">${shown} <a href="${playgroundLink(run.id)}">Try other seeds, or edit the program</a></p>
-<div class="timeline" tabindex="0" role="region" aria-label="What each goroutine did">${run.timeline}</div>
+<div class="timeline" tabindex="0" role="region" aria-label="What the ${run.style} did">${run.timeline}</div>
 ${TIMELINE_LEGEND}</section>`;
 }
 
@@ -139,8 +152,10 @@ function playgroundLink(id: string): string {
   return `../playground.html#example=${id}&amp;seed=${EXAMPLE_SEED}`;
 }
 
-function headOf({ language: { name, title, style } }: Program): string {
-  return `<div class="${name}"><h2>${title} <small>${style}</small></h2></div>`;
+function headOf(example: Example, program: Program): string {
+  const { name, title, style } = program.language;
+  const label = program === listingOf(example) ? `${style}, ${LISTING_LABEL}` : style;
+  return `<div class="${name}"><h2>${title} <small>${label}</small></h2></div>`;
 }
 
 function introOf(example: Example, program: Program): string {
@@ -187,7 +202,7 @@ function differingLines(code: string, other: string): ReadonlySet<number> {
 }
 
 function outputOf({ language, recorded }: Program): string {
-  return `<pre class="${language.name}"><samp>${escapeHtml(recorded.trimEnd())}</samp></pre>`;
+  return `<pre class="${language.name}"><samp>${escapeHtml(shownOutput(recorded))}</samp></pre>`;
 }
 
 function neighbourOf(example: Example | undefined): Neighbour | undefined {

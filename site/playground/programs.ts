@@ -21,7 +21,7 @@ const STARTERS: readonly (Omit<ReadyProgram, "source"> & { readonly path?: strin
   { id: "philosophers", title: "Philosophers", seed: 1 },
   { id: "worker-pool", title: "Worker pool" },
   { id: "lost-update", title: "Threads" },
-  { id: "paper", title: "The paper’s first program", path: "examples/01-goroutine/goroutine.ts" },
+  { id: "paper", title: "Kiederle’s first listing", path: "examples/01-goroutine/goroutine.ts" },
 ];
 
 /** The programs linked on the page. `source` reads a file of the repository. */

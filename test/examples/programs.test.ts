@@ -2,12 +2,13 @@
 
 import { describe, expect, it } from "vitest";
 import {
+  chaptersOf,
   type Example,
   isRecorded,
   type Program,
   readExamples,
 } from "../../src/tools/cli/examples/catalogue.ts";
-import { PATH, SEQUEL } from "../../src/tools/cli/examples/paper-path.ts";
+import { listingOf } from "../../src/tools/cli/examples/paper-path.ts";
 import { Runner } from "../../src/tools/cli/examples/runner.ts";
 import { ROOT, readText } from "../../src/tools/root.ts";
 import { fromCompiled, testRecordedOutput } from "./recorded-output.ts";
@@ -33,12 +34,16 @@ it("the exploration of the first example finds the outcomes that Go can print", 
 });
 
 describe("the examples", () => {
-  it("start with those of the paper, and end with its cluster", () => {
-    const ofPaper = examples.map(({ paper }) => paper !== undefined);
-    const between = ofPaper.slice(ofPaper.indexOf(false), ofPaper.lastIndexOf(false));
-    expect(between, "in chapters.json, list the others between these").not.toContain(true);
-    expect(ofPaper[0]).toBe(true);
-    expect(examples.at(-1)).toMatchObject({ name: "raft", paper: expect.any(String) });
+  it("open with a chapter of all those that mirror the student's paper", () => {
+    const path = chaptersOf(examples)[0]?.examples ?? [];
+    expect(path).toEqual(examples.filter(({ paper }) => paper !== undefined));
+    expect(path.at(-1)?.name).toBe("raft");
+  });
+
+  it("start with the paper's three listings", () => {
+    const listings = examples.map((example) => listingOf(example)?.file);
+    expect(listings.slice(0, 3)).toEqual(["goroutine.go", "operation-done.go", "server-thread.py"]);
+    expect(new Set(listings.slice(3))).toEqual(new Set([undefined]));
   });
 
   it("print the same in all four languages, or have a note that says why not", () => {
@@ -47,20 +52,6 @@ describe("the examples", () => {
       .filter(({ notes }) => !notes.some((note) => / differs? on purpose/.test(note)))
       .map(({ folder }) => folder);
     expect(unexplained).toEqual([]);
-  });
-
-  it("that the path through the paper names all say which section they mirror, and no others do", () => {
-    const mirroring = examples.filter(({ paper }) => paper !== undefined);
-    const stops = Object.entries(PATH).flatMap(([section, own]) =>
-      own.map(({ part, example }) => ({ example, headings: [section, part.split(":")[0]] })),
-    );
-    expect(new Set(mirroring.map(({ name }) => name))).toEqual(
-      new Set([...stops.map(({ example }) => example), ...SEQUEL]),
-    );
-    for (const { name, paper } of mirroring.filter((each) => !SEQUEL.includes(each.name)))
-      expect(stops.find(({ example }) => example === name)?.headings).toContain(
-        /"(.*)"/.exec(paper ?? "")?.[1],
-      );
   });
 
   it("have different numbers", () => {

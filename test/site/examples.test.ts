@@ -12,7 +12,6 @@ import { variantPages } from "../../site/examples/variants.ts";
 import { siteLinks } from "../../site/guides/links.ts";
 import { PAPER_SOURCE } from "../../site/paper/paper.ts";
 import { type Example, readExamples } from "../../src/tools/cli/examples/catalogue.ts";
-import { PATH_TITLE } from "../../src/tools/cli/examples/paper-path.ts";
 import { introductionOf, isLong, StepError, stepsOf } from "../../src/tools/cli/examples/steps.ts";
 import { ROOT, readText } from "../../src/tools/root.ts";
 import { folderWith } from "../temporary-folder.ts";
@@ -64,16 +63,36 @@ describe("the README of an example", () => {
     );
   }
 
+  const readmeOf = (folder: string): string =>
+    readText(join(ROOT, "examples", folder, "README.md"));
+
   it.each([
-    ["02-operation-done", "operationDone.recv()", "thread.join()"],
     ["04-lock", "mutex.lock()", "lock.acquire()"],
-    ["06-restartable-timer", "timer.reset(", "}\n\n// ...\n\nawait silent.wait()"],
+    ["06-restartable-timer", "timer.reset(", "await silent.wait()"],
+    ["26-replicated-status", "console.log(", "console.log("],
     ["28-request-votes", "waitForMajority", "waitForMajority"],
     ["30-lost-update", "addUnprotected", "addUnprotected"],
-  ])("opens with the point of %s", (folder, goroutines, threads) => {
-    const [first, second] = listingsIn(readText(join(ROOT, "examples", folder, "README.md")));
+  ])("opens with both TypeScript programs of %s", (folder, goroutines, threads) => {
+    const [first, second] = listingsIn(readmeOf(folder));
     expect(first).toContain(goroutines);
     expect(second).toContain(threads);
+  });
+
+  it.each([
+    ["01-goroutine", "go func() {", "go(() => {"],
+    ["02-operation-done", "<-operationDone", "operationDone.recv()"],
+    ["03-server-thread", "class ServerThread(Thread)", "class ServerThread extends Thread"],
+  ])("opens %s with the paper's listing, beside its port", (folder, listing, port) => {
+    const [before = "", left = "", right = ""] = readmeOf(folder).split("<td");
+    expect(listingsIn(before)).toEqual([]);
+    expect(left).toContain("Kiederle's listing");
+    expect(listingsIn(left)[0]).toContain(listing);
+    expect(listingsIn(right)[0]).toContain(port);
+  });
+
+  it("abridges only a long output", () => {
+    expect(readmeOf("03-server-thread")).toContain("1\nThread finished\n(and 30 more lines)\n");
+    expect(readmeOf("18-dining-philosophers-deadlock")).not.toContain("more lines");
   });
 
   it("shows the same parts of the small Raft in every language", () => {
@@ -86,17 +105,17 @@ describe("the README of an example", () => {
     const steps = stepsOf(ROOT, example);
     const readme = exampleReadme(readText(file), example, steps, citations.get(example.folder));
     expect(readText(file), "run: npm run generate").toBe(readme);
-    const [opening = "", rest = ""] = readme.split("## The programs");
-    const [ts, threads, go, py, ...more] = listingsIn(rest);
-    expect(more).toEqual([]);
-    for (const { text } of steps.filter(({ isPoint }) => isPoint)) expect(opening).toContain(text);
-    expect(new Set(listingsIn(opening)).size).toBe(isLong(steps) ? 0 : 2);
-    const excerpts = [ts, go, threads, py].map((code = "") => code);
-    for (const [i, { source }] of example.programs.entries()) {
+    const excerpts = listingsIn(readme);
+    expect(excerpts).toHaveLength(4);
+    const points = steps.filter(({ isPoint }) => isPoint);
+    expect(points.length > 0).toBe(!isLong(steps));
+    for (const { text } of points) expect(readme).toContain(text);
+    for (const { file, source } of example.programs) {
       const imports = source.match(/^(import|from \S+ import|\} from) .*/gm);
-      expect(excerpts[i]?.split("\n")).toEqual(expect.arrayContaining(imports as string[]));
+      const [excerpt] = listingsIn(readme.slice(readme.indexOf(`rom [${file}]`)));
+      expect(excerpt?.split("\n")).toEqual(expect.arrayContaining(imports as string[]));
     }
-    for (const code of [...listingsIn(opening), ...excerpts]) {
+    for (const code of excerpts) {
       expect(code).not.toBe("");
       expect(code.split("{").length, `balanced braces in\n${code}`).toBe(code.split("}").length);
     }
@@ -138,6 +157,18 @@ describe("the page of an example", () => {
     expect(bodyOf("lock")).toContain('id="view-typescript" checked');
   });
 
+  it.each([
+    ["goroutine", "goroutines", "go", "ts"],
+    ["server-thread", "threads", "py", "threads"],
+  ])("opens %s on the paper's listing, beside its port", (name, view, listing, port) => {
+    const { document } = parseHTML(`<main>${bodyOf(name)}</main>`);
+    const checked = [...document.querySelectorAll("[checked]")].map(({ id }) => id);
+    expect(checked).toEqual([`view-${view}`, `single-${listing}`]);
+    const head = document.querySelector(`.heads > .${listing}`);
+    expect(head?.textContent).toContain("Kiederle's listing");
+    expect(head?.nextElementSibling?.className).toBe(port);
+  });
+
   it("links to the playground if its programs run there", () => {
     const body = bodyOf("lock");
     expect(body.match(/Open in the playground/g)).toHaveLength(2);
@@ -176,11 +207,10 @@ it("a README follows the paper when a section gets a new title", () => {
 });
 
 describe("examples/README.md", () => {
-  it("opens with the path through the student's paper, as the site's list does", () => {
-    expect(/^## (.*)/m.exec(contentsReadme(examples))?.[1]).toBe(PATH_TITLE);
-    const { document } = parseHTML(`<main>${contentsPage(examples).body}</main>`);
-    expect(document.querySelector("h2")?.textContent).toContain(PATH_TITLE);
-    expect(document.querySelector("td a")?.getAttribute("href")).toBe("26-replicated-status.html");
+  it("lists each example once and in reading order, as the site's list does", () => {
+    const folders = examples.map(({ folder }) => folder);
+    expect(contentsReadme(examples).match(/(?<=\]\()\d\d-[\w-]+/g)).toEqual(folders);
+    expect(contentsPage(examples).body.match(/(?<=href=")\d\d-[\w-]+/g)).toEqual(folders);
   });
 
   it("is up to date", () => {

@@ -9,6 +9,7 @@ import type { Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { answerOf } from "../../bench/publish/answer.ts";
 import { readReferenceRun } from "../../bench/report/reference-run.ts";
+import { readExamples } from "../../src/tools/cli/examples/catalogue.ts";
 import { hasBrowser, openSite, type Site } from "./open-site.ts";
 
 if (!hasBrowser) console.log("not run: the pages in a browser, since there is no Chromium");
@@ -222,13 +223,24 @@ describe.runIf(hasBrowser)("the site", () => {
     await page.close();
   });
 
+  it("leads through the student's paper with Next, from its first listing to the small Raft", async () => {
+    const path = readExamples().filter(({ paper }) => paper !== undefined);
+    const { page } = await site.open("examples/index.html");
+    await page.click("main li a");
+    for (const { folder } of path) {
+      await page.waitForURL(`**/${folder}.html`);
+      await page.click("a[rel=next]");
+    }
+    await page.close();
+  });
+
   it("shows one program of an example at a time on a phone", async () => {
     const { page } = await site.open("examples/02-operation-done.html", SCREENS[1]);
     const shown = () =>
       page
         .locator(".step pre:visible")
         .evaluateAll((all) => [...new Set(all.map(({ className }) => className))]);
-    expect(await shown()).toEqual(["ts"]);
+    expect(await shown()).toEqual(["go"]);
     await page.click("[for=single-py]");
     expect(await shown()).toEqual(["py"]);
     await page.close();

@@ -98,6 +98,14 @@ export function readExamples(root: string = ROOT, warn?: Warn): Example[] {
   );
 }
 
+/** Groups examples by chapter, in their order. */
+export function chaptersOf(examples: readonly Example[]): { title: string; examples: Example[] }[] {
+  return [...new Set(examples.map(({ chapter }) => chapter))].map((title) => ({
+    title,
+    examples: examples.filter(({ chapter }) => chapter === title),
+  }));
+}
+
 interface Chapter {
   readonly title: string;
   readonly examples: readonly string[];

@@ -4,6 +4,7 @@ import { posix } from "node:path";
 import { wrapLine, wrapText } from "../../wrap.ts";
 import type { Terminal } from "../terminal.ts";
 import {
+  chaptersOf,
   type Example,
   isRecorded,
   mapLinks,
@@ -12,7 +13,7 @@ import {
   withoutLinks,
 } from "./catalogue.ts";
 import { columnsFor, type Panel, renderPanels, widthFor } from "./columns.ts";
-import { PATH, PATH_INTRODUCTION, PATH_SEQUEL, PATH_TITLE, SEQUEL } from "./paper-path.ts";
+import { inReadingOrder, LISTING_LABEL, listingOf, PAPER_TITLE, sectionOf } from "./paper-path.ts";
 import type { Outcome } from "./runner.ts";
 import { isLong, openingOf, type Step } from "./steps.ts";
 
@@ -25,35 +26,28 @@ export interface ProgramRun {
 /** The terminal to format for. */
 type Screen = Pick<Terminal, "width" | "paint">;
 
-/** The names of all examples, by chapter. The path through the paper comes last, so that it stays on the screen. */
-export function renderOverview(examples: readonly Example[], screen: Screen): string {
-  const { width, paint } = screen;
-  const chapters = [...new Set(examples.map(({ chapter }) => chapter))].flatMap((title) => {
-    const names = examples.filter(({ chapter }) => chapter === title).map(({ name }) => name);
-    return [paint.label(title), ...indented(names.join(", "), width)];
-  });
-  return pageOf([chapters.join("\n"), ...renderPath(screen), wrapText(OVERVIEW_HINT, width)]);
+/** The names of all examples, by chapter. It fits a screen of 80 by 24, so that the first chapter stays in view. */
+export function renderOverview(examples: readonly Example[], { width, paint }: Screen): string {
+  const lines = chaptersOf(examples).flatMap(({ title, examples: own }) => [
+    paint.label(wrapText(title, width)),
+    ...(own.every(({ paper }) => paper !== undefined)
+      ? renderPath(own, width)
+      : indented(own.map(({ name }) => name).join(", "), width)),
+  ]);
+  return pageOf([lines.join("\n"), wrapText(OVERVIEW_HINT, width)]);
 }
 
-const OVERVIEW_HINT =
-  'To run an example, add its name. To see descriptions, add a word to search for, such as "patterns".';
+const OVERVIEW_HINT = 'To run an example, add its name. To search, add a word such as "patterns".';
 
-/** The path through the student's paper. Beside each of its parts is the name of the example. */
-function renderPath({ width, paint }: Screen): string[] {
-  const cells = Math.max(
-    ...Object.values(PATH).flatMap((stops) => stops.map(({ part }) => plain(part).length)),
-  );
-  const labelOf = (part: string): string =>
-    width >= widthFor(2) ? plain(part).padEnd(cells + 1) : `${plain(part)} →`;
-  const lines = Object.entries(PATH).flatMap(([section, stops]) => [
-    paint.label(section),
-    ...stops.flatMap(({ part, example }) => indented(`${labelOf(part)} ${example}`, width)),
-  ]);
+/** The path through the student's paper. Beside each example is the section that it mirrors. */
+function renderPath(examples: readonly Example[], width: number): string[] {
+  const cells = Math.max(...examples.map(({ name }) => name.length));
+  const labelOf = (name: string): string =>
+    width >= widthFor(2) ? name.padEnd(cells + 1) : `${name}:`;
   return [
-    `${paint.rule(PATH_TITLE)}\n${wrapText(plain(PATH_INTRODUCTION), width)}`,
-    lines.join("\n"),
-    wrapText(`${plain(PATH_SEQUEL)} ${SEQUEL.join(", ")}.`, width),
-  ];
+    `These mirror ${PAPER_TITLE} by Kiederle:`,
+    ...examples.map((example) => `${labelOf(example.name)} ${sectionOf(example)}`),
+  ].flatMap((line) => indented(line, width));
 }
 
 function plain(markdown: string): string {
@@ -110,10 +104,10 @@ export function renderExample(example: Example, view: View, screen: Screen): str
   return pageOf([
     [heading, ...above.map(wrapped)].join("\n"),
     difference,
-    ...renderSources({ ...view, steps }, isExcerpt, screen),
+    ...renderSources(example, { ...view, steps }, isExcerpt, screen),
     ...notes,
     isExcerpt ? wrapped(EXCERPT_HINT) : "",
-    view.isChosen ? "" : wrapped(LANG_HINT),
+    view.isChosen ? "" : wrapped(langHintOf(example)),
     ...(view.part === "source" ? [] : renderOutputs(view.runs, screen)),
   ]);
 }
@@ -124,8 +118,13 @@ const pageOf = (blocks: readonly string[]): string =>
 const EXCERPT_HINT =
   "The listings show only the parts in which the styles differ. To see the whole programs, add --source.";
 
-const LANG_HINT =
-  "To choose the columns, add --lang with any of ts, threads, go and py. For example, --lang ts,go shows the goroutines in TypeScript beside Go.";
+function langHintOf(example: Example): string {
+  const sample =
+    listingOf(example) === undefined
+      ? "ts,go shows the goroutines in TypeScript beside Go"
+      : "ts,threads shows the goroutines beside the threads";
+  return `To choose the columns, add --lang with any of ts, threads, go and py. For example, --lang ${sample}.`;
+}
 
 /** A terminal cannot follow a link, so its text is followed by the path of its target. */
 function withPaths(note: string, folder: string): string {
@@ -135,11 +134,18 @@ function withPaths(note: string, folder: string): string {
   });
 }
 
-/** Returns the programs to show side by side: the two in TypeScript, then Go and Python, unless the reader chose others. */
-function groupsOf({ runs, isChosen }: View, width: number): (readonly ProgramRun[])[] {
-  if (isChosen && (runs.length < 4 || columnsFor(4, width) === 4)) return [runs];
-  const isTypeScript = ({ program }: ProgramRun): boolean => program.file.endsWith(".ts");
-  const groups = [runs.filter(isTypeScript), runs.filter((run) => !isTypeScript(run))];
+/**
+ * Returns the programs to show side by side, unless the reader chose others: the two in TypeScript, then Go and Python.
+ * A listing of the student's paper comes first instead, beside its port.
+ */
+function groupsOf(example: Example, { runs, isChosen }: View, width: number): Program[][] {
+  const programs = runs.map(({ program }) => program);
+  if (isChosen && (runs.length < 4 || columnsFor(4, width) === 4)) return [programs];
+  const listing = listingOf(example);
+  const isFirst = ({ file, language }: Program): boolean =>
+    listing === undefined ? file.endsWith(".ts") : language.style === listing.language.style;
+  const all = inReadingOrder(example);
+  const groups = [all.filter(isFirst), all.filter((program) => !isFirst(program))];
   return groups.filter((group) => group.length > 0);
 }
 
@@ -150,11 +156,15 @@ const LONG_EXAMPLE_WIDTH = 120;
  * Without room for columns, alternating steps would cut each program into fragments, so each is printed whole. An
  * excerpt consists of fragments anyway, so its steps do alternate.
  */
-function renderSources(view: View, isExcerpt: boolean, screen: Screen): string[] {
+function renderSources(example: Example, view: View, isExcerpt: boolean, screen: Screen): string[] {
   const { width, paint } = screen;
-  const groups = groupsOf(view, width).map((runs) => runs.map(({ program }) => program));
+  const groups = groupsOf(example, view, width);
   const headingOf = (programs: readonly Program[]): string => {
-    const titles = programs.map(({ language }) => titleWithStyle(language));
+    const titles = programs.map((program) =>
+      program === listingOf(example)
+        ? `${program.language.title}, ${LISTING_LABEL}`
+        : titleWithStyle(program.language),
+    );
     return paint.label(wrapText(`== ${titles.join(" | ")}`, width));
   };
   const textOf = ({ source, language }: Program): string =>

@@ -1,41 +1,36 @@
 /**
- * The path in every full list of the examples: the sections and listings of the student's paper, in its order, each
- * with the example that mirrors it.
+ * How the examples follow the student's paper. Its path is the first chapter of `chapters.json`, and each README names
+ * the section that it mirrors.
  */
 
+import type { Example, LanguageName, Program } from "./catalogue.ts";
+
 export const PAPER_URL = "https://github.com/LukasKiederle/seminar-compare-go";
+export const PAPER_TITLE = "“Compare Go Parallel Programming with Python”";
 
-export const PATH_TITLE = "A path through the student's paper";
+/** The label of a program that mirrors a listing of the paper. */
+export const LISTING_LABEL = "Kiederle's listing";
 
-/** The texts before and after the path, in Markdown. */
-export const PATH_INTRODUCTION: string = `The examples mirror [“Compare Go Parallel Programming with Python”](${PAPER_URL}), a seminar paper by Lukas Kiederle. These are the sections and listings of its draft:`;
-export const PATH_SEQUEL =
-  "The draft's conclusion asks about code length and complexity, which the `metrics` command measures for our programs. The finished paper adds these topics:";
+/** The language of each listing, by the name of its example. */
+const LISTINGS: ReadonlyMap<string, LanguageName> = new Map([
+  ["goroutine", "go"],
+  ["operation-done", "go"],
+  ["server-thread", "py"],
+]);
 
-interface Stop {
-  /** A subsection, a listing or the topic, in Markdown. */
-  readonly part: string;
-  /** The name of the example. */
-  readonly example: string;
+/** Returns the program that mirrors a listing of the paper, if the example has one. */
+export function listingOf({ name, programs }: Example): Program | undefined {
+  return programs.find(({ language }) => language.name === LISTINGS.get(name));
 }
 
-/** By the heading of their section. */
-export const PATH: Readonly<Record<string, readonly Stop[]>> = {
-  Motivation: [{ part: "A status that reaches every node", example: "replicated-status" }],
-  "The raft cluster": [{ part: "Theory and basics", example: "election" }],
-  "Parallel processing": [
-    { part: "Goroutines: `go func()`", example: "goroutine" },
-    { part: "Goroutines: the channel `operationDone`", example: "operation-done" },
-    { part: "Python parallel programming: `ServerThread` and `join`", example: "server-thread" },
-  ],
-  "The raft cluster implemented": [
-    { part: "In Go, in Python, and their differences", example: "raft" },
-  ],
-};
+/** Returns the programs in reading order: in an example with a listing, Go and Python precede their ports. */
+export function inReadingOrder(example: Example): readonly Program[] {
+  if (listingOf(example) === undefined) return example.programs;
+  const order: readonly LanguageName[] = ["go", "ts", "py", "threads"];
+  return order.flatMap((name) => example.programs.filter(({ language }) => language.name === name));
+}
 
-export const SEQUEL: readonly string[] = [
-  "lock",
-  "wait-group",
-  "restartable-timer",
-  "request-votes",
-];
+/** Returns the section that an example mirrors without its author, for lists that have already named him. */
+export function sectionOf({ paper }: Example): string | undefined {
+  return paper?.replace(/^Kiederle, /, "draft, ").replace(/^Kiederle's /, "");
+}

@@ -11,7 +11,7 @@
  * A paragraph may have four more lines:
  * - `title: …` begins a section of a long example.
  * - `readme: yes` selects the step for the README's listings. If no step has it, they show the whole programs.
- * - `point: yes` marks the steps that make the example's point, which the README shows first.
+ * - `point: yes` marks the steps that make the example's point, whose notes introduce the README's listings.
  * - `differs: yes` takes its place in a long example, and marks every step in which the styles differ. The terminal
  *   leaves out the other steps, and the site folds the sections that have no such step.
  *

@@ -43,10 +43,7 @@ describe("examples", () => {
   it("lists the names of all examples in reading order, without Markdown", async () => {
     const { status, out, err } = await run();
     expect({ status, err }).toEqual({ status: 0, err: "" });
-    const names = out
-      .split("\n\n")[0]
-      ?.replace(/^\S.*/gm, "")
-      .match(/[\w-]+/g);
+    const names = out.match(/(?<=^ {4}|, )[a-z-]+(?= {2}|,(?! ")|$)/gm);
     expect(names).toEqual(readExamples().map(({ name }) => name));
     expect(out).not.toContain("`");
   });
@@ -66,10 +63,10 @@ describe("examples", () => {
   });
 
   it("leaves the path through the student's paper on a screen of 24 lines", async () => {
+    // The prompt takes the last line.
     expect((await run()).out.split("\n").slice(-24).join("\n")).toMatch(
-      /^A path through .*\nMotivation\n.* replicated-status\n.*go func\(\) +goroutine\n.* operation-done\n.* server-thread\n.* raft\n.*conclusion/ms,
+      /^The student's paper.*\n {4}goroutine +draft, "Goroutines".*\n {4}raft .*\nPatterns\n/s,
     );
-    expect((await run("philosophers")).out).not.toContain("A path through");
     expect((await runIn(40)).out).not.toMatch(/.{41}/);
   });
 
@@ -158,9 +155,19 @@ describe("examples", () => {
   });
 
   it("puts the receive beside the join in 80 columns", async () => {
-    const { out } = await run("operation-done", "--source");
-    expect(out).toMatch(/operationDone\.recv\(\).*│.*thread\.join\(\)/);
-    expect(out).toMatch(/<-operationDone.*│.*thread\.join\(\)/);
+    const sideBySide = async (list: string) => (await run("2", "--source", "--lang", list)).out;
+    expect(await sideBySide("ts,threads")).toMatch(/operationDone\.recv\(\).*│.*thread\.join\(\)/);
+    expect(await sideBySide("go,py")).toMatch(/<-operationDone.*│.*thread\.join\(\)/);
+  });
+
+  it.each([
+    ["goroutine", "Go", ["go|ts", "py|threads.ts"]],
+    ["operation-done", "Go", ["go|ts", "py|threads.ts"]],
+    ["server-thread", "Python", ["py|threads.ts", "go|ts"]],
+  ])("opens %s with the paper's listing in %s, beside its port", async (name, language, rows) => {
+    const { out } = await run(name, "--source");
+    expect(labelsIn(out).map((row) => row.replaceAll(`${name}.`, ""))).toEqual(rows);
+    expect(out.match(/^== .*/m)?.[0]).toContain(`== ${language}, Kiederle's listing | TypeScript`);
   });
 
   it("puts the select loop beside the lock's loop, below their note", async () => {
