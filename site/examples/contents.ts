@@ -8,7 +8,7 @@ const LEAD =
   "Each example solves one problem four times: with goroutines in TypeScript and Go, and with threads in TypeScript and Python.";
 
 /** The texts before and after the first chapter, in Markdown. */
-const PATH_INTRODUCTION = `These examples mirror [${PAPER_TITLE}](${PAPER_URL}), a seminar paper by Lukas Kiederle. Each names its section in his draft or in his finished paper. The first three are his own listings.`;
+const PATH_INTRODUCTION = `These examples mirror [${PAPER_TITLE}](${PAPER_URL}), a seminar paper by Lukas Kiederle. The first three port his listings, and the others follow the topics of his draft and his finished paper.`;
 
 function pathConclusion(ourPaper: string): string {
   return `His conclusion asks about code length and complexity, which [our own paper measures](${ourPaper}#the-amount-of-code-stays-about-the-same).`;
