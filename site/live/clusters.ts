@@ -230,7 +230,7 @@ class Clusters {
   }
 
   #draw(): void {
-    const { ms, pace, steps } = this.#playback;
+    const { ms, pace, shownBeats } = this.#playback;
     const [node, inspected] = [this.#focus(), this.#inspected()];
     const [links, members] = [this.#links(), this.#members()];
     for (const [side, ring] of this.#rings.entries()) {
@@ -241,12 +241,12 @@ class Clusters {
         node: inspected,
         seen: this.#playback.seen(side, inspected),
         glowMs: pace * 0.55,
-        stepping: steps !== null,
+        stepping: shownBeats !== null,
       });
     }
     const hint =
       node === inspected
-        ? "Click a node to look inside it."
+        ? "Click a node to look inside it, or a link between two nodes to cut it."
         : `Showing node ${inspected} while node ${node} is off.`;
     set(byId("inspected"), "text", hint);
     this.#timeLine.draw(this.#playback, this.#actions);

@@ -47,11 +47,11 @@ export function clusters(): string {
 <p id="story" aria-live="polite">The clusters are starting.</p>
 <p id="majority" role="status"></p>
 <div class="pair logs">
-<div class="go" id="go-logs"></div>
-<div class="threads" id="threads-logs"></div>
+<div class="go" id="go-logs">${LOG_KEY}</div>
+<div class="threads" id="threads-logs">${LOG_KEY}</div>
 </div>
 ${LEGEND}
-<p id="inspected">Click a node to look inside it.</p>
+<p id="inspected"></p>
 <div class="pair panels">
 <div class="go" id="go-panel"></div>
 <div class="threads" id="threads-panel"></div>
@@ -64,10 +64,13 @@ ${ABOUT}
 </div>`;
 }
 
+const LOG_KEY = `<p class="key">t1 is term 1. Each leader begins with an empty entry (·).</p>`;
+
 const LEGEND = `<dl class="legend">
 <div><dt><svg viewBox="-10 -10 20 20" aria-hidden="true"><circle r="8" class="l-disc"/></svg></dt><dd>leader</dd></div>
 <div><dt><svg viewBox="-10 -10 20 20" aria-hidden="true"><circle r="7" class="l-ring"/><path class="l-arc" d="M0-7A7 7 0 1 1-7 0"/></svg></dt><dd>follower and its timer</dd></div>
 <div><dt><svg viewBox="-10 -10 20 20" aria-hidden="true"><circle r="7" class="l-ring" stroke-dasharray="2 3"/></svg></dt><dd>off or removed</dd></div>
+<div><dt><svg viewBox="-10 -10 20 20" aria-hidden="true"><path d="M-10 0H10" class="link cut"/></svg></dt><dd>cut link</dd></div>
 <div><dt><svg viewBox="-10 -10 20 20" aria-hidden="true"><rect x="-9" y="-4.500" width="8" height="9" rx="1.500" class="l-disc"/><rect x="1.500" y="-4.500" width="8" height="9" rx="1.500" class="l-ring"/></svg></dt><dd>committed, uncommitted</dd></div>
 <div><dt><svg viewBox="-10 -10 20 20" aria-hidden="true"><circle r="8" class="l-ring"/><text y="4">?</text></svg></dt><dd>vote request</dd></div>
 <div><dt><svg viewBox="-10 -10 20 20" aria-hidden="true"><circle r="8" class="l-ring"/><text y="4">✓</text></svg></dt><dd>vote granted</dd></div>
@@ -77,6 +80,6 @@ const LEGEND = `<dl class="legend">
 </dl>`;
 
 const ABOUT = `<div class="about">
-<p>In a log, t2 marks an entry of term 2, · is the empty entry with which a leader begins its term, and ± is a membership change. The marks below the timeline are actions and commits.</p>
-<p>Click a link to cut it, or shift-click it to slow it down. Keys: <kbd>space</kbd> plays, <kbd>←</kbd> <kbd>→</kbd> step, <kbd>1</kbd> to <kbd>5</kbd> choose a node, <kbd>w</kbd> writes, <kbd>k</kbd> turns the node off or on, <kbd>c</kbd> cuts it off or reconnects it, <kbd>m</kbd> removes or adds it.</p>
+<p>In a log, ± is a membership change. The marks below the timeline are actions and commits.</p>
+<p>Shift-click a link to slow it down. Keys: <kbd>space</kbd> plays, <kbd>←</kbd> <kbd>→</kbd> step, <kbd>1</kbd> to <kbd>5</kbd> choose a node, <kbd>w</kbd> writes, <kbd>k</kbd> turns the node off or on, <kbd>c</kbd> cuts it off or reconnects it, <kbd>m</kbd> removes or adds it.</p>
 </div>`;

@@ -171,13 +171,33 @@ describe.runIf(hasBrowser)("the clusters page", () => {
     await page.close();
   });
 
-  it("keeps the stories clear of the links beside them, also in a wide font", async () => {
+  it("draws a cut link dashed", async () => {
+    const { page } = await site.open("clusters.html#7/700c13/@800");
+    await page.waitForSelector("#go-ring .cut", { state: "attached" });
+    const dashed = await page.$$eval("#go-ring .link", (links) =>
+      links
+        .filter((link) => getComputedStyle(link).strokeDasharray !== "none")
+        .map((link) => link.checkVisibility({ opacityProperty: true })),
+    );
+    expect(dashed).toEqual([true]);
+    await page.close();
+  });
+
+  it("keeps the stories and the timeline clear of their neighbours, also in a wide font", async () => {
     const { page } = await site.open("paper.html", { viewport: { width: 1280, height: 800 } });
     await page.addStyleTag({ content: ":root { --sans: 'DejaVu Sans', Verdana }" });
     const rights = await page.$$eval(".stories a", (all) =>
       all.map((link) => link.getBoundingClientRect().right),
     );
     expect((await page.locator("#seed").boundingBox())?.x).toBeGreaterThan(Math.max(...rights));
+    const labelLeft = await page.$eval(
+      "#marks",
+      (marks) =>
+        marks.getBoundingClientRect().left -
+        Number.parseFloat(getComputedStyle(marks, "::before").width),
+    );
+    const stepRight = await page.$eval("#step", (step) => step.getBoundingClientRect().right);
+    expect(labelLeft).toBeGreaterThan(stepRight);
     await page.close();
   });
 
