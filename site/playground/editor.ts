@@ -62,10 +62,12 @@ export class Editor {
     this.#view.setState(EditorState.create({ doc: text, extensions: this.#extensions }));
   }
 
-  /** Underlines `line`, counted from 1, or nothing if the program has no such line. */
-  mark(message: string, line = 0): void {
+  /** Underlines the lines with these numbers, counted from 1, if the program has them. */
+  mark(message: string, numbers: readonly number[]): void {
     const { state } = this.#view;
-    const lines = line >= 1 && line <= state.doc.lines ? [state.doc.line(line)] : [];
+    const lines = numbers
+      .filter((n) => n >= 1 && n <= state.doc.lines)
+      .map((n) => state.doc.line(n));
     const marks = lines.map(({ to, text }) => ({
       from: to - text.trimStart().length,
       to,

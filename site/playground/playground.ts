@@ -155,7 +155,7 @@ class Playground {
   // ------------------------------------------------------------------------------- showing the answers
 
   #refuse(reason: string, line?: number): void {
-    this.#editor.mark(reason, line);
+    this.#editor.mark(reason, line === undefined ? [] : [line]);
     const place = byId("refused");
     place.textContent = reason;
     place.hidden = reason === "";
@@ -183,17 +183,17 @@ class Playground {
       { type: "button", class: failed ? "failed" : "", style: `--part:${(count / seeds) * 100}%` },
       html("b", {}, String(count)),
       html("code", { title: text }, label),
-      html("small", {}, `${isReal ? "a real run gives this · " : ""}show seed ${seed}`),
+      html("small", {}, `${isReal ? "what Node prints · " : ""}show seed ${seed}`),
     );
     button.addEventListener("click", () => this.#show(seed));
     return html("li", {}, button);
   }
 
   #showRun(recorded: Recorded): void {
-    const { seed, lines, failure, line } = recorded;
+    const { seed, lines, failure, failedAt } = recorded;
     this.#recorded = recorded;
     this.#refuse("");
-    this.#editor.mark(failure, line);
+    this.#editor.mark(failure, failedAt);
     byId("run").textContent = `Seed ${seed}`;
     const output = byId("output");
     output.replaceChildren(lines.map((line) => `${line}\n`).join(""));

@@ -39,8 +39,8 @@ export interface Outcome {
   readonly lines: readonly string[];
   /** The error; empty if there was none. */
   readonly failure: string;
-  /** The line of the program that threw it, if known. */
-  readonly line?: number | undefined;
+  /** The lines of the program that threw it or, in a recorded deadlock, that wait. */
+  readonly failedAt: readonly number[];
 }
 
 /** The recording of a run. */
@@ -69,14 +69,15 @@ export async function run(program: Program, seed: number, onDetach?: () => void)
   const start = (): Promise<void> => program((line) => lines.push(line), detach) as Promise<void>;
   try {
     await simulate(seed, start, { maxSteps: MAX_STEPS });
-    return { lines, failure: "" };
+    return { lines, failure: "", failedAt: [] };
   } catch (error) {
     // As in Node, a program without `main` simply exits when nothing is left to run.
-    if (isDetached && error instanceof DeadlockError) return { lines, failure: "" };
+    if (isDetached && error instanceof DeadlockError) return { lines, failure: "", failedAt: [] };
+    const line = lineOf((error as Error).cause);
     return {
       lines,
       failure: describeFailure(error as Error),
-      line: lineOf((error as Error).cause),
+      failedAt: line === undefined ? [] : [line],
     };
   }
 }
@@ -87,10 +88,22 @@ export async function record(program: Program, seed: number): Promise<Recorded> 
   const stop = observe(recorder);
   try {
     const outcome = await run(program, seed, () => recorder.endRow(0));
-    return { seed, ...outcome, ...recorder.finish() };
+    return { seed, ...withWaitingLines(outcome, recorder), ...recorder.finish() };
   } finally {
     stop();
   }
+}
+
+/** Adds to a deadlock report the line at which each goroutine waits, which the library can find only in Node. */
+function withWaitingLines(outcome: Outcome, recorder: Recorder): Outcome {
+  const failedAt = new Set(outcome.failedAt);
+  const failure = outcome.failure.replace(/^goroutine (\d+) \[.*/gm, (heading, id: string) => {
+    const line = recorder.waitingLine(Number(id));
+    if (line === undefined) return heading;
+    failedAt.add(line);
+    return `${heading}\n    at line ${line}`;
+  });
+  return { ...outcome, failure, failedAt: [...failedAt] };
 }
 
 /** The full report of a deadlock, or the name and message of another error. */
@@ -116,6 +129,8 @@ class Recorder implements Observer {
   readonly #current: Map<number, Stretch> = new Map();
   /** The sender and step of each buffered value, by channel. */
   readonly #buffers: Map<object, { readonly row: number; readonly step: number }[]> = new Map();
+  /** The stack of each parked goroutine, by its id. */
+  readonly #parkedAt: Map<number, Error> = new Map();
 
   started(goroutine: GoroutineInfo): void {
     this.#become(this.#rowOf(goroutine), "ready", "ready");
@@ -129,11 +144,20 @@ class Recorder implements Observer {
   }
 
   parked({ goroutine, reason }: WaitInfo): void {
-    if (goroutine !== null) this.#become(this.#rowOf(goroutine), doingOf(reason), reason);
+    if (goroutine === null) return;
+    this.#become(this.#rowOf(goroutine), doingOf(reason), reason);
+    this.#parkedAt.set(goroutine.id, new Error("parked"));
   }
 
   woken({ goroutine }: WaitInfo): void {
-    if (goroutine !== null) this.#become(this.#rowOf(goroutine), "ready", "ready");
+    if (goroutine === null) return;
+    this.#become(this.#rowOf(goroutine), "ready", "ready");
+    this.#parkedAt.delete(goroutine.id);
+  }
+
+  /** The line of the program at which a goroutine is parked, if its stack names one. */
+  waitingLine(id: number): number | undefined {
+    return lineOf(this.#parkedAt.get(id));
   }
 
   ended(goroutine: GoroutineInfo): void {

@@ -24,7 +24,11 @@ describe("a program of the playground", () => {
       for (let seed = 0; seed < 40; seed++) {
         const outcome = await run(program, seed);
         const { lines, failure } = await record(program, seed);
-        expect({ lines, failure }).toEqual(outcome);
+        // Only a recording knows where the goroutines of a deadlock wait.
+        expect([lines, failure.replace(/\n +at line \d+/g, "")]).toEqual([
+          outcome.lines,
+          outcome.failure,
+        ]);
         outcomes.add(JSON.stringify(outcome));
       }
       expect(outcomes.size).toBeGreaterThan(1);
@@ -86,6 +90,28 @@ describe("a program of the playground", () => {
 });
 
 describe("the recording of a run", () => {
+  it.for([
+    "await chan().send(1);",
+    "for await (const _ of chan());",
+    "await kit.select({ one: kit.recv(chan()), other: kit.recv(chan()) });",
+    "await mutex.lock(); await mutex.lock();",
+    "await new Queue().get();",
+  ])("has the line at which each goroutine of a deadlock waits: %s", async (wait) => {
+    const program = compile(`import * as kit from "goroutine-kit";
+      import { Queue } from "goroutine-kit/threading";
+      const [chan, group, mutex] = [kit.chan, new kit.WaitGroup(), new kit.Mutex()];
+      kit.main(async () => {
+        group.go(async () => {
+          await kit.sleep(1);
+          ${wait}
+        });
+        await group.wait();
+      });`);
+    const { failure, failedAt } = await record(program, 1);
+    expect(failure.match(/at line \d+/g)).toEqual(["at line 9", "at line 7"]);
+    expect(failedAt).toEqual([9, 7]);
+  });
+
   it("contains the steps, waits and end of each goroutine, and the values they pass", async () => {
     const program = main(`
       const numbers = chan<number>();
