@@ -32,6 +32,7 @@ import {
   firstProgram,
   playable,
   type ReadyProgram,
+  readmeProgram,
   starters,
   tutorialPrograms,
 } from "../playground/programs.ts";
@@ -89,6 +90,7 @@ export async function buildSite(root: string, folder: string): Promise<readonly 
   await writeFile(join(folder, INDEX_FILES.pages), indexScript(pages.flatMap(entriesOf)));
   const playground = await playgroundScript(root, [
     ...programs,
+    readmeProgram(source),
     firstProgram(source),
     ...withLessons(tutorialPrograms(source), source, links),
     ...playableExamples(root),

@@ -1,4 +1,4 @@
-/** The home page: the two Rafts and their result, then a first program with the library. */
+/** The home page: the README's first program, the two Rafts and their result, then a longer program. */
 
 import {
   answerOf,
@@ -13,28 +13,39 @@ import { rowIn } from "../../src/tools/benchmark/report/comparisons.ts";
 import type { ResultSet } from "../../src/tools/benchmark/results.ts";
 import { choice } from "../layout/choice.ts";
 import { escapeHtml, inline, type Page } from "../layout/layout.ts";
+import { readmeProgram } from "../playground/programs.ts";
+import { clusterPicture, selectPicture, threadsPicture } from "./pictures.ts";
 
 export const FIRST_OUTPUT = "write a b c\nwrite d\nwrite e";
 
 export function homePage(source: (path: string) => string, results: ResultSet): Page {
+  const ping = readmeProgram(source);
   return {
     file: "index.html",
-    title: "goroutine-kit: Go's concurrency for TypeScript, measured against threads",
+    title:
+      "goroutine-kit: Go's concurrency for TypeScript, benchmarked against Python-style threads",
     description:
-      "Goroutines, channels and select for TypeScript, and a benchmark of a Raft written with them against one written with Thread and join.",
+      "Goroutines, channels and select for TypeScript, and a benchmark of a Raft written with them against one written with Python-style threads.",
     kind: "front",
     body: `<div class="hero">
-<h1>Go’s concurrency for TypeScript, measured against <code>Thread</code> and <code>join</code></h1>
-<p class="lead">In Go’s model, known as communicating sequential processes (CSP), lightweight tasks called <em>goroutines</em> pass values over buffered or unbuffered <em>channels</em>. This library brings that model to async functions and worker threads. To compare it with Python-style threads, we wrote two versions of Raft, an algorithm that keeps several servers in agreement. <a href="examples/index.html">Paired examples</a> mirror a student’s paper on Go and Python.</p>
-<nav class="ways" aria-label="Where to start"><a href="guides/tutorial.html">Start the tutorial</a><a href="clusters.html">Watch Raft</a><a href="#faster">Run the benchmark</a></nav>
+<h1>Go’s concurrency for TypeScript, benchmarked against Python-style threads</h1>
+<div>
+<p class="lead">In Go’s model, communicating sequential processes (CSP), lightweight tasks called <em>goroutines</em> pass values over buffered or unbuffered <em>channels</em>. This library brings that model to async functions and worker threads.</p>
+<nav class="ways" aria-label="Where to start"><a href="guides/tutorial.html">Start the tutorial</a><a href="examples/index.html">Read the examples</a><a href="#faster">Run the benchmark</a></nav>
 </div>
-<a class="picture" href="clusters.html"><img src="guides/clusters.png" width="1440" height="822" alt="Two live Raft clusters. One leader waits in a single select, the other in several threads."></a>
-<p class="remark"><a href="clusters.html">Both Rafts run in your browser</a>, where you can cut a link or turn off a leader. Then <a href="guides/raft-exercises.html">break one yourself</a>.</p>
+<div>${listing(ping.source, "typescript")}
+<p class="caption">It prints <code>${escapeHtml(ping.output)}</code>. <a href="playground.html#example=${ping.id}">Open it in the playground</a></p></div>
+</div>
+<div class="pictures">
+<figure>${clusterPicture()}<figcaption><b>Raft</b> keeps several servers, or nodes, in agreement. We wrote it with goroutines and with threads. <a href="clusters.html">Watch both run</a>, or <a href="guides/raft-exercises.html">break one yourself</a>.</figcaption></figure>
+<figure class="go">${selectPicture()}<figcaption><b class="go">With goroutines,</b> a node waits for messages, clients and timers in one <code>select</code>.</figcaption></figure>
+<figure class="threads">${threadsPicture()}<figcaption><b class="threads">With threads,</b> each kind of event has its own thread, and a lock guards the state.</figcaption></figure>
+</div>
 <h2>One node in two styles</h2>
 ${comparison(results)}
 <h2>Use the channels in your own code</h2>
 <p>Coordinate async functions with backpressure, timeouts and cancellation, in Node, Bun, Deno and browsers. Deadlock reports show where each goroutine is stuck, and race conditions replay from a seed.</p>
-<section class="first" aria-label="A first program">
+<section class="first" aria-label="A program with select">
 <div class="tabs">
 ${choice("first", { ts: "TypeScript", go: "Go" })}
 ${listing(source("site/front/first.ts"), "typescript")}
@@ -77,15 +88,15 @@ function comparison(results: ResultSet): string {
     listing(source, "typescript"),
   );
   const { svg, narrowSvg = svg } = raftsChart(results);
-  return `<section class="halves nodes" aria-label="A Raft node in both styles">
-<div><p><b class="go">Goroutines.</b> A Raft server, or node, waits for messages, clients and timers in one <code>select</code>.</p>${goroutines}</div>
-<div><p><b class="threads">Threads.</b> Each kind of event has its own thread, and a lock guards the state.</p>${threads}</div>
+  return `<section class="halves" aria-label="A Raft node in both styles">
+<div><p><b class="go">Goroutines</b></p>${goroutines}</div>
+<div><p><b class="threads">Threads</b></p>${threads}</div>
 </section>
 <section class="halves" aria-labelledby="faster">
 <div>
 <h2 id="faster">Which is faster?</h2>
 <p><b>${escapeHtml(answerOf(results))}</b> ${inline(EXPLANATION)}</p>
-<p><a href="guides/results.html">These results</a> are for <a href="raft/index.html">our two full Rafts</a>, whose threads are async functions too. The code above is abridged from <a href="examples/27-raft.html">a smaller pair</a>. To measure on your own machine, run this in a clone of the repository:</p>
+<p><a href="guides/results.html">These results</a> are for <a href="raft/index.html">our two full Rafts</a>, whose threads are async functions too. The code above is abridged from <a href="examples/27-raft.html">a smaller pair</a>. To measure every row of the chart on your own machine, run this in a clone of the repository:</p>
 <pre tabindex="0"><code>npm install &amp;&amp; npm run bench</code></pre>
 </div>
 <div>${narrowSvg}<p class="caption">${escapeHtml(raftsCaption(results))}</p></div>

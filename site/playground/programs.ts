@@ -32,7 +32,18 @@ export function starters(source: (path: string) => string): ReadyProgram[] {
   }));
 }
 
-/** The program of the home page. */
+/** The program at the top of the README, with the output that stands below it. The home page opens with it. */
+export function readmeProgram(
+  source: (path: string) => string,
+): ReadyProgram & { readonly output: string } {
+  const [, code, output] =
+    /^```ts\n([^`]*)```\s+```text\n([^`]*)\n```/m.exec(source("README.md")) ?? [];
+  if (code === undefined || output === undefined)
+    throw new Error("README.md has no program followed by its output");
+  return { id: "readme", title: "Ping", source: code, output };
+}
+
+/** The longer program of the home page. */
 export function firstProgram(source: (path: string) => string): ReadyProgram {
   return { id: "first", title: "Batches", source: source("site/front/first.ts") };
 }

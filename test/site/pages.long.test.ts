@@ -94,7 +94,10 @@ describe.runIf(hasBrowser)("the site", () => {
   }, 360_000);
 
   it.each([
-    ["index.html", ".lead, .halves pre, .halves .chart, .halves b, .ways a, .first .run pre"],
+    [
+      "index.html",
+      ".lead, .hero pre, .pictures text, .halves pre, .halves .chart, .halves b, .ways a, .first .run pre",
+    ],
     ["guides/index.html", "main li b, main li span"],
     ["guides/tutorial.html", "main > p, main h2, main pre"],
     ["examples/04-lock.html", ".lead, .step > pre.ts:not(.none), .prints .ts, .timeline .name"],

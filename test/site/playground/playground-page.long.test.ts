@@ -1,6 +1,7 @@
 // The playground in a real browser.
 
 import { once } from "node:events";
+import { readFile } from "node:fs/promises";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { pathToFileURL } from "node:url";
@@ -68,7 +69,7 @@ describe.runIf(hasBrowser)("the playground", () => {
   it("shows a short output whole on a phone, also beside a long remark", async () => {
     const { page } = await site.open("playground.html", { viewport: { width: 320, height: 664 } });
     await outcomes(page, /3 outcomes$/);
-    await page.waitForSelector('#outcomes small:has-text("a real run")');
+    await page.waitForSelector('#outcomes small:has-text("what Node prints")');
     const hidden = await page.$$eval("#outcomes code", (codes) =>
       codes.map((code) => code.scrollWidth - code.clientWidth),
     );
@@ -107,7 +108,31 @@ describe.runIf(hasBrowser)("the playground", () => {
     expect(await outcomes(page, /one outcome$/)).toEqual([
       "ordered ⏎ coffee is ready ⏎ tea is ready",
     ]);
+    expect(await page.isVisible("#outcomes"), "a single outcome needs no list").toBe(false);
     expect(faults).toEqual([]);
+  });
+
+  it("runs the README's program from the home page, and prints what that page says", async () => {
+    const { page } = await site.open("index.html");
+    const [code, output] = await page.locator(".hero code").allTextContents();
+    expect(await readFile("README.md", "utf8")).toContain(`${code}\n`);
+    await page.click(".hero .caption a");
+    expect(await outcomes(page, /one outcome$/)).toEqual([output]);
+    await page.close();
+  });
+
+  it("names and underlines the lines at which a deadlocked program waits", async () => {
+    const { page } = await site.open("playground.html#example=tutorial-3");
+    await outcomes(page, /one outcome$/);
+    expect(await page.textContent("#output")).toMatch(
+      /main\n +at line 15\n.*barista\n +at line 8$/s,
+    );
+    const marked = page.locator(".cm-line:has(.cm-lintRange-error)");
+    expect((await marked.allTextContents()).map((line) => line.split("// ")[1])).toEqual([
+      "line 8",
+      "line 15",
+    ]);
+    await page.close();
   });
 
   it("keeps the text of a step through an edit and a reload, and leads to the next", async () => {
