@@ -246,7 +246,7 @@ class Clusters {
     }
     const hint =
       node === inspected
-        ? "Click a node to look inside it, or a link between two nodes to cut it."
+        ? "Click a node to look inside it, or a link to cut it."
         : `Showing node ${inspected} while node ${node} is off.`;
     set(byId("inspected"), "text", hint);
     this.#timeLine.draw(this.#playback, this.#actions);

@@ -68,7 +68,7 @@ const LOG_KEY = `<p class="key">t1 is term 1. Each leader begins with an empty e
 
 const LEGEND = `<dl class="legend">
 <div><dt><svg viewBox="-10 -10 20 20" aria-hidden="true"><circle r="8" class="l-disc"/></svg></dt><dd>leader</dd></div>
-<div><dt><svg viewBox="-10 -10 20 20" aria-hidden="true"><circle r="7" class="l-ring"/><path class="l-arc" d="M0-7A7 7 0 1 1-7 0"/></svg></dt><dd>follower and its timer</dd></div>
+<div><dt><svg viewBox="-10 -10 20 20" aria-hidden="true"><circle r="7" class="l-ring"/><path class="l-arc" d="M0-7A7 7 0 1 1-7 0"/></svg></dt><dd>follower, timer</dd></div>
 <div><dt><svg viewBox="-10 -10 20 20" aria-hidden="true"><circle r="7" class="l-ring" stroke-dasharray="2 3"/></svg></dt><dd>off or removed</dd></div>
 <div><dt><svg viewBox="-10 -10 20 20" aria-hidden="true"><path d="M-10 0H10" class="link cut"/></svg></dt><dd>cut link</dd></div>
 <div><dt><svg viewBox="-10 -10 20 20" aria-hidden="true"><rect x="-9" y="-4.500" width="8" height="9" rx="1.500" class="l-disc"/><rect x="1.500" y="-4.500" width="8" height="9" rx="1.500" class="l-ring"/></svg></dt><dd>committed, uncommitted</dd></div>
