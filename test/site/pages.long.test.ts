@@ -116,7 +116,10 @@ describe.runIf(hasBrowser)("the site", () => {
         (all) =>
           [...document.querySelectorAll(all)]
             .filter(
-              (each) => !each.checkVisibility({ opacityProperty: true, visibilityProperty: true }),
+              (each) =>
+                !each.checkVisibility({ opacityProperty: true, visibilityProperty: true }) ||
+                // Text in a hidden group of an SVG passes that check.
+                each.getBoundingClientRect().width === 0,
             )
             .map(({ textContent }) => textContent),
         selectors,
