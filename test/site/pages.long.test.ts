@@ -234,7 +234,8 @@ describe.runIf(hasBrowser)("the site", () => {
     const { page } = await site.open("examples/index.html");
     await page.click("main li a");
     for (const { folder } of path) {
-      await page.waitForURL(`**/${folder}.html`);
+      await page.waitForLoadState();
+      expect(page.url()).toBe(`${site.address}examples/${folder}.html`);
       await page.click("a[rel=next]");
     }
     await page.close();
