@@ -202,9 +202,9 @@ describe("across a switch of clocks", () => {
   it("a real timer that is stopped under fake timers does not fire", async () => {
     const fire = vi.fn();
     const timer = afterFunc(1, fire);
-    vi.useFakeTimers();
+    vi.stubGlobal("clearTimeout", () => {}); // as in Jest, whose fake ignores a real timer
     timer.stop();
-    vi.useRealTimers();
+    vi.unstubAllGlobals();
     await sleep(20);
     expect(fire).not.toHaveBeenCalled();
   });
