@@ -6,7 +6,7 @@
 // structure. Its package.json makes imports by the package's name work there. Stack traces name the TypeScript files.
 
 import { execFileSync } from "node:child_process";
-import { randomUUID } from "node:crypto";
+import { createHash, randomUUID } from "node:crypto";
 import { existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, relative, sep } from "node:path";
@@ -24,8 +24,10 @@ declare module "vitest" {
 
 const root = fileURLToPath(new URL("..", import.meta.url));
 
-/** The folder of the compiled sources. */
-export const compiledRoot: string = join(root, "node_modules/.cache/goroutine-kit");
+const checkout = createHash("sha256").update(root).digest("hex").slice(0, 8);
+
+/** The folder of the compiled sources. Each checkout has its own, since worktrees may share `node_modules` through links. */
+export const compiledRoot: string = join(root, `node_modules/.cache/goroutine-kit-${checkout}`);
 
 /** The package's `exports`, for a copy of `src` that is compiled file by file. */
 export const sourceExports: Readonly<Record<string, string>> = Object.fromEntries(
