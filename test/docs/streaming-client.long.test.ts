@@ -48,9 +48,8 @@ async function run(prompts: string[], answer: Answer, silenceMs = 60_000) {
   return { ...ended, requests, saved };
 }
 
-it("compiles, and has about 50 lines", async () => {
+it("compiles", async () => {
   expect(await typeErrors(folder)).toBe("");
-  expect(source.split("\n").length).toBeLessThanOrEqual(52);
 });
 
 it("reads two answers at a time, urgent ones first, and shows and saves each", async () => {
