@@ -62,11 +62,6 @@ export class MixedSelectError extends TypeError {
   }
 }
 
-/** @deprecated Use {@link MixedSelectError}. */
-export const AbroadError: typeof MixedSelectError = MixedSelectError;
-/** @deprecated Use {@link MixedSelectError}. */
-export type AbroadError = MixedSelectError;
-
 /** A select has no cases, so it could never continue. */
 export class NoCasesError extends Error {
   override readonly name = "NoCasesError";

@@ -171,6 +171,3 @@ function seedsOf(seeds: Seeds): Iterable<number> {
 function* range(from: number, to: number): Generator<number, void, unknown> {
   for (let seed = from; seed <= to; seed++) yield seed;
 }
-
-/** @deprecated Use {@link Occurrences}. */
-export type Sightings = Occurrences;

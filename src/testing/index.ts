@@ -1,12 +1,12 @@
 /** Testing: programs in virtual time on seeded schedules, and a check for leaked goroutines. */
 
+export type { Sightings } from "./compat/old-names.ts";
 export * from "./errors.ts";
 export {
   type Exploration,
   explore,
   type Occurrences,
   type Seeds,
-  type Sightings,
 } from "./explore.ts";
 export {
   type ExploreAllOptions,

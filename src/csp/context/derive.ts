@@ -27,9 +27,10 @@ import { NotAFunctionError } from "../errors.ts";
 import { type GoroutineBody, go } from "../go.ts";
 import { checkDuration } from "../time/duration.ts";
 import { warnIfNowIsNoDate } from "../time/now.ts";
+import { DeadlineError, NilKeyError } from "./argument-errors.ts";
 import { CancelContext, causeOf } from "./cancel-context.ts";
 import { type Context, type ContextKey, deadlineSourceOf, ValueContext } from "./context.ts";
-import { Canceled, DeadlineError, DeadlineExceeded, NilKeyError, SignalError } from "./errors.ts";
+import { Canceled, DeadlineExceeded, SignalError } from "./errors.ts";
 import { asContext, propagate } from "./parents.ts";
 import { WithoutCancel } from "./without-cancel.ts";
 

@@ -1,19 +1,16 @@
 /**
- * The errors with which contexts end, and those for wrong arguments.
+ * The errors with which contexts end, and `errorIs`, which recognises them.
  *
  * Invariants:
  * - Contexts of this package end with `Canceled` or `DeadlineExceeded` only, so `ctx.err() === Canceled` works as in
  *   Go. The classes are for `instanceof`.
  * - These two are shared by all contexts, so each context removes what users have written on its error before it
  *   returns that for the first time.
- * - Errors for wrong arguments are thrown before anything was created.
  */
 
-import { mustBe } from "../../runtime/arguments.ts";
 import { endingOf, someCause } from "../../runtime/cancellation/cancel-errors.ts";
-import { mustBeCancel, ownCancelSignal } from "../../runtime/cancellation/cancel-signal.ts";
+import { ownCancelSignal } from "../../runtime/cancellation/cancel-signal.ts";
 import { sharedByCopies } from "../../runtime/copies.ts";
-import { setting } from "../../runtime/describe.ts";
 import { warnOfArgument } from "../../runtime/options.ts";
 import { afterMicrotasks } from "../../runtime/platform/tasks.ts";
 import { Canceled, CanceledError } from "./canceled.ts";
@@ -133,47 +130,5 @@ export class SignalError extends Error {
   constructor(signal: string) {
     super(`${signal} received`);
     this.signal = signal;
-  }
-}
-
-/** A value that should be a context or an AbortSignal is neither. */
-export class NotAContextError extends TypeError {
-  override readonly name = "NotAContextError";
-  constructor(caller: string, value: unknown) {
-    const argument = /^(with|notify)/.test(caller) ? "the parent" : "the argument";
-    super(mustBeCancel(`${caller}: ${argument}`, value));
-  }
-}
-
-/** The parent of a context is null or undefined. */
-export class NilParentError extends TypeError {
-  override readonly name = "NilParentError";
-  constructor(caller: string) {
-    super(`${caller}: cannot create context from nil parent`);
-  }
-}
-
-/** The key of a value is null or undefined. */
-export class NilKeyError extends TypeError {
-  override readonly name = "NilKeyError";
-  constructor() {
-    super("withValue: nil key");
-  }
-}
-
-/** A deadline is neither a number of milliseconds nor a Date. */
-export class DeadlineError extends RangeError {
-  override readonly name = "DeadlineError";
-  constructor(caller: string, deadline: unknown) {
-    const subject = `${caller}: the deadline`;
-    super(
-      deadline instanceof Date
-        ? `${subject} must be a valid Date, but got an invalid Date`
-        : mustBe(
-            subject,
-            "a Date or a number of milliseconds since the Unix epoch",
-            setting(deadline),
-          ),
-    );
   }
 }

@@ -1,5 +1,6 @@
 /** Go's context: deadlines, cancellation with causes and values, and AbortSignal both ways. */
 
+export * from "./argument-errors.ts";
 export { background, type Context, type ContextKey, contextKey, todo } from "./context.ts";
 export {
   afterFunc,
@@ -20,13 +21,9 @@ export {
 export {
   Canceled,
   CanceledError,
-  DeadlineError,
   DeadlineExceeded,
   DeadlineExceededError,
   errorIs,
-  NilKeyError,
-  NilParentError,
-  NotAContextError,
   removeStacksSoon,
   SignalError,
 } from "./errors.ts";

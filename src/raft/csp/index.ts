@@ -1,3 +1,4 @@
 /** Raft in goroutines and channels. */
 
-export { newGeneratorNode, newNode } from "./node.ts";
+export { newGeneratorNode } from "./compat/old-names.ts";
+export { newNode } from "./node.ts";

@@ -61,8 +61,3 @@ export class WaitTimeoutError extends Error {
     super(`${what} within ${timeoutMs} ms`);
   }
 }
-
-/** @deprecated Use `WaitTimeoutError`. */
-export const PatienceError: typeof WaitTimeoutError = WaitTimeoutError;
-/** @deprecated Use `WaitTimeoutError`. */
-export type PatienceError = WaitTimeoutError;

@@ -1,5 +1,5 @@
 /**
- * A directory in Node's file system. This is the only file in this folder that depends on the platform.
+ * A directory in Node's file system. In this folder, only this file and its helper in `compat` depend on the platform.
  *
  * The directory is locked by a Unix socket in it, on which the holder listens. The kernel closes the socket
  * when the process or worker thread ends, for whatever reason. It is found through the file system, so the
@@ -45,6 +45,7 @@ import { setTimeout as pause } from "node:timers/promises";
 import { isContext } from "../../runtime/argument-kinds.ts";
 import { mustBe } from "../../runtime/arguments.ts";
 import { warnOfExtra } from "../../runtime/options.ts";
+import { isHeldByOlderVersion } from "./compat/lock-file.ts";
 import type { Directory, DiskFile } from "./directory.ts";
 import { DirectoryLockedError } from "./errors.ts";
 
@@ -286,22 +287,6 @@ async function isHeld(base: string, name: string): Promise<boolean> {
     // After any other error, the lock may still be held.
     return code !== "ECONNREFUSED" && code !== "ENOENT";
   });
-}
-
-/**
- * Until version 0.1, the lock file had the id of the holder's process and its start time, in milliseconds of
- * uptime.
- */
-function isHeldByOlderVersion(text: string): boolean {
-  const [id = 0, startedMs = 0] = text.split(" ").map(Number);
-  const uptimeMs = Number(process.hrtime.bigint()) / 1e6;
-  if (!(id > 0) || id === process.pid || startedMs > uptimeMs) return false;
-  try {
-    process.kill(id, 0);
-    return true;
-  } catch (error) {
-    return codeOf(error) === "EPERM";
-  }
 }
 
 async function listenAt(server: Server, path: string): Promise<void> {

@@ -3,13 +3,13 @@
 import "../../runtime/platform/text-codecs.ts";
 
 export { type Address, parseAddress } from "./address.ts";
+export { soundNetwork } from "./compat/old-names.ts";
 export * from "./errors.ts";
 export {
   MemoryNetwork,
   type NetworkFaults,
   type NetworkObserver,
   reliableNetwork,
-  soundNetwork,
 } from "./memory.ts";
 export { weightOf } from "./message-frames.ts";
 export { type PeerStatus, TcpTransport } from "./tcp.ts";

@@ -47,9 +47,6 @@ export const reliableNetwork: NetworkFaults = {
   maxDelayMs: 0,
 };
 
-/** @deprecated Use `reliableNetwork`. */
-export const soundNetwork: NetworkFaults = reliableNetwork;
-
 /** Observes the messages of a network, for example to count or check them. */
 export interface NetworkObserver {
   /** Called when a node sends a message. */

@@ -8,7 +8,7 @@
  */
 
 import { NotRunningError, TransferFailedError } from "../../../raft/node/errors.ts";
-import type { RaftNode, StateMachine } from "../../../raft/node/node.ts";
+import type { RaftNode } from "../../../raft/node/node.ts";
 import type { NodeOptions } from "../../../raft/node/options.ts";
 import { addressLists } from "../../../raft/node/setup-mistakes.ts";
 import {
@@ -24,7 +24,6 @@ import {
   withDefaults,
 } from "../../../raft/rules/index.ts";
 import { DiskStorage } from "../../../raft/storage/disk.ts";
-import { wholeState } from "../../../raft/storage/memory.ts";
 import type { ClusterMemory, Storage } from "../../../raft/storage/storage.ts";
 import {
   type Address,
@@ -48,6 +47,7 @@ import { defaultLimits, type KvLimits } from "../limits.ts";
 import { encodeCommand, type KvAnswer } from "../store/commands.ts";
 import { KvStore } from "../store/store.ts";
 import { ClientConnection } from "./client-connection.ts";
+import { capturedWhole } from "./compat/whole-snapshots.ts";
 import { checkExposure } from "./http-request.ts";
 import { HttpServer } from "./http-server.ts";
 import { KvService } from "./service.ts";
@@ -397,16 +397,4 @@ export class KvServer {
       if (!(error instanceof AddressError)) throw error;
     }
   }
-}
-
-/** Wraps the store so that each snapshot is one array, since a storage written for release 0.1 takes no chunks. */
-function capturedWhole(store: KvStore): StateMachine<KvAnswer> {
-  return {
-    apply: (command, index) => store.apply(command, index),
-    restore: (state) => store.restore(state),
-    capture() {
-      const encode = store.capture();
-      return () => wholeState(encode());
-    },
-  };
 }
