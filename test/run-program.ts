@@ -1,28 +1,61 @@
-// Runs a test's program in a process of its own, from its compiled source.
+// Runs a test's program in a process of its own.
 
-import { type ExecFileException, execFile } from "node:child_process";
+import { type ExecFileException, spawn } from "node:child_process";
 import { constants } from "node:os";
 import { compiledProgram } from "./compiled.ts";
 
 export interface ProgramResult {
+  /** As a shell reports it: 128 plus the signal's number for a killed process. */
   readonly status: number;
   readonly stdout: string;
   readonly stderr: string;
 }
 
-/** Runs the program at `source` until it exits. */
-export function runProgram(source: URL, ...args: readonly string[]): Promise<ProgramResult> {
-  return new Promise((resolve) => {
-    const command = [...compiledProgram(source), ...args];
-    execFile(process.execPath, command, (error, stdout, stderr) => {
-      resolve({ status: exitStatusOf(error), stdout, stderr });
-    });
+export interface NodeOptions {
+  readonly cwd?: string;
+  /** Added to this process's environment. */
+  readonly env?: NodeJS.ProcessEnv;
+  /** Sends SIGTERM when the program prints this text. */
+  readonly terminateAt?: string;
+}
+
+/** Runs Node with these arguments until it exits. */
+export function runNode(
+  args: readonly string[],
+  { cwd, env, terminateAt }: NodeOptions = {},
+): Promise<ProgramResult> {
+  const child = spawn(process.execPath, args, {
+    cwd,
+    env: { ...process.env, ...env },
+    stdio: ["ignore", "pipe", "pipe"],
+  });
+  let [stdout, stderr] = ["", ""];
+  child.stdout.setEncoding("utf8").on("data", (text: string) => {
+    stdout += text;
+    if (terminateAt !== undefined && text.includes(terminateAt)) child.kill("SIGTERM");
+  });
+  child.stderr.setEncoding("utf8").on("data", (text: string) => {
+    stderr += text;
+  });
+  return new Promise((resolve, reject) => {
+    child.on("error", reject);
+    child.on("close", (code, signal) =>
+      resolve({ status: code ?? statusAfter(signal), stdout, stderr }),
+    );
   });
 }
 
-/** The exit status as a shell reports it: 128 plus the signal's number for a killed process, 127 if it could not run. */
+/** Runs the compiled form of the program at `source` until it exits. */
+export function runProgram(source: URL, ...args: readonly string[]): Promise<ProgramResult> {
+  return runNode([...compiledProgram(source), ...args]);
+}
+
+/** The exit status of a program that `execFile` has run; 127 if it could not run. */
 export function exitStatusOf(error: ExecFileException | null): number {
   if (error === null) return 0;
-  if (typeof error.code === "number") return error.code;
-  return error.signal ? 128 + constants.signals[error.signal] : 127;
+  return typeof error.code === "number" ? error.code : statusAfter(error.signal);
+}
+
+function statusAfter(signal: NodeJS.Signals | null | undefined): number {
+  return signal ? 128 + constants.signals[signal] : 127;
 }

@@ -1,11 +1,12 @@
 // Sentences of the guides about all functions of a kind, each tested from a table of those functions.
 
 import { EventEmitter } from "node:events";
-import { describe, expect, it, onTestFinished, vi } from "vitest";
+import { describe, expect, it } from "vitest";
 import * as events from "../../src/csp/interop/events.ts";
 import * as streams from "../../src/csp/interop/streams.ts";
 import * as pipeline from "../../src/csp/pipeline/index.ts";
 import * as kit from "../../src/index.ts";
+import { spyOnWarnings } from "../runtime/warnings.ts";
 
 const never = () => new Promise<never>(() => {});
 const quiet = () => kit.chan<number>();
@@ -27,8 +28,7 @@ describe("an option that a function does not know causes one warning", () => {
     ["toReadableStream", () => streams.toReadableStream(quiet(), options).cancel()],
     ["toWritableStream", () => streams.toWritableStream(quiet(), options).close()],
   ])("%s", async (name, call) => {
-    const warn = vi.spyOn(process, "emitWarning").mockImplementation(() => {});
-    onTestFinished(() => warn.mockRestore());
+    const warn = spyOnWarnings();
     await call();
     await call();
     expect(warn.mock.calls).toEqual([

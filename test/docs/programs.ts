@@ -1,34 +1,28 @@
 // Programs from the documentation, as TypeScript for type checks against the sources, and as JavaScript that runs with
 // the compiled sources.
 
-import { execFile } from "node:child_process";
 import { mkdtempSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { transformSync } from "esbuild";
 import { compiledRoot } from "../compiled.ts";
-import { exitStatusOf } from "../run-program.ts";
+import { type ProgramResult, runNode as run } from "../run-program.ts";
 
 /** The root of the repository. */
 export const root: string = join(import.meta.dirname, "../..");
 
-export interface Ended {
-  readonly status: number;
-  readonly stdout: string;
-  readonly stderr: string;
-}
+export type Ended = ProgramResult;
 
 /** Matches a warning of this package, which no documented program may cause. */
 const OUR_WARNING: RegExp = /\[GOROUTINE_KIT_\w+\] Warning/;
 
 /** Runs Node in the root folder. Rejects if the package warns. */
-export function runNode(args: readonly string[], env: NodeJS.ProcessEnv = {}): Promise<Ended> {
-  return new Promise((resolve, reject) => {
-    const options = { cwd: root, env: { ...process.env, ...env } };
-    execFile(process.execPath, args, options, (error, stdout, stderr) => {
-      if (OUR_WARNING.test(stderr)) reject(new Error(stderr));
-      else resolve({ status: exitStatusOf(error), stdout, stderr });
-    });
-  });
+export async function runNode(
+  args: readonly string[],
+  env: NodeJS.ProcessEnv = {},
+): Promise<Ended> {
+  const ended = await run(args, { cwd: root, env });
+  if (OUR_WARNING.test(ended.stderr)) throw new Error(ended.stderr);
+  return ended;
 }
 
 /** Type-checks the programs in `folder`, and returns the errors. */

@@ -5,16 +5,8 @@ import { Readable } from "node:stream";
 import { expect, it } from "vitest";
 import { map } from "../../src/csp/pipeline/index.ts";
 import { trySelect } from "../../src/index.ts";
-import {
-  captureWarnings,
-  leader,
-  machine,
-  nothing,
-  parallel,
-  pool,
-  py,
-  raft,
-} from "./threads-and-raft.ts";
+import { collectWarnings } from "../runtime/warnings.ts";
+import { leader, machine, nothing, parallel, pool, py, raft } from "./threads-and-raft.ts";
 
 type Callback = (...args: unknown[]) => unknown;
 
@@ -36,7 +28,7 @@ it.each<[string, () => Callback, unknown]>([
   ["nodeDirectory", () => raft.nodeDirectory, "data"],
   ["parseAddress", () => raft.parseAddress, ":1"],
 ])("%s is silent as a callback of arrays, promises and emitters", async (_, make, value) => {
-  const [warnings, callback] = [captureWarnings(), make()];
+  const [warnings, callback] = [collectWarnings(), make()];
   await Promise.all([...[value, value].map(callback), ...Array.from([value, value], callback)]);
   await Promise.resolve(value).then(callback);
   new EventEmitter().on("value", callback).emit("value", value);
@@ -53,7 +45,7 @@ it.each<[string, () => Callback]>([
   ["SharedWaitGroup.waitSync", () => bound(new parallel.SharedWaitGroup(), "waitSync")],
   ["shutdown", () => parallel.shutdown],
 ])("%s is silent as a listener", async (_, make) => {
-  const warnings = captureWarnings();
+  const warnings = collectWarnings();
   const error = Object.assign(new Error("killed"), { signal: "SIGTERM" });
   for (const args of [[undefined], ["SIGINT", 2], [1], [error], [new Event("abort")]])
     await make()(...args);
@@ -75,7 +67,7 @@ it.each([
   "SharedLock",
   "SharedQueue",
 ])("%s is silent about undefined, and about the arguments of a subclass", (name) => {
-  const warnings = captureWarnings();
+  const warnings = collectWarnings();
   Reflect.construct(py[name], [undefined, undefined]);
   const args = /^(Event|R?Lock|Future|SimpleQueue)$/.test(name) ? ["own"] : [undefined, nothing];
   Reflect.construct(class extends py[name] {}, args);
@@ -109,13 +101,13 @@ it.each<[string, () => unknown]>([
     () => new raft.MemoryNetwork({ ...raft.reliableNetwork, dropRate: 0.1 }).partition([1], []),
   ],
 ])("%s is silent", async (_, run) => {
-  const warnings = captureWarnings();
+  const warnings = collectWarnings();
   await run();
   expect(warnings).toEqual([]);
 });
 
 it("is silent about a shutdown's flag that asks for the default, and a page of results", async () => {
-  const warnings = captureWarnings();
+  const warnings = collectWarnings();
   new py.Queue().shutdown(false);
   await pool().shutdown(true);
   class Page {
@@ -134,7 +126,7 @@ it.each<[string, Callback, unknown]>([
   ["nodeDirectory", raft.nodeDirectory, "data"],
   ["trySelect", trySelect as Callback, { never: null }],
 ])("%s is silent as the callback of map", async (_, callback, value) => {
-  const warnings = captureWarnings();
+  const warnings = collectWarnings();
   await map([value], callback, { limit: 1 });
   expect(warnings).toEqual([]);
 });

@@ -4,16 +4,8 @@ import { Readable } from "node:stream";
 import { expect, it } from "vitest";
 import { map } from "../../src/csp/pipeline/index.ts";
 import { background, Mutex } from "../../src/index.ts";
-import {
-  captureWarnings,
-  leader,
-  machine,
-  nothing,
-  parallel,
-  pool,
-  py,
-  raft,
-} from "./threads-and-raft.ts";
+import { collectWarnings } from "../runtime/warnings.ts";
+import { leader, machine, nothing, parallel, pool, py, raft } from "./threads-and-raft.ts";
 
 const ctx = background();
 const promise = Promise.resolve([1]);
@@ -94,7 +86,7 @@ it.each<[warning: string, call: () => unknown, result?: unknown]>([
   ["KvStore: maxKeptBytes must", () => new raft.KvStore({ maxKeptBytes: "1MB" })],
   ["Cluster: voters must", () => new raft.Cluster({ makeNode: raft.newNode, voters: [1, 2] })],
 ])("warns once: %s", async (warning, call, result) => {
-  const warnings = captureWarnings();
+  const warnings = collectWarnings();
   const results = [await call(), await call()];
   if (result !== undefined) expect(results).toEqual([result, result]);
   expect(warnings).toEqual([expect.stringContaining(warning)]);
@@ -131,7 +123,7 @@ it.each<[name: string, message: string, call: () => unknown]>([
   ],
   ["TypeError", "KvServer: peers must", () => server({ peers: {} })],
 ])("throws a %s: %s", (name, message, call) => {
-  captureWarnings();
+  collectWarnings();
   expect(call).toThrow(
     expect.objectContaining({ name, message: expect.stringContaining(message) }),
   );
@@ -168,7 +160,7 @@ it.each<[name: string, message: string, call: () => unknown]>([
   ["TypeError", "changes must be an array", async () => (await leader()).changeMembership({})],
   ["TypeError", "NatsQueue.open: connection must", () => raft.NatsQueue.open(promise, "jobs")],
 ])("rejects with a %s: %s", async (name, message, call) => {
-  captureWarnings();
+  collectWarnings();
   await expect(call()).rejects.toMatchObject({ name, message: expect.stringContaining(message) });
 });
 

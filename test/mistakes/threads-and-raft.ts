@@ -1,6 +1,6 @@
 // The entry points for threads, workers, Raft and the stores, without their types, as a program that runs under tsx sees them.
 
-import { onTestFinished, vi } from "vitest";
+import { onTestFinished } from "vitest";
 import * as parallelApi from "../../src/csp/parallel/index.ts";
 import * as kv from "../../src/extras/kv/index.ts";
 import * as nats from "../../src/extras/nats/index.ts";
@@ -53,14 +53,4 @@ export async function leader(options: object = {}): Promise<Untyped> {
   await elected.wait();
   await started.propose(new Uint8Array(1));
   return started;
-}
-
-/** Returns a list that receives the warnings of the current test. */
-export function captureWarnings(): string[] {
-  const warnings: string[] = [];
-  const spy = vi
-    .spyOn(process, "emitWarning")
-    .mockImplementation((text) => void warnings.push(String(text)));
-  onTestFinished(() => spy.mockRestore());
-  return warnings;
 }

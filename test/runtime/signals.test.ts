@@ -2,10 +2,11 @@
 // goroutine.
 
 import { describe, expect, it } from "vitest";
-import { hasSignals, type ProcessResult, runModule } from "../conformance/process.ts";
+import { hasSignals, runModule } from "../conformance/process.ts";
+import type { ProgramResult } from "../run-program.ts";
 
 /** Runs a program, and sends it SIGTERM when its event loop is empty. */
-function terminateWhenIdle(program: string): Promise<ProcessResult> {
+function terminateWhenIdle(program: string): Promise<ProgramResult> {
   const announce = 'process.once("beforeExit", () => console.log("idle"));';
   return runModule(`${announce}\n${program}`, { terminateAt: "idle" });
 }
@@ -78,14 +79,14 @@ describe.runIf(hasSignals)("after notifyContext was stopped", { tags: "slow-plat
   );
 
   it.each([
-    ["a later Ctrl-C", 'await sleep(600); execSync("kill -s INT " + process.pid);'],
-    ["another signal", 'execSync("kill -s TERM " + process.pid);'],
-    ["the signal that the program sends itself", 'process.kill(process.pid, "SIGINT");'],
-    ["the same by its number", "process.kill(process.pid, 2);"],
-    ["the same through an import", 'kill(process.pid, "SIGINT");'],
-  ])("%s ends the process", async (_name, send) => {
+    ["a later Ctrl-C", 'await sleep(600); execSync("kill -s INT " + process.pid);', 130],
+    ["another signal", 'execSync("kill -s TERM " + process.pid);', 143],
+    ["the signal that the program sends itself", 'process.kill(process.pid, "SIGINT");', 130],
+    ["the same by its number", "process.kill(process.pid, 2);", 130],
+    ["the same through an import", 'kill(process.pid, "SIGINT");', 130],
+  ])("%s ends the process", async (_name, send, status) => {
     const result = await shutDown("SIGINT", `${send} await sleep(5000); console.log("saved");`);
-    expect(result).toEqual({ status: null, stdout: "", stderr: "" });
+    expect(result).toEqual({ status, stdout: "", stderr: "" });
   });
 
   it("process.kill is the platform's again once copies have had their time", async () => {

@@ -3,9 +3,10 @@
 
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { explore, exploreAll, type Program, randomBelow } from "../../src/testing/index.ts";
+import { spyOnWarnings } from "../runtime/warnings.ts";
 
 const wait = (ms: number) => new Promise((resolve) => setTimeout(resolve, ms));
-beforeEach(() => void vi.spyOn(process, "emitWarning").mockImplementation(() => {}));
+beforeEach(() => void spyOnWarnings());
 afterEach(() => vi.restoreAllMocks());
 const warnings = () => vi.mocked(process).emitWarning.mock.calls.map(([text]) => text);
 

@@ -48,6 +48,7 @@ import {
 import { MemoryNetwork, TcpTransport } from "../../../src/raft/transport/index.ts";
 import { explore, exploreAll, record, simulate } from "../../../src/testing/index.ts";
 import { Thread, ThreadPoolExecutor, wait } from "../../../src/threading/index.ts";
+import { spyOnWarnings } from "../../runtime/warnings.ts";
 
 const events = { capacity: 1, overflow: "fail" } as const;
 const forever = (_: unknown, ctx: Context) => sleep(Number.POSITIVE_INFINITY, ctx);
@@ -115,7 +116,7 @@ it.each<[string, (options: object) => unknown]>([
     (options) => simulate(1, () => new Cluster({ ...options, makeNode: newNode, voters: 1 })),
   ],
 ])("%s warns once of an option that it does not know", async (name, call) => {
-  const warn = vi.spyOn(process, "emitWarning").mockImplementation(() => {});
+  const warn = spyOnWarnings();
   for (const options of [{}, { retries: 0 }, { retries: 1 }]) await call(options);
   expect(warn.mock.calls.map(([text]) => text)).toEqual([
     expect.stringMatching(`^${name}: .*"retries"`),
@@ -146,7 +147,7 @@ it.each<[string, (ctx: Context) => PromiseLike<unknown>, unknown]>([
 ])(
   "a context as the options of %s cancels it, before or during the call",
   async (_name, call, expected) => {
-    const warn = vi.spyOn(process, "emitWarning");
+    const warn = spyOnWarnings();
     const [ctx, cancel] = withCancel(background());
     const outcome = () => call(ctx).then(undefined, (error: unknown) => error);
     const during = outcome();

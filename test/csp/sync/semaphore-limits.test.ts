@@ -1,7 +1,7 @@
 // What a Semaphore has beyond Go's: `held`, `waiting`, `resize`, and the priorities of `withLock`.
 
 import fc from "fast-check";
-import { describe, expect, it, onTestFinished, vi } from "vitest";
+import { describe, expect, it } from "vitest";
 import { SharedSemaphore } from "../../../src/csp/parallel/index.ts";
 import * as gen from "../../../src/gen.ts";
 import {
@@ -14,6 +14,7 @@ import {
   withLock,
 } from "../../../src/index.ts";
 import { allBlocked, explore, simulate } from "../../../src/testing/index.ts";
+import { spyOnWarnings } from "../../runtime/warnings.ts";
 import { inGenerator } from "../pipeline/consumers.ts";
 
 const generatorWithLock: typeof withLock = (...args) =>
@@ -124,7 +125,7 @@ describe.each([withLock, generatorWithLock])("%o", (locked) => {
     }));
 
   it("ignores a priority that is not a number, such as that of a fetch", async () => {
-    using _ = vi.spyOn(process, "emitWarning").mockImplementation(() => {});
+    spyOnWarnings();
     const slots = new Semaphore(1);
     for (const priority of [Number.NaN, null, "high"])
       expect(await locked(slots, () => slots.held, { priority } as LockOptions)).toBe(1);
@@ -179,8 +180,7 @@ it("reports waiters with priorities in a deadlock", async () => {
 it.each([new Mutex(), new SharedSemaphore(1)])(
   "warns that a priority has no effect on %o",
   async (lock) => {
-    const warn = vi.spyOn(process, "emitWarning").mockImplementation(() => {});
-    onTestFinished(() => warn.mockRestore());
+    const warn = spyOnWarnings();
     expect(await withLock(lock, () => "served", { priority: 1 })).toBe("served");
     expect(warn.mock.calls[0]?.[0]).toContain('the option "priority" is unknown');
   },

@@ -1,15 +1,15 @@
 // A misspelt option of a queue or a lease causes a warning.
 
-import { expect, it, onTestFinished, vi } from "vitest";
+import { expect, it } from "vitest";
 import { json, NatsLeases, NatsQueue } from "../../../src/extras/nats/index.ts";
 import { background } from "../../../src/index.ts";
+import { spyOnWarnings } from "../../runtime/warnings.ts";
 import { natsServer, Server } from "./server.ts";
 
 it.runIf(natsServer !== null)("only unknown options cause a warning", async () => {
   await using server = await Server.start();
   const connection = await server.connect();
-  const warn = vi.spyOn(process, "emitWarning").mockImplementation(() => {});
-  onTestFinished(() => warn.mockRestore());
+  const warn = spyOnWarnings();
   const queue = await NatsQueue.open(connection, "jobs", {
     codec: json,
     schema: undefined,

@@ -21,6 +21,7 @@ import {
   type Transport,
   WorkerTransport,
 } from "../../../src/raft/transport/index.ts";
+import { spyOnWarnings } from "../../runtime/warnings.ts";
 import { folderWith } from "../../temporary-folder.ts";
 import { bothRafts, type NewNode } from "../both-rafts.ts";
 
@@ -256,7 +257,7 @@ describe.each(bothRafts)("a node in %s", (_name, newNode) => {
   });
 
   it("points to TextDecoder if apply throws on a command that is no longer a Buffer", async () => {
-    using _ = vi.spyOn(process, "emitWarning").mockImplementation(() => {});
+    spyOnWarnings();
     const parse: Apply = (command) => JSON.parse(command.toString());
     const node = await start(newNode, 1, serializing.TCP()(1), parse);
     await expect(node.propose(Buffer.from("{}"))).rejects.toThrow("stopped");
@@ -267,7 +268,7 @@ describe.each(bothRafts)("a node in %s", (_name, newNode) => {
   });
 
   it("ends with the error of apply, which names the log index and the remedy", async () => {
-    using _ = vi.spyOn(process, "emitWarning").mockImplementation(() => {});
+    spyOnWarnings();
     const [disk, error] = [new MemoryDisk(), new RangeError("overdrawn")];
     const node = await start(newNode, 1, { storage: new MemoryStorage(disk) }, () => {
       throw error;
@@ -285,7 +286,7 @@ describe.each(bothRafts)("a node in %s", (_name, newNode) => {
 });
 
 it("an async apply still answers, and causes one warning", async () => {
-  using warn = vi.spyOn(process, "emitWarning").mockImplementation(() => {});
+  const warn = spyOnWarnings();
   for (const [, newNode] of bothRafts) {
     const node = await start(newNode, 1, {}, async ([byte]) => byte);
     for (const byte of [1, 2]) expect(await node.propose(Uint8Array.of(byte))).toBe(byte);

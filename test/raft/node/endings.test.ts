@@ -2,7 +2,7 @@
 // the reason.
 
 import { getActiveResourcesInfo } from "node:process";
-import { describe, expect, it, onTestFinished, vi } from "vitest";
+import { describe, expect, it } from "vitest";
 import { NotRunningError, OutcomeUnknownError } from "../../../src/raft/node/errors.ts";
 import type { RaftNode } from "../../../src/raft/node/node.ts";
 import type { NodeOptions } from "../../../src/raft/node/options.ts";
@@ -16,6 +16,7 @@ import { pause } from "../../../src/raft/simulation/waiting.ts";
 import { MemoryDisk, MemoryStorage } from "../../../src/raft/storage/memory.ts";
 import { MemoryNetwork } from "../../../src/raft/transport/memory.ts";
 import { simulate } from "../../../src/testing/index.ts";
+import { spyOnWarnings } from "../../runtime/warnings.ts";
 import { bothRafts } from "../both-rafts.ts";
 
 class PlannedError extends Error {}
@@ -167,8 +168,7 @@ const endings: readonly Ending[] = [
     name: "has a state machine that fails to apply a command",
     reason: PlannedError,
     end: (fixture) => {
-      const warning = vi.spyOn(process, "emitWarning").mockImplementation(() => {});
-      onTestFinished(() => warning.mockRestore());
+      spyOnWarnings();
       fixture.machine.apply = fail;
       return fixture.snapshot();
     },

@@ -6,6 +6,7 @@ import { configurationOf, noConfiguration } from "../../../src/raft/node/index.t
 import { MemoryDisk, MemoryStorage } from "../../../src/raft/storage/index.ts";
 import { MemoryNetwork } from "../../../src/raft/transport/index.ts";
 import { simulate } from "../../../src/testing/index.ts";
+import { spyOnWarnings } from "../../runtime/warnings.ts";
 import { bothRafts } from "../both-rafts.ts";
 import { altered, type Parts, startTrio } from "./trio.ts";
 
@@ -150,7 +151,7 @@ describe.each(bothRafts)("a node in %s", (_name, newNode) => {
         leader.changeMembership([{ kind: "remove", node: node as number }]);
       for (const node of ["2", "2\n", 2n, [2], "4"])
         await expect(remove(node)).rejects.toThrow("must be a number");
-      using _warning = vi.spyOn(process, "emitWarning").mockImplementation(() => {});
+      spyOnWarnings();
       expect(await remove("9")).toEqual(configurationOf([1, 2, 3], [4]));
     }));
 

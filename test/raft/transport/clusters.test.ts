@@ -13,6 +13,7 @@ import {
   WorkerTransport,
 } from "../../../src/raft/transport/index.ts";
 import { freePorts } from "../../free-ports.ts";
+import { collectWarnings } from "../../runtime/warnings.ts";
 import { altered, type Parts } from "../node/trio.ts";
 
 const ids = [1, 2, 3];
@@ -70,20 +71,11 @@ describe("a node without a leader", () => {
   const errorOf = (node: RaftNode<unknown>) =>
     expect.poll(() => node.propose(Uint8Array.of(1)).catch(String), patiently);
 
-  function watchWarnings(): string[] {
-    const warnings: string[] = [];
-    const spy = vi
-      .spyOn(process, "emitWarning")
-      .mockImplementation((text) => void warnings.push(String(text)));
-    onTestFinished(() => spy.mockRestore());
-    return warnings;
-  }
-
   it.each([
     ["the address of another node", 3, "bank", "node 1 called node 2, but this is node 3"],
     ["another cluster's name", 2, "shop", '"shop"'],
   ])("names %s in its errors and in one warning", async (_mistake, id, cluster, cause) => {
-    const warnings = watchWarnings();
+    const warnings = collectWarnings();
     const [own, other] = [tcp(1), tcp(id, cluster)];
     const [node] = await Promise.all([start(1, own), start(id, other)]);
     own.setPeer(2, other.address);
@@ -93,7 +85,7 @@ describe("a node without a leader", () => {
   });
 
   it("names a closed port and a missing address, but warns only after a minute", async () => {
-    const warnings = watchWarnings();
+    const warnings = collectWarnings();
     let skippedMs = 0;
     const clock = { now: () => performance.now() + skippedMs, lastsMs: (ms: number) => ms / 100 };
     const [transport, [port]] = [tcp(1), await freePorts(1)];
@@ -131,7 +123,7 @@ describe("a node without a leader", () => {
   });
 
   it("does not warn of the address of a former member", async () => {
-    const warnings = watchWarnings();
+    const warnings = collectWarnings();
     const left = vi.fn<() => void>();
     const [own, other] = [
       tcp(1),
@@ -150,7 +142,7 @@ describe("a node without a leader", () => {
   });
 
   it("has been warned of ids that are strings", async () => {
-    const warnings = watchWarnings();
+    const warnings = collectWarnings();
     const [two, transport, [port]] = ["2" as never, tcp(1), await freePorts(1)];
     transport.setPeer(two, at(port));
     await errorOf(await start(1, transport)).toContain("its id was not given as a number");

@@ -1,6 +1,6 @@
 // ProcessPoolExecutor: the cases that need worker threads. The others are in executors.isolated.test.ts.
 
-import { afterAll, describe, expect, it, onTestFinished, vi } from "vitest";
+import { afterAll, describe, expect, it } from "vitest";
 import {
   BrokenExecutor,
   BrokenProcessPool,
@@ -11,6 +11,7 @@ import {
   NotPortableError,
   ProcessPoolExecutor,
 } from "../../../src/threading/os/index.ts";
+import { spyOnWarnings } from "../../runtime/warnings.ts";
 import { captureStderr } from "../capture-stderr.ts";
 import * as calls from "./calls.ts";
 import { initializeLate } from "./slow-initializer.ts";
@@ -31,8 +32,7 @@ describe("a ProcessPoolExecutor", () => {
   });
 
   it("warns that a signal is not shared without goroutine-kit/parallel", async () => {
-    const warn = vi.spyOn(process, "emitWarning").mockReturnValue();
-    onTestFinished(() => warn.mockRestore());
+    const warn = spyOnWarnings();
     await pool.submit(calls.resolveTo, new AbortController().signal).result();
     expect(warn.mock.calls[0]?.[0]).toContain('import "goroutine-kit/parallel" on both threads');
   });

@@ -1,6 +1,6 @@
 // The differences between local and shared objects that docs/shared-objects.md lists, and mixes of the two.
 
-import { expect, it, onTestFinished, vi } from "vitest";
+import { expect, it } from "vitest";
 import { Condition, Lock, RLock, withLock } from "../../../src/threading/index.ts";
 import { packArguments } from "../../../src/threading/os/arguments.ts";
 import {
@@ -9,6 +9,7 @@ import {
   SharedLock,
   SharedRLock,
 } from "../../../src/threading/os/index.ts";
+import { spyOnWarnings } from "../../runtime/warnings.ts";
 import { Bunch } from "../bunch.ts";
 import { local } from "../variants.ts";
 
@@ -58,8 +59,7 @@ it.each([
   "RLock",
   "Semaphore",
 ] as const)("a %s causes one warning as an argument, but none inside one", (name) => {
-  const warn = vi.spyOn(process, "emitWarning").mockReturnValue();
-  onTestFinished(() => warn.mockRestore());
+  const warn = spyOnWarnings();
   const inner = Reflect.construct(local[name], name === "Barrier" ? [1] : []);
   packArguments([{ id: 1, inner }]);
   expect(warn).not.toHaveBeenCalled();

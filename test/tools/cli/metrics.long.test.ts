@@ -1,6 +1,5 @@
 // The `metrics` command.
 
-import { spawnSync } from "node:child_process";
 import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -8,6 +7,7 @@ import { afterAll, describe, expect, it } from "vitest";
 import { metrics } from "../../../src/tools/cli/metrics.ts";
 import type { Comparison } from "../../../src/tools/metrics/comparison.ts";
 import { runCaptured } from "../../run-captured.ts";
+import { runNode } from "../../run-program.ts";
 import { createFolder } from "../../temporary-folder.ts";
 
 const root = createFolder({
@@ -28,7 +28,7 @@ const run = (...args: string[]) => runCaptured((output) => metrics(args, output)
 function runProgram(cwd: string) {
   const loader = new URL("../../../node_modules/tsx/dist/esm/index.mjs", import.meta.url);
   const program = fileURLToPath(new URL("../../../src/tools/cli/metrics.ts", import.meta.url));
-  return spawnSync(process.execPath, ["--import", loader.href, program], { cwd, encoding: "utf8" });
+  return runNode(["--import", loader.href, program], { cwd });
 }
 
 describe("metrics", () => {
@@ -105,14 +105,14 @@ describe("metrics", () => {
     expect((await run("--help")).out).toContain("usage: goroutine-kit metrics");
   });
 
-  it("measures the folder examples by default", () => {
-    const { status, stdout } = runProgram(root);
+  it("measures the folder examples by default", async () => {
+    const { status, stdout } = await runProgram(root);
     expect(status).toBe(0);
     expect(stdout).toMatch(/^examples\/01-one\n/);
   });
 
-  it("exits with status 1 if there is no folder examples", () => {
-    const { status, stdout, stderr } = runProgram(join(root, "broken"));
+  it("exits with status 1 if there is no folder examples", async () => {
+    const { status, stdout, stderr } = await runProgram(join(root, "broken"));
     expect({ status, stdout }).toEqual({ status: 1, stdout: "" });
     expect(stderr).toBe("metrics: examples: no such file or folder\n");
   });
