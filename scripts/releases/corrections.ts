@@ -21,6 +21,12 @@ export const releases: readonly string[] = [
 
 /** The corrected tests of each release, by the names that `npm run test:releases` prints. */
 export const corrections: Readonly<Record<string, readonly string[]>> = {
+  b7bef4f8: [
+    // The path through the student's paper opened with a four-case select, and did not show his listings first.
+    "test/tools/cli/examples/command.long.test.ts: examples lists the names of all examples in reading order, without Markdown",
+    "test/tools/cli/examples/command.long.test.ts: examples leaves the path through the student's paper on a screen of 24 lines",
+    "test/tools/cli/examples/command.long.test.ts: examples puts the receive beside the join in 80 columns",
+  ],
   ac250080: [
     // The full name of a language was refused.
     'test/tools/cli/main.test.ts: goroutine-kit answers "examples 2 --lang python" with one line that suggests py',

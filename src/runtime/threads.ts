@@ -27,6 +27,11 @@ export function rawStartData(): unknown {
   return (globalThis as Record<symbol, unknown>)[Symbol.for(START_DATA)] ?? dataForPreloads;
 }
 
+/** Reports whether this is a worker thread that is still running the files of `--require`. */
+export function isPreloading(): boolean {
+  return dataForPreloads !== undefined && !(Symbol.for(START_DATA) in globalThis);
+}
+
 /**
  * True on the program's thread, false on this package's worker threads. Worker threads import the modules
  * whose functions they run, including the program's entry module, so put startup code in `main(...)`, which

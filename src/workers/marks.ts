@@ -25,7 +25,7 @@ const NOWHERE = -1;
 /** A minifier deals out names of up to this length anew in each build. */
 const MINIFIED_LENGTH = 3;
 
-const UNCALLED_WORDS = /(?<=function[\s*]+)[\w$]+|[\w$]+(?![\w$]|\s*[(<])/g;
+const GIVEN_NAME = /(["'`])(.+?)\1|\bfunction[\s*]+([\w$]+)/g;
 
 /** Removes the number that a bundler adds to a name which is taken, as in `run2` or `run$1`. */
 const stemOf = (name: string): string => name.replace(/(?:\$\d+|(?<!\d)\d)(?= |$)/, "");
@@ -61,8 +61,8 @@ export function positionOf(
   if (theirs.declarations[index]?.[0] !== ours.declarations[index]?.[0]) return NOWHERE;
   if (byText === index) return index;
   // So does the name of a wrapper, if the call gives it. A name that the wrapper always has would fit any function.
-  const isGiven = [wanted, after[index]].every((marks) => mentions(marks?.text ?? "", keptName));
-  if (isGiven && byText === undefined) return index;
+  const isGiven = [wanted, after[index]].every((marks) => spellsOut(marks?.text ?? "", keptName));
+  if (keptName && isGiven && byText === undefined) return index;
 
   // 3. It was edited, or looks like another. Trust the position if nothing suggests a replacement or a shift.
   const now = after[index]?.variable;
@@ -90,10 +90,12 @@ function nameKeptAt(index: number, theirs: Outline, ours: Outline): string {
   return isKept(theirs) && isKept(ours) ? name : "";
 }
 
-/** Reports whether `source` has a word of `name`, other than as a function that it calls. */
-function mentions(source: string, name: string): boolean {
-  const words: readonly string[] = source.match(UNCALLED_WORDS) ?? [];
-  return name.split(/[^\w$]+/).some((word) => words.includes(word));
+/** Reports whether `source` has a string or a function whose name is `name`, or a word of it. */
+function spellsOut(source: string, name: string): boolean {
+  const wanted = [name, ...name.split(/[^\w$]+/)];
+  return [...source.matchAll(GIVEN_NAME)].some((match) =>
+    wanted.includes(match[2] ?? match[3] ?? ""),
+  );
 }
 
 /** Returns the position in `after` of the function that a mark identifies, if there is one. */

@@ -17,6 +17,9 @@ const FANCY_HELPER = `
 const ONE_COPY = `
   const required = process.getBuiltinModule("module").createRequire(import.meta.url)("./state.mjs");
   if (required.state !== (await import("./state.mjs")).state) throw new Error("two copies of state.mjs");`;
+const PRELOAD = `const { configureWorkers, GOMAXPROCS } = require("goroutine-kit/parallel");
+  GOMAXPROCS(2);
+  configureWorkers({ onError: console.error });`;
 const BUNDLE = `require("esbuild").buildSync({
   entryPoints: ["src/main.ts", "src/workers.ts"], bundle: true, minify: true, platform: "node", format: process.argv[2], outdir: "dist" });`;
 
@@ -76,6 +79,7 @@ export function writeProject(
   write(join(lib, "src/legacy.cjs"), `module.exports = require("config").origin;`);
   write(join(lib, "src/config.ts"), `export const origin = "the project";`);
   write(join(lib, "node_modules/config/index.js"), `exports.origin = "the package";`);
+  write(join(app, "preload.cjs"), PRELOAD);
   write(join(app, "bundle.cjs"), BUNDLE);
   return { app, entry };
 }

@@ -84,7 +84,7 @@ export const COMMON_SET_UPS: Readonly<Record<string, SetUp>> = {
   "tsx, commonjs": { ...tsx, ...cjs },
   "tsx from npx, .mts": { ...npxTsx, ...cjs, extension: "mts" },
   "vitest, commonjs": { ...vitest, ...cjs, ...byUrl, ...shadowed },
-  "--require of the other copy": { ...esm, ...preloading("goroutine-kit/parallel") },
+  "--require of the other copy": { ...esm, ...preloading("./preload.cjs") },
 };
 
 export const SET_UPS: Readonly<Record<string, SetUp>> = {
@@ -122,7 +122,7 @@ export const SET_UPS: Readonly<Record<string, SetUp>> = {
     extension: "mts",
     run: "--import tsx/esm MAIN",
   },
-  "--require of the same copy": { ...cjs, ...preloading("goroutine-kit/parallel") },
+  "--require of the same copy": { ...cjs, ...preloading("./preload.cjs") },
   "--require of the core": { ...cjs, ...preloading("goroutine-kit") },
   "tsc, commonjs": { ...tsc, ...cjs },
   "tsc, module": { ...tsc, ...esm },
@@ -162,7 +162,7 @@ export const SET_UPS: Readonly<Record<string, SetUp>> = {
     with: ["a job in the test"],
     limit: { says: /top level runs again/, remedy: { with: [] } },
   },
-  "ts-jest": needsTsx({ ...jest, ...cjs, ...shadowed }),
+  "ts-jest": needsTsx({ ...jest, ...cjs }),
   "mocha, module": { ...mocha("--import=tsx"), ...esm },
   "mocha, commonjs": { ...mocha("--require=tsx/cjs"), ...cjs },
   "node --test, module": { ...nodeTest, ...esm },

@@ -138,6 +138,18 @@ it("trusts the name of a wrapper only if the call gives it", () => {
   expect(reached(job("a", '"resize"', "a"), renamed)).not.toEqual(["z"]);
 });
 
+it.each([
+  ["const ID_jobs = { run: () => TEXT };", "ID_jobs.run.bind(ID_jobs)"],
+  ["const guarded = (f) => function job() { return f(); };", "guarded((job) => TEXT)"],
+  ["const again = (f) => function retry() { return f(); };", "again(() => TEXT, { retry: 3 })"],
+])(
+  "refuses a replacement whose call only happens to have its wrapper's name: %s %s",
+  (head, fn) => {
+    const line = `${head} const ID = parallel(__filename, ${fn});`;
+    expect(reached(fileOf(line, "a"), fileOf(line, "n"))).toEqual([undefined]);
+  },
+);
+
 it("does not follow the numbers that a bundler gives to equal variables", () => {
   const job = (id: string, text: string) => `var ${id} = parallel(__filename, () => "${text}");`;
   expect(reached(job("job", "a"), job("job", "n") + job("job2", "a"))).toEqual([undefined]);

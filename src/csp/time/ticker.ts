@@ -9,7 +9,7 @@
  */
 
 import "../../runtime/dispose.ts";
-import { type ClockTimer, now as monotonicMs, startTimer } from "../../runtime/clock.ts";
+import { type ClockTimer, startTimer, visibleNow } from "../../runtime/clock.ts";
 import { warnOfExtra } from "../../runtime/options.ts";
 import { chan } from "../chan.ts";
 import { type Chan, type RecvChan } from "../chan-types.ts";
@@ -57,15 +57,17 @@ export class Ticker implements Disposable {
 
   #start(intervalMs: number): ClockTimer {
     this.#intervalMs = intervalMs;
-    this.#dueMs = monotonicMs() + intervalMs;
+    this.#dueMs = visibleNow() + intervalMs;
     return startTimer(intervalMs, this.#onTick);
   }
 
   #tick(): void {
     this.#channel.trySend(currentTime());
-    const lateMs = Math.max(0, monotonicMs() - this.#dueMs);
+    // A test has switched clocks. Unlike `now`, `visibleNow` shows that, but it rounds alike in every run of the test.
+    if (visibleNow() < this.#dueMs - 1) this.#dueMs = visibleNow();
+    const lateMs = Math.max(0, visibleNow() - this.#dueMs);
     this.#dueMs += this.#intervalMs * (1 + Math.floor(lateMs / this.#intervalMs));
-    this.#timer = startTimer(this.#dueMs - monotonicMs(), this.#onTick);
+    this.#timer = startTimer(this.#dueMs - visibleNow(), this.#onTick);
   }
 }
 

@@ -13,7 +13,7 @@
 
 import { mustBe } from "../arguments.ts";
 import { awaitTimeout, hasTimeout } from "../platform/event-loop.ts";
-import { isolatesRequests } from "../platform/host.ts";
+import { attempt, isolatesRequests } from "../platform/host.ts";
 import { afterMicrotasks } from "../platform/tasks.ts";
 import { beginCancelBatch, endCancelBatch } from "./cancel-batch.ts";
 
@@ -153,6 +153,8 @@ class Follower extends CancelSignal {
   }
 
   get aborted(): boolean {
+    // Another request, such as one that releases a lock, may not touch the signal. Its listener ends the wait instead.
+    if (isolatesRequests) return attempt(() => this.#signal.aborted) === true;
     if (this.#isPlain === true && isAborted !== undefined) return isAborted.call(this.#signal);
     return this.#signal.aborted;
   }
@@ -183,7 +185,11 @@ class Follower extends CancelSignal {
   }
 
   #leave(): void {
-    if (isolatesRequests || ++this.#ends < BUSY) {
+    if (isolatesRequests) {
+      attempt(() => this.#signal.removeEventListener("abort", this.#onAbort));
+      return;
+    }
+    if (++this.#ends < BUSY) {
       this.#signal.removeEventListener("abort", this.#onAbort);
       return;
     }

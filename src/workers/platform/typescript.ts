@@ -135,10 +135,11 @@ export async function prepareFor(module: string): Promise<() => unknown> {
   if (forImport !== undefined && startData()?.loader === undefined)
     await (importHook ??= register(forImport));
   const isImported = !wasRequired && !changesFormat;
+  // Jest and ts-node can be told to follow tsconfig.json too, so there tsx keeps its order.
   if (forRequire !== undefined && !(".ts" in require.extensions))
     await (requireHook ??= isImported
       ? registerForTypeScript(forRequire, require)
-      : registerForRequire(forRequire));
+      : (wasRequired ? register : registerForRequire)(forRequire));
   if (isImported) return () => importAsIs(module);
   return () => {
     try {

@@ -13,7 +13,7 @@
  */
 
 import { sharedFailureFlag, throwUncaught } from "../../runtime/platform/exit.ts";
-import { START_DATA } from "../../runtime/threads.ts";
+import { isPreloading } from "../../runtime/threads.ts";
 import { addChild, recoverChild } from "../memory/children.ts";
 import { enrol } from "../memory/heap.ts";
 import { markEnding, setParent } from "../memory/thread-records.ts";
@@ -79,7 +79,7 @@ export function isRoleTaken(name: string): boolean {
 export function role<A>(name: string, entry: string, run: (argument: A) => unknown): Start<A> {
   const initial = startData();
   // A preload may have loaded the other of the two copies that `import` and `require` get.
-  const mayTake = Symbol.for(START_DATA) in globalThis || urlOf(entry) === initial?.entry;
+  const mayTake = !isPreloading() || urlOf(entry) === initial?.entry;
   if (initial?.role === name && !initial.isRoleTaken && mayTake) {
     initial.isRoleTaken = true;
     // Wait until this module and those that import it have been evaluated.

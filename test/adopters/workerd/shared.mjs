@@ -32,6 +32,8 @@ export const JOBS = {
     paused.perSecond = 20;
   },
   mutex: (ctx) => withLock(mutex, () => sleep(20), ctx),
+  mutexWithSignal: () => withLock(mutex, () => sleep(20), AbortSignal.timeout(10_000)),
+  limiterWithSignal: () => limiter.wait(1, AbortSignal.timeout(10_000)),
   semaphore: (ctx) => withLock(semaphore, () => sleep(20), ctx),
   channel: (ctx, n) => (n % 2 === 0 ? channel.send(n, ctx) : channel.recv(ctx)),
   once: (ctx) => once.do(() => sleep(100), ctx),

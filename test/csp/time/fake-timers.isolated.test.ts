@@ -199,6 +199,31 @@ describe("across a switch of clocks", () => {
     await soon.recv();
   });
 
+  it("a ticker with a fractional interval ticks alike after any earlier test", () => {
+    const counts = new Set<number>();
+    for (let run = 0; run < 20; run++) {
+      vi.useFakeTimers();
+      using ticker = newTicker(1000 / 60);
+      let ticks = 0;
+      for (let ms = 0; ms < 1000; ms++) {
+        vi.advanceTimersByTime(1);
+        if (ticker.c.tryRecv() !== undefined) ticks++;
+      }
+      counts.add(ticks);
+      vi.advanceTimersByTime(HOUR_MS / 100);
+      vi.useRealTimers();
+    }
+    expect(counts.size).toBe(1);
+  });
+
+  it("a real ticker goes on at its interval under fake timers", async () => {
+    using ticker = newTicker(20);
+    vi.useFakeTimers();
+    await ticker.c.recv();
+    vi.advanceTimersByTime(21);
+    expect(ticker.c.len).toBe(1);
+  });
+
   it("a real timer that is stopped under fake timers does not fire", async () => {
     const fire = vi.fn();
     const timer = afterFunc(1, fire);

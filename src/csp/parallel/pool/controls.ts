@@ -2,7 +2,7 @@
 
 import { requireThat, warnOfCancel } from "../../../runtime/argument-kinds.ts";
 import { sched } from "../../../runtime/running.ts";
-import { isMainThread } from "../../../runtime/threads.ts";
+import { isMainThread, isPreloading } from "../../../runtime/threads.ts";
 import { addressOf, cores, type PortableFunction, placeOf } from "../../../workers/index.ts";
 import { OnMainThreadOnlyError, ProcessorsError, SimulatedWorldError } from "../errors.ts";
 import { poolStats, thePool, type WorkerStats } from "./pool.ts";
@@ -15,10 +15,11 @@ import { checkOptions } from "./settings.ts";
  * do not count, nor do those that stand in after a failed import; see `parallel`.
  *
  * @throws {ProcessorsError} if `n` is not an integer.
- * @throws {OnMainThreadOnlyError} on a worker.
+ * @throws {OnMainThreadOnlyError} on a worker, except in a file of `--require`, where it does nothing.
  */
 export function GOMAXPROCS(n: number): number {
   if (!Number.isSafeInteger(n)) throw new ProcessorsError(n);
+  if (isPreloading()) return cores();
   if (!isMainThread) throw new OnMainThreadOnlyError("GOMAXPROCS");
   const pool = thePool();
   const before = pool.processors;

@@ -2,7 +2,7 @@
 
 import { describe, setting } from "../../../runtime/describe.ts";
 import { type Known, warnOfUnknown } from "../../../runtime/options.ts";
-import { isMainThread } from "../../../runtime/threads.ts";
+import { isMainThread, isPreloading } from "../../../runtime/threads.ts";
 import {
   type ResourceLimits,
   type WorkerDiedError,
@@ -59,9 +59,10 @@ export function workerSettings(): WorkerSettings {
  *
  * @throws {TypeError} if an option has the wrong type. Nothing is changed then.
  * @throws {RangeError} if a limit is not positive and finite.
- * @throws {OnMainThreadOnlyError} on a worker.
+ * @throws {OnMainThreadOnlyError} on a worker, except in a file of `--require`, where it does nothing.
  */
 export function configureWorkers(options: WorkerSettings): void {
+  if (isPreloading()) return;
   if (!isMainThread) throw new OnMainThreadOnlyError("configureWorkers");
   checkOptions("configureWorkers", "options", options, { resourceLimits: true, onError: true });
   const { resourceLimits } = "resourceLimits" in options ? options : settings;
