@@ -92,7 +92,8 @@ function errorChapter(
   page: ReferencePage,
   { checker }: Library,
 ): string[] {
-  const rows = errors.map(({ name, symbol, entryPoint }) => {
+  const sorted = errors.toSorted((a, b) => a.name.localeCompare(b.name, "en"));
+  const rows = sorted.map(({ name, symbol, entryPoint }) => {
     const base = checker.getDeclaredTypeOfSymbol(symbol).getBaseTypes()?.[0]?.symbol;
     const sentences = [
       commentOf(declarationOf(symbol)).text[0],
@@ -106,7 +107,7 @@ function errorChapter(
     const { text } = commentOf(declarationOf(symbol));
     return text.length > 1 ? [`### \`${name}\``, ...text] : [];
   });
-  return ["## Errors", table(["Class", "Meaning"], rows.sort()), ...details];
+  return ["## Errors", table(["Class", "Meaning"], rows), ...details];
 }
 
 function propertyOf(member: ts.Symbol): string {

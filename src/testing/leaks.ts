@@ -112,14 +112,14 @@ export class LeakCheck implements AsyncDisposable {
 }
 
 /**
- * Starts a check for leaked goroutines:
+ * Starts a check for leaked goroutines. This fails the test at the end of the block if a goroutine that was started in it has
+ * not ended:
  *
  * ```ts
  * await using leaks = leakCheck();
  * ```
  *
- * fails the test at the end of the block if a goroutine that was started in it has not ended. With hooks: call it in
- * `beforeEach`, and `await check.verify()` in `afterEach`.
+ * With hooks, call it in `beforeEach`, and `await check.verify()` in `afterEach`.
  *
  * @throws {LeakCheckInSimulationError} in a simulation; use its option `leaks` there.
  */
