@@ -5,9 +5,9 @@
  * Invariant: a field that some release did not write is optional.
  */
 
-import { comparedRow } from "../../src/tools/benchmark/report/comparisons.ts";
-import type { ResultSet, RowResult } from "../../src/tools/benchmark/results.ts";
+import type { ResultSet } from "../../src/tools/benchmark/results.ts";
 import { withCurrentNames } from "../../src/tools/benchmark/saved-names.ts";
+import { withMeans } from "./compat/older-runs.ts";
 
 /** Throws unless a value has the expected form. `path` is its place in the file, such as `suites[0].name`. */
 type Check = (value: unknown, path: string) => void;
@@ -106,10 +106,4 @@ export function parseResults(bytes: Buffer): ResultSet {
   const results = withCurrentNames(saved);
   const suites = results.suites.map((suite) => ({ ...suite, rows: suite.rows.map(withMeans) }));
   return { ...results, suites };
-}
-
-/** Reports show each program's mean, which runs saved by versions up to 0.4.0 lack. This computes it for them. */
-function withMeans(row: RowResult): RowResult {
-  const isOld = row.programs.some(({ summary }) => summary && summary.mean === undefined);
-  return isOld ? { ...row, programs: comparedRow(row, []).programs } : row;
 }

@@ -21,6 +21,7 @@ import { UsageError } from "../../src/tools/cli/command-line.ts";
 import type { Session } from "../../src/tools/cli/compare/session.ts";
 import { isOwnFile } from "../suites/small-raft/own-file.ts";
 import { asBaseline, pairWithBaseline } from "./baseline.ts";
+import { reworded } from "./compat/older-runs.ts";
 import { parseResults } from "./results-file.ts";
 
 export interface SavedRun extends ResultSet {
@@ -100,7 +101,7 @@ export function withSavedRun(
       metricOf(row),
       row.clock ?? "wall",
       settingText(row.parameters, suite.parameters ?? []),
-      suite.sideBySide ? "" : row.operation,
+      suite.sideBySide ? "" : reworded(row.operation),
     ].join();
   const before = new Map(savedRows(saved, suite).map((row) => [keyOf(row), row]));
   const refusal = (reason: string): UsageError =>

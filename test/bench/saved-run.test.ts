@@ -60,6 +60,21 @@ it.each(["utf8", "utf16le"] as const)("reads %s with a byte order mark", (encodi
   ).toMatchObject(JSON.parse(TEXT));
 });
 
+it.each(["raft/commit-throughput", "channels/ping-pong", "everyday/limit"])(
+  "compares %s with a run that describes it in the words of 0.13.0",
+  async (id) => {
+    const older = JSON.stringify(withSavedNames(readSavedRun("site/reference-run.json")))
+      .replaceAll(
+        '"commits per second"',
+        '"a command from a client, committed and applied by the leader"',
+      )
+      .replaceAll("two handoffs", "two hand-overs")
+      .replaceAll("8 permits", "8 places");
+    const against = fileOf(older);
+    expect(await sessionOf(id, { against })).toMatchObject({ baseline: against });
+  },
+);
+
 it("computes the means that a run of 0.4.0 lacks", () => {
   const old = JSON.stringify(JSON.parse(TEXT), (key, value) =>
     key === "summary" ? { ...value, mean: undefined, rounds: undefined } : value,

@@ -62,25 +62,27 @@ interface Participant extends ProgramEntry {
   readonly brief: readonly Kind[];
   /** `npm start` has only the main programs. Few users would write a variant, so longer runs give it no more rows. */
   readonly role?: "main" | "variant";
+  /** Set if it waits only after a non-blocking attempt has failed. */
+  readonly triesFirst?: true;
 }
 
 // biome-ignore format: one program on each line
 export const PROGRAM_LIST: readonly Participant[] = [
   { ...ours("ours-async", "await"), rows: ALL, brief: ALL, role: "main" },
-  { ...ours("ours-async-try", "try first"), rows: BASIC, brief: ["buffered"], role: "variant" },
+  { ...ours("ours-async-try", "try first"), rows: BASIC, brief: ["buffered"], role: "variant", triesFirst: true },
   { ...ours("ours-generator", "generators"), rows: ALL, brief: ALL, role: "main" },
-  { ...ours("ours-generator-try", "generators that try first"), rows: BASIC, brief: [], role: "variant" },
+  { ...ours("ours-generator-try", "generators that try first"), rows: BASIC, brief: [], role: "variant", triesFirst: true },
   { ...go(1, "one core"), rows: ALL, brief: ALL, role: "main" },
   { ...go(2, "two cores"), rows: ALL, brief: [], role: "variant" },
   { ...python, rows: BASIC, brief: ["ping-pong"], role: "main" },
   // By default, every ts-chan operation may take an iteration of the event loop; its unsafe mode avoids that.
   { ...library("ts-chan-unsafe", "ts-chan, unsafe"), rows: ALL, brief: ALL, role: "main" },
   { ...library("ts-chan"), rows: ALL, brief: [], role: "variant" },
-  { ...library("ts-chan-try", "ts-chan, unsafe, try first"), rows: BASIC, brief: ["buffered"], role: "variant" },
+  { ...library("ts-chan-try", "ts-chan, unsafe, try first"), rows: BASIC, brief: ["buffered"], role: "variant", triesFirst: true },
   { ...library("js-csp"), rows: BASIC, brief: ["ping-pong"] },
-  { ...library("js-csp-try", "js-csp, offer and poll first"), rows: BASIC, brief: ["buffered"], role: "variant" },
+  { ...library("js-csp-try", "js-csp, offer and poll first"), rows: BASIC, brief: ["buffered"], role: "variant", triesFirst: true },
   { ...library("thi-ng-csp", "@thi.ng/csp"), rows: BASIC, brief: NO_SPAWN },
-  { ...library("thi-ng-csp-try", "@thi.ng/csp, try first"), rows: ["buffered"], brief: ["buffered"], role: "variant" },
+  { ...library("thi-ng-csp-try", "@thi.ng/csp, try first"), rows: ["buffered"], brief: ["buffered"], role: "variant", triesFirst: true },
   { ...library("medium"), rows: BASIC, brief: NO_SPAWN },
   { ...library("csp-ts"), rows: BASIC, brief: NO_SPAWN },
   { ...library("effect", "Effect"), rows: BASIC, brief: ["ping-pong", "spawn"] },

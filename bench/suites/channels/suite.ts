@@ -33,6 +33,6 @@ function pairsOf(programs: readonly ProgramPlan[]): readonly Pair[] {
   return programs.flatMap(({ name, side, deployment }): Pair[] => {
     if (side === "ours") return [{ one: name, other: REFERENCE, isClose: true }];
     if (deployment === "goroutines") return [];
-    return [{ one: name, other: name.endsWith("-try") ? "ours-async-try" : "ours-async" }];
+    return [{ one: name, other: entryOf(name)?.triesFirst ? "ours-async-try" : "ours-async" }];
   });
 }

@@ -1,5 +1,5 @@
 /**
- * The workloads of the channel suite, in the order of the report. bench/README.md has the details of each.
+ * The workloads of the channel suite, in the order of the report.
  *
  * Invariant: `expected` and `operations` are pure.
  */
@@ -79,6 +79,7 @@ function forSelect(width: 2 | 15): Workload {
   });
 }
 
+/** Go and Python recognise the row by its name, which must be `wake-PARKED`. */
 function wake(parked: number, quick: number): Workload {
   return workload("parked", `wake one of ${count(parked)} goroutines`, {
     operation: `a number is sent to one of ${count(parked)} goroutines parked on one channel`,
@@ -101,17 +102,17 @@ function latency(title: string, wait: string): Workload {
 export const WORKLOADS = {
   "ping-pong": workload("ping-pong", "ping-pong", {
     task: ["pingPong"],
-    operation: "a number goes to the other goroutine and back: two hand-overs",
+    operation: "a number goes to the other goroutine and back: two handoffs",
     expected: plusOneEach,
   }),
   "ping-pong-context": workload("use", "ping-pong with a context", {
     task: ["pingPongWithContext"],
-    operation: "two hand-overs, in which a context can cancel every wait",
+    operation: "two handoffs, in which a context can cancel every wait",
     expected: plusOneEach,
   }),
   "ping-pong-signal": workload("use", "ping-pong with a signal", {
     task: ["pingPongWithSignal"],
-    operation: "two hand-overs, in which an AbortSignal can cancel every wait; a context in Go",
+    operation: "two handoffs, in which an AbortSignal can cancel every wait; a context in Go",
     expected: plusOneEach,
   }),
   request: workload("use", "request with a reply channel", {

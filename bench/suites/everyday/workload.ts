@@ -18,6 +18,7 @@ function onWorkers(workers: number, title: string, operation: string, count: num
   return { ...repeated(title, operation, count, "calls"), note };
 }
 
+/** A job runs PBKDF2, because the speed of a loop in JavaScript varies too much between processes. */
 function jobs(iterations: number): Workload {
   const work = `${countText(iterations)} iterations of PBKDF2`;
   const operation = `one job of a batch, which runs ${work} on one of ${POOL_SIZE} workers`;
@@ -83,10 +84,15 @@ export const PUBLISHED = {
     1000,
     "calls",
   ),
-  limit: repeated("concurrency limit", "a call waits for one of 8 places", 10_000, "calls at once"),
+  limit: repeated(
+    "concurrency limit",
+    "a call waits for one of 8 permits",
+    10_000,
+    "calls at once",
+  ),
   priorities: repeated(
     "concurrency limit with priorities",
-    "a call with one of 10 priorities waits for one of 8 places",
+    "a call with one of 10 priorities waits for one of 8 permits",
     10_000,
     "calls at once",
   ),

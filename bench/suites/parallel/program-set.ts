@@ -6,8 +6,8 @@
  */
 
 import { type Cannot, cannot, type Program } from "../../harness/program.ts";
-import type { Payload } from "./payload.ts";
 import {
+  type Abilities,
   BATCH,
   CPU_PARTS,
   SHORT_CALLS,
@@ -16,24 +16,10 @@ import {
   type WorkloadName,
 } from "./workload.ts";
 
+export type { Abilities, Capacity } from "./workload.ts";
+
 export interface ProgramSet {
   readonly programs: Readonly<Record<WorkloadName, Program | Cannot>>;
-}
-
-export type Capacity = 0 | 128;
-
-/** The programs of a library by kind of workload. Missing ones are not supported. */
-export interface Abilities {
-  readonly pingPong?: Program;
-  readonly stream?: (capacity: Capacity, payload: Payload) => Program | Cannot;
-  readonly batches?: Program | Cannot;
-  readonly fanOut?: (workers: number) => Program;
-  /** `capacity` is the capacity of each channel. */
-  readonly select?: (capacity: 0 | 32) => Program;
-  readonly cpu?: (workers: number) => Program;
-  readonly uneven?: Program;
-  readonly call?: Program;
-  readonly calls?: Program;
 }
 
 /** Returns a set with these programs; `reason` explains the missing ones. */

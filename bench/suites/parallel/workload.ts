@@ -9,7 +9,22 @@
 import type { Cannot, Program } from "../../harness/program.ts";
 import { type Workload as Judged, SIZE_STEP, type Size, sumBelow } from "../../harness/size.ts";
 import { PAYLOADS, type Payload, weightOf } from "./payload.ts";
-import type { Abilities, Capacity } from "./program-set.ts";
+
+export type Capacity = 0 | 128;
+
+/** The programs of a library by kind of workload. Missing ones are not supported. */
+export interface Abilities {
+  readonly pingPong?: Program;
+  readonly stream?: (capacity: Capacity, payload: Payload) => Program | Cannot;
+  readonly batches?: Program | Cannot;
+  readonly fanOut?: (workers: number) => Program;
+  /** `capacity` is the capacity of each channel. */
+  readonly select?: (capacity: 0 | 32) => Program;
+  readonly cpu?: (workers: number) => Program;
+  readonly uneven?: Program;
+  readonly call?: Program;
+  readonly calls?: Program;
+}
 
 export interface Workload extends Judged {
   /** Picks a library's program for the row, if it has one. */
@@ -88,7 +103,7 @@ function primesOn(workers: number): Workload {
 export const WORKLOADS = {
   "ping-pong": workload("ping-pong between threads", {
     programIn: ({ pingPong }) => pingPong,
-    operation: "a number goes to the other thread and back: two hand-overs",
+    operation: "a number goes to the other thread and back: two handoffs",
     expected: (size) => sumBelow(size) + size,
   }),
   ...streams(0),

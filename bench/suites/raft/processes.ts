@@ -45,6 +45,7 @@ export class ProcessesCluster implements Cluster {
     const peers = addresses.map((address, i) => `${i + 1}=${address}`).join(",");
     this.#processes = addresses.map((_, i) => {
       const id = `${i + 1}`;
+      // With --against, the command may be of a commit that does not know --style yet.
       const args = ["--id", id, "--data", join(folder, id), "--peers", peers, "--twin", style];
       const command = ["--import", WITH_PARENT, COMMAND, "raft", "serve", ...args];
       return spawn(process.execPath, command, { stdio: ["pipe", "ignore", "ignore"] });

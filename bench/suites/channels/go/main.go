@@ -10,6 +10,7 @@ import (
 	"flag"
 	"fmt"
 	"os"
+	"strings"
 
 	"goroutine-kit/bench/harness/measure"
 )
@@ -47,8 +48,6 @@ var workloads = []workload{
 	{name: "mutex", operations: oneEach, program: mutexUncontended},
 	{name: "mutex-contended", operations: oneEach, program: mutexContended},
 	{name: "memory", operations: oneEach, memory: park},
-	{name: "wake-1000", operations: oneEach, wake: park},
-	{name: "wake-100000", operations: oneEach, wake: park},
 	{name: "timer-latency", latency: timerLatency},
 	{name: "stat-latency", latency: statLatency},
 }
@@ -71,6 +70,9 @@ func workloadNamed(name string) workload {
 	var capacity int
 	if _, err := fmt.Sscanf(name, "stream-%d", &capacity); err == nil {
 		return workload{name: name, operations: oneEach, program: stream(capacity)}
+	}
+	if strings.HasPrefix(name, "wake-") {
+		return workload{name: name, operations: oneEach, wake: park}
 	}
 	for _, w := range workloads {
 		if w.name == name {

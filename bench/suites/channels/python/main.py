@@ -24,7 +24,6 @@ WORKLOADS = {
     "mutex": (measure.one_each, measure.speed, programs.mutex_uncontended),
     "mutex-contended": (measure.one_each, measure.speed, programs.mutex_contended),
     "memory": (measure.one_each, measure.memory, programs.park),
-    "wake-1000": (measure.one_each, measure.wake, programs.park),
     "timer-latency": (None, measure.latency, programs.timer_latency),
     "stat-latency": (None, measure.latency, programs.stat_latency),
 }
@@ -48,6 +47,8 @@ def main() -> None:
         if name.startswith("stream-"):
             capacity = max(1, int(name.removeprefix("stream-")))
             WORKLOADS[name] = (measure.one_each, measure.speed, programs.stream(capacity))
+        if name.startswith("wake-"):
+            WORKLOADS[name] = (measure.one_each, measure.wake, programs.park)
         if name in CANNOT:
             line = {"cannot": CANNOT[name]}
         else:

@@ -64,7 +64,7 @@ export function throughput(
   words: Pick<RowPlan, "name" | "title" | "scale" | "note">,
   differs: Partial<ClusterConfig> = {},
 ): RowSpec {
-  const operation = "a command from a client, committed and applied by the leader";
+  const operation = "commits per second";
   const config = { ...USUAL, ...differs };
   const clock = waits(config) ? "wall" : "processor";
   return { ...words, operation, unit: "1/s", better: "higher", clock, config };
