@@ -1,42 +1,21 @@
-// Known samples give known exports and charts.
+// Known samples give known CSV, Markdown and LaTeX files.
 
 import { execFileSync, spawnSync } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { parseHTML } from "linkedom";
 import { afterEach, describe, expect, it, vi } from "vitest";
 import { hashOf, interleaved } from "../../bench/cli/baseline.ts";
 import { savedReport, sessionOf } from "../../bench/cli/options.ts";
-import { selfTimes } from "../../bench/cli/profile.ts";
-import { chartsOf } from "../../bench/report/document/document.ts";
-import { runDocument } from "../../bench/report/run-page.ts";
-import { loadSuite } from "../../bench/suites/raft/suite.ts";
-import type { CommitsLine } from "../../src/tools/benchmark/raft/load.ts";
-import { latencyCharts } from "../../src/tools/benchmark/raft/offered-load.ts";
-import { ofCommits, ofOpenLoop } from "../../src/tools/benchmark/raft/outcomes.ts";
+import { ofCommits } from "../../src/tools/benchmark/raft/outcomes.ts";
 import { toCsv } from "../../src/tools/benchmark/report/csv.ts";
 import { toLatex, toMarkdown } from "../../src/tools/benchmark/report/exports.ts";
 import { Findings } from "../../src/tools/benchmark/report/findings.ts";
 import { git, sources } from "../../src/tools/benchmark/results.ts";
-import type { MeasureRound } from "../../src/tools/benchmark/row.ts";
 import { workOf } from "../../src/tools/benchmark/work.ts";
 import { folderWith } from "../temporary-folder.ts";
-import { runSuites } from "../tools/benchmark/suites.ts";
-import { costing, GOROUTINES, type Invent, parseCsv, raft, syntheticRun } from "./synthetic-run.ts";
+import { costing, GOROUTINES, LINE, parseCsv, raft, syntheticRun } from "./synthetic-run.ts";
 
 afterEach(() => void vi.unstubAllEnvs());
-
-/** A median of 0.4 ms and a p99 of 2.5 ms. */
-const LINE: CommitsLine = {
-  clients: 1,
-  commits: 1_000,
-  commitsASecond: 1_000,
-  processorMs: 1_000,
-  messages: 4_000,
-  bytes: 120_000,
-  latenessUs: 30,
-  latencyUs: [1, 2, 3, 4, 400, 500, 600, 2_500, 7_000, 9_000],
-};
 
 describe("the CSV file", () => {
   it("has each figure in its unit, and each interval from low to high", async () => {
@@ -114,77 +93,6 @@ describe("the CSV file", () => {
   });
 });
 
-describe("an open-loop load", () => {
-  /** The goroutines saturate at 20,000 commands per second. */
-  const loaded: Invent = ({ metric, parameters }, { name }) => {
-    const rate = Number(parameters?.["rate"]);
-    const line = { ...LINE, commitsASecond: name === GOROUTINES ? Math.min(rate, 20_000) : rate };
-    return ofOpenLoop(line, { rate, quantile: metric === "latency" ? 0.5 : 0.99 });
-  };
-
-  it("shows the offered and achieved rates, and gives a saturated cluster no ratio", async () => {
-    const { findings, screen } = await syntheticRun(await raft({ rate: "1000,50k" }), loaded);
-    expect(screen).toMatch(
-      /p99 latency \(wall time\)\n +1,000\/s +2.5 ms +2.5 ms +1.00x.*\n +50,000\/s +2.5 ms +2.5 ms +saturated/,
-    );
-    expect(screen).toMatch(
-      /50,000\/s +goroutines +20,000\/s +30 µs +saturated\n50,000\/s +threads +50,000\/s +30 µs +keeps up/,
-    );
-    const records = parseCsv(toCsv([findings])).filter(({ status }) => status === "saturated");
-    expect(Object.fromEntries(records.map(({ metric, value }) => [metric, value]))).toMatchObject({
-      latency: "0.4",
-      "latency-p99": "2.5",
-      "achieved-rate": "20000",
-      "lateness-p99": "0.03",
-    });
-    expect(findings.results.suites[0]?.rows.at(-1)?.comparisons).toEqual([]);
-  });
-
-  it("shows the floor, and has no winner within it", async () => {
-    const { findings, screen } = await syntheticRun(
-      await raft({ rate: "1000" }),
-      ({ metric }, { name }) => {
-        const latencyUs = LINE.latencyUs.map((us) => (name === GOROUTINES ? 1.2 * us : us));
-        const floorUs = [1, 1, 1, 1, 2, 3, 4, 1_700, 1_800, 1_900];
-        return ofOpenLoop(
-          { ...LINE, latencyUs, floorUs },
-          { rate: 1_000, quantile: metric === "latency" ? 0.5 : 0.99 },
-        );
-      },
-    );
-    expect(screen).toMatch(/400 µs +2 µs +0.83x.*threads win/);
-    expect(screen).toMatch(/2.5 ms +1.7 ms +\(0.83 to 0.83\) +within floor/);
-    expect(parseCsv(toCsv([findings])).at(-1)).toMatchObject({
-      metric: "latency-p99-floor",
-      value: "1.7",
-    });
-    expect(latencyCharts(findings.rows)[1]?.series.at(-1)?.points).toEqual([{ x: 1_000, y: 1.7 }]);
-  });
-
-  it("is charted against the achieved rate, also from a reference run", async () => {
-    const measure: MeasureRound = async (row, programs) =>
-      programs.map((program) => loaded(row, program, 0));
-    const { suites } = await runSuites(
-      {
-        runLength: "brief",
-        rounds: null,
-        only: "load",
-        signal: new AbortController().signal,
-      },
-      [{ ...loadSuite([50_000, 1_000]), prepare: async () => {}, measure: () => measure }],
-    );
-    const drawn = latencyCharts(suites[0]?.rows ?? []);
-    expect(drawn.map(({ name }) => name)).toEqual([
-      "latency-by-throughput",
-      "latency-p99-by-throughput",
-    ]);
-    expect(drawn[0]?.series[0]?.points).toMatchObject([
-      { x: 1_000, y: 0.4 },
-      { x: 20_000, note: "saturated" },
-    ]);
-  });
-});
-
 it("a size ratio is above 1 for the larger program", async () => {
   const { findings, screen } = await syntheticRun(
     await raft({ only: "idle-memory" }),
@@ -243,62 +151,6 @@ describe("the origin of a result", () => {
     for (const file of ["src/a.ts", "src/b.ts"]) writeFileSync(join(folder, file), "edited");
     expect(sources()).toMatchObject({ dirty: true, changedFiles: ["src/a.ts", "src/b.ts"] });
   });
-});
-
-describe("a chart", () => {
-  async function linesOf(options: Record<string, string>) {
-    const [chart] = chartsOf(
-      runDocument([(await syntheticRun(await raft({ ...options, only: "throughput" }))).findings]),
-    );
-    return [
-      ...parseHTML(chart?.svg ?? "").document.querySelectorAll("g[stroke-linejoin][fill=none]"),
-    ].map((line) => ({
-      colour: line.getAttribute("stroke"),
-      xs: [...(line.querySelector("path")?.getAttribute("d") ?? "").matchAll(/[ML]([\d.]+)/g)].map(
-        ([, x]) => Number(x),
-      ),
-    }));
-  }
-
-  it.each([
-    ["3,5,11", 1 / 4],
-    ["1,10,100", 1 / 2],
-  ])("places the nodes %s to scale", async (nodes, share) => {
-    const [first = 0, middle = 0, last = 0] = (await linesOf({ nodes }))[0]?.xs ?? [];
-    expect((middle - first) / (last - first)).toBeCloseTo(share);
-  });
-
-  it("keeps the colour of a program, whatever else is drawn", async () => {
-    const lines = [
-      ...(await linesOf({ nodes: "3,5,7", clients: "1,2" })),
-      ...(await linesOf({ nodes: "3,5", peers: "threads-event-loop" })),
-    ];
-    expect(lines.map(({ colour }) => colour)).toEqual(
-      ["go", "threads", "go", "threads", "threads"].map((name) => `var(--${name})`),
-    );
-  });
-});
-
-it("a profile adds up a function's samples over its callers, without idle time", () => {
-  const node = (functionName: string, url: string, hitCount: number) => ({
-    id: 0,
-    hitCount,
-    callFrame: { functionName, url, scriptId: "", lineNumber: 0, columnNumber: 0 },
-  });
-  const [csp, threads] = ["file:///a/csp/node.js", "file:///a/threads/node.js"];
-  expect(
-    selfTimes({
-      nodes: [
-        node("(idle)", "", 90),
-        node("step", threads, 4),
-        node("step", csp, 3),
-        node("step", csp, 3),
-      ],
-    }),
-  ).toEqual([
-    { name: "step (csp/node)", share: 0.6 },
-    { name: "step (threads/node)", share: 0.4 },
-  ]);
 });
 
 it.skipIf(spawnSync("pdflatex", ["--version"]).error !== undefined).each([10, 12])(

@@ -2,6 +2,7 @@
 
 import { join } from "node:path";
 import { sessionOf } from "../../bench/cli/options.ts";
+import type { CommitsLine } from "../../src/tools/benchmark/raft/load.ts";
 import { Findings } from "../../src/tools/benchmark/report/findings.ts";
 import type {
   Measured,
@@ -17,6 +18,18 @@ import { runCaptured } from "../run-captured.ts";
 import { folderWith } from "../temporary-folder.ts";
 
 export const GOROUTINES = "csp-event-loop";
+
+/** A median of 0.4 ms and a p99 of 2.5 ms. */
+export const LINE: CommitsLine = {
+  clients: 1,
+  commits: 1_000,
+  commitsASecond: 1_000,
+  processorMs: 1_000,
+  messages: 4_000,
+  bytes: 120_000,
+  latenessUs: 30,
+  latencyUs: [1, 2, 3, 4, 400, 500, 600, 2_500, 7_000, 9_000],
+};
 
 export type Invent = (row: RowPlan, program: ProgramPlan, round: number) => Measured;
 
