@@ -2,7 +2,6 @@
 
 import { type Cost, plainName } from "../src/tools/benchmark/row.ts";
 import type { Suite } from "../src/tools/benchmark/suite.ts";
-import { GROUPS } from "./report/published-rows.ts";
 import { ECHOES, PUBLISHED as EVERYDAY } from "./suites/everyday/workload.ts";
 import { WEIGHT_ROWS } from "./suites/weight/programs.ts";
 
@@ -106,13 +105,12 @@ export function presetRows(preset: Preset, { name }: Suite): NonNullable<Suite["
     runLength === "brief" ? preset[name] && Object.keys(preset[name]) : undefined;
 }
 
-/** Gives a suite's rows their groups, cost and rounds, so that a published row is measured alike by every command. */
+/** Gives a suite's rows their cost and rounds, so that a published row is measured alike by every command. */
 export function withPresets(suite: Suite): Suite {
   if (suite.named) return { ...suite, named: withPresets(suite.named) };
   return {
     defaultRows: presetRows(REFERENCE, suite),
     ...suite,
-    aliases: { ...GROUPS[suite.name], ...suite.aliases },
     plan: (...args) =>
       suite.plan(...args).map((row) => ({
         ...row,

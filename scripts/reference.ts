@@ -63,17 +63,14 @@ async function measure(only: string | undefined): Promise<readonly string[] | un
 }
 
 async function publish({ from, only }: Values<typeof OPTIONS>, output: Output): Promise<number> {
-  const files = from?.split(",") ?? (await measure(only));
+  const names = only?.split(",").flatMap(rowsCalled);
+  const files = from?.split(",") ?? (await measure(names?.join()));
   if (files === undefined) {
     output.err("Nothing was published.\n");
     return 1;
   }
   const runs = files.map(readSavedRun).map(({ file: _file, ...run }): ResultSet => run);
-  const needed =
-    only
-      ?.split(",")
-      .flatMap(rowsCalled)
-      .filter((name) => name.includes("/")) ?? rowsIn(REFERENCE);
+  const needed = names?.filter((name) => name.includes("/")) ?? rowsIn(REFERENCE);
   const exact = SUITES.filter(({ rounds }) => rounds === 1).map(({ name }) => name);
   const given = runs.length === 1 && runs[0]?.runs !== undefined ? runs[0] : undefined;
   // A published run may predate some of the rows.

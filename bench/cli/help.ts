@@ -36,14 +36,18 @@ ${SESSION_HELP}
 
 /** Lists the names that `--only` and `--peers` accept. */
 export function namesHelp(suite: Suite): string {
-  const groups = Object.keys(GROUPS[suite.name] ?? {}).filter((name) => suite.aliases?.[name]);
-  return `${helpLine("--only NAME,...", [...rowNames(suite), ...groups].join(", "))}\n${helpLine("--peers NAME,...", programNames(suite).join(", "))}`;
+  return `${helpLine("--only NAME,...", rowNames(suite).join(", "))}\n${helpLine("--peers NAME,...", programNames(suite).join(", "))}`;
 }
 
 function namedHelp({ name, named }: Suite): string {
   return named === undefined
     ? ""
     : `\nNamed rows have fixed settings and more programs. Run one as ${name}/ROW:\n${namesHelp(named)}\n`;
+}
+
+function groupsHelp({ name }: Suite): string {
+  const groups = Object.keys(GROUPS[name] ?? {}).map((group) => `${name}/${group}`);
+  return groups.length === 0 ? "" : `\n${wrapText(`Published tables: ${groups.join(", ")}`, 80)}\n`;
 }
 
 export function helpOf(suite: Suite): string {
@@ -61,7 +65,7 @@ ${parameters.length > 0 ? parameterHelp(parameters) : "This suite has no paramet
 Rows and programs:
 ${namesHelp(suite)}
 ${variants}
-${namedHelp(suite)}
+${namedHelp(suite)}${groupsHelp(suite)}
 For exports, baselines and rounds, see npm run bench -- --help.
 `;
 }

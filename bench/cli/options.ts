@@ -14,7 +14,7 @@ import { SESSION_OPTIONS, type Session } from "../../src/tools/cli/compare/sessi
 import { readSettings } from "../../src/tools/cli/compare/settings.ts";
 import { readRunLength } from "../../src/tools/cli/run-options.ts";
 import { readStyle } from "../../src/tools/cli/style.ts";
-import { GROUPS } from "../report/published-rows.ts";
+import { rowsOfGroup } from "../report/published-rows.ts";
 import { withDeployments } from "../suites/raft/plain-run.ts";
 import { type OwnFile, ownRafts } from "../suites/small-raft/own-file.ts";
 import { installedLanguages, smallRafts } from "../suites/small-raft/suite.ts";
@@ -152,26 +152,30 @@ function defaultFor(saved: SavedRun | undefined, only = ""): string {
 }
 
 /**
- * Returns the first name in `only` that is a named row (one with fixed settings) or a group of them, and not also a row
- * that takes parameters.
+ * Returns the first name in `only` that is a named row (one with fixed settings) and not also a row that takes
+ * parameters.
  */
 function namedRowIn(suite: Suite, only = ""): string | undefined {
-  const swept = rowNames(suite);
-  const named = [
-    ...rowNames(suite.named ?? suite),
-    ...Object.keys((suite.named && GROUPS[suite.name]) ?? {}),
-  ];
+  const [swept, named] = [rowNames(suite), rowNames(suite.named ?? suite)];
   return only
     .split(",")
     .map((name) => withoutSuite(suite, name))
     .find((name) => named.includes(name) && !swept.includes(name));
 }
 
+/** Replaces each group in a list of names with its rows. */
+function withoutGroups(suite: Suite, names: string): string {
+  return names
+    .split(",")
+    .flatMap((name) => rowsOfGroup(suite.name, withoutSuite(suite, name)) ?? name)
+    .join();
+}
+
 async function choose(
   target: Target,
   values: Options,
 ): Promise<Pick<Session, "suite" | "remarks"> & { readonly only?: string }> {
-  const { lang, only } = values;
+  const { lang } = values;
   if (typeof target !== "string") return chooseFiles(target, values);
   if (values.style !== undefined)
     throw new UsageError(
@@ -179,7 +183,8 @@ async function choose(
     );
   const [name, ...path] = target.split("/");
   const suite = suiteNamed(name);
-  const row = suite && (path.join("/") || namedRowIn(suite, only));
+  const only = suite && values.only && withoutGroups(suite, values.only);
+  const row = suite && (withoutGroups(suite, path.join("/")) || namedRowIn(suite, only));
   if (suite && row) {
     const options = suite.named ? (suite.parameters ?? []).map(({ option }) => option) : [];
     const given = [...options, "lang"].find((option) => isGiven(values[option]));
@@ -195,7 +200,7 @@ async function choose(
     throw new UsageError(
       "--lang needs the suite small-raft or your own files; elsewhere, --peers selects programs",
     );
-  if (suite !== undefined) return { suite };
+  if (suite !== undefined) return { suite, ...(only !== undefined && { only }) };
   const known = SUITES.map((each) => each.name);
   throw new UnknownNameError(
     `unknown suite ${JSON.stringify(target)}`,

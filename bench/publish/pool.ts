@@ -80,9 +80,23 @@ export function objectionsToUpdate(published: ResultSet, later: ResultSet): read
     cores: `${cores}`,
   });
   const before = factsOf(published);
-  return Object.entries(factsOf(later))
+  const changed = Object.entries(factsOf(later))
     .filter(([name, value]) => name in before && before[name] !== value)
     .map(([name, value]) => `${name} is ${value}, but the published run has ${before[name]}`);
+  // A row is replaced as a whole, so it would lose the figures of such a program.
+  const missing = later.suites.flatMap(({ name: suite, rows }) =>
+    rows.flatMap(({ name, programs }) => {
+      const earlier = rowIn(published.suites, `${suite}/${name}`)?.programs ?? [];
+      return programs
+        .filter(
+          ({ name, outcome }) =>
+            outcome.kind === "not installed" &&
+            earlier.some((each) => each.name === name && each.summary),
+        )
+        .map(({ title }) => `${title} is not installed, but the published run has its figures`);
+    }),
+  );
+  return [...changed, ...new Set(missing)];
 }
 
 /** Returns the published run with the rows of `later`, which replace those of the same name. */

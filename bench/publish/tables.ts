@@ -77,7 +77,7 @@ export function pairTable({ suites }: ResultSet, lines: readonly Line[], columns
     const head = [label, one, other, ...(hasRatio ? ["Floor", ratio, "Verdict", third?.[1]] : [])];
     const shown = <T>(cells: readonly T[]): T[] => cells.filter((_, i) => head[i] !== undefined);
     const rows = own.map((line) => shown(cellsOf(rowIn(suites, line[1]), line, third?.[0])));
-    return markdownTable({ head: shown(head) as string[], rows });
+    return markdownTable({ head: shown(head) as string[], rows, holds: "figures" });
   };
   const speeds = lines.filter((line) => !isSize(line));
   return [tableOf(speeds, "speed"), tableOf(lines.filter(isSize), "size")]

@@ -17,10 +17,10 @@ export const LIBRARIES: readonly (readonly [rival: string, short: string, task: 
 ];
 
 const OUTCOMES = [
-  ["beats", ["better"]],
-  ["loses to", ["worse"]],
-  ["is close to", ["close", "same"]],
-  ["is undecided against", ["noisy"]],
+  ["beats", "", ["better"]],
+  ["loses", "to ", ["worse"]],
+  ["is close", "to ", ["close", "same"]],
+  ["is undecided", "against ", ["noisy"]],
 ] as const;
 
 /**
@@ -32,11 +32,11 @@ export function winsAndLosses(rows: readonly RowResult[]): string {
     const row = rows.find(({ name }) => id.endsWith(`/${name}`));
     return { rival: rival.split(" ")[0], task, ...comparisonBetween(row, one, other) };
   });
-  const sentences = OUTCOMES.flatMap(([verb, verdicts]) => {
+  const sentences = OUTCOMES.flatMap(([verb, preposition, verdicts]) => {
     const own = judged.filter(({ verdict }) => verdicts.some((each) => each === verdict));
     const phrases = [...new Set(own.map(({ rival }) => rival))].map((name) => {
       const tasks = own.filter(({ rival }) => rival === name).map(({ task }) => task);
-      return `${name} at ${listed(tasks)}`;
+      return `${preposition}${name} at ${listed(tasks)}`;
     });
     const last = phrases.pop();
     if (last === undefined) return [];

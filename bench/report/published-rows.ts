@@ -1,4 +1,4 @@
-/** The rows of the published tables, under short names that commands accept in place of a list: `raft/deployments`. */
+/** The rows of the published tables, under short names that `bench` and `reference` accept in place of a list: `raft/deployments`. */
 
 import { plainName } from "../../src/tools/benchmark/row.ts";
 
@@ -49,10 +49,14 @@ export const GROUPS: Readonly<Record<string, Groups>> = {
   },
 };
 
+export function rowsOfGroup(suite: string, group: string): readonly string[] | undefined {
+  return Object.entries(GROUPS[suite] ?? {}).find(([name]) => name === group)?.[1];
+}
+
 /** Returns the rows of `suite/group` as `suite/row`. Any other name stands for itself. */
 export function rowsCalled(name: string): readonly string[] {
   const [suite = "", ...rest] = name.split("/");
-  return GROUPS[suite]?.[rest.join("/")]?.map((row) => `${suite}/${row}`) ?? [name];
+  return rowsOfGroup(suite, rest.join("/"))?.map((row) => `${suite}/${row}`) ?? [name];
 }
 
 /** Returns the commands that measure these rows or whole suites again, one for each suite. */

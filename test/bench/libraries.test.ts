@@ -28,7 +28,7 @@ it("prints one line for each row of the README's table, and needs no other langu
   ]);
   expect(screen.replaceAll("\n", " ")).toContain(
     "goroutine-kit beats ts-chan at ping-pong and select, and piscina at buffer transfers. " +
-      "It loses to p-map at short maps, and ts-chan at bundle size. It is close to p-limit at limiting concurrency.",
+      "It loses to p-map at short maps, and to ts-chan at bundle size. It is close to p-limit at limiting concurrency.",
   );
   expect(screen).not.toMatch(/.{81}/);
   for (const { programs } of session.rows)

@@ -119,3 +119,13 @@ it("a row is credited to the version that measured it last", async () => {
   expect(ids.map((id) => versionsOf(id))).toEqual(["2", "1", "3", "3"]);
   expect(versionsOf(...ids)).toBe("1, 2 and 3");
 });
+
+it("an update must not drop the figures of a program that is no longer installed", async () => {
+  const missing = { kind: "not installed", what: "Go", debian: "" } as const;
+  const withGo = await resultsOf({ "a/a": { ours: [1], go: [2] } });
+  const without = await resultsOf({ "a/a": { ours: [1], go: missing } });
+  expect(objectionsToUpdate(withGo, without)).toEqual([
+    "go is not installed, but the published run has its figures",
+  ]);
+  expect(objectionsToUpdate(without, without)).toEqual([]);
+});
