@@ -71,7 +71,7 @@ export function raftsChart({ suites }: ResultSet): Chart {
 export function raftsCaption(results: ResultSet): string {
   const ids = MAIN_LINES.map(([, , id]) => id);
   return (
-    "Each dot is the goroutines' speed relative to the threads', with its 95% confidence interval, for three nodes. " +
-    `Throughput is that of 256 clients. We measured ${setupOf(results, ids)}.`
+    "Each dot is the goroutines' speed relative to the threads', and its bar is the 95% confidence interval. " +
+    `The cluster has three nodes, and 256 clients when we measure throughput. The figures are from ${setupOf(results, ids)}.`
   );
 }

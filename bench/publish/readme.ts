@@ -34,7 +34,7 @@ function figures(results: ResultSet): string {
     results,
     lines.map(([, id]) => id),
   );
-  const note = `Bold marks a lead of 20% or more. We measured ${setup}. The ratios vary with the version of Node, so repeat the table on your machine:`;
+  const note = `Bold marks a lead of 20% or more. The figures are from ${setup}. The ratios vary with the version of Node, so repeat the table on your machine:`;
   return withCommands(`${table}\n\n${note}`, ["libraries"]);
 }
 

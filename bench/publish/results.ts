@@ -255,7 +255,7 @@ const LIBRARY: Columns = { one: "goroutine-kit", other: "The other" };
 const LIBRARY_SECTIONS: Sections = {
   ...LIBRARY_LEADS,
   "async goroutines": table(
-    { one: "Async functions", other: "Go", third: ["ours-generator", "Generators"] },
+    { one: "Async functions", other: "Go" },
     between(
       "ours-async",
       "go-1",

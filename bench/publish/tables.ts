@@ -59,8 +59,6 @@ export interface Columns {
   readonly label?: string;
   readonly one?: string;
   readonly other?: string;
-  /** A further program, which is not compared. */
-  readonly third?: readonly [name: string, heading: string];
   /** Default: true. */
   readonly hasRatio?: boolean;
 }
@@ -70,13 +68,13 @@ export interface Columns {
  * sizes get a table of their own if there are ratios.
  */
 export function pairTable({ suites }: ResultSet, lines: readonly Line[], columns: Columns): string {
-  const { label = "Benchmark", one, other, third, hasRatio = true } = columns;
+  const { label = "Benchmark", one, other, hasRatio = true } = columns;
   const isSize = ([, id]: Line): boolean => hasRatio && !isSpeed(rowIn(suites, id)?.unit ?? "ns");
   const tableOf = (own: readonly Line[], quantity: string): string => {
     const ratio = one === undefined ? `Our ${quantity}` : `${capitalized(quantity)} ratio`;
-    const head = [label, one, other, ...(hasRatio ? ["Floor", ratio, "Verdict", third?.[1]] : [])];
+    const head = [label, one, other, ...(hasRatio ? [ratio, "Verdict"] : [])];
     const shown = <T>(cells: readonly T[]): T[] => cells.filter((_, i) => head[i] !== undefined);
-    const rows = own.map((line) => shown(cellsOf(rowIn(suites, line[1]), line, third?.[0])));
+    const rows = own.map((line) => shown(cellsOf(rowIn(suites, line[1]), line)));
     return markdownTable({ head: shown(head) as string[], rows, holds: "figures" });
   };
   const speeds = lines.filter((line) => !isSize(line));
@@ -85,16 +83,12 @@ export function pairTable({ suites }: ResultSet, lines: readonly Line[], columns
     .join("\n\n");
 }
 
-/** Returns the label, both figures, the floor, the ratio, the verdict and the figure of `third`. */
-function cellsOf(
-  saved: RowResult | undefined,
-  [label, , one, other]: Line,
-  third?: string,
-): readonly string[] {
+/** Returns the label, both figures, the ratio and the verdict. A further column would not fit a phone. */
+function cellsOf(saved: RowResult | undefined, [label, , one, other]: Line): readonly string[] {
   if (saved === undefined) return [label, "not measured", "not measured"];
   const row = withSoundComparisons({ caveatOf }, saved);
   const comparison = comparisonBetween(row, one, other);
-  const cellOf = (name: string | undefined): string => {
+  const cellOf = (name: string): string => {
     const text = figureCell(row, name);
     return comparison && name === winnerOf(comparison) ? `**${text}**` : text;
   };
@@ -102,13 +96,11 @@ function cellsOf(
   const [caveat] = programs.flatMap((program) => (program ? caveatsOf({ caveatOf }, program) : []));
   const floor = floorOf(programs);
   return [
-    withClock(capitalized(label), row),
+    withClock(capitalized(label), row) + (floor > 0 ? `; floor ${amount(floor, row.unit)}` : ""),
     cellOf(one),
     cellOf(other),
-    floor > 0 ? amount(floor, row.unit) : "",
     ratioCell(row, comparison),
     caveat?.status ?? (comparison ? verdictText(row, comparison) : ""),
-    third ? cellOf(third) : "",
   ];
 }
 

@@ -55,7 +55,7 @@ export function besidePublished(findings: Findings): BesidePublished | undefined
   const sides = findings.sideBySide?.sides;
   return {
     table: tableOf(findings, cellFor),
-    note: `The published ratios are those of ${setupOf(
+    note: `The published ratios are from ${setupOf(
       reference,
       compared.map(({ id }) => id),
     )}.`,

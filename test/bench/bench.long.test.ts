@@ -124,7 +124,7 @@ it("compares shared channels with MessagePorts by the median, the p99 and CPU ti
 
 it("runs both Rafts in all three deployments", async () => {
   const { status, err, out } = await run("--quick --csv -");
-  expect([status, err]).toEqual([0, expect.stringContaining("All 10 programs gave the right")]);
+  expect([status, err]).toEqual([0, expect.stringContaining("All 14 programs gave the right")]);
   expect(new Set(parseCsv(out).map(({ on }) => on))).toEqual(new Set(["loop", "workers", "tcp"]));
 });
 
