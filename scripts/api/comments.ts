@@ -65,9 +65,6 @@ function itemOf(tag: string): string {
     .replace(/^- (?:param|typeParam) ([\w.]+)/, "- `$1`:")
     .replace(/^- `cancel`:/, "- `cancel`") // its text continues the sentence
     .replace(/^- deprecated/, "- Deprecated.")
-    .replace(
-      /^- throws \{(.+?)\}/,
-      (_, names: string) => `- throws \`${names.replaceAll(", ", "` or `")}\``,
-    )
+    .replace(/\{([A-Z][\w, ]*)\}/g, (_, names: string) => `\`${names.replaceAll(", ", "` or `")}\``)
     .replace(/^- (\w)/, (_, initial: string) => `- ${initial.toUpperCase()}`);
 }

@@ -104,7 +104,7 @@ export class Entries {
     const methods = fresh.filter((member) => isCallable(declarationOf(member)));
     const properties = fresh.filter((member) => !methods.includes(member));
     return [
-      ...(links === "" ? [] : [`It has ${links}.`]),
+      ...(links === "" ? [] : [`\`${name}\` has ${links}.`]),
       ...(properties.length === 0 ? [] : ["**Properties**:", this.#list(properties)]),
       ...methods.flatMap((method) => {
         const title = `\`${name}.${method.name}\``;

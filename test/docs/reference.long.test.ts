@@ -52,6 +52,10 @@ describe.each(REFERENCE_PAGES)("docs/$name.md", ({ name: page, entryPoints }) =>
     expect(exported.filter((name) => !isListed(name))).toEqual([]);
   });
 
+  it("has no markup of doc comments left", () => {
+    expect(read(page).match(/^ *(- )?@\w+|\{@link|[^$]\{[A-Z][\w, ]*\}/gm)).toBeNull();
+  });
+
   it("gives each heading an anchor of its own", () => {
     const anchors = (read(page).match(/(?<=^#+ ).*/gm) ?? []).map(anchorOf);
     expect(anchors.filter((anchor, i) => anchors.indexOf(anchor) !== i)).toEqual([]);
