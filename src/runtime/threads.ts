@@ -1,6 +1,6 @@
 /** The threads of the process, as far as the runtime must know them. `src/workers` has the rest. */
 
-import { attempt, type NodeProcess, node } from "./platform/host.ts";
+import { workerDataWith } from "./platform/host.ts";
 
 // ------------------------------------------------------------------------------------- this thread
 
@@ -15,12 +15,7 @@ import { attempt, type NodeProcess, node } from "./platform/host.ts";
 /** The name of the registered symbol. */
 export const START_DATA = "goroutine-kit/start-data";
 
-const dataForPreloads: unknown = attempt(() => {
-  // Loading `node:worker_threads` takes milliseconds, so first check for a function that Node disables on workers.
-  if (!("disabled" in (node as NodeProcess).abort)) return undefined;
-  const data: unknown = node?.getBuiltinModule("node:worker_threads").workerData;
-  return START_DATA in (data as object) ? data : undefined;
-});
+const dataForPreloads: unknown = workerDataWith(START_DATA);
 
 /** The data that this thread was started with; undefined on the program's thread. */
 export function rawStartData(): unknown {

@@ -146,10 +146,7 @@ describe("a suite sees the older keys", () => {
 });
 
 it("prints the same verdicts as JSON as in its tables", async () => {
-  const report = savedReport(
-    edited("suites[0].rows[0].answers[0].verdict", '"outdated"'),
-    {} as never,
-  );
+  const report = savedReport(edited("suites[0].rows[0].answers[0].verdict", '"outdated"'), {});
   let json = "";
   const output = {
     out: (text: string) => (json += text),

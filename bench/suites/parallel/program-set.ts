@@ -16,7 +16,7 @@ import {
   type WorkloadName,
 } from "./workload.ts";
 
-export type { Abilities, Capacity } from "./workload.ts";
+export type { Abilities } from "./workload.ts";
 
 export interface ProgramSet {
   readonly programs: Readonly<Record<WorkloadName, Program | Cannot>>;

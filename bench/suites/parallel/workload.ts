@@ -10,7 +10,7 @@ import type { Cannot, Program } from "../../harness/program.ts";
 import { type Workload as Judged, SIZE_STEP, type Size, sumBelow } from "../../harness/size.ts";
 import { PAYLOADS, type Payload, weightOf } from "./payload.ts";
 
-export type Capacity = 0 | 128;
+type Capacity = 0 | 128;
 
 /** The programs of a library by kind of workload. Missing ones are not supported. */
 export interface Abilities {

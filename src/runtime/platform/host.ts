@@ -94,6 +94,16 @@ export function hasFakeTimers(): boolean {
   return timerPromises().some((timer, i) => timer !== realTimerPromises[i]);
 }
 
+/** Returns the `workerData` of this thread, if it is a worker of Node and its data has this key. */
+export function workerDataWith(key: string): unknown {
+  return attempt(() => {
+    // Loading the module takes milliseconds, so first check for a function that Node disables on workers.
+    if (!("disabled" in Reflect.get(node as NodeProcess, "abort"))) return undefined;
+    const data = node?.getBuiltinModule("node:worker_threads").workerData as object;
+    return key in data ? data : undefined;
+  });
+}
+
 /** Returns the numbers of the system's signals by their names, if the platform has signals. */
 export function signalNumbers(): object | undefined {
   return attempt(() => node?.getBuiltinModule("node:os").constants.signals);

@@ -43,7 +43,9 @@ export function addSavedNames<T>(value: T): T {
     if (saved && !(saved in value))
       Reflect.defineProperty(value, saved, {
         get: () => Reflect.get(value, key),
-        set: (next) => void Reflect.set(value, key, next),
+        set(next) {
+          Reflect.set(value, key, next);
+        },
       });
     if (NESTED.includes(key)) addSavedNames(each);
   }

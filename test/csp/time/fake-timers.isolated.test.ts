@@ -225,7 +225,7 @@ describe("across a switch of clocks", () => {
   });
 
   it("a real timer that is stopped under fake timers does not fire", async () => {
-    const fire = vi.fn();
+    const fire = vi.fn<() => void>();
     const timer = afterFunc(1, fire);
     vi.stubGlobal("clearTimeout", () => {}); // as in Jest, whose fake ignores a real timer
     timer.stop();

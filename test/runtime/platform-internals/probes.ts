@@ -206,7 +206,9 @@ export const probes: Readonly<Record<string, Probe>> = {
       const isOurs = () => new Error().stack?.split("\n")[3]?.includes("registerForRequire");
       Object.defineProperty(modules, "_resolveFilename", {
         get: () => resolve,
-        set: (next) => void (isHidden && isOurs() ? undefined : (resolve = next)),
+        set(next) {
+          if (!(isHidden && isOurs())) resolve = next;
+        },
       });
       Object.assign(globalThis, {
         [Symbol.for("goroutine-kit/start-data")]: { requiresWithTsx: false },

@@ -25,10 +25,10 @@ export interface Metric extends MetricStyle {
 const SWEEP_CAVEAT =
   "Settings are measured one after another, so a change in the machine's load can bend a curve, but hardly affects a ratio.";
 
-export const OTHER_MESSAGES =
+const OTHER_MESSAGES =
   "A winner may send more or fewer messages per commit, since batch sizes depend on timing; --csv has the counts.";
 
-export function winsWithOtherMessages(comparison: Comparison): boolean {
+function winsWithOtherMessages(comparison: Comparison): boolean {
   return winnerOf(comparison) !== undefined && unequalWorkIn(comparison).includes(MESSAGES);
 }
 
