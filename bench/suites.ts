@@ -1,7 +1,7 @@
 /** The list of suites. */
 
 import type { Suite } from "../src/tools/benchmark/suite.ts";
-import { showOlderKeys, upgraded } from "./harness/compat/older-suite.ts";
+import { upgraded } from "./harness/compat/older-suite.ts";
 import { functionSuite } from "./harness/function-suite.ts";
 import { type Preset, presetRows, withPresets } from "./presets.ts";
 import { channelsSuite } from "./suites/channels/suite.ts";
@@ -39,8 +39,6 @@ const LIST: readonly (Suite | string)[] = [
   microSuite,
   natsSuite,
 ];
-
-for (const each of LIST) if (typeof each !== "string") showOlderKeys(each);
 
 export const SUITES: readonly Suite[] = await Promise.all(
   LIST.map(async (each) =>

@@ -8,7 +8,6 @@ import { readSavedRun } from "../../bench/cli/saved-run.ts";
 import { upgraded } from "../../bench/harness/compat/older-suite.ts";
 import { channelsSuite } from "../../bench/suites/channels/suite.ts";
 import { raftSuite } from "../../bench/suites/raft/suite.ts";
-import { SUITES } from "../../bench/suites.ts";
 import { withSavedNames } from "../../src/tools/benchmark/saved-names.ts";
 import { type Suite } from "../../src/tools/benchmark/suite.ts";
 import { openOutlets, present } from "../../src/tools/cli/compare/present.ts";
@@ -132,7 +131,6 @@ describe("a suite sees the older keys", () => {
   });
 
   it("in the rows of a built-in suite, which it can narrow", () => {
-    expect(SUITES.length).toBeGreaterThan(0); // loading the list prepares them
     for (const builtIn of [channelsSuite, raftSuite, raftSuite.named as Suite]) {
       const plan: Suite["plan"] = (...args) =>
         builtIn

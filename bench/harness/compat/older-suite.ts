@@ -11,12 +11,13 @@ import {
 } from "../../../src/tools/benchmark/saved-names.ts";
 import type { Suite } from "../../../src/tools/benchmark/suite.ts";
 
-/** Gives the older keys to a suite's rows. It changes the suite itself, which another may have imported. */
-export function showOlderKeys(suite: Suite): Suite {
-  const plan = suite.plan.bind(suite);
-  Reflect.set(suite, "plan", (...args: Parameters<Suite["plan"]>) => addSavedNames(plan(...args)));
-  if (suite.named) showOlderKeys(suite.named);
-  return suite;
+/** Gives the older keys to the rows of a built-in suite, on which a user's may build. */
+export function withOlderKeys(suite: Suite): Suite {
+  return {
+    ...suite,
+    ...(suite.named && { named: withOlderKeys(suite.named) }),
+    plan: (...args) => addSavedNames(suite.plan(...args)),
+  };
 }
 
 /** Returns a suite whose rows have the current keys, and whose callbacks get both. */

@@ -20,6 +20,7 @@ import type {
 import { geometricMean } from "../../../src/tools/benchmark/statistics.ts";
 import type { Suite } from "../../../src/tools/benchmark/suite.ts";
 import { oneSample } from "../../../src/tools/benchmark/work.ts";
+import { withOlderKeys } from "../../harness/compat/older-suite.ts";
 import {
   type Languages,
   languageNotices,
@@ -102,7 +103,7 @@ interface Line {
 
 let languages: Languages = NO_LANGUAGES;
 
-export const coresSuite: Suite = {
+export const coresSuite: Suite = withOlderKeys({
   name: "cores",
   title: "one computation on two cores",
   async prepare(rows, signal, tree) {
@@ -114,7 +115,7 @@ export const coresSuite: Suite = {
   coresOf: () => 2,
   notices: () => languageNotices(languages),
   versions: () => languageVersions(languages),
-};
+});
 
 /** Returns the runtime of a program, and the number of parts into which it splits the job. */
 function variantOf({ name }: ProgramPlan): { readonly runtime: string; readonly parts: 1 | 2 } {

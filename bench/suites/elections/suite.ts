@@ -17,6 +17,7 @@ import type {
 } from "../../../src/tools/benchmark/row.ts";
 import type { Suite } from "../../../src/tools/benchmark/suite.ts";
 import { buildPrograms } from "../../build.ts";
+import { withOlderKeys } from "../../harness/compat/older-suite.ts";
 import { nodeStart } from "../../harness/languages.ts";
 import { electionCharts, electionTables } from "../../report/figures/elections.ts";
 import { type Conditions, type Downtime, JITTER, LIMIT_MS } from "./conditions.ts";
@@ -80,7 +81,7 @@ const DOWNTIME: RowPlan = {
   pairs: [],
 };
 
-export const electionsSuite: Suite = {
+export const electionsSuite: Suite = withOlderKeys({
   name: "elections",
   title: "Downtime after a leader crash (the Raft paper's figure 16)",
   setting:
@@ -111,7 +112,7 @@ export const electionsSuite: Suite = {
   hasOwnReport: true,
   tables: electionTables,
   charts: electionCharts,
-};
+});
 
 async function measure(
   program: ProgramPlan,

@@ -18,6 +18,7 @@ import type { Suite } from "../../../src/tools/benchmark/suite.ts";
 import { oneSample } from "../../../src/tools/benchmark/work.ts";
 import { natsServer, Server } from "../../../test/extras/nats/server.ts";
 import { BENCH_DIST, buildPrograms } from "../../build.ts";
+import { withOlderKeys } from "../../harness/compat/older-suite.ts";
 
 const IN_FLIGHT = 256;
 const LIMIT = 1.3;
@@ -188,7 +189,7 @@ function targets(rows: readonly Row[]): string {
   return lines.length === 0 ? "" : columns([["Targets", "measured", "at most"], ...lines]);
 }
 
-export const natsSuite: Suite = {
+export const natsSuite: Suite = withOlderKeys({
   name: "nats",
   coresOf: () => "all",
   title: "a work queue on NATS",
@@ -218,4 +219,4 @@ export const natsSuite: Suite = {
     return outcomes;
   },
   versions: () => ({ "nats-server": natsServer ?? "" }),
-};
+});

@@ -24,6 +24,7 @@ import type {
 import type { Suite } from "../../../src/tools/benchmark/suite.ts";
 import { oneSample } from "../../../src/tools/benchmark/work.ts";
 import { BENCH_DIST } from "../../build.ts";
+import { withOlderKeys } from "../../harness/compat/older-suite.ts";
 import { nodeStart } from "../../harness/languages.ts";
 import { DEPLOYED } from "../../report/two-rafts.ts";
 import { ON, PLACES, placeOf, refuse } from "./places.ts";
@@ -64,7 +65,7 @@ const sweep: Suite = raftSweep({
   },
 });
 
-export const raftSuite: Suite = {
+export const raftSuite: Suite = withOlderKeys({
   ...sweep,
   ...DEPLOYED,
   named: {
@@ -85,14 +86,14 @@ export const raftSuite: Suite = {
         ? 40_000
         : { quick: 700, brief: 3_000, full: 6_000 }[runLength]),
   },
-};
+});
 
 /** Returns the rows of `--rate` with default rates, as a suite of their own. */
 export function loadSuite(rates: readonly number[]): Suite {
   const rows = ["commit-latency", "commit-latency-p99"];
   const atRates = (setting: Setting): readonly Setting[] =>
     "rate" in setting ? [setting] : rates.map((rate) => ({ ...setting, rate }));
-  return {
+  return withOlderKeys({
     ...sweep,
     name: "load",
     title: "Raft latency under an open-loop load",
@@ -103,7 +104,7 @@ export function loadSuite(rates: readonly number[]): Suite {
       sweep
         .plan(runLength, variants, settings.flatMap(atRates))
         .filter(({ unit }) => unit === "ms"),
-  };
+  });
 }
 
 function measure(runLength: RunLength, wanted: readonly RowPlan[]): MeasureRound {

@@ -5,6 +5,7 @@ import { failureOf } from "../../../src/tools/benchmark/rounds.ts";
 import type { Outcome, RowPlan } from "../../../src/tools/benchmark/row.ts";
 import type { Suite } from "../../../src/tools/benchmark/suite.ts";
 import { oneSample } from "../../../src/tools/benchmark/work.ts";
+import { withOlderKeys } from "../../harness/compat/older-suite.ts";
 import { buildProject, type Project, WEIGHT_ROWS, type WeightRow } from "./programs.ts";
 
 const OURS = "goroutine-kit";
@@ -41,7 +42,7 @@ function isRefusedLink(error: unknown): boolean {
 /** By commit. Empty after `prepare` if folders cannot be linked. */
 const projects = new Map<string | null, Project>();
 
-export const weightSuite: Suite = {
+export const weightSuite: Suite = withOlderKeys({
   name: "weight",
   coresOf: () => "all",
   title: "load time and bundle size",
@@ -72,4 +73,4 @@ export const weightSuite: Suite = {
     Object.fromEntries(
       ["ts-chan", "p-limit", "piscina", "effection"].map((name) => [name, packageVersion(name)]),
     ),
-};
+});

@@ -11,6 +11,7 @@ import type {
   RunLength,
 } from "../../../../src/tools/benchmark/row.ts";
 import type { Suite } from "../../../../src/tools/benchmark/suite.ts";
+import { withOlderKeys } from "../../../harness/compat/older-suite.ts";
 import { besideOf, scaleTables } from "../../../report/figures/scale.ts";
 import { PROGRAMS, smallRaftBuilds } from "../build.ts";
 import { CELLS } from "../rows.ts";
@@ -71,7 +72,7 @@ const { startOf, ...builds } = smallRaftBuilds(
   ),
 );
 
-export const scaleSuite: Suite = {
+export const scaleSuite: Suite = withOlderKeys({
   name: "scale",
   title: "the largest small Raft clusters",
   setting:
@@ -91,7 +92,7 @@ export const scaleSuite: Suite = {
   },
   hasOwnReport: true,
   tables: scaleTables,
-};
+});
 
 function shapeOf({ metric }: RowPlan, size: number): Shape {
   return metric === "one-cluster" ? { clusters: 1, nodes: size } : { clusters: size, nodes: 3 };
