@@ -70,7 +70,6 @@ export const LIBRARY_LEADS: Sections = {
     ["in a buffered stream", "channels/stream-128", ...CHANNELS],
   ]),
   "ports lead": lead("For single messages, a shared channel is", [
-    ["by median latency", "raft/ports-latency", ...PORTS],
     ["by p99 latency", "raft/ports-p99", ...PORTS],
     ["by CPU time", "raft/ports-cpu", ...PORTS],
   ]),
