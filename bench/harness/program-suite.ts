@@ -126,9 +126,10 @@ export function programSuite<Name extends string>(spec: ProgramSuite<Name>): Sui
         const own = { ...spec, workloads: workloadsAt(setting) };
         return names
           .filter((name) => name in own.workloads)
-          .map((name) => addSavedNames(rowOf(own, name, runLength, variants)));
+          .map((name) => rowOf(own, name, runLength, variants));
       };
-      return settings?.some(({ size }) => size) ? sweep(parameters, settings, rowsAt) : rowsAt();
+      const hasSizes = settings?.some(({ size }) => size);
+      return addSavedNames(settings && hasSizes ? sweep(parameters, settings, rowsAt) : rowsAt());
     },
     measure(runLength) {
       const usual = measureBy(programs, runLength);

@@ -131,6 +131,7 @@ describe("a suite sees the older keys", () => {
   });
 
   it("in the rows of a built-in suite, which it can narrow", () => {
+    expect(namesIn(channelsSuite.plan("full", "all", [{ size: 8000 }])[0])).toContain("ours");
     for (const builtIn of [channelsSuite, raftSuite, raftSuite.named as Suite]) {
       const plan: Suite["plan"] = (...args) =>
         builtIn

@@ -233,6 +233,9 @@ export const WEIGHT_ROWS: readonly WeightRow[] = [
         map([1], async (n) => n + 1, { limit: 2 }).then(([n]) => console.log(n));`),
       "p-map": bundleOf(`import pMap from "p-map";
         pMap([1], async (n) => n + 1, { concurrency: 2 }).then(([n]) => console.log(n));`),
+      "p-limit": bundleOf(`import pLimit from "p-limit";
+        const limit = pLimit(2);
+        Promise.all([1].map((n) => limit(async () => n + 1))).then(([n]) => console.log(n));`),
     },
   },
 ];
