@@ -22,12 +22,16 @@ export const releases: readonly string[] = [
 /** The corrected tests of each release, by the names that `npm run test:releases` prints. */
 export const corrections: Readonly<Record<string, readonly string[]>> = {
   b7bef4f8: [
+    // Waits left an interval running, which a check for leaks reported.
+    "test/runtime/fake-globals.test.ts: the interval that times waits is neither started nor stopped on a fake clock",
     // The path through the student's paper opened with a four-case select, and did not show his listings first.
     "test/tools/cli/examples/command.long.test.ts: examples lists the names of all examples in reading order, without Markdown",
     "test/tools/cli/examples/command.long.test.ts: examples leaves the path through the student's paper on a screen of 24 lines",
     "test/tools/cli/examples/command.long.test.ts: examples puts the receive beside the join in 80 columns",
   ],
   ac250080: [
+    // Waits left an interval running, which a check for leaks reported.
+    "test/runtime/fake-globals.test.ts: the interval that times waits is neither started nor stopped on a fake clock",
     // The full name of a language was refused.
     'test/tools/cli/main.test.ts: goroutine-kit answers "examples 2 --lang python" with one line that suggests py',
     // A deploy that only moved a function was refused.
@@ -36,6 +40,8 @@ export const corrections: Readonly<Record<string, readonly string[]>> = {
     "test/csp/parallel/modules.isolated.test.ts: takes a function appended to others from the same wrapper, but not one inserted",
   ],
   dd82770a: [
+    // Waits left an interval running, which a check for leaks reported.
+    "test/runtime/fake-globals.test.ts: the interval that times waits is neither started nor stopped on a fake clock",
     // The full name of a language was refused.
     'test/tools/cli/main.test.ts: goroutine-kit answers "examples 2 --lang python" with one line that suggests py',
     // The path through the paper came first in a long list, and scrolled out of view.
@@ -50,6 +56,8 @@ export const corrections: Readonly<Record<string, readonly string[]>> = {
     "test/tools/cli/metrics.long.test.ts: metrics prints a table with a line for each program of an example",
   ],
   "17be1f4e": [
+    // Waits left an interval running, which a check for leaks reported.
+    "test/runtime/fake-globals.test.ts: the interval that times waits is neither started nor stopped on a fake clock",
     // The full name of a language was refused.
     'test/tools/cli/main.test.ts: goroutine-kit answers "examples 2 --lang python" with one line that suggests py',
     // The table labelled programs without a lock as "lock style". The JSON keeps its labels.

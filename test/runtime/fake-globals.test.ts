@@ -128,17 +128,12 @@ it.each([
   expect(stdout).toBe("true\n");
 });
 
-it("the interval that times waits is neither started nor stopped on a fake clock", async () => {
+it("waits start no interval, on a real or a fake clock", async () => {
   const { stdout } = await runProgram(`
-    let tick;
-    function install(kind, clock) {
-      globalThis.setInterval = Object.assign((f) => (console.log("start", kind), (tick = f)), { clock });
-      globalThis.clearInterval = () => console.log("stop", kind);
+    for (const clock of [{}, undefined, {}]) {
+      globalThis.setInterval = Object.assign(() => console.log("started"), { clock });
       for (let n = 0; n < 100; n++) void kit.chan().recv();
     }
-    install("fake", {});
-    install("real");
-    install("fake", {});
-    tick(), tick();`);
-  expect(stdout).toBe("start real\nstop real\n");
+    console.log("done");`);
+  expect(stdout).toBe("done\n");
 });
