@@ -78,72 +78,70 @@ export const DEPLOYED: Required<Pick<Presentation, "metrics" | "summaryOf" | "ma
       : undefined,
 };
 
-/** The outcome of one row. Two clauses with the same start share it, and `conjunction` joins their ends. */
-interface Clause {
-  readonly start: string;
-  readonly end: string;
-  readonly conjunction: "and" | "or";
+/** The outcome of one row: the goroutines' change, such as "5% lower", or else what the row lacks. */
+interface Outcome {
+  readonly where: string;
+  readonly change?: string;
+  readonly lack?: (typeof LACKS)[number];
   /** Without a winner: the largest lead, as a factor, that the interval allows either Raft. */
   readonly bound?: number;
 }
 
+const LACKS = ["clear winner", "verdict", "figure"] as const;
+
 /**
- * Returns the finding of any run that has these rows, such as "On one event loop, the goroutines have 5% lower
- * throughput and 35% (3.5 µs) higher single-client latency. On worker threads and over TCP and disk, there is no clear
- * winner in throughput or latency (any difference is under 14%)." Deployments with the same outcome share a sentence.
+ * Returns the finding of any run that has these rows, one metric after the other. For example: "With goroutines,
+ * throughput is 5% lower on one event loop. It has no clear winner on worker threads (any difference is under 4%)."
  */
 export function findingOf(rows: readonly RowResult[]): string {
-  const sentences = new Map<string, { places: readonly string[]; bounds: readonly number[] }>();
-  for (const { where, rows: names, pair } of [LOOP, WORKERS, TCP]) {
-    const clauses = names
-      .flatMap((name) => rows.find((row) => row.name === name) ?? [])
-      .map((row) => clauseOf(row, pair));
-    if (clauses.length === 0) continue;
-    // A bound ends the sentence, so its clause comes last.
-    const text = joined(clauses.toSorted((a, b) => Number("bound" in a) - Number("bound" in b)));
-    const { places = [], bounds = [] } = sentences.get(text) ?? {};
-    sentences.set(text, {
-      places: [...places, where],
-      bounds: [...bounds, ...clauses.flatMap(({ bound }) => bound ?? [])],
-    });
-  }
-  return [...sentences]
-    .map(([text, { places, bounds }]) => {
-      const where = [places.slice(0, -1).join(", "), places.at(-1)].filter(Boolean).join(" and ");
-      return `${capitalized(where)}, ${text}${boundInWords(bounds)}.`;
+  return ["throughput", "single-client latency"]
+    .flatMap((metric, at) => {
+      const outcomes = [LOOP, WORKERS, TCP].flatMap((deployment) => {
+        const row = rows.find(({ name }) => name === deployment.rows[at]);
+        return row ? outcomeOf(row, deployment) : [];
+      });
+      return sentencesOn(metric, outcomes);
     })
     .join(" ");
 }
 
-function clauseOf(row: RowResult, [one, other]: Deployment["pair"]): Clause {
-  const metric = row.unit === "1/s" ? "throughput" : "latency";
-  const { verdict, ratio } = comparisonBetween(row, one, other) ?? {};
-  const [own, others] = programsOf(row, { one, other }).map((program) => program?.summary?.mean);
-  if (own === undefined || others === undefined)
-    return { start: "there is no figure for", end: metric, conjunction: "or" };
-  // Figures have no ratio after a single round, or if comparing them would mislead.
-  if (ratio === undefined)
-    return { start: "there is no verdict on", end: metric, conjunction: "or" };
-  if (verdict !== "better" && verdict !== "worse") {
-    const bound = Math.max(ratio.high, 1 / ratio.low);
-    return { start: "there is no clear winner in", end: metric, conjunction: "or", bound };
+function sentencesOn(metric: string, outcomes: readonly Outcome[]): string[] {
+  const changes = outcomes.flatMap(({ change, where }) => (change ? `${change} ${where}` : []));
+  const sentences =
+    changes.length > 0 ? [`With goroutines, ${metric} is ${listed(changes, "and")}.`] : [];
+  for (const lack of LACKS) {
+    const own = outcomes.filter((outcome) => outcome.lack === lack);
+    if (own.length === 0) continue;
+    const subject = sentences.length > 0 ? "It" : capitalized(metric);
+    const places = listed(
+      own.map(({ where }) => where),
+      "or",
+    );
+    sentences.push(
+      `${subject} has no ${lack} ${places}${boundInWords(own.flatMap(({ bound }) => bound ?? []))}.`,
+    );
   }
-  const end =
-    metric === "throughput"
-      ? changeInWords(ratio.mean, metric)
-      : changeInWords(
-          1 / ratio.mean,
-          "single-client latency",
-          ` (${amount(Math.abs(own - others), row.unit, 2)})`,
-        );
-  return { start: "the goroutines have", end, conjunction: "and" };
+  return sentences;
 }
 
-/** For example "5% lower throughput", or "2.5 times the throughput". */
-function changeInWords(factor: number, metric: string, difference = ""): string {
-  if (factor >= 2) return `${figure(factor)} times the ${metric}`;
+function outcomeOf(row: RowResult, { where, pair: [one, other] }: Deployment): Outcome {
+  const { verdict, ratio } = comparisonBetween(row, one, other) ?? {};
+  const [own, others] = programsOf(row, { one, other }).map((program) => program?.summary?.mean);
+  if (own === undefined || others === undefined) return { where, lack: "figure" };
+  // Figures have no ratio after a single round, or if comparing them would mislead.
+  if (ratio === undefined) return { where, lack: "verdict" };
+  if (verdict !== "better" && verdict !== "worse")
+    return { where, lack: "clear winner", bound: Math.max(ratio.high, 1 / ratio.low) };
+  if (row.unit === "1/s") return { where, change: changeInWords(ratio.mean) };
+  const difference = ` (${amount(Math.abs(own - others), row.unit, 2)})`;
+  return { where, change: changeInWords(1 / ratio.mean, difference) };
+}
+
+/** For example "5% lower", or "2.5 times as high". */
+function changeInWords(factor: number, difference = ""): string {
+  if (factor >= 2) return `${figure(factor)} times as high`;
   const percent = Math.round(100 * Math.abs(factor - 1));
-  return `${percent}%${difference} ${factor > 1 ? "higher" : "lower"} ${metric}`;
+  return `${percent}%${difference} ${factor > 1 ? "higher" : "lower"}`;
 }
 
 /** A bound is rounded up. Beyond a factor of 2, it says nothing. */
@@ -152,13 +150,8 @@ function boundInWords(bounds: readonly number[]): string {
   return bounds.length > 0 && percent < 100 ? ` (any difference is under ${percent}%)` : "";
 }
 
-function joined(clauses: readonly Clause[]): string {
-  return clauses
-    .map(({ start, end, conjunction }, i) => {
-      if (i === 0) return `${start} ${end}`;
-      return start === clauses[i - 1]?.start ? ` ${conjunction} ${end}` : `, and ${start} ${end}`;
-    })
-    .join("");
+function listed(items: readonly string[], conjunction: string): string {
+  return [items.slice(0, -1).join(", "), items.at(-1)].filter(Boolean).join(` ${conjunction} `);
 }
 
 /** Fits three lines of 80 columns. The page of the run has the rest. */

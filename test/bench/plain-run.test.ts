@@ -68,9 +68,9 @@ it("ends with its table, the finding and three lines of method", async () => {
     " Latency, 1 client       24 µs      30 µs  1.25x (1.25 to 1.25)  goroutines win",
   ]);
   expect(finding.replaceAll("\n", " ")).toBe(
-    "On one event loop, the goroutines have 20% lower throughput and 25% (7.5 µs) higher single-client latency. " +
-      "On worker threads, there is no clear winner in throughput or latency (any difference is under 1%). " +
-      "Over TCP and disk, the goroutines have 25% higher throughput and 20% (6 µs) lower single-client latency.",
+    "With goroutines, throughput is 20% lower on one event loop and 25% higher over TCP and disk. It has no clear winner on worker threads (any difference is under 1%). " +
+      "With goroutines, single-client latency is 25% (7.5 µs) higher on one event loop and 20% (6 µs) lower over TCP and disk. " +
+      "It has no clear winner on worker threads (any difference is under 1%).",
   );
   expect(finding.replaceAll("\n", " ")).toBe(resultInWords(findings));
   expect(method.split("\n")).toHaveLength(3);
@@ -215,19 +215,19 @@ describe("the finding", () => {
   it.each<[readonly (Speeds | null)[], string]>([
     [
       ["wins", "loses", "ties", "may lose", "ties", "ties"],
-      "On one event loop, the goroutines have 10% higher throughput and 2.5 times the single-client latency. " +
-        "On worker threads and over TCP and disk, there is no clear winner in throughput or latency (any difference is under 21%).",
+      "With goroutines, throughput is 10% higher on one event loop. It has no clear winner on worker threads or over TCP and disk (any difference is under 2%). " +
+        "With goroutines, single-client latency is 2.5 times as high on one event loop. It has no clear winner on worker threads or over TCP and disk (any difference is under 21%).",
     ],
     [
       ["ties", "wins", "noisy", "ties", "skipped", "skipped"],
-      "On one event loop, the goroutines have 9% (91 µs) lower single-client latency, and there is no clear winner in throughput (any difference is under 2%). " +
-        "On worker threads, there is no clear winner in throughput or latency. Over TCP and disk, there is no figure for throughput or latency.",
+      "Throughput has no clear winner on one event loop or on worker threads. It has no figure over TCP and disk. " +
+        "With goroutines, single-client latency is 9% (91 µs) lower on one event loop. It has no clear winner on worker threads (any difference is under 2%). It has no figure over TCP and disk.",
     ],
     // A run that lacks a row says nothing about it.
     [
       ["one round", "one round", "ties", null, null, null],
-      "On one event loop, there is no verdict on throughput or latency. " +
-        "On worker threads, there is no clear winner in throughput (any difference is under 2%).",
+      "Throughput has no clear winner on worker threads (any difference is under 2%). It has no verdict on one event loop. " +
+        "Single-client latency has no verdict on one event loop.",
     ],
   ])("of %j", (outcomes, text) => {
     expect(findingOf(outcomes.flatMap((name, i) => (name ? rowOf(i, SPEEDS[name]) : [])))).toBe(
