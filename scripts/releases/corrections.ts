@@ -25,7 +25,6 @@ export const corrections: Readonly<Record<string, readonly string[]>> = {
     // Waits left an interval running, which a check for leaks reported.
     "test/runtime/fake-globals.test.ts: the interval that times waits is neither started nor stopped on a fake clock",
     // The path through the student's paper opened with a four-case select, and did not show his listings first.
-    "test/tools/cli/examples/command.long.test.ts: examples lists the names of all examples in reading order, without Markdown",
     "test/tools/cli/examples/command.long.test.ts: examples leaves the path through the student's paper on a screen of 24 lines",
     "test/tools/cli/examples/command.long.test.ts: examples puts the receive beside the join in 80 columns",
   ],
