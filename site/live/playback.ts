@@ -11,7 +11,7 @@
 import type { Action } from "./actions.ts";
 import { beatsUntil, type History } from "./history.ts";
 
-/** How many times faster the playback runs while only heartbeats are sent. */
+/** The factor by which the playback speeds up while only heartbeats are sent. */
 const IDLE_SPEED = 5;
 
 /** The playback slows down this long before a message is sent, and this long before and after an action. */

@@ -37,7 +37,7 @@ interface Front {
   readonly connect: () => Lock;
 }
 
-/** What the two sides of a TransformStream share. Any other stream has one to itself. */
+/** The state that both sides of a TransformStream share. Any other stream has its own. */
 interface Sides {
   readonly locks: Lock[];
   /** Set once the readable side was lost. */

@@ -1,5 +1,5 @@
 /**
- * How the examples follow the student's paper. Its path is the first chapter of `chapters.json`, and each README names
+ * The path through the student's paper. It is the first chapter of `chapters.json`, and each README names
  * the section that it mirrors.
  */
 
