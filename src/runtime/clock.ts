@@ -4,14 +4,14 @@
  * Invariants:
  * - A timer never fires early, and fires at most once.
  * - A real timer does not fire while another clock is installed; it waits until the real clock is back.
- * - Reading `second` costs one load; its value is from this turn of the event loop.
+ * - Reading `second` costs one load; the event loop has not slept since its value was read.
  * - The clock goes on where it was when a test installs or removes fake timers, so a reading can be kept across that.
  * - When a test replaces `setTimeout` with fake timers, these determine the time: a timer fires when its fake
  *   one does, and the clock has then advanced by the same amount, whether or not `performance` is faked too.
  */
 
 import { fakeTimers, isolatesRequests, unfaked } from "./platform/host.ts";
-import { afterMicrotasks } from "./platform/tasks.ts";
+import { afterMicrotasks, macrotask } from "./platform/tasks.ts";
 import { realMs } from "./time-slice.ts";
 
 /** A started timer. */
@@ -216,7 +216,7 @@ export function swapClock(next: Clock): Clock {
   return before;
 }
 
-/** Tells this module that an installed clock has advanced. */
+/** Drops the cached `second`, for example because an installed clock has advanced. */
 export function clockMoved(): void {
   second = -1;
 }
@@ -265,12 +265,30 @@ export function coarseSecond(): number {
   if (second >= 0) return second;
   const current = Math.floor(readClock() / 1000);
   if (isClockSwapped) second = current;
-  else if (++uncachedReads === UNCACHED_READS) {
-    uncachedReads = 0;
-    // Where requests are isolated, this one may end first. A fake clock can advance at any time.
-    if (isolatesRequests || fakeTimers() !== undefined) return current;
-    second = current;
-    afterMicrotasks(clockMoved);
-  }
+  else if (++uncachedReads === UNCACHED_READS) cacheUntil(afterMicrotasks, current);
   return current;
+}
+
+/** Caches `second` for several waits that begin together. If this returns true, call `clockMoved` after them. */
+export function holdSecond(): boolean {
+  const current = coarseSecond();
+  if (second >= 0) return false;
+  second = current;
+  return true;
+}
+
+/**
+ * Caches `second` until the next macrotask, so that the waits of a busy thread read the clock only once per time slice. Call
+ * this only from a macrotask: elsewhere, the new one might revive a process that is about to exit.
+ */
+export function cacheSecondForTurn(): void {
+  if (!isClockSwapped) cacheUntil(macrotask, Math.floor(readClock() / 1000));
+}
+
+function cacheUntil(later: (task: () => void) => void, current: number): void {
+  uncachedReads = 0;
+  // Where requests are isolated, this one may end first. A fake clock can advance at any time.
+  if (isolatesRequests || fakeTimers() !== undefined) return;
+  second = current;
+  later(clockMoved);
 }

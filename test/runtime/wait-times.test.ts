@@ -1,0 +1,62 @@
+// Every wait notes the second at which it began, for reports. Reading the clock costs as much as the rest of the wait, so
+// these tests count the readings.
+// @module-tag slow-platform
+
+import { expect, it } from "vitest";
+import { runProgram } from "../conformance/process.ts";
+
+/** Time slices have a clock of their own, so `reads` counts only the readings for waits. */
+const prelude = `
+  let reads = 0;
+  let aheadMs = 0;
+  const now = performance.now.bind(performance);
+  performance.now = () => (reads++, now() + aheadMs);
+  const turn = () => new Promise(setImmediate);
+  /** Two goroutines that keep the thread busy, and like a Raft node let the microtasks run out after each message. */
+  async function busy(messages) {
+    const ch = kit.chan();
+    kit.go(async () => { for await (const _ of ch); });
+    for (let n = 0; n < messages; n++) {
+      await ch.send(n);
+      await new Promise(process.nextTick);
+    }
+    ch.close();
+  }`;
+
+it("a select reads the clock once, however many cases it has", async () => {
+  const { stdout } = await runProgram(`${prelude}
+    const cases = Object.fromEntries(Array.from({ length: 15 }, (_, n) => [n, kit.recv(kit.chan())]));
+    void kit.select(cases);
+    console.log(reads);`);
+  expect(stdout).toBe("1\n");
+});
+
+it("a busy thread reads the clock for few of its waits", async () => {
+  const { stdout } = await runProgram(`${prelude}
+    await busy(100_000);
+    console.log(reads);`);
+  expect(Number(stdout)).toBeGreaterThan(0);
+  expect(Number(stdout)).toBeLessThan(20_000);
+});
+
+it("a wait that begins after a busy time and a pause is not counted from before the pause", async () => {
+  const { stdout } = await runProgram(`${prelude}
+    kit.go(async function early() { await kit.chan().recv(); });
+    await busy(20_000);
+    for (let n = 0; n < 3; n++) await turn();
+    aheadMs += 3_600_000;
+    kit.go(async function late() { await kit.chan().recv(); });
+    await turn();
+    console.log(kit.dump());`);
+  expect(stdout.match(/, 3\d{3} s/g)).toHaveLength(1);
+  expect(stdout).toContain("late");
+});
+
+it("a listener of beforeExit that waits in a select does not run again for that", async () => {
+  const { stdout } = await runProgram(`
+    process.on("beforeExit", () => {
+      console.log("before exit");
+      void kit.select({ a: kit.recv(kit.chan()), b: kit.recv(kit.chan()) });
+    });`);
+  expect(stdout).toBe("before exit\n");
+});
