@@ -1,9 +1,9 @@
 /** The command lines of the benchmarks, and their error messages. */
 
 import { describe, expect, it } from "vitest";
-import { alias } from "../../bench/alias.ts";
 import { bench as run } from "../../bench/bench.ts";
 import { helpOf } from "../../bench/cli/help.ts";
+import { alias } from "../../bench/compat/alias.ts";
 import { SUITES } from "../../bench/suites.ts";
 import { runCaptured } from "../run-captured.ts";
 

@@ -85,7 +85,7 @@ describe.runIf(process.platform === "linux")("a load that is killed", { timeout:
 
   it.skipIf(natsServer === null)("leaves no nats-server", async () => {
     const json = join(folderWith({}), "results.json");
-    const command = [process.execPath, "--import", "tsx", "bench/alias.ts", "nats"];
+    const command = [process.execPath, "--import", "tsx", "bench/compat/alias.ts", "nats"];
     expect(
       await orphansOf([...command, "--rounds", "100", "--json", json], /^nats-server/m),
     ).toEqual([]);

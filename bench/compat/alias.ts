@@ -5,20 +5,20 @@
 
 import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import type { Output } from "../src/tools/benchmark/display.ts";
-import type { ResultSet } from "../src/tools/benchmark/results.ts";
-import { toJson } from "../src/tools/benchmark/saved-names.ts";
-import type { Suite } from "../src/tools/benchmark/suite.ts";
-import { invalidValue, runAndExitIfMain, type Values } from "../src/tools/cli/command-line.ts";
-import { selectRows } from "../src/tools/cli/compare/selection.ts";
-import { runBenchmarkCommand, runSession } from "../src/tools/cli/compare/session.ts";
-import { npmCommand } from "../src/tools/cli/run-options.ts";
-import { ROOT } from "../src/tools/root.ts";
-import { hashOf, withCommit } from "./cli/baseline.ts";
-import { namesHelp } from "./cli/help.ts";
-import { REFERENCE } from "./presets.ts";
-import { missesTarget, NO_SERVER } from "./suites/nats/suite.ts";
-import { suiteNamed, suitesOf } from "./suites.ts";
+import type { Output } from "../../src/tools/benchmark/display.ts";
+import type { ResultSet } from "../../src/tools/benchmark/results.ts";
+import { toJson } from "../../src/tools/benchmark/saved-names.ts";
+import type { Suite } from "../../src/tools/benchmark/suite.ts";
+import { invalidValue, runAndExitIfMain, type Values } from "../../src/tools/cli/command-line.ts";
+import { selectRows } from "../../src/tools/cli/compare/selection.ts";
+import { runBenchmarkCommand, runSession } from "../../src/tools/cli/compare/session.ts";
+import { npmCommand } from "../../src/tools/cli/run-options.ts";
+import { ROOT } from "../../src/tools/root.ts";
+import { hashOf, withCommit } from "../cli/baseline.ts";
+import { namesHelp } from "../cli/help.ts";
+import { REFERENCE } from "../presets.ts";
+import { missesTarget, NO_SERVER } from "../suites/nats/suite.ts";
+import { suiteNamed, suitesOf } from "../suites.ts";
 
 const OPTIONS = {
   rounds: "string",
