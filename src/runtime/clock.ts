@@ -262,7 +262,8 @@ let uncachedReads = 0;
 
 /** Returns the time in whole seconds. It may cache that in `second` until the microtasks have run, and sets no timer. */
 export function coarseSecond(): number {
-  if (second >= 0) return second;
+  // A test may have faked the timers, and advanced them, since `second` was cached.
+  if (second >= 0 && fakeTimers() === undefined) return second;
   const current = Math.floor(readClock() / 1000);
   if (isClockSwapped) second = current;
   else if (++uncachedReads === UNCACHED_READS) cacheUntil(afterMicrotasks, current);

@@ -52,6 +52,18 @@ it("a wait that begins after a busy time and a pause is not counted from before 
   expect(stdout).toContain("late");
 });
 
+it("a report counts the time of fake timers that were installed right after a busy time", async () => {
+  const { stdout } = await runProgram(`${prelude}
+    const { mock } = await import("node:test");
+    kit.go(async () => { await kit.chan().recv(); });
+    await busy(20_000);
+    mock.timers.enable({ apis: ["setTimeout"] });
+    kit.afterFunc(3_600_000, () => {});
+    mock.timers.tick(3_600_000);
+    console.log(kit.dump());`);
+  expect(stdout).toMatch(/, 3\d{3} s/);
+});
+
 it("a listener of beforeExit that waits in a select does not run again for that", async () => {
   const { stdout } = await runProgram(`
     process.on("beforeExit", () => {
