@@ -141,14 +141,15 @@ describe.each(fakes)("under $name", ({ install, advance, uninstall }) => {
     install();
     let awake = false;
     go(async () => {
-      await sleep(2 ** 31 + 10);
+      // Real time passes too unless `performance` is faked, so the excess must outlast a pause of this process.
+      await sleep(2 ** 31 + 60_000);
       awake = true;
     });
     await settle();
     advance(2 ** 31 - 1);
     await settle();
     expect(awake).toBe(false);
-    advance(12);
+    advance(60_002);
     await settle();
     expect(awake).toBe(true);
   });
