@@ -130,12 +130,14 @@ export function judgedAgain(run: ResultSet): ResultSet {
 }
 
 function pooledRow(rows: readonly RowResult[]): RowResult {
-  const { comparisons, programs, ...plan } = rows[0] as RowResult;
+  const { comparisons: _comparisons, programs, ...plan } = rows[0] as RowResult;
   const joinedPrograms = programs.map(({ summary: _summary, ...program }, i) => ({
     ...program,
     outcome: rows.map((row) => row.programs[i]?.outcome as Outcome).reduce(joined),
   }));
-  const pairs = comparisons.map(pairOf);
+  // A run leaves out a pair that it could not compare, for example because a cluster was saturated.
+  const all = rows.flatMap(({ comparisons }) => comparisons.map(pairOf));
+  const pairs = [...new Map(all.map((pair) => [`${pair.one} ${pair.other}`, pair])).values()];
   const roundsOfRuns = rows.map((row) => roundCounts(row)[0] ?? 0);
   return comparedRow({ ...plan, programs: joinedPrograms, roundsOfRuns }, pairs);
 }

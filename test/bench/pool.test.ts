@@ -51,6 +51,13 @@ describe("pooled runs", () => {
     expect(inverse?.ratio?.runs).toEqual([0.25, 0.125, 0.2].map((run) => expect.closeTo(run)));
   });
 
+  it.each([0, 1, 2])("keep a comparison that run %i left out", async (at) => {
+    const runs = await runsWith(4, 8, 5);
+    const expected = pooled(runs).suites;
+    Object.assign(rowIn(runs[at]?.suites ?? [], ROW) as object, { comparisons: [] });
+    expect(pooled(runs).suites).toEqual(expected);
+  });
+
   it("have no winner if one run disagrees", async () => {
     const results = pooled(await runsWith(1.5, 1.5, 0.98));
     expect(comparisonIn(results, "go", "python")?.verdict).toBe("noisy");
