@@ -149,7 +149,10 @@ describe.each(fakes)("under $name", ({ install, advance, uninstall }) => {
     advance(2 ** 31 - 1);
     await settle();
     expect(awake).toBe(false);
-    advance(60_002);
+    advance(30_000);
+    await settle();
+    expect(awake).toBe(false);
+    advance(30_002);
     await settle();
     expect(awake).toBe(true);
   });
