@@ -11,8 +11,7 @@
  */
 
 import { fakeTimers, isolatesRequests, unfaked } from "./platform/host.ts";
-import { afterMicrotasks, macrotask } from "./platform/tasks.ts";
-import { realMs } from "./time-slice.ts";
+import { afterBusyTime, realMs } from "./time-slice.ts";
 
 /** A started timer. */
 export interface ClockTimer {
@@ -260,13 +259,17 @@ export let second = -1;
 const UNCACHED_READS = 16;
 let uncachedReads = 0;
 
-/** Returns the time in whole seconds. It may cache that in `second` until the microtasks have run, and sets no timer. */
+/** Reads the time in whole seconds. It may cache that in `second` for as long as the thread stays busy, and sets no timer. */
 export function coarseSecond(): number {
-  // A test may have faked the timers, and advanced them, since `second` was cached.
-  if (second >= 0 && fakeTimers() === undefined) return second;
   const current = Math.floor(readClock() / 1000);
   if (isClockSwapped) second = current;
-  else if (++uncachedReads === UNCACHED_READS) cacheUntil(afterMicrotasks, current);
+  else if (++uncachedReads === UNCACHED_READS) {
+    uncachedReads = 0;
+    // Where requests are isolated, this one may end first. A fake clock can advance at any time.
+    if (isolatesRequests || fakeTimers() !== undefined) return current;
+    second = current;
+    afterBusyTime(clockMoved);
+  }
   return current;
 }
 
@@ -276,20 +279,4 @@ export function holdSecond(): boolean {
   if (second >= 0) return false;
   second = current;
   return true;
-}
-
-/**
- * Caches `second` until the next macrotask, so that the waits of a busy thread read the clock only once per time slice. Call
- * this only from a macrotask: elsewhere, the new one might revive a process that is about to exit.
- */
-export function cacheSecondForTurn(): void {
-  if (!isClockSwapped) cacheUntil(macrotask, Math.floor(readClock() / 1000));
-}
-
-function cacheUntil(later: (task: () => void) => void, current: number): void {
-  uncachedReads = 0;
-  // Where requests are isolated, this one may end first. A fake clock can advance at any time.
-  if (isolatesRequests || fakeTimers() !== undefined) return;
-  second = current;
-  later(clockMoved);
 }

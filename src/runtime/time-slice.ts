@@ -25,7 +25,7 @@
  */
 
 import { attempt, fakeClock, fakeTimers, isolatesRequests, unfaked } from "./platform/host.ts";
-import { macrotask } from "./platform/tasks.ts";
+import { afterMicrotasks, macrotask } from "./platform/tasks.ts";
 import { sched } from "./running.ts";
 import {
   CALLS_PER_READING,
@@ -64,6 +64,8 @@ let graceTimers: unknown;
 let graceMs = 0;
 let graceOperations = 0;
 const listeners: (() => void)[] = [];
+/** The tasks of `afterBusyTime`, during the macrotask that began a slice. */
+let afterMacrotask: (() => void)[] | undefined;
 /** Decides whether a simulated slice goes on although its credit is used up. */
 let goesOn: (() => boolean) | undefined;
 
@@ -148,12 +150,31 @@ function renewGrace(): void {
 
 function endSlice(): void {
   slice.credit = 0;
-  if (!slice.over) macrotask(beginSlice);
+  if (slice.over) return;
   slice.over = true;
+  macrotask(beginSlice);
+  // Queued now, it follows at once. Queued by `beginSlice`, it would need another iteration of the event loop.
+  macrotask(leaveMacrotask);
+}
+
+function leaveMacrotask(): void {
+  const tasks = afterMacrotask ?? [];
+  afterMacrotask = undefined;
+  for (const task of tasks) task();
+}
+
+/**
+ * Runs `task` before the event loop goes on: after the macrotask that began this slice or, if none did, after the
+ * microtasks. A busy thread may run out of microtasks many times in one slice.
+ */
+export function afterBusyTime(task: () => void): void {
+  if (afterMacrotask === undefined) afterMicrotasks(task);
+  else afterMacrotask.push(task);
 }
 
 function beginSlice(): void {
   slice.over = false;
+  afterMacrotask ??= [];
   if (sched.simulated) return;
   if (graceTimers !== undefined) macrotask(renewGrace);
   startMs = realMs();

@@ -72,3 +72,46 @@ it("a listener of beforeExit that waits in a select does not run again for that"
     });`);
   expect(stdout).toBe("before exit\n");
 });
+
+it("a busy time does not keep the process alive for another turn", async () => {
+  const { stdout } = await runProgram(`${prelude}
+    await busy(20_000);
+    await turn();
+    // End at the start of a slice, so that no further one is due.
+    const ch = kit.chan(1);
+    let isNewTurn = false;
+    setImmediate(() => (isNewTurn = true));
+    while (!isNewTurn) await ch.send(0).then(() => ch.recv());
+    setImmediate(() => console.log("too late")).unref();
+    console.log("done");`);
+  expect(stdout).toBe("done\n");
+});
+
+it("a timer that a busy time and a long computation have delayed sees the current second", async () => {
+  const { stdout } = await runProgram(`${prelude}
+    void kit.chan().recv();
+    await busy(20_000);
+    setTimeout(() => {
+      void kit.chan().recv();
+      setTimeout(() => console.log(kit.dump()));
+    });
+    for (const end = now() + 5; now() < end; );
+    aheadMs += 3_600_000;`);
+  expect(stdout.match(/chan receive/g)).toHaveLength(2);
+  expect(stdout.match(/, 3\d{3} s/g)).toHaveLength(1);
+  expect(stdout).toMatch(/chan 1 \(cap 0\), 3\d{3} s/);
+});
+
+it("a wait under fake timers is not counted from a busy time without waits", async () => {
+  const { stdout } = await runProgram(`${prelude}
+    const { mock } = await import("node:test");
+    const ch = kit.chan(1);
+    for (let n = 0; n < 300_000; n++) await ch.send(n).then(() => ch.recv());
+    mock.timers.enable({ apis: ["setTimeout"] });
+    kit.afterFunc(3_600_000, () => {});
+    mock.timers.tick(3_600_000);
+    void kit.chan().recv();
+    console.log(kit.dump());`);
+  expect(stdout).toContain("chan receive");
+  expect(stdout).not.toMatch(/, \d+ s/);
+});
