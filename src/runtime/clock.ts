@@ -257,14 +257,15 @@ class NeverTimer implements ClockTimer {
 export let second = -1;
 /** Caching costs more than a few readings, so only a turn of the event loop with many waits does it. */
 const UNCACHED_READS = 16;
-let uncachedReads = 0;
+/** It starts higher, so that a small test leaves no cached second to the fake timers of the next. */
+let readsUntilCached = 64;
 
 /** Reads the time in whole seconds. It may cache that in `second` for as long as the thread stays busy, and sets no timer. */
 export function coarseSecond(): number {
   const current = Math.floor(readClock() / 1000);
   if (isClockSwapped) second = current;
-  else if (++uncachedReads === UNCACHED_READS) {
-    uncachedReads = 0;
+  else if (--readsUntilCached === 0) {
+    readsUntilCached = UNCACHED_READS;
     // Where requests are isolated, this one may end first. A fake clock can advance at any time.
     if (isolatesRequests || fakeTimers() !== undefined) return current;
     second = current;

@@ -115,3 +115,20 @@ it("a wait under fake timers is not counted from a busy time without waits", asy
   expect(stdout).toContain("chan receive");
   expect(stdout).not.toMatch(/, \d+ s/);
 });
+
+it("a wait under fake timers is not counted from a few earlier waits", async () => {
+  const { stdout } = await runProgram(`${prelude}
+    const { mock } = await import("node:test");
+    for (let n = 0; n < 60; n++) {
+      const ch = kit.chan();
+      void ch.recv();
+      ch.close();
+    }
+    mock.timers.enable({ apis: ["setTimeout"] });
+    kit.afterFunc(3_600_000, () => {});
+    mock.timers.tick(3_600_000);
+    void kit.chan().recv();
+    console.log(kit.dump());`);
+  expect(stdout).toContain("chan receive");
+  expect(stdout).not.toMatch(/, \d+ s/);
+});
