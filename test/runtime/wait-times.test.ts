@@ -3,7 +3,7 @@
 // @module-tag slow-platform
 
 import { expect, it } from "vitest";
-import { runProgram } from "../conformance/process.ts";
+import { runModule, runProgram } from "../conformance/process.ts";
 
 /** Time slices have a clock of their own, so `reads` counts only the readings for waits. */
 const prelude = `
@@ -73,18 +73,23 @@ it("a listener of beforeExit that waits in a select does not run again for that"
   expect(stdout).toBe("before exit\n");
 });
 
-it("a busy time does not keep the process alive for another turn", async () => {
-  const { stdout } = await runProgram(`${prelude}
-    await busy(20_000);
-    await turn();
-    // End at the start of a slice, so that no further one is due.
-    const ch = kit.chan(1);
-    let isNewTurn = false;
-    setImmediate(() => (isNewTurn = true));
-    while (!isNewTurn) await ch.send(0).then(() => ch.recv());
-    setImmediate(() => console.log("too late")).unref();
-    console.log("done");`);
-  expect(stdout).toBe("done\n");
+it("the last slice of a busy time queues nothing that would keep the process alive", async () => {
+  const { stdout } = await runModule(`
+    import { createHook } from "node:async_hooks";
+    let isLastSlice = false;
+    // The last slice never runs out of time.
+    const { now } = Performance.prototype;
+    Performance.prototype.now = function () { return isLastSlice ? 0 : now.call(this); };
+    const kit = await import("goroutine-kit");
+    let immediates = 0;
+    createHook({ init(_id, type) { if (isLastSlice && type === "Immediate") immediates++; } }).enable();
+    const ch = kit.chan();
+    kit.go(async () => { for await (const _ of ch); });
+    setImmediate(() => (isLastSlice = true));
+    while (!isLastSlice) await ch.send(0);
+    for (let n = 0; n < 200; n++) await ch.send(n);
+    process.on("exit", () => console.log(immediates));`);
+  expect(stdout).toBe("0\n");
 });
 
 it("a timer that a busy time and a long computation have delayed sees the current second", async () => {
