@@ -7,7 +7,7 @@ import { folderWith } from "../../temporary-folder.ts";
 
 const source = join(import.meta.dirname, "../../../src/workers");
 
-/** The files of monitors and channels. They import only each other. */
+/** The files of monitors and channels. Within src/workers, they import only each other. */
 const files = [
   "channel/channel",
   "channel/select",
@@ -35,6 +35,13 @@ const files = [
   "wire/slot-layout",
 ];
 
+/** Returns the text of a file, whose imports from the runtime work in any folder. */
+function textOf(name: string): string {
+  const runtime = join(source, "../runtime").replaceAll("\\", "/");
+  const text = readFileSync(join(source, `${name}.ts`), "utf8");
+  return text.replaceAll('from "../../runtime/', () => `from "${runtime}/`);
+}
+
 /**
  * Imports a copy in which `original`, which must occur once in `file`, is replaced by `replacement`. Returns the
  * modules by name.
@@ -44,9 +51,7 @@ export async function mutatedCopy(
   original: string,
   replacement: string,
 ): Promise<Record<string, unknown>> {
-  const texts = Object.fromEntries(
-    files.map((name) => [`${name}.ts`, readFileSync(join(source, `${name}.ts`), "utf8")]),
-  );
+  const texts = Object.fromEntries(files.map((name) => [`${name}.ts`, textOf(name)]));
   const text = texts[file] ?? "";
   expect(text.split(original), `"${original}" in ${file}`).toHaveLength(2);
   const copy = folderWith({ ...texts, [file]: text.replace(original, replacement) });
