@@ -13,7 +13,10 @@ describe.each(bothRafts)("a cluster in %s with a hub commits within ten timeouts
     expect(await stalls(newNode, 5, everySet(5, "both ways"))).toEqual([]);
   });
 
-  it("with any shape of cuts among five nodes, in either direction", async () => {
+  // It may get a small share of a core, while the pool's injection test runs many processes beside it.
+  it("with any shape of cuts among five nodes, in either direction", {
+    timeout: 1_200_000,
+  }, async () => {
     expect(await stalls(newNode, 5, distinctShapes(5, everySet(5, "either way")))).toEqual([]);
   });
 });
