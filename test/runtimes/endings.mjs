@@ -60,12 +60,12 @@ const echo = parallel(import.meta.url, async (from, to, mutex, count) => {
 /** Counts under the mutex for a while, without returning to the event loop. It naps, to leave the cores to the others. */
 const hog = portable(import.meta.url, (ms, mutex, count) => {
   mutex.lockSync();
-  for (
-    const nap = newWords(), endMs = Date.now() + ms;
-    Date.now() < endMs;
-    Atomics.wait(nap, 0, 0, 2)
-  )
+  const [nap, endMs] = [newWords(), Date.now() + ms];
+  // The caller waits for the first count, so make it even if the OS has paused this thread for all of `ms`.
+  do {
     Atomics.add(count, 0, 1);
+    Atomics.wait(nap, 0, 0, 2);
+  } while (Date.now() < endMs);
 });
 
 /** What a worker may be doing when it is cancelled. Each sets `count` once it has begun. */
