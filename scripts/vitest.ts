@@ -36,7 +36,7 @@ export interface Run {
 }
 
 /** Enough time for all vitest tests on a slow, busy machine. */
-const vitestLimitMs = 75 * 60_000;
+const vitestLimitMs = 120 * 60_000;
 
 /** A warning of Node, a line of a stack trace, or vitest's heading for what a test has logged as an error. */
 const NOISE = /^(?:\(node:\d+\) | {4}at |stderr \| ).*/m;
