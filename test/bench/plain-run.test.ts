@@ -9,7 +9,7 @@ import { chartsOf } from "../../bench/report/document/document.ts";
 import { readReferenceRun } from "../../bench/report/reference-run.ts";
 import { runDocument } from "../../bench/report/run-page.ts";
 import { findingOf, MAIN_LINES, TCP, WORKERS } from "../../bench/report/two-rafts.ts";
-import { roundsFor } from "../../src/tools/benchmark/measure-suites.ts";
+import { measureSuites } from "../../src/tools/benchmark/measure-suites.ts";
 import {
   comparedRow,
   comparisonBetween,
@@ -23,7 +23,7 @@ import { tablesOf } from "../../src/tools/benchmark/report/tables.ts";
 import { MEAN_LATENCY } from "../../src/tools/benchmark/report/uneven.ts";
 import { ratioText } from "../../src/tools/benchmark/report/words.ts";
 import type { RowResult } from "../../src/tools/benchmark/results.ts";
-import type { MeasuredProgram } from "../../src/tools/benchmark/row.ts";
+import { type MeasuredProgram, roundCounts } from "../../src/tools/benchmark/row.ts";
 import { ONE_OPERATION, workOf } from "../../src/tools/benchmark/work.ts";
 import { runSession } from "../../src/tools/cli/compare/session.ts";
 import { runCaptured } from "../run-captured.ts";
@@ -76,16 +76,52 @@ it("ends with its table, the finding and three lines of method", async () => {
   expect(method.split("\n")).toHaveLength(3);
 });
 
-it("gives every ratio six rounds, even if the time is up", async () => {
-  const { suite, rows, time } = await sessionOf(undefined, {});
-  const request = {
-    runLength: "brief",
-    rounds: null,
-    signal: AbortSignal.abort(),
-    ...time,
-  } as const;
-  const compared = rows.filter(({ pairs, sameAs }) => pairs.length > 0 && sameAs === undefined);
-  expect(compared.map((row) => roundsFor(request, suite, row).least)).toEqual([6, 6, 6]);
+describe("its time", () => {
+  const COMPARED = ["commit-throughput", WORKERS.rows[0], TCP.rows[0]];
+  /** The seconds of a round with Node 20 on two slow cores. On the loop, two rounds run at once. */
+  const SLOW = { [COMPARED[0]]: 3.5, failover: 1, [COMPARED[1]]: 14.5, [COMPARED[2]]: 8 };
+  /** The build, and what comes before and after the measurement in a fresh clone. */
+  const [BUILD_SECONDS, OTHER_SECONDS] = [2, 7];
+
+  async function runTaking(factor: number) {
+    const { suite, rows, time } = await sessionOf(undefined, {});
+    let seconds = 0;
+    const timed = {
+      ...suite,
+      prepare: async () => void (seconds += factor * BUILD_SECONDS),
+      measure: () => async (row, programs) => {
+        seconds += factor * SLOW[row.name];
+        return programs.map((program) => costing()(row, program, 0));
+      },
+    };
+    const { signal } = new AbortController();
+    const machine = { ...readReferenceRun().machine, cores: 2 };
+    const results = await measureSuites(
+      { runLength: "brief", rounds: null, signal, lanes: 1, machine, ...time },
+      [{ suite: timed, rows }],
+      {},
+      () => 1_000 * seconds,
+    );
+    const compared = results.suites[0].rows.filter(({ name }) => COMPARED.includes(name));
+    return {
+      seconds: seconds + factor * OTHER_SECONDS,
+      rounds: compared.map((row) => Math.min(...roundCounts(row))),
+    };
+  }
+
+  it("stays within two and a half minutes, from a fast machine to a slow one", async () => {
+    for (let percent = 30; percent <= 120; percent += 5)
+      expect((await runTaking(percent / 100)).seconds, `${percent}%`).toBeLessThan(150);
+  });
+
+  it("gives every ratio at least six rounds where they fit", async () => {
+    for (let percent = 30; percent <= 70; percent += 5)
+      expect(Math.min(...(await runTaking(percent / 100)).rounds)).toBeGreaterThanOrEqual(6);
+  });
+
+  it("gives the main ratio six rounds and the others four, even if the time is up", async () => {
+    expect((await runTaking(10)).rounds).toEqual([6, 4, 4]);
+  });
 });
 
 it("has the rows of the README's chart under the same labels, in a terminal of any width", async () => {

@@ -34,19 +34,20 @@ const [[WORKERS_ROW], [TCP_ROW]] = [WORKERS.rows, TCP.rows];
 
 /**
  * The time for building and measuring. The run should end within 150 seconds, and in a fresh clone its start and its
- * page take another seven. The rest is a margin, since the six rounds of a row are measured even if its time is up.
+ * page take another seven. The rest is a margin, since a round can take longer than the one before it.
  */
-const BUDGET_MS = 125_000;
+const BUDGET_MS = 135_000;
 
 /**
  * Each row's claim on the budget; failover keeps its own. Between rounds, the ratio of the two Rafts varies by about 3%
  * on one event loop and by 5% elsewhere. A verdict therefore takes four to six rounds there, which run two at a time,
- * and six to eight here, which need the whole machine.
+ * and six to eight here, which need the whole machine. With Node 20 on two slow cores, a round on workers takes 14
+ * seconds, most of them to warm up, so these rows insist on only four.
  */
 const COSTS: Readonly<Record<string, Cost>> = {
   "commit-throughput": { ms: 20_000, rounds: 24, least: 6 },
-  [WORKERS_ROW]: { ms: 58_000, rounds: 16, least: 6 },
-  [TCP_ROW]: { ms: 44_000, rounds: 16, least: 6 },
+  [WORKERS_ROW]: { ms: 58_000, rounds: 16, least: 4 },
+  [TCP_ROW]: { ms: 44_000, rounds: 16, least: 4 },
 };
 
 /**
