@@ -305,23 +305,26 @@ function measuredVersions({ suites, versions }: ResultSet): readonly string[] {
     .map((entry) => entry.join(" "));
 }
 
-/** Lists the runs from which the rows come. A run whose rows were all measured again is left out. */
+/** Lists the commits and days from which the rows come. One whose rows were all measured again is left out. */
 function runsOf(results: ResultSet): string {
   const { machine, suites, versions, updates = [] } = results;
   const { cores, cpu, memoryBytes, platform, arch } = machine;
   const origins = suites.flatMap(({ name: suite, rows }) =>
     rows.map(({ name }) => ({ suite, origin: originOf(results, `${suite}/${name}`) })),
   );
-  const lines = [...updates.toReversed(), results].flatMap((run: Origin) => {
-    const own = origins.filter(({ origin }) => origin === run);
+  const sourceOf = ({ version, commit, startedAt }: Origin): string => {
+    const at = commit === null ? "" : ` (commit ${commit.slice(0, 7)})`;
+    return `goroutine-kit ${version ?? versions["goroutine-kit"]}${at}, on ${startedAt.slice(0, 10)}`;
+  };
+  const lines = [...new Set([...updates.toReversed(), results].map(sourceOf))].flatMap((source) => {
+    const own = origins.filter(({ origin }) => sourceOf(origin) === source);
     if (own.length === 0) return [];
     const names = listed([...new Set(own.map(({ suite }) => `\`${suite}\``))]);
     const rows =
-      run === results
-        ? `${updates.length > 0 ? "All other" : "All"} rows`
+      source === sourceOf(results)
+        ? `${own.length < origins.length ? "All other" : "All"} rows`
         : `${own.length} row${own.length === 1 ? "" : "s"} of ${names}`;
-    const at = run.commit === null ? "" : ` (commit ${run.commit.slice(0, 7)})`;
-    return `- ${rows}: goroutine-kit ${run.version ?? versions["goroutine-kit"]}${at}, on ${run.startedAt.slice(0, 10)}`;
+    return `- ${rows}: ${source}`;
   });
   return [
     ...lines,
