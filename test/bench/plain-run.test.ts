@@ -77,20 +77,20 @@ it("ends with its table, the finding and three lines of method", async () => {
 });
 
 describe("its time", () => {
-  const COMPARED = ["commit-throughput", WORKERS.rows[0], TCP.rows[0]];
+  const [LOOP, ON_WORKERS, OVER_TCP] = ["commit-throughput", WORKERS.rows[0], TCP.rows[0]];
   /** The seconds of a round with Node 20 on two slow cores. On the loop, two rounds run at once. */
-  const SLOW = { [COMPARED[0]]: 3.5, failover: 1, [COMPARED[1]]: 14.5, [COMPARED[2]]: 8 };
+  const SLOW = { [LOOP]: 3.5, failover: 1, [ON_WORKERS]: 14.5, [OVER_TCP]: 8 };
   /** The build, and what comes before and after the measurement in a fresh clone. */
   const [BUILD_SECONDS, OTHER_SECONDS] = [2, 7];
 
   async function runTaking(factor: number) {
     const { suite, rows, time } = await sessionOf(undefined, {});
     let seconds = 0;
-    const timed = {
+    const timed: typeof suite = {
       ...suite,
       prepare: async () => void (seconds += factor * BUILD_SECONDS),
       measure: () => async (row, programs) => {
-        seconds += factor * SLOW[row.name];
+        seconds += factor * (SLOW[row.name] as number);
         return programs.map((program) => costing()(row, program, 0));
       },
     };
@@ -102,7 +102,9 @@ describe("its time", () => {
       {},
       () => 1_000 * seconds,
     );
-    const compared = results.suites[0].rows.filter(({ name }) => COMPARED.includes(name));
+    const compared = [LOOP, ON_WORKERS, OVER_TCP].map(
+      (name) => rowIn(results.suites, `raft/${name}`) as RowResult,
+    );
     return {
       seconds: seconds + factor * OTHER_SECONDS,
       rounds: compared.map((row) => Math.min(...roundCounts(row))),
