@@ -65,15 +65,20 @@ export interface ProgramSuite<Name extends string>
     readonly step?: number;
   };
   readonly programList: readonly ProgramEntry<NoInfer<Name>>[];
-  /** False if the program is not in the row of a workload. */
-  takesPart(programName: string, name: Name): boolean;
+  /** False if the program is not in the row of a workload. Default: by the workload's `programs`. */
+  takesPart?(programName: string, name: Name): boolean;
   /** False if the program is in a row only if all variants are asked for. By default, all are usual. */
   isUsual?(programName: string, name: Name, runLength: RunLength, variants: VariantSet): boolean;
   /** The pairs of programs to compare in a row. A pair is dropped if the row lacks one of its programs. */
   pairsOf(programs: readonly ProgramPlan[]): readonly Pair[];
 }
 
-export function programSuite<Name extends string>(spec: ProgramSuite<Name>): Suite {
+export function programSuite<Name extends string>(given: ProgramSuite<Name>): Suite {
+  const spec = {
+    takesPart: (program: string, name: Name): boolean =>
+      given.workloads[name].programs?.includes(program) ?? true,
+    ...given,
+  };
   const { workloads, programList, takesPart } = spec;
   const names = Object.keys(workloads) as Name[];
   let languages: Languages = NO_LANGUAGES;
@@ -157,7 +162,7 @@ function rowOf<Name extends string>(
   const { title, unit, clock, scale, note } = workload;
   const programs = spec.programList
     .map(({ program }) => program)
-    .filter(({ name: programName }) => spec.takesPart(programName, name))
+    .filter(({ name: programName }) => spec.takesPart?.(programName, name))
     .filter(
       ({ name: programName }) =>
         variants === "all" || (spec.isUsual?.(programName, name, runLength, variants) ?? true),

@@ -5,6 +5,7 @@
 
 import type { Figure, RowPlan, RunLength } from "../../src/tools/benchmark/row.ts";
 import { ONE_OPERATION, workOf } from "../../src/tools/benchmark/work.ts";
+import type { RowRecord } from "./record.ts";
 import type { WorkloadSize } from "./workload-size.ts";
 
 /** Calibrated sizes are multiples of this, so they divide evenly among 16 channels or 10 goroutines. */
@@ -26,7 +27,10 @@ export type Size =
 
 /** A row of a suite that runs programs. The runner checks its answer for all languages, so a wrong program cannot win. */
 export interface Workload
-  extends Pick<RowPlan, "title" | "operation" | "unit" | "clock" | "scale" | "note"> {
+  extends RowRecord,
+    Pick<RowPlan, "title" | "operation" | "unit" | "clock" | "scale" | "note"> {
+  /** The names of its programs. Default: all of its suite. */
+  readonly programs?: readonly string[];
   readonly size: Size;
   /** Set if it is measured as a distribution of latencies. */
   readonly isDistribution?: true;

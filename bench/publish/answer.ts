@@ -11,8 +11,9 @@ import {
 import type { ResultSet } from "../../src/tools/benchmark/results.ts";
 import type { Chart } from "../report/charts/draw.ts";
 import { ratiosChart } from "../report/charts/ratios.ts";
+import { MAIN_LINES } from "../report/published-rows.ts";
 import { setupOf } from "../report/reference-run.ts";
-import { findingOf, MAIN_LINES } from "../report/two-rafts.ts";
+import { findingOf } from "../suites/raft/two-rafts.ts";
 
 /** The headline in figures, in the words with which a plain `npm run bench` ends. */
 export function answerOf({ suites }: ResultSet): string {

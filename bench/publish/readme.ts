@@ -23,7 +23,7 @@ function answer(results: ResultSet): string {
 
 function figures(results: ResultSet): string {
   const lines = LIBRARIES.map(
-    ([rival, , , title, ...rest]): Line => [`${title}, against ${rival}`, ...rest],
+    ({ rival, label, id, pair }): Line => [`${label}, against ${rival}`, id, ...pair],
   );
   const table = pairTable(results, lines, {
     one: "goroutine-kit",

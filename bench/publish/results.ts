@@ -12,9 +12,8 @@ import { sweepChart } from "../report/charts/sweep.ts";
 import { electionCharts, medianTables } from "../report/figures/elections.ts";
 import { medianLimit } from "../report/figures/scale.ts";
 import { LANGUAGES } from "../report/headlines/sentences.ts";
-import { type Line, rowsCalled } from "../report/published-rows.ts";
+import { type Line, MAIN_LINES, tableLines } from "../report/published-rows.ts";
 import { originOf } from "../report/reference-run.ts";
-import { MAIN_LINES } from "../report/two-rafts.ts";
 import { answerOf, raftsCaption, raftsChart } from "./answer.ts";
 import { ETCD_LEADS, LANGUAGE_LEADS, LIBRARY_LEADS, PORTS } from "./leads.ts";
 import { type Columns, figureCell, pairTable, type Sections, withCommands } from "./tables.ts";
@@ -22,7 +21,7 @@ import { type Columns, figureCell, pairTable, type Sections, withCommands } from
 const [GOROUTINES, THREADS] = ["csp-event-loop", "threads-event-loop"];
 
 /** The rows of the library that are drawn, because they compare many programs. */
-const DRAWN = ["channels/ping-pong", "channels/stream-128", "channels/select-2", "channels/memory"];
+const DRAWN = tableLines("channels", "charts").map(({ id }) => id);
 
 function libraryCharts({ suites }: ResultSet): readonly Chart[] {
   return DRAWN.flatMap((id) => {
@@ -49,32 +48,37 @@ function imageOf(chart: Chart, altText: string = chart.title): string {
 
 type Lines = (results: ResultSet) => readonly Line[];
 
-/** Returns the rows of a run that belong to these groups or rows, in that order, with their ids. */
-function rowsNamed(
+/** The lines of a table, as the records of its rows give them. */
+type Rows = readonly { readonly id: string; readonly label?: string }[];
+
+/** Returns these rows of a run with their labels and ids. A swept row comes once for each setting. */
+function rowsIn(
   { suites }: ResultSet,
-  names: readonly string[],
-): readonly (readonly [id: string, row: RowResult])[] {
+  wanted: Rows,
+): readonly (readonly [label: string, id: string, row: RowResult])[] {
   const all = suites.flatMap(({ name, rows }) =>
     rows.map((row) => [`${name}/${row.name}`, row] as const),
   );
-  return names
-    .flatMap(rowsCalled)
-    .flatMap((wanted) => all.filter(([name]) => plainName({ name }) === wanted));
+  return wanted.flatMap(({ id, label }) =>
+    all
+      .filter(([name]) => plainName({ name }) === id)
+      .map(([name, row]) => [label ?? row.title, name, row] as const),
+  );
 }
 
 /** A line for each of these rows, with the same two programs. */
-function between(one: string, other: string, ...names: readonly string[]): Lines {
-  return (results) => rowsNamed(results, names).map(([id, { title }]) => [title, id, one, other]);
+function between(one: string, other: string, rows: Rows): Lines {
+  return (results) => rowsIn(results, rows).map(([label, id]) => [label, id, one, other]);
 }
 
 /** A line for each program with which these rows compare their first one, which is ours. */
-function againstEach(...names: readonly string[]): Lines {
+function againstEach(rows: Rows): Lines {
   return (results) =>
-    rowsNamed(results, names).flatMap(([id, { title, programs }]) => {
+    rowsIn(results, rows).flatMap(([label, id, { programs }]) => {
       const [ours, ...others] = programs.filter(({ summary }) => summary);
       return others.map(
         (other): Line => [
-          `${title}, against ${shortTitle(other)}`,
+          `${label}, against ${shortTitle(other)}`,
           id,
           ours?.name ?? "",
           other.name,
@@ -111,17 +115,20 @@ function electionsTable({ suites }: ResultSet): string {
   return withCommands(blocks.join("\n\n"), ["elections"]);
 }
 
-const DELAYS = rowsCalled("small-raft/delays");
+const DELAYS = tableLines("small-raft", "delays");
 
 function delaysTable({ suites }: ResultSet): string {
   const rows = LANGUAGES.flatMap(({ language, channels, lock }) =>
     Object.entries({ channels, lock }).map(([style, name]) => [
       `${language}, ${style}`,
-      ...DELAYS.map((id) => figureCell(rowIn(suites, id), name)),
+      ...DELAYS.map(({ id }) => figureCell(rowIn(suites, id), name)),
     ]),
   );
-  const head = ["Throughput (wall time)", "1 ms delay", "5 ms delay"];
-  return withCommands(markdownTable({ head, rows, holds: "figures" }), DELAYS);
+  const head = ["Throughput (wall time)", ...DELAYS.map(({ label = "" }) => label)];
+  return withCommands(
+    markdownTable({ head, rows, holds: "figures" }),
+    DELAYS.map(({ id }) => id),
+  );
 }
 
 /** The search is too coarse for more than two digits. */
@@ -140,38 +147,16 @@ function largestClusterTable({ suites }: ResultSet): string {
   return withCommands(markdownTable({ head, rows, holds: "figures" }), [id]);
 }
 
-/** Single operations, by their rows in the suite `micro`: in an async function, and in a generator. */
-const OPERATIONS = [
-  [
-    "`trySend` and `tryRecv` through a buffer",
-    "synchronous/trysend-tryrecv-buffered",
-    "synchronous/trysend-tryrecv-buffered",
-  ],
-  [
-    "A receive that blocks and is woken",
-    "async/await-recv-that-parks-woken-by-trysend",
-    "generator/yield-recv-that-parks-woken-by-trysend",
-  ],
-  [
-    "`trySend`, then `select` with two cases",
-    "async/trysend-await-select-over-2-one-ready",
-    "generator/trysend-yield-select-over-2-one-ready",
-  ],
-  ["Lock and unlock a free mutex", "async/await-lock-unlock", "generator/yield-lock-unlock"],
-] as const;
-
+/** A line has the figures of an async function and of a generator, which are the same if the operation never waits. */
 function operationsTable({ suites }: ResultSet): string {
-  const figure = (name: string): string => {
-    const row = rowIn(suites, `micro/${name}`);
-    return figureCell(row, row?.programs[0]?.name);
-  };
-  const text = markdownTable({
-    head: ["Operation (wall time)", "Async function", "Generator"],
-    rows: OPERATIONS.map(([label, ...names]) => [label, ...names.map(figure)]),
-    holds: "figures",
+  const lines = tableLines("micro", "basics");
+  const rows = [...new Set(lines.map(({ label = "" }) => label))].map((label) => {
+    const own = lines.filter((line) => line.label === label).map(({ id }) => rowIn(suites, id));
+    return [label, ...[own[0], own.at(-1)].map((row) => figureCell(row, row?.programs[0]?.name))];
   });
-  const ids = OPERATIONS.flatMap(([, ...names]) => names.map((name) => `micro/${name}`));
-  return withCommands(text, ids);
+  const head = ["Operation (wall time)", "Async function", "Generator"];
+  const ids = lines.map(({ id }) => id);
+  return withCommands(markdownTable({ head, rows, holds: "figures" }), ids);
 }
 
 const SMALL = "small-raft/commit-throughput";
@@ -181,23 +166,6 @@ const SECOND_CORE = {
   "free-threaded Python": ["free-python-2", "free-python"],
 } as const;
 
-/** The other rows on one event loop, from the load to the environment. */
-const CONDITIONS = {
-  "16 clients": "commit-throughput-few",
-  "4,096 clients": "throughput-4096-clients",
-  "No batching": "commit-throughput-unbatched",
-  "Commands of 128 bytes": "commit-throughput-128-bytes",
-  "7 nodes": "throughput-7-nodes",
-  "15 nodes": "throughput-15-nodes",
-  "51 nodes": "throughput-51-nodes",
-  "Logs on disk": "commit-throughput-disk",
-  "Messages take 1 ms": "throughput-256-clients-delayed",
-  "Messages take 1 ms, one client": "throughput-1-clients-delayed",
-  "Tuned garbage collector": "commit-throughput-tuned-gc",
-  "Peak memory": "peak-memory",
-  Failover: "failover",
-};
-
 const RAFTS: Columns = { one: "Goroutines", other: "Threads" };
 
 const RAFT_SECTIONS: Sections = {
@@ -206,20 +174,21 @@ const RAFT_SECTIONS: Sections = {
   deployments: table(RAFTS, () =>
     MAIN_LINES.map(([heading, label, ...rest]) => [`${heading}: ${label.toLowerCase()}`, ...rest]),
   ),
-  conditions: table(RAFTS, () =>
-    Object.entries(CONDITIONS).map(([label, row]) => [label, `raft/${row}`, GOROUTINES, THREADS]),
-  ),
-  load: table(RAFTS, between(GOROUTINES, THREADS, "load/commit-latency")),
+  conditions: table(RAFTS, between(GOROUTINES, THREADS, tableLines("raft", "conditions"))),
+  load: table(RAFTS, between(GOROUTINES, THREADS, [{ id: "load/commit-latency" }])),
   origin: (results) =>
     [runsOf(results), ...results.notices, renderMissing(results)].filter(Boolean).join("\n\n"),
 };
 
 const OTHER_RAFT_SECTIONS: Sections = {
   ...ETCD_LEADS,
-  etcd: table({ other: "etcd's raft" }, between(GOROUTINES, "etcd-raft", "raft/etcd")),
+  etcd: table(
+    { other: "etcd's raft" },
+    between(GOROUTINES, "etcd-raft", tableLines("raft", "etcd")),
+  ),
   store: table(
     { one: "Our store", other: "etcd" },
-    between("csp-processes", "etcd-server", "raft/store"),
+    between("csp-processes", "etcd-server", tableLines("raft", "store")),
   ),
   elections: electionsTable,
   "downtime chart": (results) =>
@@ -256,11 +225,7 @@ const LIBRARY_SECTIONS: Sections = {
   ...LIBRARY_LEADS,
   "async goroutines": table(
     { one: "Async functions", other: "Go" },
-    between(
-      "ours-async",
-      "go-1",
-      ...["for-select-2", "for-select-15", "spawn", "spawn-100"].map((row) => `channels/${row}`),
-    ),
+    between("ours-async", "go-1", tableLines("channels", "against-go")),
   ),
   "channel libraries": (results) => {
     const charts = libraryCharts(results).map(
@@ -268,21 +233,24 @@ const LIBRARY_SECTIONS: Sections = {
     );
     return withCommands(charts.join("\n\n"), DRAWN);
   },
-  parallel: table(LIBRARY, againstEach("parallel/stream-128-object")),
-  ports: table({ one: "Shared channels", other: "MessagePorts" }, between(...PORTS, "raft/ports")),
+  parallel: table(LIBRARY, againstEach(tableLines("parallel", "streams"))),
+  ports: table(
+    { one: "Shared channels", other: "MessagePorts" },
+    between(...PORTS, tableLines("raft", "ports")),
+  ),
   threading: table(
     { ...LIBRARY, one: "Our threads" },
-    againstEach("threading/queue", "threading/start"),
+    againstEach(tableLines("threading", "basics")),
   ),
-  everyday: table(LIBRARY, againstEach("everyday/tasks")),
+  everyday: table(LIBRARY, againstEach(tableLines("everyday", "tasks"))),
   workers: table({ ...LIBRARY, other: "piscina" }, (results) =>
-    rowsNamed(results, ["everyday/workers"]).map(([id, { title, programs }]) => {
+    rowsIn(results, tableLines("everyday", "workers")).map(([label, id, { programs }]) => {
       const [ours = "", piscina = ""] = programs.map(({ name }) => name);
-      return [title, id, ours, piscina];
+      return [label, id, ours, piscina];
     }),
   ),
   operations: operationsTable,
-  weight: table(LIBRARY, againstEach("weight/costs")),
+  weight: table(LIBRARY, againstEach(tableLines("weight", "costs"))),
 };
 
 /** The generated parts of each page of results, by its path. */

@@ -9,9 +9,8 @@ import type { Chart } from "./charts/draw.ts";
 import { type Line as Dot, ratiosChart } from "./charts/ratios.ts";
 import { type Block, escaped, table } from "./document/document.ts";
 import { LIBRARIES } from "./libraries.ts";
-import type { Line } from "./published-rows.ts";
+import { type Line, MAIN_LINES } from "./published-rows.ts";
 import { readReferenceRun, setupOf } from "./reference-run.ts";
-import { MAIN_LINES } from "./two-rafts.ts";
 
 export interface BesidePublished {
   readonly table: Block;
@@ -69,7 +68,7 @@ function publishedLinesOf({
 }: Findings): readonly (readonly [heading: string, ...Line])[] {
   if (results.baseline !== undefined) return [];
   if (suite.name === "libraries")
-    return LIBRARIES.map(([rival, short, , , ...rest]) => [`Against ${rival}`, short, ...rest]);
+    return LIBRARIES.map(({ rival, short, id, pair }) => [`Against ${rival}`, short, id, ...pair]);
   return suite.name === "raft" && suite.rows.some(({ isExtra }) => isExtra) ? MAIN_LINES : [];
 }
 

@@ -1,53 +1,75 @@
-/** The rows of the published tables, under short names that `bench` and `reference` accept in place of a list: `raft/deployments`. */
+/**
+ * The published tables, derived from the records of the rows. `bench` and `reference` accept a table's name in place of
+ * its rows, as in `raft/deployments`.
+ */
 
 import { plainName } from "../../src/tools/benchmark/row.ts";
+import { byName, linesOf, type Records, type TableLine } from "../harness/record.ts";
+import { WORKLOADS as channels } from "../suites/channels/workload.ts";
+import { RECORDS as cores } from "../suites/cores/rows.ts";
+import { RECORDS as elections } from "../suites/elections/rows.ts";
+import { WORKLOADS as everyday } from "../suites/everyday/workload.ts";
+import { RECORDS as micro } from "../suites/micro/rows.ts";
+import { WORKLOADS as parallel } from "../suites/parallel/workload.ts";
+import { LOAD_RECORDS as load, RECORDS as raft } from "../suites/raft/rows.ts";
+import { RECORDS as smallRaft } from "../suites/small-raft/rows.ts";
+import { RECORDS as scale } from "../suites/small-raft/scale/rows.ts";
+import { WORKLOADS as threading } from "../suites/threading/workload.ts";
+import { WEIGHT_ROWS } from "../suites/weight/rows.ts";
+
+/** The records of the suites that have published rows. */
+export const RECORDS: Readonly<Record<string, Records>> = {
+  raft,
+  "small-raft": smallRaft,
+  cores,
+  channels,
+  parallel,
+  threading,
+  everyday,
+  weight: byName(WEIGHT_ROWS),
+  elections,
+  scale,
+  load,
+  micro,
+};
 
 /** A line of a table or a chart: its label, its `suite/row`, and its two programs. */
 export type Line = readonly [label: string, row: string, one: string, other: string];
 
-type Groups = Readonly<Record<string, readonly string[]>>;
+/** Returns the lines of a table in their order, each with its `suite/row`. */
+export function tableLines(
+  suite: string,
+  table: string,
+): readonly (TableLine & { readonly id: string })[] {
+  return linesOf(RECORDS[suite] ?? {}, table).map((line) => ({
+    ...line,
+    id: `${suite}/${line.row}`,
+  }));
+}
 
-/** By suite. A group must not have the name of a row. */
-// biome-ignore format: related rows on one line
-export const GROUPS: Readonly<Record<string, Groups>> = {
-  raft: {
-    deployments: [
-      "commit-throughput", "commit-latency",
-      "commit-throughput-workers", "commit-latency-workers",
-      "commit-throughput-deployed", "commit-latency-deployed",
-    ],
-    conditions: [
-      "commit-throughput-few", "throughput-4096-clients", "commit-throughput-unbatched", "commit-throughput-128-bytes",
-      "throughput-7-nodes", "throughput-15-nodes", "throughput-51-nodes",
-      "commit-throughput-disk", "throughput-256-clients-delayed", "throughput-1-clients-delayed",
-      "commit-throughput-tuned-gc", "failover", "peak-memory",
-    ],
-    etcd: [
-      "commit-latency", "throughput-1-clients", "commit-throughput-few", "commit-throughput", "throughput-4096-clients",
-      "commit-throughput-128-bytes", "commit-throughput-128-bytes-plain",
-      "commit-throughput-tuned-gc", "throughput-4096-clients-tuned-gc", "peak-memory",
-    ],
-    store: ["commit-throughput-processes-1", "commit-throughput-processes-16", "commit-throughput-processes-256"],
-    ports: ["ports-latency", "ports-p99", "ports-cpu"],
-  },
-  "small-raft": { delays: ["commit-throughput-delay-1ms", "commit-throughput-delay-5ms"] },
-  everyday: {
-    tasks: ["limit", "priorities", "map-source", "map-small", "map-signals", "retry", "retry-context", "retry-signals", "ping-pong"],
-    workers: [
-      "sparse-calls", "sparse-calls-warm", "small-calls",
-      "echo-bytes", "echo-transfer", "echo-ascii", "echo-text", "echo-records", "jobs-short", "jobs-long",
-    ],
-  },
-  weight: { costs: ["import", "first-call", "bundle-select", "bundle-generators", "bundle-limit", "bundle-map"] },
-  micro: {
-    basics: [
-      "synchronous/trysend-tryrecv-buffered",
-      "async/await-recv-that-parks-woken-by-trysend", "generator/yield-recv-that-parks-woken-by-trysend",
-      "async/trysend-await-select-over-2-one-ready", "generator/trysend-yield-select-over-2-one-ready",
-      "async/await-lock-unlock", "generator/yield-lock-unlock",
-    ],
-  },
-};
+/** The rows that compare the two full Rafts, each with the heading of its deployment. */
+export const MAIN_LINES: readonly (readonly [heading: string, ...Line])[] = tableLines(
+  "raft",
+  "deployments",
+).flatMap(({ section, label = "", id }) =>
+  section ? [[section.heading, label, id, ...section.pair] as const] : [],
+);
+
+function groupsOf(records: Records): Readonly<Record<string, readonly string[]>> {
+  const tables = Object.values(records).flatMap(({ published }) =>
+    Object.keys(published?.tables ?? {}),
+  );
+  return Object.fromEntries(
+    tables.map((table) => [table, linesOf(records, table).map(({ row }) => row)]),
+  );
+}
+
+/** The rows of each table, by suite. */
+export const GROUPS: Readonly<Record<string, ReturnType<typeof groupsOf>>> = Object.fromEntries(
+  Object.entries(RECORDS)
+    .filter(([suite]) => !["channels", "parallel", "threading"].includes(suite))
+    .map(([suite, records]) => [suite, groupsOf(records)]),
+);
 
 export function rowsOfGroup(suite: string, group: string): readonly string[] | undefined {
   return Object.entries(GROUPS[suite] ?? {}).find(([name]) => name === group)?.[1];

@@ -9,7 +9,7 @@ import { weightSuite } from "./weight/suite.ts";
 
 const OWNERS = [channelsSuite, everydaySuite, weightSuite];
 
-const ROWS = LIBRARIES.map(([rival, short, , title, id, one, other]) => {
+const ROWS = LIBRARIES.map(({ rival, short, label: title, id, pair: [one, other] }) => {
   const [suite, name = ""] = id.split("/");
   const owner = OWNERS.find((each) => each.name === suite) as Suite;
   const style = { title, narrow: { heading: "", title: short } };

@@ -6,9 +6,10 @@ import { Scratch } from "../../bench/build.ts";
 import { sessionOf } from "../../bench/cli/options.ts";
 import { raftsChart } from "../../bench/publish/answer.ts";
 import { chartsOf } from "../../bench/report/document/document.ts";
+import { MAIN_LINES } from "../../bench/report/published-rows.ts";
 import { readReferenceRun } from "../../bench/report/reference-run.ts";
 import { runDocument } from "../../bench/report/run-page.ts";
-import { findingOf, MAIN_LINES, TCP, WORKERS } from "../../bench/report/two-rafts.ts";
+import { findingOf, TCP, WORKERS } from "../../bench/suites/raft/two-rafts.ts";
 import { measureSuites } from "../../src/tools/benchmark/measure-suites.ts";
 import {
   comparedRow,

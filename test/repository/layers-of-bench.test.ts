@@ -1,4 +1,4 @@
-// Imports in bench go one way: from the commands to the suites, the harness and the report. The published pages
+// Imports in bench go one way: from the commands to the report, the suites and the harness. The published pages
 // and the site build on the report, and nothing else in bench uses them.
 // @module-tag slow
 
@@ -7,13 +7,17 @@ import { expect, it } from "vitest";
 import { folderWith } from "../temporary-folder.ts";
 import { imports, root, sourceFiles } from "./sources.ts";
 
+/** The operations suite is above the others, since it reuses their programs. */
+const SUITE = /^bench\/suites\/(?!operations\/)[\w-]+\//;
+
 /** From the lowest layer up. Everything else in bench is above them. */
 const LAYERS = [
   /^(src|examples)\//,
-  /^bench\/report\//,
+  // The tables and charts that two suites have of their own.
+  /^bench\/report\/figures\//,
   /^bench\/(harness\/|build\.ts)/,
-  // The operations suite is above the others, since it reuses their programs.
-  /^bench\/suites\/(?!operations\/)[\w-]+\//,
+  SUITE,
+  /^bench\/report\//,
 ];
 
 function layerOf(path: string): number {
@@ -23,12 +27,13 @@ function layerOf(path: string): number {
 
 function isWrong(file: string, target: string): boolean {
   if (file.startsWith("site/")) return /^bench\/(?!report\/|publish\/)/.test(target);
-  if (file.startsWith("bench/publish/")) return !/^(src|bench\/(report|publish))\//.test(target);
+  if (file.startsWith("bench/publish/"))
+    return !/^(src|bench\/(report|publish|suites))\//.test(target);
   if (target.startsWith("bench/publish/")) return true;
   // The NATS suite starts its server as the tests do.
   if (target === "test/extras/nats/server.ts") return false;
   if (target.startsWith("site/")) return true;
-  const suiteOf = (path: string) => LAYERS.at(-1)?.exec(path)?.[0];
+  const suiteOf = (path: string) => SUITE.exec(path)?.[0];
   const rise = layerOf(target) - layerOf(file);
   return rise > 0 || (rise === 0 && suiteOf(target) !== suiteOf(file));
 }

@@ -4,6 +4,7 @@
  * Invariant: `expected` and `operations` are pure.
  */
 
+import type { Publication } from "../../harness/record.ts";
 import {
   count,
   type Workload as Judged,
@@ -99,11 +100,23 @@ function latency(title: string, wait: string): Workload {
   });
 }
 
+const DRAWN: Publication = { rounds: 4, tables: { charts: {} } };
+const AGAINST_GO: Publication = { rounds: 4, tables: { "against-go": {} } };
+const TS_CHAN = {
+  rival: "ts-chan in unsafe mode",
+  pair: ["ours-async", "ts-chan-unsafe"],
+} as const;
+
 export const WORKLOADS = {
   "ping-pong": workload("ping-pong", "ping-pong", {
     task: ["pingPong"],
     operation: "a number goes to the other goroutine and back: two handoffs",
     expected: plusOneEach,
+    start: { ms: 12_000, rounds: 8 },
+    published: {
+      ...DRAWN,
+      readme: { ...TS_CHAN, at: 1, label: "Ping-pong", short: "Ping-pong", task: "ping-pong" },
+    },
   }),
   "ping-pong-context": workload("use", "ping-pong with a context", {
     task: ["pingPongWithContext"],
@@ -125,24 +138,38 @@ export const WORKLOADS = {
     task: ["stream", 0],
     operation: "a number is handed from sender to receiver",
   }),
-  "stream-128": stream(128),
-  "select-2": select(2, "each"),
+  "stream-128": { ...stream(128), start: { ms: 8_000, rounds: 6 }, published: DRAWN },
+  "select-2": {
+    ...select(2, "each"),
+    published: {
+      ...DRAWN,
+      readme: {
+        ...TS_CHAN,
+        at: 2,
+        label: "Select over 2 channels",
+        short: "Select",
+        task: "select",
+      },
+    },
+  },
   "select-16": select(16, "each"),
   "select-2-one-sender": select(2, "in turn"),
   "select-16-one-sender": select(16, "in turn"),
-  "for-select-2": forSelect(2),
-  "for-select-15": forSelect(15),
+  "for-select-2": { ...forSelect(2), published: AGAINST_GO },
+  "for-select-15": { ...forSelect(15), published: AGAINST_GO },
   // The size is fixed, since the cost of a goroutine in Go grows with the number alive.
   spawn: workload("spawn", "spawn + WaitGroup", {
     task: ["spawn"],
     operation: "start a goroutine that adds a number, and wait for it",
     size: fixed(100_000, 10_000, 80, "at once"),
+    published: AGAINST_GO,
   }),
   "spawn-100": workload("use", "spawn + WaitGroup, in groups of 100", {
     task: ["spawnInGroups", 100],
     operation:
       "start a goroutine that adds a number, and wait for it with the rest of its group of 100",
     size: fixed(100_000, 10_000, 200, "in all"),
+    published: AGAINST_GO,
   }),
   sieve: workload("unbuffered", "prime sieve", {
     task: ["sieve"],
@@ -165,6 +192,7 @@ export const WORKLOADS = {
     operation: "resident bytes per goroutine parked in a receive, after a garbage collection",
     unit: "B",
     size: fixed(100_000, 20_000, 100, "parked"),
+    published: DRAWN,
   }),
   "wake-1000": wake(1_000, 100),
   "wake-100000": wake(100_000, 200),

@@ -13,7 +13,6 @@ import type {
   MeasureRound,
   Outcome,
   ProgramPlan,
-  RowPlan,
   RunLength,
   Unavailable,
 } from "../../../src/tools/benchmark/row.ts";
@@ -29,6 +28,7 @@ import {
   nodeStart,
   prepareLanguages,
 } from "../../harness/languages.ts";
+import { MAIN_ROW, PROGRAMS, ROW, splitName } from "./rows.ts";
 
 /** The limit of a job, and the number of odd primes below it. */
 interface Job {
@@ -56,45 +56,6 @@ const TIMEOUT_MS = 30_000;
 const WARM_SLICES = 3;
 /** The number of measured slices for the whole job, and again for the split one. A slice runs one job. */
 const SLICES: Readonly<Record<RunLength, number>> = { quick: 1, brief: 2, full: 6 };
-
-/** A program, and the unit that it splits the work into. */
-const PROGRAMS = [
-  { name: "go", title: "Go", unit: "goroutine", side: "language", style: "go" },
-  { name: "event-loop", title: "the event loop", unit: "goroutine", side: "ours", style: "go" },
-  { name: "workers", title: "goroutine-kit", unit: "worker thread", side: "ours", style: "go" },
-  { name: "python", title: "Python", unit: "thread", side: "language", style: "threads" },
-  {
-    name: "free-python",
-    title: "free-threaded Python",
-    unit: "thread",
-    side: "language",
-    style: "threads",
-  },
-] as const;
-
-/** The name of the program that runs the job in two parts. Saved results contain it. */
-const splitName = (runtime: string): string => `${runtime}-2`;
-
-const ROW: RowPlan = {
-  name: "computation",
-  title: "counting primes",
-  operation: "count the primes below a limit by trial division",
-  note: "The limit is 120,000 in Python, 1,200,000 in TypeScript and 1,400,000 in Go, so compare each program only with itself.",
-  unit: "ms",
-  better: "lower",
-  programs: PROGRAMS.flatMap(({ name, title, unit, ...rest }): ProgramPlan[] => [
-    { ...rest, name, title: `${title} with 1 ${unit}`, hasManyCores: true },
-    { ...rest, name: splitName(name), title: `${title} with 2 ${unit}s`, hasManyCores: true },
-  ]),
-  pairs: PROGRAMS.map(({ name }) => ({ one: splitName(name), other: name, isClose: true })),
-};
-
-/** The default run leaves out the event loop, which has no second core to gain from. */
-const MAIN_ROW: RowPlan = {
-  ...ROW,
-  programs: ROW.programs.filter(({ name }) => !name.startsWith("event-loop")),
-  pairs: ROW.pairs.filter(({ other }) => other !== "event-loop"),
-};
 
 interface Line {
   readonly ms: number;

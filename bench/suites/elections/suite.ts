@@ -8,13 +8,7 @@ import {
   sweep,
 } from "../../../src/tools/benchmark/parameters.ts";
 import { runInterleaved } from "../../../src/tools/benchmark/processes/group.ts";
-import type {
-  Outcome,
-  ProgramPlan,
-  RowPlan,
-  RunLength,
-  Setting,
-} from "../../../src/tools/benchmark/row.ts";
+import type { Outcome, ProgramPlan, RunLength, Setting } from "../../../src/tools/benchmark/row.ts";
 import type { Suite } from "../../../src/tools/benchmark/suite.ts";
 import { buildPrograms } from "../../build.ts";
 import { withOlderKeys } from "../../harness/compat/older-suite.ts";
@@ -22,6 +16,7 @@ import { nodeStart } from "../../harness/languages.ts";
 import { electionCharts, electionTables } from "../../report/figures/elections.ts";
 import { type Conditions, type Downtime, JITTER, LIMIT_MS } from "./conditions.ts";
 import { outcomeOf } from "./outcome.ts";
+import { DOWNTIME } from "./rows.ts";
 
 /**
  * The paper's ranges and median downtimes in milliseconds, read from the plots leaderelection/benchmarks-*.svg in
@@ -65,21 +60,6 @@ const PARAMETERS = [
     text: (range) => `${range} ms`,
   }),
 ];
-
-const DOWNTIME: RowPlan = {
-  name: "downtime",
-  title: "median downtime",
-  operation:
-    "virtual time from the leader's crash until all other servers have heard from its successor",
-  unit: "ms",
-  better: "lower",
-  clock: "virtual",
-  programs: [
-    { name: "no-pre-vote", title: "without pre-vote", side: "ours" },
-    { name: "pre-vote", title: "with pre-vote", side: "ours" },
-  ],
-  pairs: [],
-};
 
 export const electionsSuite: Suite = withOlderKeys({
   name: "elections",

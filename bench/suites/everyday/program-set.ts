@@ -3,7 +3,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Program } from "../../harness/program.ts";
 import { type Job, keyOf, type User, userOf } from "./job.ts";
-import { BATCH_SIZE, type EchoName, IN_FLIGHT, ITERATIONS, type WorkloadName } from "./workload.ts";
+import { BATCH_SIZE, IN_FLIGHT, ITERATIONS, type WorkloadName } from "./workload.ts";
 
 /** The programs of a library. */
 export type ProgramSet = Readonly<Partial<Record<WorkloadName, Program>>>;
@@ -121,7 +121,7 @@ const records = () =>
 
 const megabyte = (): Uint8Array<ArrayBuffer> => new Uint8Array(1 << 20).fill(3);
 
-export function echoes(worker: Echo): Record<EchoName | "small-calls", Program> {
+export function echoes(worker: Echo): ProgramSet {
   function copied<T>(make: () => T, sample: (value: T) => unknown): Program {
     let value: T | undefined;
     return inLanes(IN_FLIGHT, async (n) => {

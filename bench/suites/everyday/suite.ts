@@ -3,7 +3,7 @@
 import type { ProgramPlan } from "../../../src/tools/benchmark/row.ts";
 import type { Suite } from "../../../src/tools/benchmark/suite.ts";
 import { type ProgramEntry, programSuite } from "../../harness/program-suite.ts";
-import { programsOf, WORKLOADS } from "./workload.ts";
+import { WORKLOADS } from "./workload.ts";
 
 function entry(name: string, packageName: string, more: Partial<ProgramPlan> = {}): ProgramEntry {
   const side = packageName === "goroutine-kit" ? "ours" : "library";
@@ -35,7 +35,6 @@ export const everydaySuite: Suite = programSuite({
     entry("piscina-sparse", "piscina", threads),
     ...["p-map", "p-retry", "p-limit", "p-queue", "effection"].map((name) => entry(name, name)),
   ],
-  takesPart: (program, name) => programsOf(name).includes(program),
   pairsOf: ([ours, ...others]) =>
     ours ? others.map(({ name }) => ({ one: ours.name, other: name })) : [],
 });

@@ -3,7 +3,7 @@
 import type { Program } from "../../harness/program.ts";
 import { sizeFor } from "../../harness/size.ts";
 import type { ProgramSet } from "../everyday/program-set.ts";
-import { programsOf, WORKLOADS, type WorkloadName } from "../everyday/workload.ts";
+import { WORKLOADS, type WorkloadName } from "../everyday/workload.ts";
 import { type Row, summing } from "./row.ts";
 
 /** Returns the rows of one of our programs. Its module is loaded at the first use, since an earlier commit may lack its imports. */
@@ -14,7 +14,7 @@ export function everydayRows(
 ): [string, Row][] {
   let programSet: ProgramSet | undefined;
   const names = (Object.keys(WORKLOADS) as WorkloadName[]).filter(
-    (name) => programsOf(name)[0] === program,
+    (name) => WORKLOADS[name].programs[0] === program,
   );
   return names.map((name) => {
     const program: Program = async (size) =>

@@ -14,16 +14,11 @@ export const parallelSuite: Suite = programSuite({
   workloads: WORKLOADS,
   sized: { rows: ["cpu-1", "cpu-2"], most: 10_000_000, step: 2_000 },
   programList: PROGRAM_LIST,
-  // Uneven calls test the scheduling of pools, and mixed shapes the encoding of JavaScript's objects.
-  takesPart(program, name) {
-    if (name === "uneven") return ["ours-async", "piscina", "tinypool"].includes(program);
-    return !/^(go|python)-/.test(program) || !name.endsWith("-mixed");
-  },
   // A brief run compares ours with Node's own MessagePort and with Go, and for calls also with piscina, the
   // best-known pool.
   isUsual(program, name, runLength) {
     if (runLength !== "brief") return true;
-    if (program === "piscina") return /^(call|cpu|uneven|start)/.test(name);
+    if (program === "piscina") return WORKLOADS[name].isOfCalls ?? false;
     return ["ours-async", REFERENCE, "go-free"].includes(program);
   },
   pairsOf: (programs) =>

@@ -7,8 +7,10 @@
  */
 
 import type { Cannot, Program } from "../../harness/program.ts";
+import type { RowRecord } from "../../harness/record.ts";
 import { type Workload as Judged, SIZE_STEP, type Size, sumBelow } from "../../harness/size.ts";
 import { PAYLOADS, type Payload, weightOf } from "./payload.ts";
+import { PROGRAM_LIST } from "./program-list.ts";
 
 type Capacity = 0 | 128;
 
@@ -29,6 +31,8 @@ export interface Abilities {
 export interface Workload extends Judged {
   /** Picks a library's program for the row, if it has one. */
   readonly programIn: (library: Abilities) => Program | Cannot | undefined;
+  /** Set if the row is about calls, for which people would otherwise take a worker pool. */
+  readonly isOfCalls?: true;
 }
 
 /** The number of values per batch, and of concurrent calls. */
@@ -67,14 +71,24 @@ const PAYLOAD_TITLES: Readonly<Record<Payload, string>> = {
   mixed: "an object of one of four shapes",
 };
 
+const IN_NODE = PROGRAM_LIST.filter(({ runtime }) => runtime.kind === "node").map(
+  ({ program }) => program.name,
+);
+
 /** Returns a row for each kind of payload. */
-function streams<C extends Capacity>(capacity: C): Record<`stream-${C}-${Payload}`, Workload> {
+function streams<C extends Capacity>(
+  capacity: C,
+  records: Partial<Record<Payload, RowRecord>> = {},
+): Record<`stream-${C}-${Payload}`, Workload> {
   const how = capacity === 0 ? "unbuffered" : `buffer of ${capacity}`;
   const rowOf = (payload: Payload): Workload =>
     workload(`stream between threads, ${how}, ${PAYLOAD_TITLES[payload]}`, {
       programIn: ({ stream }) => stream?.(capacity, payload),
       operation: `${PAYLOAD_TITLES[payload]} goes from one thread to another, ${how}`,
       expected: (size) => weightOf(payload, size),
+      // Mixed shapes test the encoding of JavaScript's objects.
+      ...(payload === "mixed" && { programs: IN_NODE }),
+      ...records[payload],
     });
   const rows = PAYLOADS.map((payload) => [`stream-${capacity}-${payload}`, rowOf(payload)]);
   return Object.fromEntries(rows);
@@ -92,6 +106,7 @@ function primesOn(workers: number): Workload {
   const pool = `${workers} worker${workers === 1 ? "" : "s"}`;
   return workload(`CPU-bound, ${pool}`, {
     programIn: ({ cpu }) => cpu?.(workers),
+    isOfCalls: true,
     operation: `count primes by trial division, in ${CPU_PARTS} parts, on ${pool}`,
     unit: "ms",
     size: { kind: "fixed", full: 4_000_000, brief: 1_000_000, quick: 10_000, of: "numbers" },
@@ -107,7 +122,7 @@ export const WORKLOADS = {
     expected: (size) => sumBelow(size) + size,
   }),
   ...streams(0),
-  ...streams(128),
+  ...streams(128, { object: { published: { rounds: 3, tables: { streams: {} } } } }),
   "stream-128-batches": workload("stream between threads, numbers in batches", {
     programIn: ({ batches }) => batches,
     operation: `a number goes from one thread to another in a batch of ${BATCH}, through a buffer of ${BATCHES} batches`,
@@ -127,6 +142,9 @@ export const WORKLOADS = {
   "cpu-2": primesOn(2),
   uneven: workload("uneven calls, 2 workers", {
     programIn: ({ uneven }) => uneven,
+    isOfCalls: true,
+    // Uneven calls test the scheduling of pools.
+    programs: ["ours-async", "piscina", "tinypool"],
     operation: `count primes in ${CPU_PARTS} long and ${CPU_PARTS * SHORT_CALLS} short calls, all submitted at once`,
     unit: "ms",
     size: { kind: "fixed", full: 2_000_000, brief: 1_000_000, quick: 10_000, of: "numbers" },
@@ -134,14 +152,17 @@ export const WORKLOADS = {
   }),
   call: workload("call to a warm worker", {
     programIn: ({ call }) => call,
+    isOfCalls: true,
     operation: "call a function on a warm worker and wait for its result",
   }),
   "call-64": workload("calls to a warm worker, 64 at a time", {
     programIn: ({ calls }) => calls,
+    isOfCalls: true,
     operation: "the same with 64 concurrent calls",
   }),
   start: workload("first call, starting a worker", {
     programIn: ({ call }) => call,
+    isOfCalls: true,
     operation: "time from the first call in a process to its result, with the library loaded",
     unit: "ms",
     size: { kind: "fixed", full: 1, brief: 1, quick: 1, of: "call" },

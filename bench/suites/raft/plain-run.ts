@@ -25,9 +25,9 @@ import type {
 import type { Suite } from "../../../src/tools/benchmark/suite.ts";
 import type { Session } from "../../../src/tools/cli/compare/session.ts";
 import { BENCH_DIST, Scratch } from "../../build.ts";
-import { TCP, WORKERS } from "../../report/two-rafts.ts";
+import { namedRows } from "./plan.ts";
 import { startOf } from "./program-list.ts";
-import { namedRows } from "./rows.ts";
+import { TCP, WORKERS } from "./two-rafts.ts";
 
 /** The rows of throughput. Their processes also measure the latency of one client. */
 const [[WORKERS_ROW], [TCP_ROW]] = [WORKERS.rows, TCP.rows];

@@ -1,49 +1,49 @@
-/** The named rows of the Raft suite: fixed settings of a cluster, and the programs that each compares. */
+/** The records of the Raft suite's named rows: fixed settings of a cluster, and where each row is published. */
 
-import { isDeepStrictEqual } from "node:util";
-import { peakBytes } from "../../../src/tools/benchmark/processes/slice.ts";
 import type { Batching, StorageKind } from "../../../src/tools/benchmark/raft/cluster.ts";
-import { FAILOVER_NOTE, FULL_RAFT_PAIRS } from "../../../src/tools/benchmark/raft/programs.ts";
+import { FAILOVER_NOTE } from "../../../src/tools/benchmark/raft/programs.ts";
 import {
   type ClusterConfig,
   failover,
   latency,
-  type RaftRow,
   type RowSpec,
-  rowOf,
   throughput,
   USUAL,
 } from "../../../src/tools/benchmark/raft/rows.ts";
-import type { Pair, ProgramPlan, RunLength, VariantSet } from "../../../src/tools/benchmark/row.ts";
+import {
+  byName,
+  type Publication,
+  type Records,
+  type RowRecord,
+  SHARED,
+  type TableLine,
+} from "../../harness/record.ts";
 import { JSON_COMMAND_BYTES } from "./json-commands.ts";
-import { PROGRAM_LIST } from "./program-list.ts";
 
-/**
- * Compares goroutines with threads in each deployment, and both with etcd's raft, the best-known Raft in Go. A ratio
- * with etcd's raft requires that it sends as many messages as ours.
- */
-const PAIRS: readonly Pair[] = [
-  ...FULL_RAFT_PAIRS,
-  { one: "etcd-raft", other: "csp-event-loop", hasOtherEncoding: true, isClose: true },
-  { one: "etcd-raft", other: "threads-event-loop", hasOtherEncoding: true, isClose: true },
-  { one: "csp-worker-threads", other: "csp-ports", isSameJob: true },
-  { one: "etcd-server", other: "csp-processes", isSameJob: true },
-];
-
-/** The rows that this system cannot measure, and why. */
-export const IMPOSSIBLE: ReadonlyMap<string, string> = new Map(
-  peakBytes() === undefined ? [["peak-memory", "needs /proc, which takes Linux"]] : [],
-);
-
-interface NamedRow extends RowSpec {
+export interface NamedRow extends RowSpec, RowRecord {
   /** The earlier row whose processes measure this one too. */
   readonly host?: string | undefined;
   /** Its programs, if it does not have all that support it. */
   readonly only?: readonly string[];
 }
 
-const MAIN = "commit-throughput";
-const TUNED = { note: "Go runs with GOGC=400, and V8 with a semi-space of 64 MB." };
+/** The sections of the table of deployments. */
+export const SECTIONS = {
+  loop: { heading: "One event loop", pair: ["csp-event-loop", "threads-event-loop"] },
+  workers: { heading: "Worker threads", pair: ["csp-worker-threads", "threads-worker-threads"] },
+  tcp: { heading: "TCP and disk", pair: ["csp-tcp", "threads-tcp"] },
+} as const;
+
+const [THROUGHPUT, LATENCY] = ["Throughput", "Latency, 1 client"];
+
+/** Publishes a row in the table of conditions, and perhaps also in the comparison with etcd's raft. */
+function condition(line: TableLine, etcdAt?: number, rounds = 4): Publication {
+  return { rounds, tables: { conditions: line, ...(etcdAt && { etcd: { at: etcdAt } }) } };
+}
+
+const againstEtcd = (at: number): Publication => ({ rounds: 4, tables: { etcd: { at } } });
+
+export const MAIN = "commit-throughput";
 
 function clientsText(count: number): string {
   return `${count.toLocaleString("en-US")} client${count === 1 ? "" : "s"}`;
@@ -53,25 +53,36 @@ function clientsText(count: number): string {
  * A throughput row. `detail` says how it differs from the usual cluster; without one, the row is a point on the chart
  * of commits by clients.
  */
-function commits(
-  name: string,
-  config: Partial<ClusterConfig>,
-  detail?: string,
-  more?: Partial<NamedRow>,
-): NamedRow {
+function commits(name: string, config: Partial<ClusterConfig>, detail?: string): NamedRow {
   const { clients = USUAL.clients } = config;
   const title = ["commits", clientsText(clients), detail].filter(Boolean).join(", ");
   const scale = { series: "Commits by clients", axis: "clients", at: clients };
-  return { ...throughput({ name, title, ...(!detail && { scale }) }, config), ...more };
+  return throughput({ name, title, ...(!detail && { scale }) }, config);
 }
 
-/** Returns a throughput row, followed by the latency of one client in the same processes. */
-function withOneClient(row: NamedRow): readonly NamedRow[] {
+function tuned(name: string, clients: number): NamedRow {
+  return {
+    ...commits(name, { clients, collectors: "tuned" }, "tuned garbage collectors"),
+    note: "Go runs with GOGC=400, and V8 with a semi-space of 64 MB.",
+  };
+}
+
+/** Returns a throughput row, followed by the latency of one client in the same processes, as a section of the table of deployments. */
+function deployment(
+  row: NamedRow,
+  { section, at, rounds }: Required<Omit<TableLine, "label">> & Pick<Publication, "rounds">,
+): readonly NamedRow[] {
   const name = row.name.replace(MAIN, "commit-latency");
   const title = row.title.replace("commits, 256 clients", "commit latency, one client");
   const { note, only } = row;
   const same = { ...(note && { note }), ...(only && { only }) };
-  return [row, { ...latency(row.config), ...same, name, title, host: row.name }];
+  const line = (label: string, offset: number): RowRecord => ({
+    published: { rounds, tables: { deployments: { section, label, at: at + offset } } },
+  });
+  return [
+    { ...row, ...line(THROUGHPUT, 0) },
+    { ...latency(row.config), ...same, ...line(LATENCY, 1), name, title, host: row.name },
+  ];
 }
 
 /** The rows that compare shared channels with MessagePorts, for messages that come one at a time. */
@@ -81,10 +92,11 @@ function againstPorts(): readonly NamedRow[] {
   const note = "Each node has a worker thread. Without MessagePorts, they use shared channels.";
   const tail = { ...latency({ quantile: 0.99 }), operation };
   const cost = throughput({ name: "ports-cpu", title: "commits of one client" }, { clients: 1 });
+  const common = { only, published: { rounds: 3, tables: { ports: {} } } };
   return [
-    { ...latency(), name: host, title: "median latency of one client", only, note },
-    { ...tail, name: "ports-p99", title: "tail latency (p99) of one client", only, host },
-    { ...cost, addsUpCores: true, only, host },
+    { ...latency(), ...common, name: host, title: "median latency of one client", note },
+    { ...tail, ...common, name: "ports-p99", title: "tail latency (p99) of one client", host },
+    { ...cost, ...common, addsUpCores: true, host },
   ];
 }
 
@@ -95,11 +107,16 @@ function store(clients: number): NamedRow {
     title: `durable commits, three processes over TCP, ${clientsText(clients)}`,
     scale: { series: "Durable commits over TCP by clients", axis: "clients", at: clients },
     host: clients > 1 ? `${MAIN}-processes-1` : undefined,
+    published: { rounds: clients > 1 ? 4 : 3, tables: { store: {} } },
   };
 }
 
-/** Rows that vary one number, first the clients, then the nodes. */
-function series(storage: StorageKind, batching: Batching): readonly NamedRow[] {
+/** Rows that vary one number, first the clients, then the nodes. Some are published, by their number of nodes. */
+function series(
+  storage: StorageKind,
+  batching: Batching,
+  byNodes: Readonly<Record<number, Publication>> = {},
+): readonly NamedRow[] {
   const where = `${storage === "disk" ? ", on disk" : ""}${batching === "off" ? ", without batching" : ""}`;
   const mark = `${storage === "disk" ? "-disk" : ""}${batching === "off" ? "-unbatched" : ""}`;
   const axes =
@@ -111,15 +128,40 @@ function series(storage: StorageKind, batching: Batching): readonly NamedRow[] {
       const config = { ...USUAL, storage, batching, [axis]: at };
       const title = `commits, ${config.nodes} nodes, ${clientsText(config.clients)}${where}`;
       const scale = { series: `Commits by ${axis}${where}`, axis, at };
-      return throughput({ name: `throughput-${at}-${axis}${mark}`, title, scale }, config);
+      const published = axis === "nodes" && byNodes[at];
+      const row = throughput({ name: `throughput-${at}-${axis}${mark}`, title, scale }, config);
+      return { ...row, ...(published && { published }) };
     }),
   );
 }
 
-const ROWS: readonly NamedRow[] = [
-  commits("commit-throughput", {}),
-  { ...latency(), host: MAIN },
-  { ...commits("throughput-1-clients", { clients: 1 }), host: MAIN },
+export const ROWS: readonly NamedRow[] = [
+  {
+    ...commits(MAIN, {}),
+    start: { ms: 36_000, rounds: 16 },
+    published: {
+      rounds: 12,
+      tables: {
+        deployments: { section: SECTIONS.loop, label: THROUGHPUT, at: 1 },
+        etcd: { at: 4 },
+      },
+    },
+  },
+  {
+    ...latency(),
+    host: MAIN,
+    start: SHARED,
+    published: {
+      rounds: 4,
+      tables: { deployments: { section: SECTIONS.loop, label: LATENCY, at: 2 }, etcd: { at: 1 } },
+    },
+  },
+  {
+    ...commits("throughput-1-clients", { clients: 1 }),
+    host: MAIN,
+    start: SHARED,
+    published: againstEtcd(2),
+  },
   {
     name: "peak-memory",
     title: "peak memory, 256 clients",
@@ -127,49 +169,82 @@ const ROWS: readonly NamedRow[] = [
     unit: "B",
     better: "lower",
     config: USUAL,
-    host: IMPOSSIBLE.has("peak-memory") ? undefined : MAIN,
+    host: MAIN,
     only: ["csp-event-loop", "threads-event-loop", "etcd-raft"],
+    published: condition({ at: 13, label: "Peak memory" }, 10),
   },
-  commits("commit-throughput-few", { clients: 16 }),
-  { ...commits("throughput-4096-clients", { clients: 4_096 }), host: "commit-throughput-few" },
-  commits("commit-throughput-128-bytes", { commandBytes: 128 }, "commands of 128 bytes"),
-  commits(
-    "commit-throughput-128-bytes-plain",
-    { commandBytes: 128, allocation: "plain" },
-    "separately allocated 128-byte commands",
-    {
-      note: "Each command is allocated with new Uint8Array or make. The other rows slice their commands from 8 kB buffers.",
-      only: ["csp-event-loop", "etcd-raft"],
-    },
-  ),
-  commits("commit-throughput-tuned-gc", { collectors: "tuned" }, "tuned garbage collectors", TUNED),
-  commits(
-    "throughput-4096-clients-tuned-gc",
-    { clients: 4_096, collectors: "tuned" },
-    "tuned garbage collectors",
-    TUNED,
-  ),
-  commits("commit-throughput-disk", { storage: "disk" }, "logs on disk"),
-  ...withOneClient(
-    commits(
-      "commit-throughput-deployed",
-      { storage: "disk", allocation: "json", commandBytes: JSON_COMMAND_BYTES },
-      "JSON commands, three processes over TCP, logs on disk",
-      {
-        note: "Clients on the leader encode each command with TextEncoder, and all nodes parse it. The nodes copy it for the log and for apply.",
-      },
+  {
+    ...commits("commit-throughput-few", { clients: 16 }),
+    start: { ms: 30_000, rounds: 12 },
+    published: condition({ at: 1, label: "16 clients" }, 3, 8),
+  },
+  {
+    ...commits("throughput-4096-clients", { clients: 4_096 }),
+    host: "commit-throughput-few",
+    start: SHARED,
+    published: condition({ at: 2, label: "4,096 clients" }, 5),
+  },
+  {
+    ...commits("commit-throughput-128-bytes", { commandBytes: 128 }, "commands of 128 bytes"),
+    published: condition({ at: 4, label: "Commands of 128 bytes" }, 6),
+  },
+  {
+    ...commits(
+      "commit-throughput-128-bytes-plain",
+      { commandBytes: 128, allocation: "plain" },
+      "separately allocated 128-byte commands",
     ),
+    note: "Each command is allocated with new Uint8Array or make. The other rows slice their commands from 8 kB buffers.",
+    only: ["csp-event-loop", "etcd-raft"],
+    published: againstEtcd(7),
+  },
+  {
+    ...tuned("commit-throughput-tuned-gc", 256),
+    published: condition({ at: 11, label: "Tuned garbage collector" }, 8),
+  },
+  { ...tuned("throughput-4096-clients-tuned-gc", 4_096), published: againstEtcd(9) },
+  {
+    ...commits("commit-throughput-disk", { storage: "disk" }, "logs on disk"),
+    start: { ms: 30_000, rounds: 10 },
+    published: condition({ at: 8, label: "Logs on disk" }, undefined, 3),
+  },
+  ...deployment(
+    {
+      ...commits(
+        "commit-throughput-deployed",
+        { storage: "disk", allocation: "json", commandBytes: JSON_COMMAND_BYTES },
+        "JSON commands, three processes over TCP, logs on disk",
+      ),
+      note: "Clients on the leader encode each command with TextEncoder, and all nodes parse it. The nodes copy it for the log and for apply.",
+    },
+    { section: SECTIONS.tcp, at: 5, rounds: 3 },
   ),
-  ...withOneClient(
-    commits("commit-throughput-workers", {}, "a worker thread for each node", {
-      only: ["csp-worker-threads", "threads-worker-threads"],
-    }),
+  ...deployment(
+    {
+      ...commits("commit-throughput-workers", {}, "a worker thread for each node"),
+      only: SECTIONS.workers.pair,
+      start: { ms: 32_000, rounds: 10 },
+    },
+    { section: SECTIONS.workers, at: 3, rounds: 5 },
   ),
   ...againstPorts(),
-  failover(FAILOVER_NOTE),
-  commits("throughput-256-clients-delayed", { delayMs: 1 }, "messages that take 1 ms"),
-  commits("throughput-1-clients-delayed", { clients: 1, delayMs: 1 }, "messages that take 1 ms"),
-  commits("commit-throughput-unbatched", { batching: "off" }, "without batching"),
+  { ...failover(FAILOVER_NOTE), published: condition({ at: 12, label: "Failover" }) },
+  {
+    ...commits("throughput-256-clients-delayed", { delayMs: 1 }, "messages that take 1 ms"),
+    published: condition({ at: 9, label: "Messages take 1 ms" }),
+  },
+  {
+    ...commits(
+      "throughput-1-clients-delayed",
+      { clients: 1, delayMs: 1 },
+      "messages that take 1 ms",
+    ),
+    published: condition({ at: 10, label: "Messages take 1 ms, one client" }),
+  },
+  {
+    ...commits("commit-throughput-unbatched", { batching: "off" }, "without batching"),
+    published: condition({ at: 3, label: "No batching" }),
+  },
   ...[1, 16, 256].map(store),
   {
     name: "memory-a-node",
@@ -187,59 +262,21 @@ const ROWS: readonly NamedRow[] = [
     better: "higher",
     config: { ...USUAL, measure: "stable", clients: 1 },
   },
-  ...series("memory", "on"),
+  ...series("memory", "on", {
+    3: { rounds: 4 },
+    7: condition({ at: 5, label: "7 nodes" }),
+    15: condition({ at: 6, label: "15 nodes" }),
+    51: condition({ at: 7, label: "51 nodes" }),
+  }),
   ...series("memory", "off"),
   ...series("disk", "on"),
   ...series("disk", "off"),
 ];
 
-const ETCD_NOTE = "Unlike our nodes, the harness of etcd's raft tracks and cancels no requests.";
+export const RECORDS: Records = byName(ROWS);
 
-const QUICK = [MAIN, "commit-throughput-disk", "failover"];
-
-/** A row that measures the same as an earlier one reuses its measurements. */
-export function namedRows(runLength: RunLength, variants: VariantSet): readonly RaftRow[] {
-  const isShort = runLength === "brief" && variants !== "all";
-  const rows: RaftRow[] = [];
-  for (const { host, only, ...spec } of ROWS) {
-    if (runLength === "quick" && !QUICK.includes(spec.name)) continue;
-    const programs = programsOf(spec.config)
-      .filter(({ name }) => only?.includes(name) ?? name !== "csp-ports")
-      .filter((program) => !isShort || isUsual(program, spec, variants));
-    const pairs = PAIRS.filter(
-      (pair) => spec.name !== "failover" || !FULL_RAFT_PAIRS.includes(pair),
-    );
-    const hasEtcd = programs.some(({ name }) => name === "etcd-raft");
-    const note = [spec.note, hasEtcd && ETCD_NOTE].filter(Boolean).join(" ");
-    const row = rowOf({ ...spec, ...(note && { note }) }, programs, pairs);
-    const sameAs = rows.find((other) => other.name === host || isSame(other, row));
-    rows.push(sameAs ? { ...row, sameAs } : row);
-  }
-  return rows;
-}
-
-/** All programs that support a cluster. Rows without batching also list hashicorp's, since its reason is worth knowing. */
-function programsOf(config: ClusterConfig): readonly ProgramPlan[] {
-  return PROGRAM_LIST.filter(
-    ({ cannot, name }) =>
-      cannot(config) === null || (config.batching === "off" && name === "hashicorp-raft"),
-  ).map(({ cannot: _cannot, start: _start, needs: _needs, ...program }) => program);
-}
-
-/**
- * Reports whether a brief run includes a program in a row. Such a run has our two Rafts in only one deployment per
- * row, and compares only the one with goroutines with etcd's server. It has etcd's raft in the rows with the usual
- * number of nodes, except for failover, unless only the main variants are asked for.
- */
-function isUsual({ name, deployment }: ProgramPlan, row: RowSpec, variants: VariantSet): boolean {
-  const isOnCurve = row.config.nodes === USUAL.nodes && row.name !== "failover";
-  if (deployment === "goroutines") return name === "etcd-raft" && isOnCurve && variants !== "main";
-  if (deployment === "processes") return name !== "threads-processes";
-  return deployment !== "worker threads" || /^ports-|-workers$/.test(row.name);
-}
-
-function isSame(one: RaftRow, other: RaftRow): boolean {
-  return (["unit", "config", "programs"] as const).every((key) =>
-    isDeepStrictEqual(one[key], other[key]),
-  );
-}
+/** The rows of the suite `load`, each of which is measured at several rates. */
+export const LOAD_RECORDS: Records = {
+  "commit-latency": { published: { rounds: 4 } },
+  "commit-latency-p99": { published: { rounds: 4 } },
+};

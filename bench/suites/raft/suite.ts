@@ -26,10 +26,11 @@ import { oneSample } from "../../../src/tools/benchmark/work.ts";
 import { BENCH_DIST } from "../../build.ts";
 import { withOlderKeys } from "../../harness/compat/older-suite.ts";
 import { nodeStart } from "../../harness/languages.ts";
-import { DEPLOYED } from "../../report/two-rafts.ts";
 import { ON, PLACES, placeOf, refuse } from "./places.ts";
+import { IMPOSSIBLE, namedRows } from "./plan.ts";
 import { preparePrograms, startOf, versions } from "./program-list.ts";
-import { IMPOSSIBLE, namedRows } from "./rows.ts";
+import { LOAD_RECORDS } from "./rows.ts";
+import { DEPLOYED } from "./two-rafts.ts";
 
 const rafts = fullRafts((program) =>
   nodeStart(
@@ -90,7 +91,6 @@ export const raftSuite: Suite = withOlderKeys({
 
 /** Returns the rows of `--rate` with default rates, as a suite of their own. */
 export function loadSuite(rates: readonly number[]): Suite {
-  const rows = ["commit-latency", "commit-latency-p99"];
   const atRates = (setting: Setting): readonly Setting[] =>
     "rate" in setting ? [setting] : rates.map((rate) => ({ ...setting, rate }));
   return withOlderKeys({
@@ -99,7 +99,7 @@ export function loadSuite(rates: readonly number[]): Suite {
     title: "Raft latency under an open-loop load",
     setting:
       "Three nodes share one event loop. Commands fall due at a fixed rate, and at most 256 are in flight.",
-    rows,
+    rows: Object.keys(LOAD_RECORDS),
     plan: (runLength, variants, settings = productOf(sweep.parameters ?? [])) =>
       sweep
         .plan(runLength, variants, settings.flatMap(atRates))

@@ -13,6 +13,7 @@ import {
   throughput,
 } from "../../../src/tools/benchmark/raft/rows.ts";
 import { type Pair, type ProgramPlan, type VariantSet } from "../../../src/tools/benchmark/row.ts";
+import { byName, type Records, type RowRecord, SHARED } from "../../harness/record.ts";
 
 const ours = { side: "ours", deployment: "event loop" } as const;
 const go = { side: "language", style: "go", deployment: "goroutines" } as const;
@@ -95,25 +96,41 @@ const twoCores = rowOf(
   SPREAD.map(({ name }) => ({ one: `${name}-2`, other: name, isSameJob: true, isClose: true })),
 );
 
-function delayed(delayMs: number): RaftRow {
+type SmallRow = RaftRow & RowRecord;
+
+function delayed(delayMs: number): SmallRow {
   const words = {
     name: `commit-throughput-delay-${delayMs}ms`,
     title: `commits, 16 clients, messages that take ${delayMs} ms`,
   };
-  return rowOf(throughput(words, { clients: 16, delayMs }), CELLS, PAIRS);
+  return {
+    ...rowOf(throughput(words, { clients: 16, delayMs }), CELLS, PAIRS),
+    published: { rounds: 4, tables: { delays: { label: `${delayMs} ms delay` } } },
+  };
 }
 
 const NO_WINNER =
   "It is mostly a random timeout of 150 to 300 ms, which each program draws independently, so it has no winner.";
 
-export function namedRows(variants: VariantSet): readonly RaftRow[] {
+function rowsOf(variants: VariantSet): readonly SmallRow[] {
   const programs = variants === "main" ? CELLS : [...CELLS, ...OTHER_THREADS];
   const first = rowOf(commits, variants === "main" ? programs : [...programs, ...RULES], PAIRS);
   return [
-    first,
-    { ...rowOf(latency(), programs, PAIRS), sameAs: first },
+    { ...first, start: { ms: 52_000, rounds: 16 }, published: { rounds: 6 } },
+    {
+      ...rowOf(latency(), programs, PAIRS),
+      sameAs: first,
+      start: SHARED,
+      published: { rounds: 4 },
+    },
     ...[1, 5].map(delayed),
-    twoCores,
-    rowOf(failover(NO_WINNER), CELLS, []),
+    { ...twoCores, published: { rounds: 3 } },
+    { ...rowOf(failover(NO_WINNER), CELLS, []), published: { rounds: 4 } },
   ];
+}
+
+export const RECORDS: Records = byName(rowsOf("all"));
+
+export function namedRows(variants: VariantSet): readonly RaftRow[] {
+  return rowsOf(variants).map(({ start: _start, published: _published, ...row }) => row);
 }

@@ -34,9 +34,5 @@ export const threadingSuite: Suite = programSuite({
       runtime: { kind: "python" },
     },
   ],
-  takesPart(program, name) {
-    if (program === "ours-async") return name === "lock" || name === "queue";
-    return program !== "python" || name === "start" || name === "memory";
-  },
   pairsOf: () => ["ours-async", "python"].map((other) => ({ one: "ours-thread", other })),
 });

@@ -9,14 +9,11 @@
  */
 
 import { execFile } from "node:child_process";
-import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { gzipSync } from "node:zlib";
 import { build } from "esbuild";
-import { ROOT } from "../../../src/tools/root.ts";
-import { buildPackage } from "../../harness/tree.ts";
 
 /** A project that has the package and the other libraries. */
 export interface Project extends Disposable {
@@ -26,51 +23,8 @@ export interface Project extends Disposable {
 /** Takes one sample, in the unit of its row. */
 export type Sample = (project: Project) => Promise<number>;
 
-export interface WeightRow {
-  readonly name: string;
-  readonly title: string;
-  /** Milliseconds of wall time, or gzipped bytes, which are the same in every sample. Less is better. */
-  readonly unit: "ms" | "bytes";
-  /** By package, ours first. */
-  readonly programs: Readonly<Record<string, Sample>>;
-}
-
-const OURS = "goroutine-kit";
+export const OURS = "goroutine-kit";
 const LIBRARIES = ["ts-chan", "p-limit", "piscina"];
-
-const newFolder = (): string => mkdtempSync(join(tmpdir(), "goroutine-kit-weight-"));
-const remove = (folder: string): void =>
-  rmSync(folder, { recursive: true, force: true, maxRetries: 5 });
-
-/** Makes a project with a package that is built already. */
-export function makeProject(built: string, folder: string = newFolder()): Project {
-  try {
-    const modules = join(folder, "node_modules");
-    mkdirSync(modules);
-    for (const library of [...LIBRARIES, "effection", "p-map"])
-      symlinkSync(join(ROOT, "node_modules", library), join(modules, library), "junction");
-    symlinkSync(built, join(modules, OURS), "junction");
-  } catch (error) {
-    remove(folder);
-    throw error;
-  }
-  return { folder, [Symbol.dispose]: () => remove(folder) };
-}
-
-/** Makes a project with a build of a commit, by default of the working tree, which takes some seconds. */
-export async function buildProject(
-  signal: AbortSignal,
-  commit: string | null = null,
-): Promise<Project> {
-  const folder = newFolder();
-  try {
-    await buildPackage({ folder: join(folder, "package"), commit }, signal);
-    return makeProject(join(folder, "package"), folder);
-  } catch (error) {
-    remove(folder);
-    throw error;
-  }
-}
 
 /** Writes `files` into the project, runs the first, and returns the number that it prints. */
 async function numberFrom(
@@ -104,7 +58,7 @@ function timed(statement: string): string {
     process.stdout.write(String(ms), () => process.exit());`;
 }
 
-function loading(file: string, load: (name: string) => string): WeightRow["programs"] {
+export function loading(file: string, load: (name: string) => string): Record<string, Sample> {
   const sampleOf =
     (name: string): Sample =>
     (project) =>
@@ -113,14 +67,14 @@ function loading(file: string, load: (name: string) => string): WeightRow["progr
 }
 
 /** The time from the first call to its answer, which includes the start of the thread. */
-function firstCall(imports: string, call: string, task: string): Sample {
+export function firstCall(imports: string, call: string, task: string): Sample {
   const checked = `if ((await ${call}) !== 2) throw new Error("wrong answer");`;
   return (project) =>
     numberFrom(project, { "call.mjs": imports + timed(checked), "task.mjs": task });
 }
 
 /** The size of `program`, which must print 2, after esbuild has bundled and minified it. */
-function bundleOf(program: string): Sample {
+export function bundleOf(program: string): Sample {
   return async (project) => {
     const { outputFiles } = await build({
       stdin: { contents: program, resolveDir: project.folder },
@@ -136,106 +90,3 @@ function bundleOf(program: string): Sample {
     return gzipSync(code, { level: 9 }).length;
   };
 }
-
-export const WEIGHT_ROWS: readonly WeightRow[] = [
-  {
-    name: "import",
-    title: "loading with import",
-    unit: "ms",
-    programs: loading("import.mjs", (name) => `await import("${name}");`),
-  },
-  {
-    name: "require",
-    title: "loading with require",
-    unit: "ms",
-    programs: loading("require.cjs", (name) => `require("${name}");`),
-  },
-  {
-    name: "first-call",
-    title: "first call to a worker thread",
-    unit: "ms",
-    programs: {
-      [OURS]: firstCall(
-        `import { next } from "./task.mjs";`,
-        "next(1)",
-        `import { parallel } from "goroutine-kit/parallel";
-        export const next = parallel(import.meta.url, function next(n) { return n + 1; });`,
-      ),
-      piscina: firstCall(
-        `import { Piscina } from "piscina";
-        const filename = new URL("task.mjs", import.meta.url).href;`,
-        "new Piscina({ filename, minThreads: 1, maxThreads: 1 }).run(1)",
-        "export default (n) => n + 1;",
-      ),
-    },
-  },
-  {
-    name: "bundle-select",
-    title: "bundle of channels and select",
-    unit: "bytes",
-    programs: {
-      [OURS]: bundleOf(`import { chan, recv, select } from "goroutine-kit";
-        const a = chan(), b = chan();
-        a.send(2);
-        select({ a: recv(a), b: recv(b) }).then((event) => console.log(event.value));`),
-      "ts-chan": bundleOf(`import { Chan, Select, recv } from "ts-chan";
-        const a = new Chan(), b = new Chan();
-        a.send(2);
-        const select = new Select([recv(a), recv(b)]);
-        select.wait().then((i) => console.log(select.recv(select.cases[i]).value));`),
-    },
-  },
-  {
-    name: "bundle-generators",
-    title: "bundle of two generators and a channel",
-    unit: "bytes",
-    programs: {
-      [OURS]: bundleOf(`import { chan, go } from "goroutine-kit";
-        import { recv, send } from "goroutine-kit/gen";
-        const a = chan(1);
-        go(function* () { yield* send(a, 2); });
-        go(function* () { console.log(yield* recv(a)); });`),
-      effection: bundleOf(`import { createQueue, run, spawn } from "effection";
-        const a = createQueue();
-        run(function* () {
-          yield* spawn(function* () { a.add(2); });
-          console.log((yield* a.next()).value);
-        });`),
-    },
-  },
-  {
-    name: "bundle-mutex",
-    title: "bundle of a mutex",
-    unit: "bytes",
-    programs: {
-      [OURS]: bundleOf(`import { Mutex } from "goroutine-kit";
-        const mutex = new Mutex();
-        mutex.lock().then(() => { console.log(2); mutex.unlock(); });`),
-      "p-limit": bundleOf(`import pLimit from "p-limit"; pLimit(1)(() => console.log(2));`),
-    },
-  },
-  {
-    name: "bundle-limit",
-    title: "bundle of a concurrency limit",
-    unit: "bytes",
-    programs: {
-      [OURS]: bundleOf(`import { Semaphore, withLock } from "goroutine-kit";
-        withLock(new Semaphore(8), () => console.log(2));`),
-      "p-limit": bundleOf(`import pLimit from "p-limit"; pLimit(8)(() => console.log(2));`),
-    },
-  },
-  {
-    name: "bundle-map",
-    title: "bundle of a map with a limit",
-    unit: "bytes",
-    programs: {
-      [OURS]: bundleOf(`import { map } from "goroutine-kit/pipeline";
-        map([1], async (n) => n + 1, { limit: 2 }).then(([n]) => console.log(n));`),
-      "p-map": bundleOf(`import pMap from "p-map";
-        pMap([1], async (n) => n + 1, { concurrency: 2 }).then(([n]) => console.log(n));`),
-      "p-limit": bundleOf(`import pLimit from "p-limit";
-        const limit = pLimit(2);
-        Promise.all([1].map((n) => limit(async () => n + 1))).then(([n]) => console.log(n));`),
-    },
-  },
-];

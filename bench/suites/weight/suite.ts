@@ -6,9 +6,9 @@ import type { Outcome, RowPlan } from "../../../src/tools/benchmark/row.ts";
 import type { Suite } from "../../../src/tools/benchmark/suite.ts";
 import { oneSample } from "../../../src/tools/benchmark/work.ts";
 import { withOlderKeys } from "../../harness/compat/older-suite.ts";
-import { buildProject, type Project, WEIGHT_ROWS, type WeightRow } from "./programs.ts";
-
-const OURS = "goroutine-kit";
+import { OURS, type Project } from "./programs.ts";
+import { buildProject } from "./project.ts";
+import { RIVALS, WEIGHT_ROWS, type WeightRow } from "./rows.ts";
 
 function planOf({ name, title, unit, programs }: WeightRow): RowPlan {
   const names = Object.keys(programs);
@@ -69,8 +69,5 @@ export const weightSuite: Suite = withOlderKeys({
     }
     return outcomes;
   },
-  versions: () =>
-    Object.fromEntries(
-      ["ts-chan", "p-limit", "piscina", "effection"].map((name) => [name, packageVersion(name)]),
-    ),
+  versions: () => Object.fromEntries(RIVALS.map((name) => [name, packageVersion(name)])),
 });

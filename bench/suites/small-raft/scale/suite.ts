@@ -14,8 +14,8 @@ import type { Suite } from "../../../../src/tools/benchmark/suite.ts";
 import { withOlderKeys } from "../../../harness/compat/older-suite.ts";
 import { besideOf, scaleTables } from "../../../report/figures/scale.ts";
 import { PROGRAMS, smallRaftBuilds } from "../build.ts";
-import { CELLS } from "../rows.ts";
 import { startDriver } from "./driver-process.ts";
+import { ROWS } from "./rows.ts";
 import { findLimit, type Sizes, type Tried } from "./search.ts";
 import { runTrial, type Shape } from "./trial.ts";
 
@@ -38,29 +38,6 @@ const PARAMETERS = [
     default: "tuned",
     phrase: (kind) => `${kind} Python`,
   }),
-];
-
-const common = {
-  unit: "",
-  better: "higher",
-  needsWholeMachine: true,
-  programs: CELLS,
-  pairs: [],
-} as const;
-
-const ROWS: readonly RowPlan[] = [
-  {
-    ...common,
-    name: "one-cluster",
-    title: "nodes in one cluster",
-    operation: "The largest cluster that holds.",
-  },
-  {
-    ...common,
-    name: "many-clusters",
-    title: "three-node clusters in one process",
-    operation: "The most clusters of three nodes that hold.",
-  },
 ];
 
 const { startOf, ...builds } = smallRaftBuilds(

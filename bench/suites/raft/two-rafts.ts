@@ -5,54 +5,36 @@
  * Invariant: the finding names each metric that it speaks of, and names a winner only where the table does.
  */
 
-import { METRICS } from "../../src/tools/benchmark/raft/metrics.ts";
-import { comparisonBetween, programsOf } from "../../src/tools/benchmark/report/comparisons.ts";
-import type { Presentation } from "../../src/tools/benchmark/report/presentation.ts";
-import { amount, capitalized, figure } from "../../src/tools/benchmark/report/words.ts";
-import type { Machine, RowResult } from "../../src/tools/benchmark/results.ts";
-import type { Line } from "./published-rows.ts";
+import { METRICS } from "../../../src/tools/benchmark/raft/metrics.ts";
+import { comparisonBetween, programsOf } from "../../../src/tools/benchmark/report/comparisons.ts";
+import type { Presentation } from "../../../src/tools/benchmark/report/presentation.ts";
+import { amount, capitalized, figure } from "../../../src/tools/benchmark/report/words.ts";
+import type { Machine, RowResult } from "../../../src/tools/benchmark/results.ts";
+import { linesOf, type PairNames } from "../../harness/record.ts";
+import { RECORDS, SECTIONS } from "./rows.ts";
 
 interface Deployment {
   readonly heading: string;
+  readonly pair: PairNames;
   /** Its place in a sentence. */
   readonly where: string;
   /** Its rows: the throughput of 256 clients, and the latency of one. */
   readonly rows: readonly [throughput: string, latency: string];
-  readonly pair: readonly [goroutines: string, threads: string];
 }
 
-const LOOP: Deployment = {
-  heading: "One event loop",
-  where: "on one event loop",
-  rows: ["commit-throughput", "commit-latency"],
-  pair: ["csp-event-loop", "threads-event-loop"],
-};
+const LINES = linesOf(RECORDS, "deployments");
 
+function deployment(section: Pick<Deployment, "heading" | "pair">, where: string): Deployment {
+  const [throughput = "", latency = ""] = LINES.flatMap((line) =>
+    line.section === section ? line.row : [],
+  );
+  return { ...section, where, rows: [throughput, latency] };
+}
+
+const LOOP = deployment(SECTIONS.loop, "on one event loop");
 /** In a plain run, each row of these two is also a metric of the same name. */
-export const WORKERS: Deployment = {
-  heading: "Worker threads",
-  where: "on worker threads",
-  rows: ["commit-throughput-workers", "commit-latency-workers"],
-  pair: ["csp-worker-threads", "threads-worker-threads"],
-};
-
-export const TCP: Deployment = {
-  heading: "TCP and disk",
-  where: "over TCP and disk",
-  rows: ["commit-throughput-deployed", "commit-latency-deployed"],
-  pair: ["csp-tcp", "threads-tcp"],
-};
-
-const LABELS = ["Throughput", "Latency, 1 client"] as const;
-
-/** The six rows, each with the heading of its deployment. */
-export const MAIN_LINES: readonly (readonly [heading: string, ...Line])[] = [
-  LOOP,
-  WORKERS,
-  TCP,
-].flatMap(({ heading, rows, pair }) =>
-  LABELS.map((label, i) => [heading, label, `raft/${rows[i]}`, ...pair] as const),
-);
+export const WORKERS: Deployment = deployment(SECTIONS.workers, "on worker threads");
+export const TCP: Deployment = deployment(SECTIONS.tcp, "over TCP and disk");
 
 /** Extends the presentation of a Raft sweep to the rows of a plain run. */
 export const DEPLOYED: Required<Pick<Presentation, "metrics" | "summaryOf" | "mainHeading">> = {
@@ -61,8 +43,8 @@ export const DEPLOYED: Required<Pick<Presentation, "metrics" | "summaryOf" | "ma
     ...METRICS,
     ...Object.fromEntries(
       [WORKERS, TCP].flatMap(({ heading, where, rows }) =>
-        LABELS.map((title, i) => [
-          rows[i],
+        LINES.filter(({ row }) => rows.includes(row)).map(({ row, label: title = "" }, i) => [
+          row,
           {
             title: `${title}, ${where.replace(/^\w+ /, "")}`,
             narrow: { heading, title },

@@ -1,0 +1,140 @@
+/** The rows of the weight suite, each with the source of its programs. */
+
+import type { Publication, RowRecord } from "../../harness/record.ts";
+import { bundleOf, firstCall, loading, OURS, type Sample } from "./programs.ts";
+
+export interface WeightRow extends RowRecord {
+  readonly name: string;
+  readonly title: string;
+  /** Milliseconds of wall time, or gzipped bytes, which are the same in every sample. Less is better. */
+  readonly unit: "ms" | "bytes";
+  /** By package, ours first. */
+  readonly programs: Readonly<Record<string, Sample>>;
+}
+
+const IN_COSTS: Publication = { rounds: 4, tables: { costs: {} } };
+
+export const WEIGHT_ROWS: readonly WeightRow[] = [
+  {
+    name: "import",
+    title: "loading with import",
+    unit: "ms",
+    published: IN_COSTS,
+    programs: loading("import.mjs", (name) => `await import("${name}");`),
+  },
+  {
+    name: "require",
+    title: "loading with require",
+    unit: "ms",
+    published: { rounds: 4 },
+    programs: loading("require.cjs", (name) => `require("${name}");`),
+  },
+  {
+    name: "first-call",
+    title: "first call to a worker thread",
+    unit: "ms",
+    published: IN_COSTS,
+    programs: {
+      [OURS]: firstCall(
+        `import { next } from "./task.mjs";`,
+        "next(1)",
+        `import { parallel } from "goroutine-kit/parallel";
+        export const next = parallel(import.meta.url, function next(n) { return n + 1; });`,
+      ),
+      piscina: firstCall(
+        `import { Piscina } from "piscina";
+        const filename = new URL("task.mjs", import.meta.url).href;`,
+        "new Piscina({ filename, minThreads: 1, maxThreads: 1 }).run(1)",
+        "export default (n) => n + 1;",
+      ),
+    },
+  },
+  {
+    name: "bundle-select",
+    title: "bundle of channels and select",
+    unit: "bytes",
+    published: {
+      ...IN_COSTS,
+      readme: {
+        label: "Gzipped bundle with select",
+        short: "Gzipped bundle",
+        task: "bundle size",
+        rival: "ts-chan",
+        pair: [OURS, "ts-chan"],
+      },
+    },
+    programs: {
+      [OURS]: bundleOf(`import { chan, recv, select } from "goroutine-kit";
+        const a = chan(), b = chan();
+        a.send(2);
+        select({ a: recv(a), b: recv(b) }).then((event) => console.log(event.value));`),
+      "ts-chan": bundleOf(`import { Chan, Select, recv } from "ts-chan";
+        const a = new Chan(), b = new Chan();
+        a.send(2);
+        const select = new Select([recv(a), recv(b)]);
+        select.wait().then((i) => console.log(select.recv(select.cases[i]).value));`),
+    },
+  },
+  {
+    name: "bundle-generators",
+    title: "bundle of two generators and a channel",
+    unit: "bytes",
+    published: IN_COSTS,
+    programs: {
+      [OURS]: bundleOf(`import { chan, go } from "goroutine-kit";
+        import { recv, send } from "goroutine-kit/gen";
+        const a = chan(1);
+        go(function* () { yield* send(a, 2); });
+        go(function* () { console.log(yield* recv(a)); });`),
+      effection: bundleOf(`import { createQueue, run, spawn } from "effection";
+        const a = createQueue();
+        run(function* () {
+          yield* spawn(function* () { a.add(2); });
+          console.log((yield* a.next()).value);
+        });`),
+    },
+  },
+  {
+    name: "bundle-mutex",
+    title: "bundle of a mutex",
+    unit: "bytes",
+    published: { rounds: 4 },
+    programs: {
+      [OURS]: bundleOf(`import { Mutex } from "goroutine-kit";
+        const mutex = new Mutex();
+        mutex.lock().then(() => { console.log(2); mutex.unlock(); });`),
+      "p-limit": bundleOf(`import pLimit from "p-limit"; pLimit(1)(() => console.log(2));`),
+    },
+  },
+  {
+    name: "bundle-limit",
+    title: "bundle of a concurrency limit",
+    unit: "bytes",
+    published: IN_COSTS,
+    programs: {
+      [OURS]: bundleOf(`import { Semaphore, withLock } from "goroutine-kit";
+        withLock(new Semaphore(8), () => console.log(2));`),
+      "p-limit": bundleOf(`import pLimit from "p-limit"; pLimit(8)(() => console.log(2));`),
+    },
+  },
+  {
+    name: "bundle-map",
+    title: "bundle of a map with a limit",
+    unit: "bytes",
+    published: IN_COSTS,
+    programs: {
+      [OURS]: bundleOf(`import { map } from "goroutine-kit/pipeline";
+        map([1], async (n) => n + 1, { limit: 2 }).then(([n]) => console.log(n));`),
+      "p-map": bundleOf(`import pMap from "p-map";
+        pMap([1], async (n) => n + 1, { concurrency: 2 }).then(([n]) => console.log(n));`),
+      "p-limit": bundleOf(`import pLimit from "p-limit";
+        const limit = pLimit(2);
+        Promise.all([1].map((n) => limit(async () => n + 1))).then(([n]) => console.log(n));`),
+    },
+  },
+];
+
+/** The other packages that the rows load. */
+export const RIVALS: readonly string[] = [
+  ...new Set(WEIGHT_ROWS.flatMap(({ programs }) => Object.keys(programs))),
+].filter((name) => name !== OURS);
