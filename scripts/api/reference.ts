@@ -2,10 +2,11 @@
 // Options, errors and deprecated names need no topic: options stand with their function, and the others at the end.
 
 import ts from "typescript-6";
+import { type EntryPoint, REFERENCE_PAGES, type ReferencePage } from "../../site/api/pages.ts";
 import { commentOf } from "./comments.ts";
 import { declarationOf, Entries, headingOf, isDocumented, linkTo } from "./entries.ts";
 import { type Export, isDeprecated, isErrorClass, type Library, readLibrary } from "./exports.ts";
-import { type EntryPoint, REFERENCE_PAGES, type ReferencePage, UNEXPORTED_TYPES } from "./pages.ts";
+import { UNEXPORTED_TYPES } from "./pages.ts";
 import topics from "./topics.json" with { type: "json" };
 
 interface Chapter {

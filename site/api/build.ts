@@ -10,10 +10,10 @@ export async function buildApi(root: string, folder: string): Promise<boolean> {
   const typedoc = spawn(
     process.execPath,
     [
-      ...["--import", "./scripts/typescript-6.mjs", "--import", "tsx"],
+      ...["--import", "./site/api/typescript-6.mjs", "--import", "tsx"],
       "node_modules/typedoc/bin/typedoc",
       ...["--out", join(folder, "api"), "--cleanOutputDir", "false"],
-      ...["--plugin", "./scripts/typedoc-plugin.mjs", "--plugin", "./site/api/frame.ts"],
+      ...["--plugin", "./site/api/typedoc-plugin.mjs", "--plugin", "./site/api/frame.ts"],
       ...["--plugin", "./site/api/search.ts"],
       ...["--readme", "site/api/README.md", "--hideGenerator", "--logLevel", "Warn"],
       // The README links to pages of the site, which are not files beside it.

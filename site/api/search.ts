@@ -11,8 +11,8 @@ import {
   RendererEvent,
 } from "typedoc";
 import { anchorOf } from "../../bench/report/document/document.ts";
-import { REFERENCE_PAGES } from "../../scripts/api/pages.ts";
 import { type Entry, INDEX_FILES, indexScript } from "../search/entry.ts";
+import { REFERENCE_PAGES } from "./pages.ts";
 
 const EXPORTS =
   ReflectionKind.Module |

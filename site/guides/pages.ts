@@ -3,9 +3,9 @@
 import { existsSync, readdirSync } from "node:fs";
 import { basename, join } from "node:path";
 import type { Chart } from "../../bench/report/charts/draw.ts";
-import { REFERENCE_PAGES } from "../../scripts/api/pages.ts";
 import { withoutLinks } from "../../src/tools/cli/examples/catalogue.ts";
 import { readText } from "../../src/tools/root.ts";
+import { REFERENCE_PAGES } from "../api/pages.ts";
 import { inline, type Page } from "../layout/layout.ts";
 import { type Neighbour, pager } from "../layout/pager.ts";
 import { tutorialPrograms } from "../playground/programs.ts";

@@ -4,9 +4,9 @@ import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { anchorOf } from "../../bench/report/document/document.ts";
 import { isLeaked } from "../../scripts/api/exports.ts";
-import { REFERENCE_PAGES } from "../../scripts/api/pages.ts";
 import { referencesOf } from "../../scripts/api/reference.ts";
 import { parseNames } from "../../scripts/api/surface.ts";
+import { REFERENCE_PAGES } from "../../site/api/pages.ts";
 import { ROOT, readText } from "../../src/tools/root.ts";
 
 const read = (name: string): string => readText(join(ROOT, `docs/${name}.md`));

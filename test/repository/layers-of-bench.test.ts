@@ -5,7 +5,7 @@
 import { dirname, join } from "node:path/posix";
 import { expect, it } from "vitest";
 import { folderWith } from "../temporary-folder.ts";
-import { imports, root, sourceFiles } from "./sources.ts";
+import { imports, root, type SourceFile, sourceFiles } from "./sources.ts";
 
 /** The operations suite is above the others, since it reuses their programs. */
 const SUITE = /^bench\/suites\/(?!operations\/)[\w-]+\//;
@@ -65,4 +65,14 @@ it("bench imports only downwards and never the site, and no suite imports anothe
     "bench/suites/one/b.ts imports bench/suites/two/c.ts",
     "site/paper.ts imports bench/harness/a.ts",
   ]);
+});
+
+it("the site does not import the scripts, not even through the benchmark", () => {
+  const files = new Map(sourceFiles(root, ["bench", "site"]).map((file) => [file.path, file]));
+  const reached = new Set([...files.keys()].filter((path) => path.startsWith("site/")));
+  for (const path of reached)
+    for (const specifier of files.has(path) ? imports(files.get(path) as SourceFile) : [])
+      if (specifier.startsWith(".")) reached.add(join(dirname(path), specifier));
+  expect(reached).toContain("bench/suites/raft/rows.ts");
+  expect([...reached].filter((path) => path.startsWith("scripts/"))).toEqual([]);
 });
