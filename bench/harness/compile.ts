@@ -5,15 +5,16 @@
  * Invariants:
  * - The folder has no other copy of the library, and later edits of the sources or of dist have no effect on it.
  * - Two trees get the same programs, so they differ only in the package and the small Raft.
- * - An up-to-date build is not repeated.
+ * - A build is repeated only if the contents of its inputs or outputs have changed.
  */
 
 import { execFile } from "node:child_process";
-import { cpSync, readdirSync, readFileSync, statSync } from "node:fs";
-import { mkdir, mkdtemp, rename, rm, utimes, writeFile } from "node:fs/promises";
+import { cpSync, readFileSync } from "node:fs";
+import { mkdir, mkdtemp, rename, rm, writeFile } from "node:fs/promises";
 import { dirname, join, posix } from "node:path";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
+import { filesIn, hashInputs, isCurrent, writeStamp } from "../../scripts/build/stamp.ts";
 import { git } from "../../src/tools/benchmark/results.ts";
 import type { Tree } from "../../src/tools/benchmark/row.ts";
 import { ROOT } from "../../src/tools/root.ts";
@@ -21,7 +22,7 @@ import { buildPackage, compileError, copySources, SMALL_RAFT } from "./tree.ts";
 
 /** A part of a build, with its paths in the clone and in the built folder. */
 interface Part {
-  readonly name: string;
+  readonly stamp: string;
   readonly inputs: readonly string[];
   readonly outputs: readonly string[];
   readonly build: (folder: string, signal: AbortSignal | undefined) => Promise<void>;
@@ -30,14 +31,14 @@ interface Part {
 const SETTINGS = ["package.json", "package-lock.json", "tsconfig.base.json"];
 
 const PACKAGE: Part = {
-  name: "package",
+  stamp: "package.stamp",
   inputs: ["src", "scripts/build", "scripts/build.ts", "tsconfig.build.json", ...SETTINGS],
   outputs: ["dist", "package.json"],
   build: (folder, signal) => buildPackage({ folder, commit: null }, signal),
 };
 
 const PROGRAMS: Part = {
-  name: "programs",
+  stamp: "programs.stamp",
   inputs: ["src/tools", "bench/harness", "bench/suites", "bench/tsconfig.json", ...SETTINGS],
   outputs: ["bench", "src"],
   build: compilePrograms,
@@ -66,39 +67,25 @@ export async function compileTree(tree: Tree, built: string, signal?: AbortSigna
   copy(checkout, PACKAGE);
 }
 
-async function update(
-  { name, inputs, outputs, build }: Part,
-  folder: string,
-  signal: AbortSignal | undefined,
-): Promise<void> {
-  // The stamp has the time at which the last complete build began.
-  const stamp = join(folder, `${name}.stamp`);
-  const builtMs = statSync(stamp, { throwIfNoEntry: false })?.mtimeMs ?? -1;
-  if (pathsIn(ROOT, inputs).every((path) => statSync(join(ROOT, path)).mtimeMs <= builtMs)) return;
-  const [began, fresh] = [new Date(), await mkdtemp(join(folder, "fresh-"))];
+async function update(part: Part, folder: string, signal: AbortSignal | undefined): Promise<void> {
+  const inputs = hashInputs(ROOT, part.inputs);
+  if (isCurrent(folder, inputs, part)) return;
+  const fresh = await mkdtemp(join(folder, "fresh-"));
+  const outputsIn = (root: string): string[] => part.outputs.flatMap((path) => filesIn(path, root));
   try {
-    await build(fresh, signal);
+    await part.build(fresh, signal);
+    const files = new Set(outputsIn(fresh));
     // Each file is replaced in one step, since a process of another run may be loading it.
-    for (const path of pathsIn(fresh, outputs)) {
-      if (statSync(join(fresh, path)).isDirectory()) continue;
+    for (const path of files) {
       await mkdir(dirname(join(folder, path)), { recursive: true });
       await rename(join(fresh, path), join(folder, path));
     }
-    await writeFile(stamp, "");
-    await utimes(stamp, began, began);
+    for (const path of outputsIn(folder))
+      if (!files.has(path)) await rm(join(folder, path), { force: true });
+    writeStamp(folder, inputs, part);
   } finally {
     await rm(fresh, { recursive: true, force: true, maxRetries: 5 });
   }
-}
-
-/** Lists the files and folders at or under those of the paths that exist, relative to `root`. */
-function pathsIn(root: string, paths: readonly string[]): string[] {
-  return paths.flatMap((path) => {
-    const stats = statSync(join(root, path), { throwIfNoEntry: false });
-    if (!stats?.isDirectory()) return stats ? [path] : [];
-    const below = readdirSync(join(root, path), { recursive: true, encoding: "utf8" });
-    return [path, ...below.map((each) => join(path, each))];
-  });
 }
 
 async function compilePrograms(into: string, signal: AbortSignal | undefined): Promise<void> {
