@@ -3,12 +3,11 @@
  * its `TestMain` then runs in place of `main`. The load driver is joined to a program as the checker's is.
  */
 
-import { execFile } from "node:child_process";
 import { mkdir, readFile, writeFile } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
-import { promisify } from "node:util";
 import { explainBuildError } from "../../../src/tools/checker/go/errors.ts";
 import { packageFiles } from "../../../src/tools/checker/go/package.ts";
+import { runGo } from "../../../src/tools/go.ts";
 import { ROOT } from "../../../src/tools/root.ts";
 
 export interface GoBuild {
@@ -16,6 +15,8 @@ export interface GoBuild {
   readonly driver?: URL | undefined;
   readonly program: string;
   readonly flags?: readonly string[];
+  /** The path of a go.work file. */
+  readonly workspace?: string;
   readonly signal?: AbortSignal;
 }
 
@@ -26,6 +27,7 @@ export async function buildGoDriver(
     driver,
     program = join(ROOT, "examples", "27-raft", "raft.go"),
     flags = [],
+    workspace = "off",
     signal,
   }: Partial<GoBuild> = {},
 ): Promise<string> {
@@ -34,7 +36,7 @@ export async function buildGoDriver(
   for (const [name, text] of files) await writeFile(join(folder, name), text);
   // Windows needs the extension, and other systems ignore it.
   const args = ["test", "-c", "-vet=off", ...flags, "-o", "driver.exe", ...files.keys()];
-  await promisify(execFile)("go", args, { cwd: folder, signal }).catch(
+  await runGo(args, { cwd: folder, signal, env: { GOWORK: workspace } }).catch(
     (error: Error & { readonly stderr?: string }) => {
       if (signal?.aborted || !error.stderr) throw error;
       throw new Error(explainBuildError(program, error.stderr), { cause: error });
@@ -62,12 +64,12 @@ async function filesOf(path: string, driver: URL | undefined): Promise<Map<strin
 
 /** Like `buildGoDriver`, for a program that may import the packages and dependencies of its own module. */
 export async function buildInWorkspace(folder: string, build: GoBuild): Promise<string> {
-  const go = (cwd: string, ...args: string[]) =>
-    promisify(execFile)("go", args, { cwd, signal: build.signal });
-  const manifest = (await go(dirname(build.program), "env", "GOMOD")).stdout.trim();
-  if (manifest.endsWith("go.mod")) {
-    await mkdir(folder, { recursive: true });
-    await go(folder, "work", "init", ...new Set([join(ROOT, "bench"), dirname(manifest)]));
-  }
-  return buildGoDriver(folder, build);
+  const { program, signal } = build;
+  const manifest = (await runGo(["env", "GOMOD"], { cwd: dirname(program), signal })).trim();
+  if (!manifest.endsWith("go.mod")) return buildGoDriver(folder, build);
+  await mkdir(folder, { recursive: true });
+  const workspace = join(folder, "go.work");
+  const modules = new Set([join(ROOT, "bench"), dirname(manifest)]);
+  await runGo(["work", "init", ...modules], { cwd: folder, signal, env: { GOWORK: workspace } });
+  return buildGoDriver(folder, { ...build, workspace });
 }

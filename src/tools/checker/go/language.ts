@@ -1,10 +1,9 @@
 /** Builds a Go program together with its driver, as the test binary of a temporary module. */
 
-import { execFile } from "node:child_process";
 import { mkdir, readFile, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import process from "node:process";
-import { promisify } from "node:util";
+import { runGo } from "../../go.ts";
 import { Violation } from "../properties/violation.ts";
 import type { Launch } from "../remote/driver.ts";
 import type { Language } from "../remote/language.ts";
@@ -29,14 +28,10 @@ export async function prepare(
   folder: string,
   signal: AbortSignal,
 ): Promise<Language> {
-  const go = (cwd: string, ...args: string[]) =>
-    promisify(execFile)("go", args, {
-      cwd,
-      signal,
-      // An interrupted build leaves its temporary files behind.
-      env: { ...process.env, GOWORK: "off", GO111MODULE: "on", GOTMPDIR: folder, TMPDIR: folder },
-    });
-  const { stdout } = await go(folder, "version").catch(() => {
+  // An interrupted build leaves its temporary files behind.
+  const env = { GOTMPDIR: folder, TMPDIR: folder };
+  const go = (cwd: string, ...args: string[]) => runGo(args, { cwd, signal, env });
+  const stdout = await go(folder, "version").catch(() => {
     throw new Violation("Invalid program", "Go is not installed, or not on the PATH.");
   });
   const minor = Number(/go1\.(\d+)/.exec(stdout)?.[1]);

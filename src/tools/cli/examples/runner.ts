@@ -14,8 +14,8 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import process from "node:process";
+import { runGo } from "../../go.ts";
 import { findPython } from "../../python.ts";
-import { ROOT } from "../../root.ts";
 import { type Example, type LanguageName, type Program } from "./catalogue.ts";
 
 /** The outcome of a program. */
@@ -155,20 +155,29 @@ async function buildGo(
   into: string,
   onBuild?: () => void,
 ): Promise<boolean> {
-  const version = await execute(["go", "version"], ROOT).catch(() => undefined);
-  if (version?.status !== 0 || !version.stdout.startsWith("go version")) return false;
+  const version = await runGo(["version"], { signal: AbortSignal.timeout(LIMIT_MS) }).catch(
+    () => "",
+  );
+  if (!version.startsWith("go version")) return false;
   const packages = examples.map(({ folder }) => `./${folder}`);
   // Without -buildvcs=false Go runs git in the folder, which need not be a repository.
-  const command = ["go", "build", "-buildvcs=false", "-o", `${into}/`, ...packages];
+  const args = ["build", "-buildvcs=false", "-o", `${into}/`, ...packages];
   onBuild?.();
-  const ending = await execute(command, join(root, "examples"), BUILD_LIMIT_MS);
-  if (ending === undefined) return false;
-  if (ending.late)
+  const limit = new AbortController();
+  const overdue = setTimeout(() => limit.abort(), BUILD_LIMIT_MS);
+  try {
+    await runGo(args, { cwd: join(root, "examples"), signal: limit.signal });
+    return true;
+  } catch (error) {
+    const { stderr, message } = error as Error & { readonly stderr?: string };
     throw new GoBuildError(
-      `go build timed out after ${BUILD_LIMIT_MS / 60_000} minutes; try again, since Go keeps what it has compiled`,
+      limit.signal.aborted
+        ? `go build timed out after ${BUILD_LIMIT_MS / 60_000} minutes; try again, since Go keeps what it has compiled`
+        : `go ${args.join(" ")}:\n${stderr || message}`,
     );
-  if (ending.status !== 0) throw new GoBuildError(`${command.join(" ")}:\n${ending.stderr}`);
-  return true;
+  } finally {
+    clearTimeout(overdue);
+  }
 }
 
 interface Ending {
@@ -184,7 +193,6 @@ interface Ending {
 function execute(
   [command = "", ...args]: readonly string[],
   cwd: string,
-  limitMs: number = LIMIT_MS,
 ): Promise<Ending | undefined> {
   return new Promise((resolve, reject) => {
     let [stdout, stderr, late] = ["", "", false];
@@ -203,7 +211,7 @@ function execute(
     const overdue = setTimeout(() => {
       late = true;
       child.kill("SIGKILL");
-    }, limitMs);
+    }, LIMIT_MS);
     child.on("error", (error: NodeJS.ErrnoException) => {
       clearTimeout(overdue);
       if (error.code === "ENOENT") resolve(undefined);
