@@ -9,7 +9,7 @@ import { cpus, totalmem } from "node:os";
 import { join } from "node:path";
 import { cores } from "../../workers/platform/cores.ts";
 import { ROOT } from "../root.ts";
-import { canPin } from "./processes/cores.ts";
+import { canPin, pinnedCores } from "./processes/cores.ts";
 import type { MeasuredProgram, Pair, Row, RunLength, SideBySide } from "./row.ts";
 import type { Ratio } from "./statistics.ts";
 import type { Verdict } from "./verdicts.ts";
@@ -83,6 +83,8 @@ export interface ResultSet {
   /** The commit or file of `--against`. */
   readonly baseline?: string;
   readonly versions: Readonly<Record<string, string>>;
+  /** The names of the environment variables that were set and can change a speed. Missing up to 0.14.0. */
+  readonly variables?: readonly string[];
   readonly suites: readonly SuiteResult[];
 }
 
@@ -100,6 +102,8 @@ export interface Machine {
   readonly cores: number;
   /** True if a process could be kept to one core. */
   readonly canPin: boolean;
+  /** The cores to which processes were pinned, by the kernel's numbers. Missing up to 0.14.0. */
+  readonly pinnedCores?: readonly number[];
   readonly memoryBytes: number;
   readonly platform: string;
   readonly arch: string;
@@ -111,6 +115,7 @@ export function machine(): Machine {
     cpu: cpu?.model ?? "unknown",
     cores: cores(),
     canPin: canPin(),
+    pinnedCores: pinnedCores(),
     memoryBytes: totalmem(),
     platform: process.platform,
     arch: process.arch,

@@ -21,6 +21,7 @@ export function roundsInWords(findings: Findings): string {
 /** A run from an older release lacks some of these. */
 export function originOf(findings: Findings): readonly string[] {
   const { results } = findings;
+  const pinned = results.machine.pinnedCores?.join(", ");
   const { command, baseline, startedAt, machine, versions } = results;
   return [
     command ? `Command: ${command}` : "",
@@ -29,6 +30,7 @@ export function originOf(findings: Findings): readonly string[] {
     roundsInWords(findings),
     `Measured at ${startedAt}.`,
     `Machine: ${machine.cpu}, ${machine.cores} core${machine.cores === 1 ? "" : "s"} (${machine.platform} ${machine.arch}).`,
+    pinned ? `CPUs for pinning: ${pinned}.` : "",
     `Versions: ${Object.entries(versions)
       .map((entry) => entry.join(" "))
       .join(", ")}.`,
