@@ -11,13 +11,18 @@ import { randomUUID } from "node:crypto";
 import { mkdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
+import { runningTimeout } from "../src/tools/benchmark/processes/pauses.ts";
 import { failureOf } from "../src/tools/benchmark/rounds.ts";
 import type { Tree, Unavailable } from "../src/tools/benchmark/row.ts";
+import { runGo } from "../src/tools/go.ts";
 import { findPython as pythonCommand } from "../src/tools/python.ts";
 import { ROOT } from "../src/tools/root.ts";
 import { compileTree, compileWorkingTree } from "./harness/compile.ts";
 
 const run = promisify(execFile);
+
+/** The time after which a short command counts as hanging. */
+const SHORT_MS = 10_000;
 
 export const BENCH_DIST = join(ROOT, "bench", "dist");
 
@@ -83,7 +88,7 @@ export function buildGo(
     // Stamping the commit would fail in a clone that git does not trust.
     const args = ["build", "-buildvcs=false", ...flags, "-o", binary, "."];
     try {
-      await run("go", args, { cwd: folder, env: { ...process.env, ...env }, signal });
+      await runGo(args, { cwd: folder, env, signal });
     } catch (error) {
       const { stdout = "", stderr = "" } = error as { stdout?: string; stderr?: string };
       throw new Error(`go ${args.join(" ")} failed:\n${stdout}${stderr}`, { cause: error });
@@ -94,8 +99,8 @@ export function buildGo(
 
 /** Runs `build`, which returns the path of a program, if Go is installed. */
 export async function builtWithGo(build: () => Promise<string>): Promise<Toolchain | Unavailable> {
-  const [, version = "", minor] =
-    /\bgo(1\.(\d+)\S*)/.exec((await outputOf("go", ["version"])) ?? "") ?? [];
+  const said = await runGo(["version"], { signal: runningTimeout(SHORT_MS) }).catch(() => "");
+  const [, version = "", minor] = /\bgo(1\.(\d+)\S*)/.exec(said) ?? [];
   if (!(Number(minor) >= 19)) return NO_GO;
   return build().then((binary) => ({ command: [binary], version }), failureOf);
 }
@@ -153,7 +158,7 @@ export async function findFreePython(file: string): Promise<Toolchain | Unavaila
 
 /** Returns the output of a short command; undefined if it is missing, fails or hangs. */
 export function outputOf(command: string, args: readonly string[]): Promise<string | undefined> {
-  return run(command, args, { timeout: 10_000 }).then(
+  return run(command, args, { signal: runningTimeout(SHORT_MS) }).then(
     ({ stdout }) => stdout.trim(),
     () => undefined,
   );

@@ -90,8 +90,9 @@ const savedRow = titled("row", {
 
 const run = object({
   startedAt: text,
-  machine: object({ cores: number }),
+  machine: object({ cores: number, pinnedCores: optional(list(number)) }),
   versions: anyObject,
+  variables: optional(list(text)),
   notices: list(text),
   suites: list(object({ name: text, title: text, rows: list(savedRow) }), 1),
 });

@@ -9,6 +9,7 @@ import {
   SAVED_RUN,
   withSoundComparisons,
 } from "../../src/tools/benchmark/report/findings.ts";
+import { listed } from "../../src/tools/benchmark/report/words.ts";
 import type {
   ProgramResult,
   ResultSet,
@@ -83,8 +84,25 @@ function withParameters(
   return metric === undefined ? [] : [{ ...row, metric, parameters }];
 }
 
-function environmentOf({ machine, versions }: ResultSet): string {
-  return `Node ${versions["Node"]} on ${machine.cores} cores of ${machine.cpu}`;
+/** Names what differs between two runs, apart from their sources. A fact that only one of them has recorded is left out. */
+function differencesBetween(saved: ResultSet, now: ResultSet): readonly string[] {
+  const factsOf = ({ machine, versions, variables }: ResultSet): Record<string, string> => ({
+    ...Object.fromEntries(
+      // The version of a reader's own file is a hash.
+      Object.entries(versions).map(([name, version]) => [
+        `version of ${name}`,
+        `${name} ${`${version}`.replace(/(?<=^sha256:.{8}).*/, "")}`,
+      ]),
+    ),
+    machine: `${machine.cores} cores of ${machine.cpu}`,
+    ...(variables && {
+      variables: variables.length > 0 ? listed(variables) : "no variables that affect speed",
+    }),
+  });
+  const [before, after] = [factsOf(saved), factsOf(now)];
+  const keys = Object.keys(after).filter((key) => key in before && before[key] !== after[key]);
+  const [there, here] = [before, after].map((facts) => listed(keys.map((key) => `${facts[key]}`)));
+  return keys.length === 0 ? [] : [`The saved run used ${there}; this one used ${here}.`];
 }
 
 /** @throws {UsageError} if the saved run has nothing comparable in these settings. */
@@ -122,14 +140,9 @@ export function withSavedRun(
     remarks: [...remarks, `Comparing with the run saved at ${saved.startedAt}.`],
     amend(results) {
       if (results.runLength === "quick") return results;
-      const [here, there] = [results, saved].map(environmentOf);
       return {
         ...results,
-        notices: [
-          DRIFT,
-          ...(here === there ? [] : [`The saved run used ${there}; this one used ${here}.`]),
-          ...results.notices,
-        ],
+        notices: [DRIFT, ...differencesBetween(saved, results), ...results.notices],
         suites: results.suites.map((each) => ({
           ...each,
           rows: each.rows.map((row) => compared(suite, row, before.get(keyOf(row)))),

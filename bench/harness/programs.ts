@@ -82,7 +82,10 @@ function measureAllAtOnce<Name extends string>(suite: Programs<Name>): MeasureRo
       processes.get(key) ??
       runInterleaved([startFor(suite, program, asked, "quick", 0)], TIMEOUT_MS.quick, signal);
     processes.set(key, process);
-    const [ended] = await process;
+    const [ended] = await process.finally(() => {
+      // A round that is repeated after a pause needs a new process.
+      if (signal.aborted) processes.delete(key);
+    });
     return judgeEnded(ended as Ended<Line<Name>>, name, suite, "quick", program);
   };
   return async ({ name }, programs, signal) => {
@@ -105,11 +108,12 @@ export async function measureValues(
     TIMEOUT_MS.full,
     signal,
   );
-  return ended.map(({ lines: [first, ...more], error }) =>
+  return ended.map(({ lines: [first, ...more], error, hasPrinted }) =>
     first === undefined || error !== ""
       ? { kind: "failed", reason: error || "printed no result" }
       : {
           ...oneSample(first.value),
+          ...(hasPrinted && { hasPrinted }),
           sharedResults: Object.fromEntries(more.map(({ row, value }) => [row, oneSample(value)])),
         },
   );
@@ -150,7 +154,7 @@ function startFor<Name extends string>(
 }
 
 function judgeEnded<Name extends string>(
-  { lines, error }: Ended<Line<Name>>,
+  { lines, error, hasPrinted }: Ended<Line<Name>>,
   name: Name,
   suite: Programs<Name>,
   runLength: RunLength,
@@ -158,7 +162,8 @@ function judgeEnded<Name extends string>(
 ): Outcome {
   const line = lines.find(({ workload }) => workload === name);
   if (line === undefined) return { kind: "failed", reason: error || "printed no result" };
-  return judge(line, suite.workloads[name], runLength, program);
+  const outcome = judge(line, suite.workloads[name], runLength, program);
+  return hasPrinted && outcome.kind === "measured" ? { ...outcome, hasPrinted } : outcome;
 }
 
 /** Checks the answer and the size of a printed line. */

@@ -32,6 +32,7 @@ export function objectionsToPooling(runs: readonly ResultSet[]): readonly string
     commits: ({ commit }: ResultSet) => commit,
     machines: ({ machine }: ResultSet) => machine,
     versions: ({ versions }: ResultSet) => versions,
+    "environment variables": ({ variables = [] }: ResultSet) => variables,
     programs: (run: ResultSet) =>
       rowsOf(run).map(({ name, programs }) => [
         name,
@@ -109,6 +110,9 @@ export function updated(published: ResultSet, later: ResultSet, command: string)
   const version = later.versions["goroutine-kit"];
   return {
     ...published,
+    ...(later.variables?.length && {
+      variables: [...new Set([...(published.variables ?? []), ...later.variables])],
+    }),
     versions: Object.assign({}, published.versions, later.versions, published.versions),
     notices: [...new Set([...published.notices, ...later.notices])],
     updates: [...(published.updates ?? []), { command, commit, startedAt, lastedMs, version }],

@@ -1,6 +1,7 @@
 /** The tables and charts of the pages of results. */
 
 import { rowIn, rowsOfSuite } from "../../src/tools/benchmark/report/comparisons.ts";
+import { noticesOf } from "../../src/tools/benchmark/report/notices.ts";
 import { renderMissing } from "../../src/tools/benchmark/report/summary.ts";
 import { markdownTable } from "../../src/tools/benchmark/report/table.ts";
 import { capitalized, digits, listed, shortTitle } from "../../src/tools/benchmark/report/words.ts";
@@ -177,7 +178,7 @@ const RAFT_SECTIONS: Sections = {
   conditions: table(RAFTS, between(GOROUTINES, THREADS, tableLines("raft", "conditions"))),
   load: table(RAFTS, between(GOROUTINES, THREADS, [{ id: "load/commit-latency" }])),
   origin: (results) =>
-    [runsOf(results), ...results.notices, renderMissing(results)].filter(Boolean).join("\n\n"),
+    [runsOf(results), ...noticesOf(results), renderMissing(results)].filter(Boolean).join("\n\n"),
 };
 
 const OTHER_RAFT_SECTIONS: Sections = {

@@ -8,6 +8,7 @@ import {
   notice,
   table,
 } from "../../bench/report/document/document.ts";
+import { noticesOf } from "../../src/tools/benchmark/report/notices.ts";
 import { digits } from "../../src/tools/benchmark/report/words.ts";
 import type {
   ProgramResult as MeasuredProgram,
@@ -20,14 +21,15 @@ const RUN_LENGTHS = {
   full: "full",
 } as const;
 
-export function warningsAbout({ runLength, ended, suites, notices }: ResultSet): readonly Block[] {
+export function warningsAbout(results: ResultSet): readonly Block[] {
+  const { runLength, ended, suites } = results;
   const failed = suites
     .flatMap(({ rows }) => rows.flatMap(({ programs }) => programs))
     .filter(({ outcome }) => outcome.kind === "failed").length;
   return [
     runLength === "quick" &&
       "A quick run: every program ran once on a small input, to check its answer. Do not compare or quote its figures.",
-    ...notices.map(escaped),
+    ...noticesOf(results).map(escaped),
     ended === "early" && "The run was ended early. The results that it did not reach are missing.",
     failed > 0 &&
       `${failed === 1 ? "One measurement" : `${failed} measurements`} failed: see “Missing results” in the appendix.`,

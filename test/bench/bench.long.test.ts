@@ -270,6 +270,44 @@ describe("a reader's own Raft", () => {
     }
   });
 
+  it.for([
+    ["ts", "  #replicate(peer: Peer) {", 'console.log({ to: "a peer" });'],
+    ["go", "func (n *node) replicate(p *peer) {", 'fmt.Println("to a peer")'],
+    ["py", "    def replicate(self, peer: Peer) -> None:", '        print("to a peer")'],
+  ] as const)(
+    "in %s gets a note if it prints, unlike the example",
+    async ([language, line, print], { skip }) => {
+      if ((await missingLanguages()).has(language)) skip();
+      const name = `mine.${language}`;
+      const folder = folderWith({ [name]: example(language).replace(line, `${line}\n${print}`) });
+      const { status, out } = await run("--rounds 1 --only throughput", [join(folder, name)]);
+      expect([status, out.match(/^.* printed output/gm)]).toEqual([
+        0,
+        [`“${name}” printed output`],
+      ]);
+    },
+  );
+
+  it("in Go is built whatever the settings of another project say", async ({ skip }) => {
+    if ((await missingLanguages()).has("go")) skip();
+    const course = folderWith({
+      env: "GOOS=plan9\nGOFLAGS=-mod=vendor -cover\n",
+      "go.work": "go 1.19\nuse ./absent\n",
+    });
+    vi.stubEnv("GOENV", join(course, "env"));
+    vi.stubEnv("GOWORK", join(course, "go.work"));
+    vi.stubEnv("GO111MODULE", "off");
+    const { status, err } = await measure({
+      "mine.go": example("go"),
+      "go.mod": "module course\ngo 1.19",
+    });
+    expect([status, err]).toEqual([
+      0,
+      expect.stringContaining("All 2 programs gave the right answer."),
+    ]);
+    expect((await run("cores --quick --peers go,go-2")).status).toBe(0);
+  });
+
   const onFifthCommand = (action: string): string => `const { update } = Cluster.prototype;
     Cluster.prototype.update = async function (command) { if (command === "0 5") ${action}; return update.call(this, command); };`;
 

@@ -1,7 +1,7 @@
-// "Add a suite" of CONTRIBUTING.md, followed in a copy of the clone.
+// The recipes of CONTRIBUTING.md, followed in a copy of the clone.
 
 import { spawnSync } from "node:child_process";
-import { cpSync, readdirSync, symlinkSync, writeFileSync } from "node:fs";
+import { cpSync, readdirSync, symlinkSync, utimesSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import { BENCH_DIST } from "../../bench/build.ts";
@@ -9,7 +9,7 @@ import { ROOT, readText } from "../../src/tools/root.ts";
 import { folderWith } from "../temporary-folder.ts";
 import { parseCsv } from "./synthetic-run.ts";
 
-it("one file and one line add a suite, which checks its answers", { timeout: 240_000 }, () => {
+function copyOfClone(): string {
   const cwd = folderWith({});
   for (const name of readdirSync(ROOT)) {
     const [from, to] = [join(ROOT, name), join(cwd, name)];
@@ -18,6 +18,20 @@ it("one file and one line add a suite, which checks its answers", { timeout: 240
     else if (/^(node_modules|examples|site|scripts|test)$/.test(name))
       symlinkSync(from, to, "junction");
   }
+  return cwd;
+}
+
+function bench(cwd: string, ...args: string[]) {
+  return spawnSync(process.execPath, ["--import", "tsx", "bench/bench.ts", ...args], {
+    cwd,
+    encoding: "utf8",
+    timeout: 230_000,
+    killSignal: "SIGKILL",
+  });
+}
+
+it("one file and one line add a suite, which checks its answers", { timeout: 240_000 }, () => {
+  const cwd = copyOfClone();
   const [, source, line] =
     /## Add a suite.*?```ts\n(.*?)```.*?Add the line `(.*?)`/s.exec(readText("CONTRIBUTING.md")) ??
     [];
@@ -30,13 +44,7 @@ it("one file and one line add a suite, which checks its answers", { timeout: 240
     join(cwd, "bench/suites.ts"),
     readText("bench/suites.ts").replace("\n];", `${line}];`),
   );
-  const args = ["--import", "tsx", "bench/bench.ts", "buffers", "--rounds", "2", "--csv", "-"];
-  const { stdout, stderr, status } = spawnSync(process.execPath, args, {
-    cwd,
-    encoding: "utf8",
-    timeout: 230_000,
-    killSignal: "SIGKILL",
-  });
+  const { stdout, stderr, status } = bench(cwd, "buffers", "--rounds", "2", "--csv", "-");
   expect(status).toBe(1);
   expect(parseCsv(stdout), stderr).toMatchObject([
     {
@@ -51,4 +59,32 @@ it("one file and one line add a suite, which checks its answers", { timeout: 240
     { program: "unbuffered", clock: "wall", status: "measured" },
     { program: "wrong", value: "" },
   ]);
+});
+
+it("one record adds a row and publishes it, and an edit counts whatever its date", {
+  timeout: 240_000,
+}, () => {
+  const cwd = copyOfClone();
+  const [, record] =
+    /## Add a row.*?```ts fragment\n(.*?)```/s.exec(readText("CONTRIBUTING.md")) ?? [];
+  const edit = (path: string, text: string) => {
+    writeFileSync(join(cwd, path), text);
+    utimesSync(join(cwd, path), 0, 0);
+  };
+  const measure = () =>
+    bench(cwd, "channels/charts", "--quick", "--peers", "ours-async", "--csv", "-");
+  const metrics = () =>
+    parseCsv(measure().stdout).map(({ metric, status }) => `${metric} ${status}`);
+  expect(metrics()).not.toContain("stream-16 quick");
+  const path = "bench/suites/channels/workload.ts";
+  edit(
+    path,
+    readText(path).replace("} as const;\n\nexport type", (end) => record + end),
+  );
+  expect(metrics()).toContain("stream-16 quick");
+  edit(
+    "src/index.ts",
+    `${readText("src/index.ts")}if (process.env["IN_TURN"]) throw new Error("edited");`,
+  );
+  expect(measure().stderr).toContain("Error: edited");
 });

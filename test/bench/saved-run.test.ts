@@ -159,3 +159,24 @@ it("prints the same verdicts as JSON as in its tables", async () => {
   expect(shown?.verdict).not.toBe("outdated");
   expect(JSON.parse(json).suites[0].rows[0].answers[0]).toMatchObject({ verdict: shown?.verdict });
 });
+
+it("names every version that differs from a saved run's, and no other", async () => {
+  const versions = (tsChan: string, go: string) => () => ({
+    "ts-chan": tsChan,
+    Go: go,
+    "p-map": "7",
+  });
+  const first = await sessionOf("raft", { only: "throughput" });
+  const { results } = (
+    await syntheticRun({ ...first, suite: { ...first.suite, versions: versions("0.1", "1.19") } })
+  ).findings;
+  const against = fileOf(JSON.stringify(withSavedNames(results)));
+  const second = await sessionOf("raft", { only: "throughput", against });
+  const { findings } = await syntheticRun({
+    ...second,
+    suite: { ...second.suite, versions: versions("0.6", "1.26") },
+  });
+  expect(findings.results.notices).toContain(
+    "The saved run used ts-chan 0.1 and Go 1.19; this one used ts-chan 0.6 and Go 1.26.",
+  );
+});

@@ -145,7 +145,11 @@ function startOf(name: string, program: ProgramPlan): Command | Unavailable {
   return onTwoCores({ command: runtime.command, env });
 }
 
-function judge({ lines, error }: Ended<Line>, parts: number, slices: readonly Slice[]): Outcome {
+function judge(
+  { lines, error, hasPrinted }: Ended<Line>,
+  parts: number,
+  slices: readonly Slice[],
+): Outcome {
   if (error !== "") return { kind: "failed", reason: error };
   for (const [i, { primes }] of slices.entries()) {
     const answer = lines[i]?.answer;
@@ -153,5 +157,6 @@ function judge({ lines, error }: Ended<Line>, parts: number, slices: readonly Sl
       return { kind: "failed", reason: `wrong answer: ${answer} instead of ${primes}` };
   }
   const measured = lines.filter((_, i) => i >= WARM_SLICES && slices[i]?.parts === parts);
-  return oneSample(geometricMean(measured.map((line) => line.ms)));
+  const ms = geometricMean(measured.map((line) => line.ms));
+  return { ...oneSample(ms), ...(hasPrinted && { hasPrinted }) };
 }

@@ -22,8 +22,15 @@ async function runChecked(row: string, count: number): Promise<number> {
   return (1e6 * (performance.now() - beganMs)) / count;
 }
 
+const { log } = console;
+
 async function measure(row: string): Promise<number> {
-  const batch = async (): Promise<void> => void (await runChecked(row, BATCH));
+  // benny announces a suite before its first batch, which would count as the case's own output.
+  console.log = () => {};
+  const batch = async (): Promise<void> => {
+    console.log = log;
+    await runChecked(row, BATCH);
+  };
   const { results } = await benny.suite(row, benny.add(row, batch, SAMPLING));
   return ((results[0]?.details.median as number) * 1e9) / BATCH;
 }

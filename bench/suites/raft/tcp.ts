@@ -28,7 +28,8 @@ export async function startProcesses(settings: ClusterSettings): Promise<readonl
   const start = async (id: number): Promise<Exchange> => {
     const child = fork(PROGRAM, [JSON.stringify([settings, id, ports])], {
       serialization: "advanced",
-      stdio: ["ignore", "ignore", "inherit", "ipc"],
+      // Standard output is for results, so whatever a node prints goes to standard error.
+      stdio: ["ignore", 2, 2, "ipc"],
     });
     // A node ends only after this process, so an earlier end fails the measurement.
     child.once("exit", (status, signal) => {

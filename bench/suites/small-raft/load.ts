@@ -3,7 +3,6 @@
  * has the options and the method.
  */
 
-import { Console } from "node:console";
 import { pathToFileURL } from "node:url";
 import { isDeepStrictEqual, parseArgs } from "node:util";
 import { WaitGroup } from "../../../src/index.ts";
@@ -39,7 +38,6 @@ if (measure !== "commits" && measure !== "failover") {
 
 // The program sees no arguments, as if it ran alone, and its own output must not mix with the results.
 process.argv.length = 2;
-globalThis.console = new Console(process.stderr);
 divertOutput();
 const program =
   values.bundle === undefined

@@ -8,12 +8,14 @@
  * - A call or a bundle that gives a wrong answer is an error, not a sample.
  */
 
-import { execFile } from "node:child_process";
+import { type ExecFileException, execFile } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { gzipSync } from "node:zlib";
 import { build } from "esbuild";
+import { measuredEnvironment } from "../../../src/tools/benchmark/processes/environment.ts";
+import { explainExit } from "../../../src/tools/benchmark/processes/group.ts";
 
 /** A project that has the package and the other libraries. */
 export interface Project extends Disposable {
@@ -33,16 +35,14 @@ async function numberFrom(
 ): Promise<number> {
   for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text);
   const [program = ""] = Object.keys(files);
-  // Each of these changes how long Node takes to load a module or to start a thread.
-  const without = {
-    NODE_OPTIONS: undefined,
-    NODE_COMPILE_CACHE: undefined,
-    NODE_EXTRA_CA_CERTS: undefined,
-  };
   const { stdout } = await promisify(execFile)(process.execPath, [program], {
     cwd: folder,
-    env: { ...process.env, ...without, NO_COLOR: "1", FORCE_COLOR: undefined },
+    env: { ...measuredEnvironment(), NO_COLOR: "1", FORCE_COLOR: undefined },
     timeout: 60_000,
+  }).catch(({ code, signal, stderr = "", message }: ExecFileException) => {
+    throw new Error(
+      typeof code === "string" ? message : explainExit(code ?? null, signal ?? null, stderr),
+    );
   });
   const printed = Number.parseFloat(stdout);
   if (Number.isNaN(printed)) throw new Error(`${program} printed "${stdout}", not a number`);

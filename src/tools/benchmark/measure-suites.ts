@@ -9,9 +9,11 @@
  */
 
 import { LANES } from "./processes/cores.ts";
+import { speedVariables } from "./processes/environment.ts";
+import { runningMs, runningTimeout, withoutPause } from "./processes/pauses.ts";
 import { comparedRow } from "./report/comparisons.ts";
 import { withSoundComparisons } from "./report/findings.ts";
-import { machineNotices } from "./report/notices.ts";
+import { machineNotices, printingNotices } from "./report/notices.ts";
 import {
   type Machine,
   packageVersion,
@@ -112,41 +114,50 @@ export interface SuitePlan {
   readonly rows: readonly RowPlan[];
 }
 
-/** Builds and measures. `clock` is in milliseconds, and monotonic. */
+/** Builds and measures. `clock` is in milliseconds, and leaves out pauses. */
 export async function measureSuites(
   request: SuitesRequest,
   plan: readonly SuitePlan[],
   listener: Listener = {},
-  clock: () => number = () => performance.now(),
+  clock: () => number = runningMs,
 ): Promise<ResultSet> {
   const startedAt = new Date();
   const origin = { ...sources(), ...(request.command && { command: request.command }) };
   const { runLength, rounds, limitMs, baseline, machine = thisMachine() } = request;
-  const limit = limitMs === undefined ? new AbortController().signal : AbortSignal.timeout(limitMs);
+  const limit = limitMs === undefined ? new AbortController().signal : runningTimeout(limitMs);
   const signal = AbortSignal.any([request.signal, limit]);
-  const { suites, stopped } = await measureAll(
+  const { suites, stopped, repeats } = await measureAll(
     plan,
     { ...request, signal, machine },
     listener,
     clock,
   ).finally(() => listener.end?.());
+  const { node, v8 } = process.versions;
+  const versions: ResultSet["versions"] = Object.assign(
+    { Node: node, V8: v8, "goroutine-kit": packageVersion("goroutine-kit") },
+    ...plan.map(({ suite }) => suite.versions?.()),
+  );
+  const variables = speedVariables(versions);
+  const rows = suites.flatMap((suite) => suite.rows);
   const notices = [
     ...(limit.aborted
       ? ["The machine was too slow to finish in time. With --rounds 3, a run has no time limit."]
       : []),
     ...(stopped ? keptRounds(stopped) : []),
+    ...(repeats > 0
+      ? [
+          `The run was paused, so ${repeats === 1 ? "one round was" : `${repeats} rounds were`} repeated.`,
+        ]
+      : []),
     ...(rounds !== null && rounds < MIN_ROUNDS
       ? [
           `With fewer than ${MIN_ROUNDS} rounds, the figures are rough and most verdicts stay undecided.`,
         ]
       : []),
-    ...machineNotices(
-      machine,
-      suites.flatMap(({ rows }) => rows),
-    ),
+    ...machineNotices(machine, rows),
+    ...printingNotices(rows),
     ...new Set(plan.flatMap(({ suite }) => suite.notices?.() ?? [])),
   ];
-  const { node, v8 } = process.versions;
   return {
     format: 2,
     runLength,
@@ -159,10 +170,8 @@ export async function measureSuites(
     headlines: request.headlinesOf?.({ suites, machine }) ?? [],
     machine,
     ...origin,
-    versions: Object.assign(
-      { Node: node, V8: v8, "goroutine-kit": packageVersion("goroutine-kit") },
-      ...plan.map(({ suite }) => suite.versions?.()),
-    ),
+    versions,
+    variables,
     suites,
   };
 }
@@ -183,11 +192,17 @@ async function measureAll(
   request: SuitesRequest & { readonly machine: Machine },
   listener: Listener,
   clock: () => number,
-): Promise<{ readonly suites: readonly SuiteResult[]; readonly stopped: RowResult | undefined }> {
+): Promise<{
+  readonly suites: readonly SuiteResult[];
+  readonly stopped: RowResult | undefined;
+  /** The number of rounds that were repeated after a pause. */
+  readonly repeats: number;
+}> {
   const { runLength, signal, budgetMs } = request;
   const startedMs = clock();
   const allRows = plan.flatMap(({ rows }) => rows);
   const costs = plan.flatMap(({ rows }) => rows.map((row) => costOf(row, rows)));
+  let repeats = 0;
   const outcomesOf = (suite: Suite, row: RowPlan, measure: MeasureRound): Promise<Outcomes> => {
     const index = allRows.indexOf(row);
     const rounds = roundsFor(request, suite, row);
@@ -198,7 +213,13 @@ async function measureAll(
     const onRound = (round: number): void =>
       listener.round?.({ title: row.title, round, row: index + 1, rows: allRows.length });
     const lanes = request.lanes ?? LANES;
-    return measureRow(row, { rounds, timeMs, lanes, signal, onRound, clock }, measure);
+    const whole: MeasureRound = (plan, programs, outer, lane) =>
+      withoutPause(
+        outer,
+        (own) => measure(plan, programs, own, lane),
+        () => repeats++,
+      );
+    return measureRow(row, { rounds, timeMs, lanes, signal, onRound, clock }, whole);
   };
   const suites: SuiteResult[] = [];
   let stopped: RowResult | undefined;
@@ -234,7 +255,7 @@ async function measureAll(
       rows: compared,
     });
   }
-  return { suites, stopped };
+  return { suites, stopped, repeats };
 }
 
 async function profiled(
@@ -245,7 +266,9 @@ async function profiled(
 ): Promise<RowResult> {
   if (profile === undefined || signal.aborted) return row;
   const measured = row.programs.filter(({ summary }) => summary !== undefined);
-  const profiles = await profile({ ...plan, programs: measured }, signal);
+  const profiles = await withoutPause(signal, (own) =>
+    profile({ ...plan, programs: measured }, own),
+  );
   const programs = row.programs.map((program) => {
     const own = profiles.get(program.name);
     return own === undefined ? program : { ...program, profile: own };
@@ -285,7 +308,8 @@ function onOneCoreOnly(measure: MeasureRound): MeasureRound {
 function outcomeIn(row: RowPlan, found: Outcome = { kind: "not reached" }): Outcome {
   if (found.kind !== "measured") return found;
   const { sharedResults, ...own } = found;
-  return sharedResults?.[row.name] ?? sharedResults?.[plainName(row)] ?? own;
+  const shared = sharedResults?.[row.name] ?? sharedResults?.[plainName(row)];
+  return shared ? { ...shared, ...(own.hasPrinted && { hasPrinted: true }) } : own;
 }
 
 function rowWith(plan: RowPlan, outcomes: Outcomes, runLength: RunLength): RowResult {

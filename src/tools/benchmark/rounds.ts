@@ -139,6 +139,7 @@ export function measuredJoined(before: Measured | undefined, now: Measured): Mea
   ]);
   return {
     ...(before?.queuedAfter && { queuedAfter: before.queuedAfter }),
+    ...(before?.hasPrinted && { hasPrinted: true }),
     ...now,
     samples: [...(before?.samples ?? []), ...now.samples],
     work: figuresJoined(before?.work ?? [], now.work),

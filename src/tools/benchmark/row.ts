@@ -183,6 +183,8 @@ export interface Measured {
   readonly derived?: readonly Figure[];
   /** The error after which the harness passed the program's messages through queues. */
   readonly queuedAfter?: string;
+  /** Set if it printed while it was measured, in any round. */
+  readonly hasPrinted?: true;
   /** The outcomes of other rows from the same processes, by their names. It is not in the results. */
   readonly sharedResults?: Readonly<Record<string, Measured>>;
 }

@@ -1,9 +1,12 @@
 /** Processes that are measured in turn: their order, failures and timeouts. */
 
-import { getEventListeners } from "node:events";
+import { spawn } from "node:child_process";
+import { getEventListeners, once } from "node:events";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { text } from "node:stream/consumers";
+import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, describe, expect, it } from "vitest";
 import type { Command } from "../../../src/tools/benchmark/processes/cores.ts";
 import { runInterleaved, type Schedule } from "../../../src/tools/benchmark/processes/group.ts";
@@ -121,3 +124,37 @@ it("ends the processes that have started if another cannot start", async () => {
   await expect(run([waiting, node("\0")])).rejects.toThrow("null bytes");
   expect(() => process.kill(Number(readFileSync(file, "utf8")), 0)).toThrow("ESRCH");
 });
+
+it.skipIf(process.platform === "win32")(
+  "repeats a round after Ctrl-Z, but not after a suite has blocked its thread",
+  async () => {
+    const pauses = new URL("../../../src/tools/benchmark/processes/pauses.ts", import.meta.url);
+    const script = `
+    import { once } from "node:events";
+    import { runningMs, withoutPause } from "${pauses}";
+    const [{ signal }, beganMs, attempts] = [new AbortController(), runningMs(), [0, 0]];
+    const alive = setInterval(() => {}, 1_000);
+    await withoutPause(signal, async () => {
+      attempts[0]++;
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 1_500);
+    });
+    await withoutPause(signal, async (own) => {
+      if (attempts[1]++ > 0) return;
+      process.send("stop me");
+      await once(own, "abort");
+    });
+    console.log(JSON.stringify({ attempts, isUncounted: performance.now() - (runningMs() - beganMs) > 2_900 }));
+    clearInterval(alive);
+    process.disconnect();`;
+    const args = ["--import", "tsx", "--input-type=module", "--eval", script];
+    const child = spawn(process.execPath, args, { stdio: ["ignore", "pipe", "inherit", "ipc"] });
+    await once(child, "message");
+    child.kill("SIGSTOP");
+    await sleep(3_000);
+    child.kill("SIGCONT");
+    expect(JSON.parse(await text(child.stdout as NodeJS.ReadableStream))).toEqual({
+      attempts: [1, 2],
+      isUncounted: true,
+    });
+  },
+);

@@ -4,6 +4,7 @@ import { spawn } from "node:child_process";
 import { createInterface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Command } from "../../../../src/tools/benchmark/processes/cores.ts";
+import { measuredEnvironment } from "../../../../src/tools/benchmark/processes/environment.ts";
 import type { Counts, Driver } from "./trial.ts";
 import { usageOf } from "./usage.ts";
 
@@ -12,9 +13,10 @@ const POLL_MS = 100;
 export function startDriver(
   { command: [program = "", ...args], env }: Command,
   signal: AbortSignal,
+  onPrint: () => void = () => {},
 ): Driver & AsyncDisposable {
   const child = spawn(program, args, {
-    env: { ...process.env, NODE_EXTRA_CA_CERTS: undefined, ...env },
+    env: measuredEnvironment(env),
     signal,
     killSignal: "SIGKILL",
   });
@@ -22,12 +24,13 @@ export function startDriver(
   let [answers, stderr, hasEnded] = [0, "", false];
   createInterface({ input: child.stdout }).on("line", (line) => {
     // An edited Raft may print lines of its own.
-    if (!/^\{"started":.*\d\}$/.test(line)) return;
+    if (!/^\{"started":.*\d\}$/.test(line)) return onPrint();
     counts = JSON.parse(line) as Counts;
     answers++;
   });
   child.stderr.setEncoding("utf8").on("data", (text: string) => {
     stderr = (stderr + text).slice(0, 10_000);
+    onPrint();
   });
   child.stdin.on("error", () => {}); // the next poll reports the exit
   child.on("error", ({ message }) => {

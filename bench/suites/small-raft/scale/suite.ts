@@ -102,6 +102,7 @@ async function measureLimit(
   if ("kind" in start) return start;
   const sizes = sizesOf(row, program, runLength);
   if (typeof sizes === "string") return { kind: "cannot", reason: sizes };
+  let hasPrinted = false;
   const { held, failed } = await findLimit(sizes, async (size) => {
     signal.throwIfAborted();
     const shape = shapeOf(row, size);
@@ -111,7 +112,9 @@ async function measureLimit(
       NODES: `${shape.nodes}`,
       PYTHON_SETTINGS: `${row.parameters?.["python"]}`,
     };
-    await using driver = startDriver(onOneCore({ ...start, env }, 0), signal);
+    await using driver = startDriver(onOneCore({ ...start, env }, 0), signal, () => {
+      hasPrinted = true;
+    });
     return await runTrial(driver, shape);
   });
   if (held === undefined) {
@@ -129,5 +132,6 @@ async function measureLimit(
     samples: [held.size],
     work: [],
     beside: besideOf(clusters * nodes, held.trial, failed),
+    ...(hasPrinted ? { hasPrinted } : {}),
   };
 }

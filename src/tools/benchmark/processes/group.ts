@@ -11,7 +11,9 @@ import { type ChildProcessByStdio, spawn } from "node:child_process";
 import { setMaxListeners } from "node:events";
 import { createInterface } from "node:readline";
 import type { Readable, Writable } from "node:stream";
+import { setImmediate } from "node:timers/promises";
 import type { Command } from "./cores.ts";
+import { measuredEnvironment } from "./environment.ts";
 import { IN_TURN, SLICE_REQUEST } from "./slice.ts";
 
 /** The output of a finished process. */
@@ -21,6 +23,8 @@ export interface Ended<Line> {
   readonly error: string;
   /** Set if it made no progress: it timed out, or its runtime reported a deadlock or an endless recursion. */
   readonly isStuck?: true;
+  /** Set if it printed anything but results during its slices, which takes time. */
+  readonly hasPrinted?: true;
 }
 
 /**
@@ -60,8 +64,19 @@ export async function runInterleaved<Line>(
     throw error;
   }
   await Promise.all(processes.map(({ isWaiting }) => isWaiting));
+  await pipesRead();
   await interleave(processes, schedule ?? emptyInstructions(processes.length));
+  await pipesRead();
   return Promise.all(processes.map((process) => process.finish()));
+}
+
+/**
+ * Lets the event loop poll once more. Only what a process prints during its slices counts, and its standard error may
+ * be read later than its request for a slice.
+ */
+async function pipesRead(): Promise<void> {
+  await setImmediate();
+  await setImmediate();
 }
 
 function* emptyInstructions(count: number): Schedule {
@@ -101,6 +116,8 @@ class MeasuredProcess<Line> {
   /** The reason it was killed or could not be started. */
   #fault: string | undefined;
   #hasTimedOut = false;
+  #isMeasuring = false;
+  #hasPrinted = false;
 
   constructor(
     { command: [command = "", ...args], env }: Command,
@@ -109,8 +126,7 @@ class MeasuredProcess<Line> {
   ) {
     this.#timeoutMs = timeoutMs;
     this.#child = spawn(command, args, {
-      // Node would parse these certificates at every start, and no measured process uses TLS.
-      env: { ...process.env, NODE_EXTRA_CA_CERTS: undefined, ...env, ...IN_TURN },
+      env: measuredEnvironment({ ...env, ...IN_TURN }),
       stdio: ["pipe", "pipe", "pipe"],
       signal,
       killSignal: "SIGKILL",
@@ -121,15 +137,22 @@ class MeasuredProcess<Line> {
     let stderr = "";
     this.#child.stderr.setEncoding("utf8").on("data", (text: string) => {
       stderr = (stderr + text).slice(-MAX_STDERR);
+      this.#hasPrinted ||= this.#isMeasuring;
     });
     this.#child.on("error", (error) => {
       this.#fault ??= error.message;
     });
     this.#ended = new Promise((resolve) => {
-      this.#child.on("close", (status) => {
-        const error = this.#fault ?? explain(status, stderr);
+      this.#child.on("close", (status, killedBy) => {
+        const error = this.#fault ?? explainExit(status, killedBy, stderr);
         const isStuck = this.#hasTimedOut || STUCK.test(error);
-        resolve({ lines: this.#lines, error, ...(isStuck && { isStuck }) });
+        const hasPrinted = this.#hasPrinted;
+        resolve({
+          lines: this.#lines,
+          error,
+          ...(isStuck && { isStuck }),
+          ...(hasPrinted && { hasPrinted }),
+        });
       });
     });
     this.isWaiting = this.#readUntilSliceRequest();
@@ -138,6 +161,7 @@ class MeasuredProcess<Line> {
   /** Lets the process run one slice. Resolves with its duration, in milliseconds. */
   async giveSlice(instruction: string): Promise<number> {
     const beganMs = performance.now();
+    this.#isMeasuring = true;
     this.#child.stdin.write(`${instruction}\n`);
     this.isWaiting = this.#readUntilSliceRequest();
     await this.isWaiting;
@@ -146,6 +170,7 @@ class MeasuredProcess<Line> {
 
   /** Tells the process that there are no more slices, and waits for its end. */
   async finish(): Promise<Ended<Line>> {
+    this.#isMeasuring = false;
     this.#child.stdin.end();
     while (await this.isWaiting) this.isWaiting = this.#readUntilSliceRequest();
     return this.#ended;
@@ -168,7 +193,7 @@ class MeasuredProcess<Line> {
         const { done, value: line } = await this.#output.next();
         if (done === true) return false;
         if (line === SLICE_REQUEST) return true;
-        if (line.endsWith("}")) this.#read(line);
+        this.#read(line);
       }
     } finally {
       clearTimeout(timer);
@@ -177,10 +202,11 @@ class MeasuredProcess<Line> {
 
   #read(line: string): void {
     try {
-      this.#lines.push(JSON.parse(line));
+      if (line.endsWith("}")) return void this.#lines.push(JSON.parse(line));
     } catch {
-      this.#fault ??= `printed a line that is not JSON: ${line}`;
+      // The program's own output may look like a result.
     }
+    this.#hasPrinted ||= this.#isMeasuring;
   }
 }
 
@@ -191,10 +217,20 @@ const STATUS_NEVER_SETTLED = 13;
 const STUCK =
   /^exited with status \d+: (?:fatal error: (?:all goroutines are asleep|stack overflow)|RecursionError:)/;
 
-function explain(status: number | null, stderr: string): string {
+/** Says in one line why a process ended. Empty if it succeeded. */
+export function explainExit(
+  status: number | null,
+  signal: NodeJS.Signals | null,
+  stderr: string,
+): string {
   if (status === 0) return "";
   if (status === STATUS_NEVER_SETTLED) return "hangs: a value or a wake-up was lost";
+  // The process had no say, so its last words explain nothing.
+  if (signal === "SIGKILL") return "was killed by SIGKILL, which can mean that memory ran out";
   const lines = stderr.trim().split("\n");
-  const said = lines.find((line) => /^(\w*Error\b|panic:|fatal error:)/.test(line)) ?? lines.at(-1);
-  return `exited with status ${status}: ${said}`;
+  const said =
+    lines.find((line) => /^(\w*Error\b|panic:|fatal error:|FATAL ERROR:)/.test(line)) ??
+    lines.at(-1);
+  const ending = signal === null ? `exited with status ${status}` : `was killed by ${signal}`;
+  return said ? `${ending}: ${said}` : ending;
 }

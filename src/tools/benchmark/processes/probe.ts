@@ -8,6 +8,7 @@ import { execFile } from "node:child_process";
 import { promisify } from "node:util";
 import { sum } from "../statistics.ts";
 import { onOneCore } from "./cores.ts";
+import { measuredEnvironment } from "./environment.ts";
 
 /** Windows counts CPU time in steps of 16 ms, so a shorter loop could look starved on an idle machine. */
 const PROBE_MS = 100;
@@ -26,8 +27,7 @@ export async function probeCores(
   const shares = lanes.map(async (lane) => {
     const start = onOneCore({ command: [process.execPath, "--eval", PROGRAM], env: {} }, lane);
     const [command = "", ...args] = start.command;
-    // Node would parse these certificates at every start.
-    const env = { ...process.env, NODE_EXTRA_CA_CERTS: undefined };
+    const env = measuredEnvironment();
     return Number((await promisify(execFile)(command, args, { env, signal })).stdout);
   });
   const share = sum(await Promise.all(shares).catch(() => [])) / lanes.length;

@@ -7,6 +7,7 @@
  * programs follow the same protocol.
  */
 
+import { Console } from "node:console";
 import { existsSync, readFileSync } from "node:fs";
 import { syncBuiltinESMExports } from "node:module";
 import { createInterface } from "node:readline";
@@ -31,6 +32,7 @@ let diverted: NodeJS.WriteStream | undefined;
 export function divertOutput(): void {
   diverted ??= process.stdout;
   Object.defineProperty(process, "stdout", { value: process.stderr });
+  globalThis.console = new Console(process.stderr);
   syncBuiltinESMExports();
 }
 

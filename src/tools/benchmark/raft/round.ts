@@ -135,6 +135,8 @@ async function runRound(
         signal,
         schedule,
       );
+      // Its processes were killed, which must not count against them.
+      signal.throwIfAborted();
       const failures = ended.map((each) => failureIn(each, clusters.runLength));
       let hasFallenBack = false;
       for (const [at, start] of starts.entries()) {
@@ -147,7 +149,7 @@ async function runRound(
         } else
           failed.set(programs[plans.indexOf(start)] as ProgramPlan, { kind: "failed", reason });
       }
-      if (hasFallenBack && !signal.aborted) {
+      if (hasFallenBack) {
         attempt--;
         continue;
       }
@@ -171,6 +173,7 @@ async function runRound(
             outcomeOf(each, programs[i] as ProgramPlan, (ended[at] as Ended<Line>).lines),
             plan,
           ),
+          ...(ended[at]?.hasPrinted && { hasPrinted: true }),
           ...(isDerived && {
             derived: [workOf("election timeout", Number(flags["election-ms"]), "ms")],
           }),

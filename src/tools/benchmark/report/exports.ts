@@ -4,6 +4,7 @@ import { markdownCode, markdownLine, markdownText } from "./escape.ts";
 import type { Findings } from "./findings.ts";
 import { BETWEEN_TABLES, latexOf } from "./latex.ts";
 import { latexComment } from "./latex-text.ts";
+import { noticesOf } from "./notices.ts";
 import { derivedSettings, originOf } from "./origin.ts";
 import { markdownTable, type Table } from "./table.ts";
 import { tablesOf } from "./tables.ts";
@@ -52,7 +53,7 @@ function captionOf(findings: Findings): readonly string[] {
     ...derivedSettings(findings),
     ...notes,
     early,
-    ...results.notices,
+    ...noticesOf(results),
     ...originOf(findings),
   ].filter(Boolean);
 }

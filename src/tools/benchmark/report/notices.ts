@@ -1,8 +1,9 @@
-/** Warnings about the machine of a run, for the top of its report. */
+/** Warnings about the machine and the programs of a run, for the top of its report. */
 
-import type { Machine, RowResult } from "../results.ts";
+import type { Machine, ResultSet, RowResult } from "../results.ts";
 import { type Measured, measuredIn } from "../row.ts";
 import { median } from "../statistics.ts";
+import { listed } from "./words.ts";
 
 /** The factor between the first and last samples of a program that counts as a drift. Idle machines drift too. */
 const MIN_DRIFT = 1.25;
@@ -38,6 +39,29 @@ export function machineNotices({ canPin }: Machine, rows: readonly RowResult[]):
     ? `The machine was busy during the run: ${sharing}. A quiet machine decides more comparisons.`
     : isUndecided && driftInWords(steady);
   return [...(canPin ? [] : [NOT_PINNED]), ...(notice ? [notice] : [])];
+}
+
+/** Names the programs that printed while they were measured. */
+export function printingNotices(rows: readonly RowResult[]): readonly string[] {
+  const titles = rows
+    .flatMap(({ programs }) => programs)
+    .filter(({ outcome }) => outcome.kind === "measured" && outcome.hasPrinted)
+    .map(({ title }) => `“${title}”`);
+  if (titles.length === 0) return [];
+  return [
+    `${listed([...new Set(titles)])} printed output during the measurement, which slows a program down. Remove the print statements for a fair figure.`,
+  ];
+}
+
+/** Returns the notices that a run has saved, followed by one about its environment variables. */
+export function noticesOf({ notices, variables = [] }: ResultSet): readonly string[] {
+  const [verb, noun] = variables.length === 1 ? ["was", "variable"] : ["were", "variables"];
+  return variables.length === 0
+    ? notices
+    : [
+        ...notices,
+        `The environment ${noun} ${listed(variables)} ${verb} set, which can change the speed of the programs.`,
+      ];
 }
 
 function sharingInWords(measured: readonly Measured[], who: string): string | null {

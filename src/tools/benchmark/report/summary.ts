@@ -2,6 +2,7 @@
 
 import type { Comparison, ResultSet, RowResult, SuiteResult } from "../results.ts";
 import { printable } from "./escape.ts";
+import { noticesOf } from "./notices.ts";
 
 type RowName = (suite: SuiteResult, row: RowResult) => string;
 
@@ -10,7 +11,7 @@ export function renderWarnings(
   results: ResultSet,
   nameOf: RowName = (suite, row) => `${suite.name}/${row.name}`,
 ): readonly string[] {
-  return [renderMissing(results), renderUnreached(results, nameOf), ...results.notices].filter(
+  return [renderMissing(results), renderUnreached(results, nameOf), ...noticesOf(results)].filter(
     Boolean,
   );
 }

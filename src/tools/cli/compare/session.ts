@@ -13,6 +13,7 @@ import {
 } from "../../benchmark/measure-suites.ts";
 import { settingsOf } from "../../benchmark/parameters.ts";
 import { LANES } from "../../benchmark/processes/cores.ts";
+import { runningMs } from "../../benchmark/processes/pauses.ts";
 import { fullRaftsInWords } from "../../benchmark/raft/programs.ts";
 import { conditionsOf, Findings } from "../../benchmark/report/findings.ts";
 import { estimateText, ProgressBar } from "../../benchmark/report/progress.ts";
@@ -161,14 +162,14 @@ function stepsOf({ suite, rows }: Session, request: SuitesRequest): readonly num
 const REDRAW_MS = 500;
 
 function showProgress(stepsMs: readonly number[], display: Display, isStreamed: boolean): Listener {
-  const bar = new ProgressBar(stepsMs, performance.now());
+  const bar = new ProgressBar(stepsMs, runningMs());
   let activity = "building";
-  const draw = (): void => display.status(`${bar.render(performance.now())}  ${activity}`);
+  const draw = (): void => display.status(`${bar.render(runningMs())}  ${activity}`);
   const timer = setInterval(draw, REDRAW_MS);
   return {
     suite: draw,
     round({ row, title }) {
-      bar.enter(row, performance.now());
+      bar.enter(row, runningMs());
       activity = title;
     },
     ...(isStreamed && { row: (row) => display.row(row) }),

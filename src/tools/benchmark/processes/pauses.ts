@@ -1,0 +1,101 @@
+/**
+ * Notices when the whole run was paused, as by Ctrl-Z, `docker pause` or a laptop's sleep. Afterwards every timeout and
+ * election timer fires at once, so the interrupted round says nothing about its programs.
+ *
+ * A thread writes down the time ten times a second, and a gap between two of these beats is a pause. The main thread
+ * cannot do that itself, since a suite may block it.
+ */
+
+import { Worker } from "node:worker_threads";
+
+const BEAT_MS = 100;
+/** A busy machine delays a beat by much less. */
+const PAUSE_MS = 1_000;
+
+/**
+ * The slots of the shared state. Gaps are measured by the wall clock, since on Linux the monotonic clock stops during a
+ * sleep. `LOST` is the monotonic time that the pauses took.
+ */
+const [WALL_BEAT, MONOTONIC_BEAT, PAUSES, LOST] = [0, 1, 2, 3];
+
+const HEART = `
+const state = require("node:worker_threads").workerData;
+const beat = () => {
+  const [wallMs, ms] = [Date.now(), Number(process.hrtime.bigint()) / 1e6];
+  if (wallMs - state[${WALL_BEAT}] > ${PAUSE_MS}) {
+    state[${PAUSES}]++;
+    state[${LOST}] += ms - state[${MONOTONIC_BEAT}];
+  }
+  state[${MONOTONIC_BEAT}] = ms;
+  state[${WALL_BEAT}] = wallMs;
+};
+beat();
+setInterval(beat, ${BEAT_MS});`;
+
+let shared: Float64Array | undefined;
+
+function startHeart(): Float64Array {
+  const state = new Float64Array(new SharedArrayBuffer(4 * Float64Array.BYTES_PER_ELEMENT));
+  // No gap is counted before the first beat, or after the last.
+  const stop = (): void => void (state[WALL_BEAT] = Number.POSITIVE_INFINITY);
+  stop();
+  new Worker(HEART, { eval: true, workerData: state, execArgv: [], env: {} })
+    .on("error", stop)
+    .unref();
+  return state;
+}
+
+/** Returns the number of pauses so far, and the monotonic time without them. */
+function observe(): { readonly pauses: number; readonly runningMs: number } {
+  const [wallBeatMs = 0, beatMs = 0, pauses = 0, lostMs = 0] = (shared ??= startHeart());
+  // Just after a pause, this thread may run before the next beat.
+  return Date.now() - wallBeatMs > PAUSE_MS
+    ? { pauses: pauses + 1, runningMs: beatMs - lostMs }
+    : { pauses, runningMs: Number(process.hrtime.bigint()) / 1e6 - lostMs };
+}
+
+/** A clock in milliseconds that stands still during a pause. */
+export function runningMs(): number {
+  return observe().runningMs;
+}
+
+/** Like `AbortSignal.timeout`, without counting pauses. */
+export function runningTimeout(ms: number): AbortSignal {
+  const [controller, endMs] = [new AbortController(), runningMs() + ms];
+  const check = (): void => {
+    const leftMs = endMs - runningMs();
+    if (leftMs > 0) setTimeout(check, leftMs).unref();
+    else controller.abort(new DOMException("The time is up", "TimeoutError"));
+  };
+  setTimeout(check, ms).unref();
+  return controller.signal;
+}
+
+/** Keeps a machine that freezes all the time from repeating a round for ever. */
+const MAX_ATTEMPTS = 10;
+
+/**
+ * Calls `attempt` until no pause interrupts it, and returns its result. A pause aborts the attempt's signal, as does
+ * `signal`.
+ */
+export async function withoutPause<T>(
+  signal: AbortSignal,
+  attempt: (signal: AbortSignal) => Promise<T>,
+  onRepeat?: () => void,
+): Promise<T> {
+  for (let attempts = 0; attempts < MAX_ATTEMPTS; attempts++) {
+    const [paused, { pauses }] = [new AbortController(), observe()];
+    const check = (): void => {
+      if (observe().pauses > pauses) paused.abort();
+    };
+    const timer = setInterval(check, BEAT_MS).unref();
+    const own = AbortSignal.any([signal, paused.signal]);
+    const result = (async () => attempt(own))();
+    await Promise.allSettled([result]);
+    clearInterval(timer);
+    check();
+    if (signal.aborted || !own.aborted) return result;
+    onRepeat?.();
+  }
+  throw new Error(`the machine paused during each of ${MAX_ATTEMPTS} attempts at a round`);
+}
