@@ -59,7 +59,7 @@ const SHORT_WARM_UPS: Readonly<Record<string, readonly [many: number, one: numbe
   [TCP_ROW]: [3_000, 0],
 };
 
-/** The time for which those rows are measured in each round. */
+/** The time for which those rows are measured in each round. A lone client on workers keeps its usual two seconds. */
 const SHORT_RUN_MS = 600;
 
 const CONDITIONS =
@@ -117,7 +117,10 @@ function clustersFor(runLength: RunLength): Clusters {
     startOf,
     phasesOf: (usual, { name }) => {
       const compileCommits = runLength === "brief" && SHORT_WARM_UPS[name];
-      return compileCommits ? { ...usual, compileCommits, runMs: SHORT_RUN_MS } : usual;
+      const oneClient = name === WORKERS_ROW && { oneClientMs: 2 * usual.runMs };
+      return compileCommits
+        ? { ...usual, compileCommits, runMs: SHORT_RUN_MS, ...oneClient }
+        : usual;
     },
   };
 }

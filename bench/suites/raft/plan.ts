@@ -49,7 +49,10 @@ export function namedRows(runLength: RunLength, variants: VariantSet): readonly 
     );
     const hasEtcd = programs.some(({ name }) => name === "etcd-raft");
     const note = [spec.note, hasEtcd && ETCD_NOTE].filter(Boolean).join(" ");
-    const row = rowOf({ ...spec, ...(note && { note }) }, programs, pairs);
+    // `npm start` and a plain run have no time for the longest warm-up.
+    const { isSteady: _isSteady, ...hurried } = spec.config;
+    const config = variants === "main" ? hurried : spec.config;
+    const row = rowOf({ ...spec, config, ...(note && { note }) }, programs, pairs);
     const sameAs = rows.find((other) => other.name === host || isSame(other, row));
     rows.push(sameAs && !IMPOSSIBLE.has(row.name) ? { ...row, sameAs } : row);
   }

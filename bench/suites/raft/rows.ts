@@ -43,6 +43,8 @@ function condition(line: TableLine, etcdAt?: number, rounds = 4): Publication {
 
 const againstEtcd = (at: number): Publication => ({ rounds: 4, tables: { etcd: { at } } });
 
+const STEADY = { isSteady: true } as const;
+
 export const MAIN = "commit-throughput";
 
 function clientsText(count: number): string {
@@ -90,11 +92,14 @@ function againstPorts(): readonly NamedRow[] {
   const [host, only] = ["ports-latency", ["csp-worker-threads", "csp-ports"]];
   const operation = "time within which 99% of a single client's commands commit";
   const note = "Each node has a worker thread. Without MessagePorts, they use shared channels.";
-  const tail = { ...latency({ quantile: 0.99 }), operation };
-  const cost = throughput({ name: "ports-cpu", title: "commits of one client" }, { clients: 1 });
+  const tail = { ...latency({ ...STEADY, quantile: 0.99 }), operation };
+  const cost = throughput(
+    { name: "ports-cpu", title: "commits of one client" },
+    { ...STEADY, clients: 1 },
+  );
   const common = { only, published: { rounds: 3, tables: { ports: {} } } };
   return [
-    { ...latency(), ...common, name: host, title: "median latency of one client", note },
+    { ...latency(STEADY), ...common, name: host, title: "median latency of one client", note },
     { ...tail, ...common, name: "ports-p99", title: "tail latency (p99) of one client", host },
     { ...cost, ...common, addsUpCores: true, host },
   ];
@@ -221,7 +226,7 @@ export const ROWS: readonly NamedRow[] = [
   ),
   ...deployment(
     {
-      ...commits("commit-throughput-workers", {}, "a worker thread for each node"),
+      ...commits("commit-throughput-workers", STEADY, "a worker thread for each node"),
       only: SECTIONS.workers.pair,
       start: { ms: 32_000, rounds: 10 },
     },

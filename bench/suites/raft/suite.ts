@@ -81,11 +81,12 @@ export const raftSuite: Suite = withOlderKeys({
     canProfile: ({ name }) => name !== "failover",
     // The throughputs that need the whole machine are those with a disk.
     coresOf: (row) => (row.needsWholeMachine && row.unit === "1/s" ? "all" : undefined),
-    roundMs: (row, _rows, runLength) =>
-      row.programs.length *
-      (configIn(row).where === "processes" && runLength !== "quick"
-        ? 40_000
-        : { quick: 700, brief: 3_000, full: 6_000 }[runLength]),
+    roundMs(row, _rows, runLength) {
+      const { where, isSteady } = configIn(row);
+      const longMs = where === "processes" ? 40_000 : isSteady && 20_000;
+      const usualMs = { quick: 700, brief: 3_000, full: 6_000 }[runLength];
+      return row.programs.length * ((runLength !== "quick" && longMs) || usualMs);
+    },
   },
 });
 
@@ -112,9 +113,6 @@ function measure(runLength: RunLength, wanted: readonly RowPlan[]): MeasureRound
     runLength,
     scratch: BENCH_DIST,
     startOf,
-    // A p99 needs more commands than a median.
-    phasesOf: (usual, { name }) =>
-      name.startsWith("ports-") ? { ...usual, runMs: 4 * usual.runMs } : usual,
   });
   return async (row, programs, ...rest) => {
     const reason = IMPOSSIBLE.get(row.name);

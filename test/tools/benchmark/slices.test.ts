@@ -110,6 +110,26 @@ describe("the slices of a group", () => {
     },
   );
 
+  it.each([
+    [{}, 30_000],
+    [{ isSteady: true }, 90_000],
+  ] as const)(
+    "time one client on workers for twice the usual time, with %j after %i commits",
+    (config, commits) => {
+      const lengths = phasesOf(
+        { ...USUAL, ...config },
+        [{ hasManyCores: true } as ProgramPlan],
+        PHASES,
+      );
+      const [[cluster] = []] = follow([node], [100], [1], {
+        ...lengths,
+        compileCommits: [0, lengths.compileCommits[1]],
+      });
+      expect(cluster?.counted).toBeGreaterThanOrEqual(2 * PHASES.runMs * 10);
+      expect(Math.floor((cluster?.before ?? 0) / 10_000) * 10_000).toBe(commits);
+    },
+  );
+
   it("warm up one client on a disk only if the nodes have threads of their own", () => {
     const warmUpOf = (program: Partial<ProgramPlan>) =>
       phasesOf({ ...USUAL, storage: "disk" }, [program as ProgramPlan], PHASES).compileCommits[1];

@@ -40,6 +40,8 @@ const SERVER_WARM_UP_MS = 30_000;
  * its compiler competes with the nodes for the cores.
  */
 const REMOTE_WARM_UP = 30_000;
+/** Three engines on two cores reach their steady state only after this many, which takes about ten seconds. */
+const STEADY_WARM_UP = 90_000;
 const REMOTE_WARM_UP_MS = 15_000;
 /** With logs on disk, the full warm-up would take a minute for each cluster. */
 const REMOTE_DISK_WARM_UP = 5_000;
@@ -64,7 +66,12 @@ export function phasesOf(
   if (!waits(closedLoop))
     return {
       ...phases,
-      compileCommits: [many, Math.min(3 * one, REMOTE_WARM_UP)],
+      compileCommits: [
+        many,
+        config.isSteady && one > 0 ? STEADY_WARM_UP : Math.min(3 * one, REMOTE_WARM_UP),
+      ],
+      // A lone client's latency keeps shifting as the engines compile, so a short sample would mostly measure that.
+      oneClientMs: usual.oneClientMs ?? 2 * usual.runMs,
       compileMs: REMOTE_WARM_UP_MS,
     };
   // A single client would spend its warm-up waiting for a disk or a network.

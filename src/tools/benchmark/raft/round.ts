@@ -274,6 +274,7 @@ function flagsOf(config: ClusterConfig, attempt: number): Flags {
     where: _where,
     rate: _rate,
     quantile: _quantile,
+    isSteady: _isSteady,
     electionTimeoutMs,
     ...fields
   } = config;

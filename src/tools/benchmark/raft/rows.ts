@@ -29,6 +29,8 @@ export interface ClusterConfig {
   readonly commandsEach?: number;
   /** Set if a program may wait for timers of its own. */
   readonly mayWait?: true;
+  /** Set to warm nodes on worker threads up to their steady state, which doubles the time of a round. */
+  readonly isSteady?: true;
   /** One process for the whole cluster, or one for each node. */
   readonly where: "one process" | "processes";
 }

@@ -22,6 +22,8 @@ export interface PhaseLengths {
   /** The warm-up of each load, on average. */
   readonly warmMs: number;
   readonly runMs: number;
+  /** The time for which a single client is measured. Default: ONE_CLIENT_SHARE of `runMs`. */
+  readonly oneClientMs?: number;
   /**
    * Set to measure each load in one long slice. Between short slices, a cluster would recover from lost messages for
    * free.
@@ -126,8 +128,9 @@ export function* slicesOf(
 }
 
 /** Returns the time for which a load is measured. */
-export function runMsOf({ runMs, isContinuous }: PhaseLengths, clients: number): number {
-  return clients === 1 && !isContinuous ? runMs * ONE_CLIENT_SHARE : runMs;
+export function runMsOf(phases: PhaseLengths, clients: number): number {
+  const { runMs, oneClientMs = runMs * ONE_CLIENT_SHARE, isContinuous } = phases;
+  return clients === 1 && !isContinuous ? oneClientMs : runMs;
 }
 
 type Phase<Result> = Generator<readonly (string | null)[], Result, readonly number[]>;
