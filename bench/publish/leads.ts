@@ -9,9 +9,8 @@ import type { Sections } from "./tables.ts";
 function speedInWords(comparison: Comparison | undefined): string {
   if (comparison?.ratio === undefined) return "not measured";
   if (comparison.verdict === "close") return "close in speed";
-  if (comparison.verdict === "noisy") return "not clearly faster or slower";
-  const { mean } = comparison.ratio;
-  if (comparison.verdict === "same") return "about as fast";
+  const { mean, low, high } = comparison.ratio;
+  if (low <= 1 && high >= 1) return "not clearly faster or slower";
   const factor = Number(Math.max(mean, 1 / mean).toPrecision(2));
   if (factor === 2) return `${mean > 1 ? "twice" : "half"} as fast`;
   if (factor > 2) return `${factor} times as ${mean > 1 ? "fast" : "slow"}`;

@@ -111,9 +111,8 @@ export function figureCell(row: RowResult | undefined, name: string | undefined)
 }
 
 function ratioCell(row: RowResult, comparison: Comparison | undefined): string {
-  // Within the floor, the interval describes the machine rather than the programs.
-  if (comparison?.ratio === undefined || comparison.isWithinFloor) return "";
+  if (comparison?.ratio === undefined) return "";
   const shown = shownRatio(row, comparison.ratio);
   if (times(shown.low) === times(shown.high)) return times(shown.mean);
-  return ratioText(shown, comparison.verdict === "noisy");
+  return ratioText(shown);
 }

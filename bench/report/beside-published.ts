@@ -33,9 +33,7 @@ export function besidePublished(findings: Findings): BesidePublished | undefined
   });
   const cellFor = (label: string): string => {
     const { row, published } = compared.find(({ metric }) => metric.label === label) ?? {};
-    return row && published?.ratio
-      ? ratioText(shownRatio(row, published.ratio), published.verdict === "noisy")
-      : "";
+    return row && published?.ratio ? ratioText(shownRatio(row, published.ratio)) : "";
   };
   const dots = compared.flatMap(({ heading, label, row, own, published }): Dot[] =>
     own?.ratio && isSpeed(row.unit)

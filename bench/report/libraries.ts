@@ -15,31 +15,36 @@ export const LIBRARIES: readonly (ReadmeLine & { readonly id: string })[] = inOr
   ),
 );
 
-const OUTCOMES = [
-  ["beats", "", ["better"]],
-  ["loses", "to ", ["worse"]],
-  ["is close", "to ", ["close", "same"]],
-  ["is undecided", "against ", ["noisy"]],
+/** The verdicts of each sentence, with their verbs and prepositions. */
+const SENTENCES = [
+  [["better", "beats", ""]],
+  [["worse", "loses", "to "]],
+  [
+    ["close", "is close", "to "],
+    ["noisy", "has no clear result", "against "],
+  ],
 ] as const;
 
 /**
- * Says where we win and lose, such as "goroutine-kit beats ts-chan at ping-pong and select. It loses to p-map at short
- * maps." Empty if no row has a verdict.
+ * Says in at most three sentences where we win and lose, such as "goroutine-kit beats ts-chan at ping-pong and select.
+ * It loses to p-map at short maps." Empty if no row has a verdict.
  */
 export function winsAndLosses(rows: readonly RowResult[]): string {
   const judged = LIBRARIES.map(({ rival, task, id, pair }) => {
     const row = rows.find(({ name }) => id.endsWith(`/${name}`));
     return { rival: rival.split(" ")[0], task, ...comparisonBetween(row, ...pair) };
   });
-  const sentences = OUTCOMES.flatMap(([verb, preposition, verdicts]) => {
-    const own = judged.filter(({ verdict }) => verdicts.some((each) => each === verdict));
+  const clauseOf = ([verdict, verb, preposition]: readonly string[]): string | undefined => {
+    const own = judged.filter((each) => each.verdict === verdict);
     const phrases = [...new Set(own.map(({ rival }) => rival))].map((name) => {
       const tasks = own.filter(({ rival }) => rival === name).map(({ task }) => task);
       return `${preposition}${name} at ${listed(tasks)}`;
     });
     const last = phrases.pop();
-    if (last === undefined) return [];
-    return `${verb} ${phrases.length > 0 ? `${phrases.join(", ")}, and ` : ""}${last}.`;
-  });
-  return sentences.map((text, i) => `${i === 0 ? "goroutine-kit" : "It"} ${text}`).join(" ");
+    return last && `${verb} ${phrases.length > 0 ? `${phrases.join(", ")}, and ` : ""}${last}`;
+  };
+  return SENTENCES.map((outcomes) => outcomes.map(clauseOf).filter(Boolean).join(", and "))
+    .filter(Boolean)
+    .map((text, i) => `${i === 0 ? "goroutine-kit" : "It"} ${text}.`)
+    .join(" ");
 }

@@ -66,9 +66,7 @@ function groupsOf(records: Records): Readonly<Record<string, readonly string[]>>
 
 /** The rows of each table, by suite. */
 export const GROUPS: Readonly<Record<string, ReturnType<typeof groupsOf>>> = Object.fromEntries(
-  Object.entries(RECORDS)
-    .filter(([suite]) => !["channels", "parallel", "threading"].includes(suite))
-    .map(([suite, records]) => [suite, groupsOf(records)]),
+  Object.entries(RECORDS).map(([suite, records]) => [suite, groupsOf(records)]),
 );
 
 export function rowsOfGroup(suite: string, group: string): readonly string[] | undefined {

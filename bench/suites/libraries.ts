@@ -52,7 +52,7 @@ export const librariesSuite: Suite = {
     return {
       finding,
       method:
-        'A ratio is our speed or size relative to the other library, with its 95% confidence interval. A lead of under 20% is only "close".',
+        'A ratio is our speed or size relative to the other library, with its 95% confidence interval. A winner needs a lead of 20%, and "close" means that the whole interval is within that.',
     };
   },
 };

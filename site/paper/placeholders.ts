@@ -24,7 +24,7 @@ const FORMATS: Readonly<Record<string, Format>> = {
     const ratio = facts.ratio(row, one, other);
     if (ratio === undefined) return undefined;
     const text = ratioText(ratio).replace(/\(.*\)/, unbroken);
-    return verdictOf(ratio) === "noisy" ? `undecided ${text}`.trimEnd() : text;
+    return verdictOf(ratio) === "noisy" ? `${text}, undecided` : text;
   },
   times: (facts, row, one, other) => shown(facts.times(row, one, other), twoDigits),
   percent: (facts, row, one, other) => shown(facts.times(row, one, other), percent),
@@ -32,9 +32,8 @@ const FORMATS: Readonly<Record<string, Format>> = {
     const ratio = facts.ratio(row, one, other);
     if (ratio === undefined) return undefined;
     const factor = facts.times(row, one, other);
-    return verdictOf(ratio) === "noisy"
-      ? "undecided"
-      : `${factor < 1 ? "−" : "+"}${percent(factor)}`;
+    const text = `${factor < 1 ? "−" : "+"}${percent(factor)}`;
+    return verdictOf(ratio) === "noisy" ? `${text}, undecided` : text;
   },
   gain: (facts, row, otherRow, program) => shown(facts.gain(row, otherRow, program), twoDigits),
   cost: (facts, row, program) => shown(facts.costNs(row, program), duration),

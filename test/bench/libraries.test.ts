@@ -35,6 +35,15 @@ it("prints one line for each row of the README's table, and needs no other langu
     expect(programs.map(({ side }) => side)).toEqual(["ours", "library"]);
 });
 
+it("ends with three sentences, even if it has all four verdicts", async () => {
+  const costs = costing({ "ts-chan-unsafe": [3], "p-limit": [0.5, 2], "p-map": [0.5] });
+  const { screen } = await syntheticRun(await sessionOf("libraries", {}), costs);
+  expect(screen.trimEnd().split("\n\n").at(-1)?.replaceAll("\n", " ")).toBe(
+    "goroutine-kit beats ts-chan at ping-pong and select. It loses to p-map at short maps. " +
+      "It is close to piscina at buffer transfers, and to ts-chan at bundle size, and has no clear result against p-limit at limiting concurrency.",
+  );
+});
+
 it.each([
   ["channels", "ts-chan", ["ts-chan,ours-async"]],
   ["channels", "ts-chan-try", ["ts-chan-try,ours-async-try"]],

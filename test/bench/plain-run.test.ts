@@ -49,12 +49,12 @@ it.each([
   expect((await sessionOf(undefined, options)).rows.map(({ name }) => name)).toEqual(names);
 });
 
-it("ends with its table, the finding and three lines of method", async () => {
+it("ends with its table, four lines of method and the finding", async () => {
   const costs = costing({ [GOROUTINES]: [1.25], "csp-tcp": [0.8] });
   const { screen, findings } = await syntheticRun(await sessionOf(undefined, {}), costs);
   // Warnings about this machine come before the table.
   const ending = screen.slice(screen.search(/^ +goroutines +threads/m));
-  const [loop, workers, tcp, finding = "", method = ""] = ending.split("\n\n");
+  const [loop, workers, tcp, method = "", finding = ""] = ending.split("\n\n");
   expect([loop, workers, tcp].join("\n").split("\n")).toEqual([
     "                    goroutines    threads           speed ratio  verdict",
     "One event loop",
@@ -62,19 +62,18 @@ it("ends with its table, the finding and three lines of method", async () => {
     " Latency, 1 client     37.5 µs      30 µs  0.80x (0.80 to 0.80)  threads win",
     " Failover               300 ms     240 ms",
     "Worker threads",
-    " Throughput (wall)   500,000/s  500,000/s  1.00x (1.00 to 1.00)  no difference",
-    " Latency, 1 client       30 µs      30 µs  1.00x (1.00 to 1.00)  no difference",
+    " Throughput (wall)   500,000/s  500,000/s  1.00x (1.00 to 1.00)  close",
+    " Latency, 1 client       30 µs      30 µs  1.00x (1.00 to 1.00)  close",
     "TCP and disk",
     " Throughput (wall)   625,000/s  500,000/s  1.25x (1.25 to 1.25)  goroutines win",
     " Latency, 1 client       24 µs      30 µs  1.25x (1.25 to 1.25)  goroutines win",
   ]);
   expect(finding.replaceAll("\n", " ")).toBe(
-    "With goroutines, throughput is 20% lower on one event loop and 25% higher over TCP and disk. It has no clear winner on worker threads (any difference is under 1%). " +
-      "With goroutines, single-client latency is 25% (7.5 µs) higher on one event loop and 20% (6 µs) lower over TCP and disk. " +
-      "It has no clear winner on worker threads (any difference is under 1%).",
+    "At full load, the goroutines commit 20% less than the threads on one event loop, about as much on worker threads, and 25% more over TCP and disk. " +
+      "With goroutines, a lone client waits 25% (7.5 µs) longer on one event loop, about as long on worker threads, and 20% (6 µs) less over TCP and disk.",
   );
   expect(finding.replaceAll("\n", " ")).toBe(resultInWords(findings));
-  expect(method.split("\n")).toHaveLength(3);
+  expect(method.split("\n")).toHaveLength(4);
 });
 
 describe("its time", () => {
@@ -213,7 +212,7 @@ describe("the finding", () => {
     wins: [1.1, 1.1, 1.1],
     loses: [0.4, 0.4, 0.4],
     ties: [1.015, 1.015, 1.015],
-    "may lose": [0.9, 0.95, 1],
+    "may lose": [0.85, 0.95, 1],
     noisy: [0.5, 1.5, 3],
     "one round": [2],
     skipped: [],
@@ -254,19 +253,26 @@ describe("the finding", () => {
   it.each<[readonly (Speeds | null)[], string]>([
     [
       ["wins", "loses", "ties", "may lose", "ties", "ties"],
-      "With goroutines, throughput is 10% higher on one event loop. It has no clear winner on worker threads or over TCP and disk (any difference is under 2%). " +
-        "With goroutines, single-client latency is 2.5 times as high on one event loop. It has no clear winner on worker threads or over TCP and disk (any difference is under 21%).",
+      "At full load, the goroutines commit 10% more than the threads on one event loop, and about as much on worker threads and over TCP and disk. " +
+        "With goroutines, a lone client waits 150% (1.5 ms) longer on one event loop, and about as long over TCP and disk. " +
+        "The results are inconclusive for latency on worker threads.",
     ],
     [
       ["ties", "wins", "noisy", "ties", "skipped", "skipped"],
-      "Throughput has no clear winner on one event loop or on worker threads. It has no figure over TCP and disk. " +
-        "With goroutines, single-client latency is 9% (91 µs) lower on one event loop. It has no clear winner on worker threads (any difference is under 2%). It has no figure over TCP and disk.",
+      "At full load, the goroutines commit about as much as the threads on one event loop. " +
+        "With goroutines, a lone client waits 9% (91 µs) less on one event loop, and about as long on worker threads. " +
+        "The results are inconclusive for throughput on worker threads.",
+    ],
+    [
+      ["ties", "noisy", "ties", "noisy", "ties", "noisy"],
+      "At full load, the goroutines commit about as much as the threads in all three deployments. " +
+        "The results are inconclusive for latency in all three deployments.",
     ],
     // A run that lacks a row says nothing about it.
     [
       ["one round", "one round", "ties", null, null, null],
-      "Throughput has no clear winner on worker threads (any difference is under 2%). It has no verdict on one event loop. " +
-        "Single-client latency has no verdict on one event loop.",
+      "At full load, the goroutines commit about as much as the threads on worker threads. " +
+        "The results are inconclusive for throughput on one event loop, and for latency on one event loop.",
     ],
   ])("of %j", (outcomes, text) => {
     expect(findingOf(outcomes.flatMap((name, i) => (name ? rowOf(i, SPEEDS[name]) : [])))).toBe(

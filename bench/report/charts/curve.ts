@@ -16,7 +16,7 @@ export function curveChart(
 ): Chart | undefined {
   if (points.length < 2) return undefined;
   const rows = points.map(({ at, ratio }) => ({ at, ...ratio }));
-  const description = `${title}: ${rows.map((row) => `${ratioText(row) || "undecided"} at ${row.at}`).join(", ")}.`;
+  const description = `${title}: ${rows.map((row) => `${ratioText(row)} at ${row.at}`).join(", ")}.`;
   const scale = ratioScale(rows);
   const drawn = drawTwice(description, () => ({
     height: 230,

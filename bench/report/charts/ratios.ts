@@ -34,8 +34,8 @@ export function ratiosChart(
       ...line,
       key: [line.heading, line.label].filter(Boolean).join(": "),
       colour: colour(own),
-      value: `${isUndecided ? "undecided" : ""} ${ratioText(ratio, isUndecided)}`.trim(),
-      brief: isUndecided ? "undecided" : times(ratio.mean),
+      value: `${ratioText(ratio)}${isUndecided ? ", undecided" : ""}`,
+      brief: `${times(ratio.mean)}${isUndecided ? ", undecided" : ""}`,
     }),
   );
   const description = `${title}: ${rows.map(({ key, value }) => `${key} ${value}`).join(", ")}.`;

@@ -1,16 +1,12 @@
-/**
- * Speed ratios in a sentence.
- *
- * Invariant: an undecided ratio gets no figure.
- */
+/** Speed ratios in a sentence. */
 
 import { listed, times } from "../../../src/tools/benchmark/report/words.ts";
 import type { Ratio } from "../../../src/tools/benchmark/statistics.ts";
 import { verdictOf } from "../../../src/tools/benchmark/verdicts.ts";
 
-/** Returns the words between the verb and the other program, for a decided ratio. */
+/** Returns the words between the verb and the other program. */
 export function relation(ratio: Ratio): string {
-  return verdictOf(ratio) === "same" ? "the same speed as" : `${times(ratio.mean)} the speed of`;
+  return `${times(ratio.mean)} the speed of`;
 }
 
 /** A ratio, and a phrase such as "in Go" that says where it was measured. */
@@ -20,7 +16,7 @@ export interface Case {
 }
 
 /**
- * For example "channels run at 0.80x the speed of a lock in Go and 0.90x in TypeScript; the result is undecided in Python."
+ * For example "channels run at 0.80x the speed of a lock in Go, 0.90x in TypeScript and 0.95x in Python (undecided)."
  * Empty if there are no cases.
  */
 export function speedsInWords(
@@ -28,15 +24,9 @@ export function speedsInWords(
   other: string,
   cases: readonly Case[],
 ): string {
-  const open = cases.filter(({ ratio }) => verdictOf(ratio) === "noisy");
-  const undecided = `is undecided ${listed(open.map(({ where }) => where))}`;
-  const speeds = cases
-    .filter((each) => !open.includes(each))
-    .map(({ ratio, where }, i) => {
-      const speed = times(ratio.mean);
-      return i === 0 ? `${speed} the speed of ${other} ${where}` : `${speed} ${where}`;
-    });
-  if (speeds.length === 0)
-    return open.length === 0 ? "" : `the speed of ${program} relative to ${other} ${undecided}.`;
-  return `${program} ${verb} at ${listed(speeds)}${open.length === 0 ? "" : `; the result ${undecided}`}.`;
+  const speeds = cases.map(({ ratio, where }, i) => {
+    const speed = i === 0 ? `${relation(ratio)} ${other}` : times(ratio.mean);
+    return `${speed} ${where}${verdictOf(ratio) === "noisy" ? " (undecided)" : ""}`;
+  });
+  return speeds.length === 0 ? "" : `${program} ${verb} at ${listed(speeds)}.`;
 }

@@ -93,7 +93,7 @@ export function stylesInWords({ suites }: Run): string {
 function causeOf(suites: Suites): "runtime" | "style" | "unknown" {
   const styles = styleRatios(suites).filter(({ language }) => language !== "TypeScript");
   const lead = decided(suites, SMALL_RAFT, "go", "python");
-  if (styles.length < 2 || lead === undefined || lead.verdict === "same") return "unknown";
+  if (styles.length < 2 || lead === undefined || lead.verdict === "close") return "unknown";
   const parts = styles
     .flatMap(({ ratio }) => [ratio.low, ratio.high])
     .map((end) => Math.log(end) / Math.log(lead.ratio.mean));

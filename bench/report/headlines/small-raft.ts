@@ -29,7 +29,8 @@ export function stylesTable({ suites }: Run): readonly (readonly string[])[] {
   };
   const lines = LANGUAGES.map(({ language, channels, lock }) => {
     const ratio = ratioIn(suites, SMALL_RAFT, channels, lock);
-    const speed = ratio && (verdictOf(ratio) === "noisy" ? "undecided" : times(ratio.mean));
+    const speed =
+      ratio && `${times(ratio.mean)}${verdictOf(ratio) === "noisy" ? ", undecided" : ""}`;
     return [language, cellOf(channels), cellOf(lock), speed ?? ""];
   });
   return [["", "Channels", "Lock", "Speed ratio"], ...lines];

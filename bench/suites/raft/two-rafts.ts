@@ -8,7 +8,7 @@
 import { METRICS } from "../../../src/tools/benchmark/raft/metrics.ts";
 import { comparisonBetween, programsOf } from "../../../src/tools/benchmark/report/comparisons.ts";
 import type { Presentation } from "../../../src/tools/benchmark/report/presentation.ts";
-import { amount, capitalized, figure } from "../../../src/tools/benchmark/report/words.ts";
+import { amount, listed } from "../../../src/tools/benchmark/report/words.ts";
 import type { Machine, RowResult } from "../../../src/tools/benchmark/results.ts";
 import { linesOf, type PairNames } from "../../harness/record.ts";
 import { RECORDS, SECTIONS } from "./rows.ts";
@@ -60,83 +60,87 @@ export const DEPLOYED: Required<Pick<Presentation, "metrics" | "summaryOf" | "ma
       : undefined,
 };
 
-/** The outcome of one row: the goroutines' change, such as "5% lower", or else what the row lacks. */
-interface Outcome {
-  readonly where: string;
-  readonly change?: string;
-  readonly lack?: (typeof LACKS)[number];
-  /** Without a winner: the largest lead, as a factor, that the interval allows either Raft. */
-  readonly bound?: number;
+const DEPLOYMENTS = [LOOP, WORKERS, TCP];
+
+/** The words of a metric. */
+interface Wording {
+  readonly name: string;
+  readonly opening: string;
+  readonly alike: string;
+  /** For a lower and for a higher figure of the goroutines. */
+  readonly differs: readonly [less: string, more: string];
+  /** The subject of the comparison, which the first clause names. */
+  readonly other?: string;
 }
 
-const LACKS = ["clear winner", "verdict", "figure"] as const;
+/** In the order of a deployment's rows. */
+const WORDINGS: readonly Wording[] = [
+  {
+    name: "throughput",
+    opening: "At full load, the goroutines commit",
+    alike: "about as much",
+    differs: ["less", "more"],
+    other: "the threads",
+  },
+  {
+    name: "latency",
+    opening: "With goroutines, a lone client waits",
+    alike: "about as long",
+    differs: ["less", "longer"],
+  },
+];
+
+const UNDECIDED = "";
 
 /**
- * Returns the finding of any run that has these rows, one metric after the other. For example: "With goroutines,
- * throughput is 5% lower on one event loop. It has no clear winner on worker threads (any difference is under 4%)."
+ * Returns the finding of any run that has these rows, in at most three sentences: one on throughput, one on latency,
+ * and one on the rows that stayed undecided. A row without figures is left to the notes below the table.
  */
 export function findingOf(rows: readonly RowResult[]): string {
-  return ["throughput", "single-client latency"]
-    .flatMap((metric, at) => {
-      const outcomes = [LOOP, WORKERS, TCP].flatMap((deployment) => {
-        const row = rows.find(({ name }) => name === deployment.rows[at]);
-        return row ? outcomeOf(row, deployment) : [];
+  const [sentences, open]: [string[], string[]] = [[], []];
+  for (const [at, wording] of WORDINGS.entries()) {
+    const phrases = DEPLOYMENTS.map(({ rows: names, pair }) => {
+      const row = rows.find(({ name }) => name === names[at]);
+      return row && phraseOf(row, pair, wording);
+    });
+    const placesOf = (phrase: string): string => {
+      const own = DEPLOYMENTS.filter((_, i) => phrases[i] === phrase).map(({ where }) => where);
+      return own.length === DEPLOYMENTS.length ? "in all three deployments" : listed(own);
+    };
+    const clauses = [...new Set(phrases)]
+      .flatMap((phrase) => phrase || [])
+      .map((phrase, i) => {
+        const other =
+          wording.other && `${phrase === wording.alike ? "as" : "than"} ${wording.other}`;
+        return [phrase, i === 0 && other, placesOf(phrase)].filter(Boolean).join(" ");
       });
-      return sentencesOn(metric, outcomes);
-    })
-    .join(" ");
-}
-
-function sentencesOn(metric: string, outcomes: readonly Outcome[]): string[] {
-  const changes = outcomes.flatMap(({ change, where }) => (change ? `${change} ${where}` : []));
-  const sentences =
-    changes.length > 0 ? [`With goroutines, ${metric} is ${listed(changes, "and")}.`] : [];
-  for (const lack of LACKS) {
-    const own = outcomes.filter((outcome) => outcome.lack === lack);
-    if (own.length === 0) continue;
-    const subject = sentences.length > 0 ? "It" : capitalized(metric);
-    const places = listed(
-      own.map(({ where }) => where),
-      "or",
-    );
-    sentences.push(
-      `${subject} has no ${lack} ${places}${boundInWords(own.flatMap(({ bound }) => bound ?? []))}.`,
-    );
+    if (clauses.length > 0) sentences.push(`${wording.opening} ${joined(clauses)}.`);
+    if (phrases.includes(UNDECIDED)) open.push(`for ${wording.name} ${placesOf(UNDECIDED)}`);
   }
-  return sentences;
+  if (open.length > 0) sentences.push(`The results are inconclusive ${joined(open)}.`);
+  return sentences.join(" ");
 }
 
-function outcomeOf(row: RowResult, { where, pair: [one, other] }: Deployment): Outcome {
+/** For example "35% (4.7 µs) longer". Undefined if one of the two programs has no figure. */
+function phraseOf(row: RowResult, [one, other]: PairNames, wording: Wording): string | undefined {
   const { verdict, ratio } = comparisonBetween(row, one, other) ?? {};
   const [own, others] = programsOf(row, { one, other }).map((program) => program?.summary?.mean);
-  if (own === undefined || others === undefined) return { where, lack: "figure" };
+  if (own === undefined || others === undefined) return undefined;
+  if (verdict === "close") return wording.alike;
   // Figures have no ratio after a single round, or if comparing them would mislead.
-  if (ratio === undefined) return { where, lack: "verdict" };
-  if (verdict !== "better" && verdict !== "worse")
-    return { where, lack: "clear winner", bound: Math.max(ratio.high, 1 / ratio.low) };
-  if (row.unit === "1/s") return { where, change: changeInWords(ratio.mean) };
-  const difference = ` (${amount(Math.abs(own - others), row.unit, 2)})`;
-  return { where, change: changeInWords(1 / ratio.mean, difference) };
+  if (ratio === undefined || verdict === "noisy") return UNDECIDED;
+  const isRate = row.unit === "1/s";
+  const factor = isRate ? ratio.mean : 1 / ratio.mean;
+  const time = isRate ? "" : ` (${amount(Math.abs(own - others), row.unit, 2)})`;
+  return `${Math.round(100 * Math.abs(factor - 1))}%${time} ${wording.differs[factor > 1 ? 1 : 0]}`;
 }
 
-/** For example "5% lower", or "2.5 times as high". */
-function changeInWords(factor: number, difference = ""): string {
-  if (factor >= 2) return `${figure(factor)} times as high`;
-  const percent = Math.round(100 * Math.abs(factor - 1));
-  return `${percent}%${difference} ${factor > 1 ? "higher" : "lower"}`;
+/** A clause may contain "and" itself, so the last one follows a comma too. */
+function joined(clauses: readonly string[]): string {
+  return [clauses.slice(0, -1).join(", "), clauses.at(-1)].filter(Boolean).join(", and ");
 }
 
-/** A bound is rounded up. Beyond a factor of 2, it says nothing. */
-function boundInWords(bounds: readonly number[]): string {
-  const percent = Math.floor(100 * Math.max(...bounds) - 100) + 1;
-  return bounds.length > 0 && percent < 100 ? ` (any difference is under ${percent}%)` : "";
-}
-
-function listed(items: readonly string[], conjunction: string): string {
-  return [items.slice(0, -1).join(", "), items.at(-1)].filter(Boolean).join(` ${conjunction} `);
-}
-
-/** Fits three lines of 80 columns. The page of the run has the rest. */
+/** Fits four lines of 80 columns. The page of the run has the rest. */
 function methodOf({ cores, canPin }: Machine): string {
   const used =
     canPin && cores > 1
@@ -144,6 +148,6 @@ function methodOf({ cores, canPin }: Machine): string {
       : `Every program could use ${cores === 1 ? "one core" : `${cores} cores`}.`;
   return (
     "A ratio is the goroutines' speed relative to the threads', with its 95% confidence interval. " +
-    `Throughput is commits per second, by CPU or wall time. ${used}`
+    `A winner needs a lead of 10%, and "close" means within 20%. Throughput is commits per second. ${used}`
   );
 }

@@ -7,26 +7,29 @@
 
 import type { Ratio } from "./statistics.ts";
 
-/** In text, "same" is "no difference" and "noisy" is "undecided". */
+/** In text, "noisy" is "undecided". Only a comparison with a baseline can be "same", which is "no difference". */
 export type Verdict = "better" | "worse" | "same" | "close" | "noisy";
 
 /** The second program: one of the same kind, another library or language, or an earlier version of the first. */
 export type Rival = "peer" | "library" | "baseline";
 
-/** Identical programs can differ by almost 3%. Up to about this factor, a ratio is printed as 0.97x or 1.03x. */
-const TIE = 1.036;
-/** Another machine or version can reverse a lead over a library that is printed as less than 1.20x. */
-const CLOSE = 1.195;
+/**
+ * The lead that a winner needs, as a factor: 10% or 20%, once it is rounded for printing. Another day, machine or version
+ * can erase a smaller one.
+ */
+const WINNING_LEAD = { peer: 1.095, library: 1.195 };
+/** Without a winner, two programs are close if the whole interval rounds to a lead of at most 20%. */
+const CLOSE = 1.205;
 /** Two builds of identical code can differ by almost this factor. */
 const NOISE = 1.02;
-/** Without a winner, an interval shows that there is no difference if it lies within this factor of 1. */
+/** Without a change, an interval shows that there is no difference from a baseline if it lies within this factor of 1. */
 const SAME = 1.1;
 
 /** The rule for a winner, in words that follow "its". */
 export const RULES: Readonly<Record<Rival, string>> = {
-  peer: "95% confidence interval; a winner needs it to exclude 1, and a ratio outside 0.97 to 1.03",
+  peer: "95% confidence interval; a winner needs it to exclude 1, and a lead of 10%",
   library:
-    "95% confidence interval; a winner needs it to exclude 1, and a ratio outside 0.97 to 1.03, or a lead of 20% against another library",
+    "95% confidence interval; a winner needs it to exclude 1, and a lead of 10%, or of 20% against another library",
   baseline: "99% confidence interval; a change counts only if all of it is more than 2% from 1",
 };
 
@@ -43,10 +46,12 @@ export function verdictOf({ mean, low, high }: Ratio, rival: Rival = "peer"): Ve
   const lead = Math.max(mean, 1 / mean);
   // The smallest and the largest lead within the interval. The smallest is below 1 if the interval includes 1.
   const [least, most] = [Math.max(low, 1 / high), Math.max(high, 1 / low)];
-  if (rival === "library" && (least > 1 ? lead : most) < CLOSE) return "close";
-  const isApart = least > 1 && lead > (rival === "baseline" ? NOISE : TIE);
-  if (!isApart) return most <= SAME ? "same" : "noisy";
+  const winner = mean > 1 ? "better" : "worse";
+  if (rival !== "baseline") {
+    if (least > 1 && lead >= WINNING_LEAD[rival]) return winner;
+    return most < CLOSE ? "close" : "noisy";
+  }
   // With the six comparisons of one run, the usual rule would find a change in identical code in one run out of four.
-  if (rival === "baseline" && least <= NOISE) return "noisy";
-  return mean > 1 ? "better" : "worse";
+  if (least > NOISE) return winner;
+  return most <= SAME && !(least > 1 && lead > NOISE) ? "same" : "noisy";
 }

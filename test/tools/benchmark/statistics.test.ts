@@ -132,7 +132,7 @@ describe("the comparisons of runs", () => {
 
   it("are found if there is little noise", async () => {
     const same = await ratiosUnder({ ratio: 1, spread: 0.02, noise: normal });
-    expect(count(same, "same")).toBeGreaterThan(0.9 * RUNS);
+    expect(count(same, "close")).toBeGreaterThan(0.9 * RUNS);
     const twice = await ratiosUnder({ ratio: 2, spread: 0.05, noise: normal });
     expect(count(twice, "better")).toBe(RUNS);
   }, 30_000);
@@ -183,29 +183,36 @@ describe("ratioOf", () => {
 });
 
 describe("verdictOf", () => {
-  it.each<{ low: number; high: number; verdict: Verdict }>([
-    { low: 1.3, high: 1.8, verdict: "better" },
-    { low: 0.5, high: 0.8, verdict: "worse" },
-    { low: 0.95, high: 1.08, verdict: "same" },
-    { low: 1.02, high: 1.06, verdict: "better" },
-    { low: 1.01, high: 1.04, verdict: "same" },
-    { low: 0.91, high: 0.97, verdict: "worse" },
-    { low: 0.9, high: 1.02, verdict: "noisy" },
-    { low: 1.02, high: 1.3, verdict: "better" },
-    { low: 0.8, high: 1.2, verdict: "noisy" },
-    { low: 0.95, high: 1.3, verdict: "noisy" },
-  ])("judges an interval from $low to $high as $verdict", ({ low, high, verdict }) => {
+  // biome-ignore format: one interval on each line
+  it.each<[low: number, high: number, peer: Verdict, library: Verdict, baseline: Verdict]>([
+    [1.3, 1.8, "better", "better", "better"],
+    [0.5, 0.8, "worse", "worse", "worse"],
+    [0.95, 1.08, "close", "close", "same"],
+    [1.01, 1.02, "close", "close", "same"],
+    [1.01, 1.06, "close", "close", "noisy"],
+    [0.93, 0.96, "close", "close", "worse"],
+    [1.08, 1.1, "close", "close", "better"],
+    [1.09, 1.11, "better", "close", "better"],
+    [0.9, 1.02, "close", "close", "noisy"],
+    [0.89, 1.2, "close", "close", "noisy"],
+    [1.01, 1.34, "better", "noisy", "noisy"],
+    [1.18, 1.22, "better", "better", "better"],
+    [0.8, 1.2, "noisy", "noisy", "noisy"],
+    [0.95, 1.6, "noisy", "noisy", "noisy"],
+  ])("judges an interval from %d to %d as %s, %s or %s", (low, high, ...verdicts) => {
     const ratio = { mean: Math.sqrt(low * high), low, high, rounds: 3 };
+    const judged = (each: Ratio) =>
+      (["peer", "library", "baseline"] as const).map((rival) => verdictOf(each, rival));
 
-    expect(verdictOf(ratio)).toBe(verdict);
+    expect(judged(ratio)).toEqual(verdicts);
     const opposite = {
       better: "worse",
       worse: "better",
       same: "same",
       close: "close",
       noisy: "noisy",
-    }[verdict];
-    expect(verdictOf(inverseOf(ratio))).toBe(opposite);
+    };
+    expect(judged(inverseOf(ratio))).toEqual(verdicts.map((verdict) => opposite[verdict]));
   });
 });
 

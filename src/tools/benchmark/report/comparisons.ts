@@ -140,7 +140,8 @@ function judged(row: Row, pair: Pair, ratio: Ratio, unequalWork: string): Compar
     program?.outcome.kind === "measured" ? typical(program.outcome.samples) : 0,
   );
   const usual = verdictOf(ratio, rivalIn(row, pair));
-  const isWithinFloor = usual !== "same" && Math.abs(one - other) < floorOf(programs);
+  const isWithinFloor =
+    !["same", "close"].includes(usual) && Math.abs(one - other) < floorOf(programs);
   const verdict = isWithinFloor ? "noisy" : usual;
   const words =
     comparisonInWords(row, programs[1] ?? { title: pair.other }, ratio, verdict) + unequalWork;

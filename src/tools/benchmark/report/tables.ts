@@ -1,4 +1,4 @@
-/** The tables of a suite's results. Invariant: an undecided ratio is shown only as its interval. */
+/** The tables of a suite's results. */
 
 import { type Parameter, settingText, valueIn } from "../parameters.ts";
 import type { Comparison, ProgramResult, RowResult } from "../results.ts";
@@ -53,9 +53,6 @@ function figureCell(row: RowResult, program: ProgramResult | undefined): string 
   return program?.outcome.kind === "failed" ? "FAILED" : "n/a";
 }
 
-/** Stands for an interval that says nothing. */
-const TOO_WIDE = "(interval too wide)";
-
 function comparisonCells(
   row: RowResult,
   comparison: Comparison,
@@ -63,7 +60,7 @@ function comparisonCells(
 ): readonly string[] {
   const { ratio, verdict } = comparison;
   return [
-    ratio === undefined ? "" : ratioText(shownRatio(row, ratio), verdict === "noisy") || TOO_WIDE,
+    ratio === undefined ? "" : ratioText(shownRatio(row, ratio)),
     verdicts[["better", "worse"].indexOf(verdict)] ?? verdictText(row, comparison),
   ];
 }

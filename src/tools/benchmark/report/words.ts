@@ -2,7 +2,7 @@
  * Figures and comparisons in words: "173 ns", "1.90x the speed of Go (1.62 to 2.2)".
  *
  * Invariants: a figure without a ratio shows no more digits than its interval supports; each verdict has one name;
- * every ratio has the form "1.90x", and an undecided one is shown only as its interval.
+ * every ratio has the form "1.90x", and is shown whatever its verdict.
  */
 
 import type { ProgramResult, RowResult } from "../results.ts";
@@ -11,7 +11,7 @@ import { intervalAround, inverseOf, type Ratio, typical } from "../statistics.ts
 import { type Verdict, verdictOf } from "../verdicts.ts";
 import { IN_FLIGHT, type WorkDifference } from "../work.ts";
 
-/** An interval whose ends are further apart than this factor says nothing, and is not shown. */
+/** An interval whose ends are further apart than this factor says nothing, and is not printed. */
 const WIDEST_INTERVAL = 20;
 
 /** The names of the verdicts that have no winner. */
@@ -31,11 +31,10 @@ export function comparisonInWords(
 ): string {
   const name = shortTitle(other);
   const shown = shownRatio(row, ratio);
-  if (verdict === "same") return `${NO_WINNER.same} from ${name} ${intervalOf(shown)}`;
-  if (verdict === "noisy")
-    return `${NO_WINNER.noisy} against ${name} ${ratioText(shown, true)}`.trimEnd();
-  if (verdict === "close") return `${NO_WINNER.close} to ${name}, ${ratioText(shown, false)}`;
-  return `${formatOf(shown)(shown.mean)}x the ${isSpeed(row.unit) ? "speed" : "size"} of ${name} ${intervalOf(shown)}`;
+  const preposition = { same: "from", close: "to", noisy: "against" };
+  return verdict === "better" || verdict === "worse"
+    ? `${formatOf(shown)(shown.mean)}x the ${isSpeed(row.unit) ? "speed" : "size"} of ${name} ${intervalOf(shown)}`
+    : `${NO_WINNER[verdict]} ${preposition[verdict]} ${name}, ${ratioText(shown)}`;
 }
 
 /** Sizes are compared as they are, and times as speeds. */
@@ -51,20 +50,14 @@ export function times(ratio: number): string {
   return `${figure(ratio)}x`;
 }
 
-/**
- * For example "0.80x (0.79 to 0.82)". An undecided ratio has only its interval, or nothing if that is too wide to
- * inform.
- */
-export function ratioText(
-  ratio: Ratio,
-  isUndecided: boolean = verdictOf(ratio) === "noisy",
-): string {
-  if (!isUndecided) return `${formatOf(ratio)(ratio.mean)}x ${intervalOf(ratio)}`;
-  return ratio.high / ratio.low < WIDEST_INTERVAL ? intervalOf(ratio) : "";
+/** For example "0.80x (0.79 to 0.82)". */
+export function ratioText(ratio: Ratio): string {
+  return `${formatOf(ratio)(ratio.mean)}x ${intervalOf(ratio)}`;
 }
 
 /** For example "(0.95 to 1.08)". */
 function intervalOf(ratio: Ratio): string {
+  if (ratio.high / ratio.low >= WIDEST_INTERVAL) return "(interval too wide)";
   const text = formatOf(ratio);
   return `(${text(ratio.low)} to ${text(ratio.high)})`;
 }

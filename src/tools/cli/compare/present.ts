@@ -128,13 +128,13 @@ function print(
   const { hasFigures, swept, cores, advice } = findings;
   // A sweep fills the screen by itself, so its page and its exports have the rest of the legend.
   const legend = swept.length > 0 ? findings.ratioLegend : findings.legend;
-  if (hasFigures && sideBySide) display.paragraph(resultInWords(findings));
   const brief = hasFigures && presentation.summaryOf?.(rows, results.machine)?.method;
-  if (brief) display.paragraph(brief);
   const details = brief
-    ? [advice]
+    ? [brief, advice]
     : [hasFigures ? legend : "", cores, ...derivedSettings(findings)];
   display.lines([...details, ...(hasBlocks ? [] : findings.notes)].filter(Boolean));
+  // The answer comes last, where a reader looks first.
+  if (hasFigures && sideBySide) display.paragraph(resultInWords(findings));
 }
 
 /** Returns the path relative to the directory in which the user typed the command if it is below that, else in full. */
