@@ -47,10 +47,9 @@ describe("the table", () => {
     ]);
   });
 
-  it("shows only the interval of an undecided ratio", async () => {
+  it("shows an undecided ratio with its interval", async () => {
     const { screen } = await syntheticRun(await raft(), costing({ [GOROUTINES]: [0.75, 1.1] }));
-    expect(screen).toContain("(0.77 to 1.57)  undecided");
-    expect(screen).not.toMatch(/\.\d+x/);
+    expect(screen).toContain("1.10x (0.77 to 1.57)  undecided");
   });
 
   it.each([
