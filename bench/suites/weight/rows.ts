@@ -8,6 +8,8 @@ export interface WeightRow extends RowRecord {
   readonly title: string;
   /** Milliseconds of wall time, or gzipped bytes, which are the same in every sample. Less is better. */
   readonly unit: "ms" | "bytes";
+  /** The size of ours above which `npm run test:package` fails. */
+  readonly maxBytes?: number;
   /** By package, ours first. */
   readonly programs: Readonly<Record<string, Sample>>;
 }
@@ -53,6 +55,7 @@ export const WEIGHT_ROWS: readonly WeightRow[] = [
     name: "bundle-select",
     title: "bundle of channels and select",
     unit: "bytes",
+    maxBytes: 11_000,
     published: {
       ...IN_COSTS,
       readme: {
@@ -79,6 +82,7 @@ export const WEIGHT_ROWS: readonly WeightRow[] = [
     name: "bundle-generators",
     title: "bundle of two generators and a channel",
     unit: "bytes",
+    maxBytes: 13_490,
     published: IN_COSTS,
     programs: {
       [OURS]: bundleOf(`import { chan, go } from "goroutine-kit";
@@ -98,6 +102,7 @@ export const WEIGHT_ROWS: readonly WeightRow[] = [
     name: "bundle-mutex",
     title: "bundle of a mutex",
     unit: "bytes",
+    maxBytes: 6_730,
     published: { rounds: 4 },
     programs: {
       [OURS]: bundleOf(`import { Mutex } from "goroutine-kit";
@@ -110,6 +115,7 @@ export const WEIGHT_ROWS: readonly WeightRow[] = [
     name: "bundle-limit",
     title: "bundle of a concurrency limit",
     unit: "bytes",
+    maxBytes: 12_230,
     published: IN_COSTS,
     programs: {
       [OURS]: bundleOf(`import { Semaphore, withLock } from "goroutine-kit";
@@ -121,6 +127,7 @@ export const WEIGHT_ROWS: readonly WeightRow[] = [
     name: "bundle-map",
     title: "bundle of a map with a limit",
     unit: "bytes",
+    maxBytes: 23_350,
     published: IN_COSTS,
     programs: {
       [OURS]: bundleOf(`import { map } from "goroutine-kit/pipeline";
