@@ -9,13 +9,14 @@
  */
 
 import { type ExecFileException, execFile } from "node:child_process";
-import { writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { mkdtempSync, writeFileSync } from "node:fs";
+import { basename, join } from "node:path";
 import { promisify } from "node:util";
 import { gzipSync } from "node:zlib";
-import { build } from "esbuild";
+import { type BuildOptions, build } from "esbuild";
 import { measuredEnvironment } from "../../../src/tools/benchmark/processes/environment.ts";
 import { explainExit } from "../../../src/tools/benchmark/processes/group.ts";
+import { sum } from "../../../src/tools/benchmark/statistics.ts";
 
 /** A project that has the package and the other libraries. */
 export interface Project extends Disposable {
@@ -30,7 +31,7 @@ const LIBRARIES = ["ts-chan", "p-limit", "piscina"];
 
 /** Writes `files` into the project, runs the first, and returns the number that it prints. */
 async function numberFrom(
-  { folder }: Project,
+  { folder }: Pick<Project, "folder">,
   files: Readonly<Record<string, string>>,
 ): Promise<number> {
   for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text);
@@ -73,20 +74,66 @@ export function firstCall(imports: string, call: string, task: string): Sample {
     numberFrom(project, { "call.mjs": imports + timed(checked), "task.mjs": task });
 }
 
+const MINIFIED = {
+  bundle: true,
+  minify: true,
+  format: "esm",
+  external: ["node:*"],
+  write: false,
+} satisfies BuildOptions;
+
+const gzipped = (code: string): number => gzipSync(code, { level: 9 }).length;
+
+async function checkAnswer(...args: Parameters<typeof numberFrom>): Promise<void> {
+  const printed = await numberFrom(...args);
+  if (printed !== 2) throw new Error(`the bundle printed ${printed}, not 2`);
+}
+
 /** The size of `program`, which must print 2, after esbuild has bundled and minified it. */
 export function bundleOf(program: string): Sample {
   return async (project) => {
     const { outputFiles } = await build({
+      ...MINIFIED,
       stdin: { contents: program, resolveDir: project.folder },
-      bundle: true,
-      minify: true,
-      format: "esm",
-      external: ["node:*"],
-      write: false,
     });
     const code = outputFiles[0]?.text ?? "";
-    const printed = await numberFrom(project, { "bundle.mjs": code });
-    if (printed !== 2) throw new Error(`the bundle printed ${printed}, not 2`);
-    return gzipSync(code, { level: 9 }).length;
+    await checkAnswer(project, { "bundle.mjs": code });
+    return gzipped(code);
+  };
+}
+
+/** Gives Node a browser's `Worker`, and a worker thread its `postMessage` and events. It then runs the page. */
+const BROWSER = `import * as threads from "node:worker_threads";
+  if (threads.isMainThread) {
+    globalThis.Worker = class extends threads.Worker {
+      constructor(url, options) { super(url, { ...options, execArgv: ["--import", import.meta.url] }); }
+      addEventListener(type, listener) { this.on(type, (data) => listener({ data })); }
+    };
+    await import("./page.js");
+    process.stdout.write("", () => process.exit());
+  } else {
+    for (const name of ["addEventListener", "postMessage"])
+      globalThis[name] = threads.parentPort[name].bind(threads.parentPort);
+  }`;
+
+/**
+ * The size of all the files of a page that prints 2 with the help of a worker. esbuild gets `page.js` and `worker.js`
+ * as two entries, as docs/bundling.md advises, so that code which both need counts once.
+ */
+export function downloadOf(sources: Readonly<Record<string, string>>): Sample {
+  return async (project) => {
+    const folder = mkdtempSync(join(project.folder, "page-"));
+    for (const [name, text] of Object.entries(sources)) writeFileSync(join(folder, name), text);
+    const { outputFiles } = await build({
+      ...MINIFIED,
+      entryPoints: ["page.js", "worker.js"],
+      absWorkingDir: folder,
+      outdir: "out",
+      splitting: true,
+    });
+    const files = Object.fromEntries(outputFiles.map(({ path, text }) => [basename(path), text]));
+    const manifest = '{ "type": "module" }';
+    await checkAnswer({ folder }, { "browser.js": BROWSER, "package.json": manifest, ...files });
+    return sum(Object.values(files).map(gzipped));
   };
 }

@@ -1,7 +1,7 @@
 /** The rows of the weight suite, each with the source of its programs. */
 
 import type { Publication, RowRecord } from "../../harness/record.ts";
-import { bundleOf, firstCall, loading, OURS, type Sample } from "./programs.ts";
+import { bundleOf, downloadOf, firstCall, loading, OURS, type Sample } from "./programs.ts";
 
 export interface WeightRow extends RowRecord {
   readonly name: string;
@@ -79,6 +79,25 @@ export const WEIGHT_ROWS: readonly WeightRow[] = [
     },
   },
   {
+    name: "bundle-go",
+    title: "bundle of a goroutine, channels and select",
+    unit: "bytes",
+    maxBytes: 15_100,
+    published: IN_COSTS,
+    programs: {
+      [OURS]: bundleOf(`import { chan, go, recv, select } from "goroutine-kit";
+        const a = chan(), b = chan();
+        go(() => a.send(2));
+        select({ a: recv(a), b: recv(b) }).then((event) => console.log(event.value));`),
+      // ts-chan has no goroutines, so its users call an async function.
+      "ts-chan": bundleOf(`import { Chan, Select, recv } from "ts-chan";
+        const a = new Chan(), b = new Chan();
+        (async () => a.send(2))();
+        const select = new Select([recv(a), recv(b)]);
+        select.wait().then((i) => console.log(select.recv(select.cases[i]).value));`),
+    },
+  },
+  {
     name: "bundle-generators",
     title: "bundle of two generators and a channel",
     unit: "bytes",
@@ -137,6 +156,32 @@ export const WEIGHT_ROWS: readonly WeightRow[] = [
       "p-limit": bundleOf(`import pLimit from "p-limit";
         const limit = pLimit(2);
         Promise.all([1].map((n) => limit(async () => n + 1))).then(([n]) => console.log(n));`),
+    },
+  },
+  {
+    name: "download-worker",
+    title: "download of a page with a worker",
+    unit: "bytes",
+    maxBytes: 90_000,
+    published: IN_COSTS,
+    programs: {
+      [OURS]: downloadOf({
+        "page.js": `import { workersFrom } from "goroutine-kit/worker";
+          import { next } from "./jobs.js";
+          workersFrom(({ name }) => new Worker(new URL("./worker.js", import.meta.url), { type: "module", name }));
+          console.log(await next(1));`,
+        "worker.js": `import { serve } from "goroutine-kit/worker";
+          serve(() => import("./jobs.js"));`,
+        "jobs.js": `import { parallel } from "goroutine-kit/parallel";
+          export const next = parallel("#next", (n) => n + 1);`,
+      }),
+      comlink: downloadOf({
+        "page.js": `import { wrap } from "comlink";
+          const next = wrap(new Worker(new URL("./worker.js", import.meta.url), { type: "module" }));
+          console.log(await next(1));`,
+        "worker.js": `import { expose } from "comlink";
+          expose((n) => n + 1);`,
+      }),
     },
   },
 ];
