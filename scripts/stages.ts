@@ -40,7 +40,7 @@ const oneRow = new Map(
   "await/ping-pong,await/wake-1000,threading/memory,select-context,context,p-map,explore,require,parallel/await/start",
 ]);
 
-const adopters = ["git", "firefox", "clients", "typescript 6", "typescript 5.2", "jest", "sinon"];
+const adopters = ["git", "firefox", "clients", "typescript 6", "typescript 5", "jest", "sinon"];
 const smallRafts = ["ts", "go", "py"].map((ending) => `examples/27-raft/raft.${ending}`);
 const structureTests = ["layering", "layers-of-bench", "docs"].map(
   (name) => `test/repository/${name}.test.ts`,

@@ -14,7 +14,10 @@ export interface Surface {
   readonly optionsRejectingUndefined: readonly string[];
 }
 
-/** Returns the import name of each entry point, and its path below `src` or `dist` without an extension. */
+/**
+ * Returns the import name of each entry point, and its path below `src` or `dist` without an extension. It leaves out
+ * `goroutine-kit/strict`, which exports nothing and would change the types of the others.
+ */
 export function entryPoints(root: string): [name: string, path: string][] {
   const { exports } = JSON.parse(readFileSync(join(root, "package.json"), "utf8")) as {
     exports: Record<string, { node?: string; default?: string }>;
@@ -22,7 +25,9 @@ export function entryPoints(root: string): [name: string, path: string][] {
   return Object.entries(exports).flatMap(([subpath, target]): [string, string][] => {
     // The build for bundlers has the paths of the sources. Releases before 0.3.0 have only that build, directly in dist.
     const path = (target.default ?? target.node)?.replace(/^\.\/dist\/(modules\/)?|\.js$/g, "");
-    return path === undefined ? [] : [[`goroutine-kit${subpath.slice(1)}`, path]];
+    return path === undefined || path === "strict"
+      ? []
+      : [[`goroutine-kit${subpath.slice(1)}`, path]];
   });
 }
 

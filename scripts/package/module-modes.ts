@@ -14,7 +14,7 @@ interface Mode {
   readonly node?: boolean;
 }
 
-const modes: readonly Mode[] = [
+const MODES: readonly Mode[] = [
   { name: "commonjs", module: "commonjs", ending: "ts" },
   { name: "node16, require", module: "node16", ending: "cts" },
   { name: "node16, import", module: "node16", ending: "mts" },
@@ -23,6 +23,11 @@ const modes: readonly Mode[] = [
   { name: "bundler", module: "esnext", moduleResolution: "bundler", ending: "mts" },
   { name: "types of Node alone", module: "nodenext", ending: "mts", node: true },
 ];
+
+/** One mode for each way in which the compiler finds the declarations of an entry point. */
+export const RESOLUTIONS: readonly Mode[] = MODES.filter(({ name }) =>
+  /^(commonjs|nodenext|bundler)/.test(name),
+);
 
 /** Adapts the program to a CommonJS module, which has no top-level await. */
 function commonJsOf(program: string): string {
@@ -35,6 +40,7 @@ export async function compilers(
   compiler: string,
   folder: string,
   program: string,
+  modes: readonly Mode[] = MODES,
 ): Promise<[mode: string, Command][]> {
   const commands: [string, Command][] = [];
   for (const [index, { name, ending, node, ...module }] of modes.entries()) {

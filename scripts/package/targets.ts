@@ -5,11 +5,13 @@ import { chmod, copyFile, mkdir, readdir, readFile, symlink, writeFile } from "n
 import { dirname, join, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import { buildSync } from "esbuild";
+import { channels } from "../../test/api/strict/channels.ts";
+import { moduleOf } from "../../test/api/strict/table.ts";
 import { BROWSER_PATHS, type Browser, findBrowser, runInBrowser } from "../browser.ts";
 import type { Command } from "../command.ts";
 import { type Attempt, attempt, INSTALL, type Target } from "./attempts.ts";
 import { readme } from "./installers.ts";
-import { compilers } from "./module-modes.ts";
+import { compilers, RESOLUTIONS } from "./module-modes.ts";
 import { readPage, serveFiles, startServer } from "./page.ts";
 import { asCommand, asCommonJs, asModules, asStore } from "./programs.ts";
 import { commonSetUps, setUpsOn } from "./set-ups.ts";
@@ -358,7 +360,7 @@ const clients: Target = {
   },
 };
 
-/** Type-checks a program with one compiler, in each of its module modes. */
+/** Type-checks a program with one compiler in each of its module modes, and the strict types in each way of resolving them. */
 function typescript(name: string, version: string, tools?: readonly string[]): Target {
   return {
     name,
@@ -367,6 +369,12 @@ function typescript(name: string, version: string, tools?: readonly string[]): T
       const program = await readFile(join(folder, "typed-program.ts"), "utf8");
       for (const [mode, command] of await compilers(version, folder, program)) {
         yield await attempt(mode, folder, command);
+      }
+      // The strict types need `NoInfer`.
+      if (version === "typescript-5.2") return;
+      const strict = moduleOf(channels, true);
+      for (const [mode, command] of await compilers(version, folder, strict, RESOLUTIONS)) {
+        yield await attempt(`strict types, ${mode}`, folder, command);
       }
     },
   };
@@ -389,6 +397,7 @@ export const targets: readonly Target[] = [
   vite,
   typescript("typescript 7", "typescript"),
   { ...typescript("typescript 6", "typescript-6"), isSlow: true },
+  typescript("typescript 5.4", "typescript-5.4", ["typescript-5.4@npm:typescript@5.4"]),
   typescript("typescript 5.2", "typescript-5.2", ["typescript-5.2@npm:typescript@5.2"]),
   rollup,
   webpack,

@@ -100,3 +100,12 @@ export interface RecvChan<out T> extends AsyncIterable<T> {
 
 /** A bidirectional channel: Go's `chan T`. */
 export interface Chan<T> extends SendChan<T>, RecvChan<T> {}
+
+/** `Strict` in a project that imports `goroutine-kit/strict`, and `Loose` in any other. */
+export type IfStrict<Strict, Loose> = "~accepts" extends keyof SendChan<never> ? Strict : Loose;
+
+/** `NoInfer<T>`, or plain `T` before TypeScript 5.4, where the unknown name becomes `any`. */
+export type Uninferred<T> = NoInferBox<1> extends { value: 2 } ? T : NoInferBox<T>["value"];
+// oxlint-disable-next-line typescript/ban-ts-comment -- only some of the supported compilers report an error here.
+/** @ts-ignore The declarations must also compile with TypeScript 5.2, so this must be emitted on one line. */
+type NoInferBox<T> = Record<"value", NoInfer<T>>;

@@ -3,12 +3,15 @@
 // The project also serves to check the package's types and `using` for a web page.
 
 import { once } from "node:events";
-import { rm, writeFile } from "node:fs/promises";
+import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { runInNewContext } from "node:vm";
 import { buildSync } from "esbuild";
-import { expect, it, onTestFinished } from "vitest";
+import { expect, it } from "vitest";
 import manifest from "../../package.json" with { type: "json" };
+import { channels } from "../api/strict/channels.ts";
+import { peers } from "../api/strict/peers.ts";
+import { moduleOf } from "../api/strict/table.ts";
 import {
   modules,
   project,
@@ -19,7 +22,7 @@ import {
   TEA,
   tutorial,
 } from "./packed-project.ts";
-import { programFolder, typeErrors, writeProgram } from "./programs.ts";
+import { root, typeErrors } from "./programs.ts";
 import { commandBlocksOf, portable, snippetsOf } from "./snippets.ts";
 
 const [, [runStep = []] = []] = commandBlocksOf(tutorial);
@@ -46,11 +49,18 @@ it.for(snippetsOf(tutorial))(
   },
 );
 
-it("compiles the service", async () => {
-  const folder = programFolder();
-  onTestFinished(() => rm(folder, { recursive: true }));
-  writeProgram(join(folder, "service.ts"), source);
-  expect([source.includes("createServer"), await typeErrors(folder)]).toEqual([true, ""]);
+it("compiles the service but rejects a mistake, with the strict types of the tutorial's set-up", async () => {
+  const mistake = `import { type Chan, chan } from "goroutine-kit";
+    export const anything: Chan<unknown> = chan<number>();`;
+  await writeFile(
+    join(project, "strict.mts"),
+    /`strict\.mts`.*?```ts fragment\n(.*?)```/s.exec(tutorial)?.[1] ?? "",
+  );
+  await writeFile(join(project, "step.mts"), mistake);
+  expect(source).toContain("createServer");
+  expect(runInProject(["npx", "tsc"]).stdout.match(/^\S.*/gm)).toEqual([
+    expect.stringMatching(/^step\.mts.*'Chan<number>' is not assignable/),
+  ]);
 });
 
 it("answers 500 and logs the error if the rates service keeps failing", async () => {
@@ -101,6 +111,26 @@ it("has types that need only the library of the DOM", async () => {
   );
   expect(await typeErrors(modules)).toBe("");
 });
+
+it.for([true, false])(
+  "judges each program of test/api/strict correctly if strict is %s",
+  async (isStrict) => {
+    const tables = Object.entries({ channels, peers });
+    const compilerOptions = {
+      module: "preserve",
+      paths: { "ts-chan": [join(root, "node_modules/ts-chan")] },
+      skipLibCheck: true,
+      strict: true,
+      target: "esnext",
+      noEmit: true,
+    };
+    for (const [name, table] of tables)
+      await writeFile(join(modules, `${name}.ts`), moduleOf(table, isStrict));
+    const files = tables.map(([name]) => `${name}.ts`);
+    await writeFile(join(modules, "tsconfig.json"), JSON.stringify({ compilerOptions, files }));
+    expect(await typeErrors(modules)).toBe("");
+  },
+);
 
 it.each([
   ["goroutine-kit", "Mutex", "await new Mutex().lock()"],

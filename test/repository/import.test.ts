@@ -8,13 +8,14 @@ import { expect, it } from "vitest";
 import manifest from "../../package.json" with { type: "json" };
 import { root } from "./sources.ts";
 
-/** Entry points that need Node's files and sockets, or an optional package. */
+/** Entry points that need Node's files and sockets, or an optional package, and those without code. */
 const excluded = [
   "./raft/storage",
   "./raft/transport",
   "./raft/kv",
   "./nats",
   "./ts-chan",
+  "./strict",
   "./package.json",
 ];
 const entries = Object.entries(manifest.exports).filter(([name]) => !excluded.includes(name));

@@ -174,7 +174,7 @@ function listen<T>(
   });
 }
 
-type WhenFull = (feed: Feed<unknown>, event: unknown, name: string | symbol) => void;
+type WhenFull = <T>(feed: Feed<T>, event: T, name: string | symbol) => void;
 
 const whenFull: Readonly<Record<Overflow, WhenFull>> = {
   dropNewest() {},

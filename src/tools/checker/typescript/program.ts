@@ -28,12 +28,21 @@ import { compile, HELPERS, type Helpers, Scope } from "./compile.ts";
 import { EndlessLoopError, newLoopGuard } from "./loop-guard.ts";
 
 const LIBRARY: ReadonlyMap<string, object> = new Map(
-  Object.entries({ "": kit, context, gen, observe, pipeline, sync, testing, threading, time }).map(
-    ([name, members]) => [
-      name === "" ? "goroutine-kit" : `goroutine-kit/${name}`,
-      { ...members, main() {} },
-    ],
-  ),
+  Object.entries({
+    "": kit,
+    context,
+    gen,
+    observe,
+    pipeline,
+    strict: {},
+    sync,
+    testing,
+    threading,
+    time,
+  }).map(([name, members]) => [
+    name === "" ? "goroutine-kit" : `goroutine-kit/${name}`,
+    { ...members, main() {} },
+  ]),
 );
 
 type Exports = Record<string, unknown>;
