@@ -7,12 +7,14 @@ interface Child {
 
 /** The reference of parents to a child: strong while there are more calls of `hold` than of `release`. */
 export class ChildRef<C extends Child> {
-  readonly #weak: WeakRef<C>;
+  /** Made when it is first needed, since a WeakRef keeps its target until a full garbage collection. */
+  #weak: WeakRef<C> | null = null;
   #strong: C | null = null;
   #holds = 0;
 
-  constructor(child: C) {
-    this.#weak = new WeakRef(child);
+  constructor(child: C, isHeld = false) {
+    if (isHeld) this.hold(child);
+    else this.#weak = new WeakRef(child);
   }
 
   get isStrong(): boolean {
@@ -29,12 +31,13 @@ export class ChildRef<C extends Child> {
   release(): boolean {
     // A hold may date from before the child had a parent.
     if (this.#holds === 0 || --this.#holds > 0) return false;
+    this.#weak ??= new WeakRef(this.#strong as C);
     this.#strong = null;
     return true;
   }
 
   get child(): C | undefined {
-    return this.#strong ?? this.#weak.deref();
+    return this.#strong ?? this.#weak?.deref();
   }
 }
 

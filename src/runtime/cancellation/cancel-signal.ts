@@ -49,6 +49,10 @@ export abstract class CancelSignal {
     return this.reason;
   }
 
+  get hasListeners(): boolean {
+    return this.#first !== null;
+  }
+
   /** Adds a listener that is in no list. */
   add(listener: Listener): void {
     const last = this.#last;

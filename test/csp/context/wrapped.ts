@@ -31,6 +31,13 @@ export class Wrapped implements Context {
   }
 }
 
+/** Ends with another context, but has none of its values, so that the library cannot find that context. */
+export class Unrelated extends Wrapped {
+  override value(): undefined {
+    return undefined;
+  }
+}
+
 /** Has its own done channel, which must be watched in place of the wrapped one's. Go's myDoneCtx. */
 export class OwnDone extends Wrapped {
   readonly #done = chan<never>();

@@ -1,0 +1,37 @@
+// What the context of a call of `map` or `retry` does depends neither on when it is first used, nor on how the function is declared.
+
+import fc from "fast-check";
+import { expect, it } from "vitest";
+import { declarations, keyOf, outcomeOf, programs, uses } from "./call-programs.ts";
+
+const plain = { declaration: "plain" } as const;
+
+it("touching every context early changes no outcome", () =>
+  fc.assert(
+    fc.asyncProperty(programs, keyOf(uses), async (program, touch) => {
+      const untouched = await outcomeOf(program, plain);
+      expect(await outcomeOf(program, { ...plain, touch })).toEqual(untouched);
+    }),
+    { numRuns: 500 },
+  ));
+
+it("declaring the function differently changes no outcome", () =>
+  fc.assert(
+    fc.asyncProperty(programs, keyOf(uses), keyOf(declarations), async (program, touch, other) => {
+      const expected = await outcomeOf(program, { ...plain, touch });
+      expect(await outcomeOf(program, { declaration: other, touch })).toEqual(expected);
+    }),
+    { numRuns: 200 },
+  ));
+
+it("a context ends with its parent or a failed attempt, and after delivery only with its parent", () =>
+  fc.assert(
+    fc.asyncProperty(programs, async (program) => {
+      const { calls } = await outcomeOf(program, plain);
+      for (const { fate, end, parentEnd } of calls) {
+        if (fate === "delivered") expect(end).toBe(parentEnd);
+        else if (fate === "failed" || parentEnd !== "open") expect(end).not.toBe("open");
+      }
+    }),
+    { numRuns: 300 },
+  ));
