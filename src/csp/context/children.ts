@@ -45,8 +45,9 @@ const FIRST_PRUNE = 64;
 
 /** The children of a context, in the order in which they were made. */
 export class Children<C extends Child> {
-  readonly #refs = new Set<ChildRef<C>>();
+  #refs = new Set<ChildRef<C>>();
   #pruneAt = FIRST_PRUNE;
+  #removals = 0;
 
   add(ref: ChildRef<C>): void {
     if (this.#refs.size >= this.#pruneAt) this.#prune();
@@ -55,6 +56,11 @@ export class Children<C extends Child> {
 
   remove(ref: ChildRef<C>): void {
     this.#refs.delete(ref);
+    if (++this.#removals < this.#pruneAt) return;
+    // V8 links each hash table that a set has outgrown to the next. Once one is in the old generation, all later ones survive
+    // until a full collection. A new set breaks that chain.
+    this.#refs = new Set(this.#refs);
+    this.#removals = 0;
   }
 
   list(): C[] {
