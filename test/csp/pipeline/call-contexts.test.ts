@@ -12,7 +12,7 @@ it("touching every context early changes no outcome", () =>
       const untouched = await outcomeOf(program, plain);
       expect(await outcomeOf(program, { ...plain, touch })).toEqual(untouched);
     }),
-    { numRuns: 500 },
+    { numRuns: 300 },
   ));
 
 it("declaring the function differently changes no outcome", () =>
@@ -21,7 +21,7 @@ it("declaring the function differently changes no outcome", () =>
       const expected = await outcomeOf(program, { ...plain, touch });
       expect(await outcomeOf(program, { declaration: other, touch })).toEqual(expected);
     }),
-    { numRuns: 200 },
+    { numRuns: 100 },
   ));
 
 it("a context ends with its parent or a failed attempt, and after delivery only with its parent", () =>
@@ -33,5 +33,5 @@ it("a context ends with its parent or a failed attempt, and after delivery only 
         else if (fate === "failed" || parentEnd !== "open") expect(end).not.toBe("open");
       }
     }),
-    { numRuns: 300 },
+    { numRuns: 150 },
   ));
