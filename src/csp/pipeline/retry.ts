@@ -70,10 +70,7 @@ const OPTIONS = {
  * the caller's context, after `attemptTimeoutMs`, and when the attempt has failed. Success lifts the timeout and does not
  * end it, so a Response can be read afterwards.
  *
- * After success, `ctx` follows the caller's context within the same limits as that of a `Mapper`. As a consequence, if
- * the attempt leaves an abort listener on `ctx.signal`, its result keeps alive everything that the listener refers to, until
- * the caller's context ends. Remove the listener if you cache the result. That also saves a linear search of the result's
- * fields for streams.
+ * As with a `Mapper`, a finished attempt stays cancellable while you hold on to its result.
  */
 export type Attempt<T> = (
   attempt: number,
@@ -103,8 +100,9 @@ export class AbortError extends Error {
  * In a generator goroutine: `yield* retry(fn)` of `goroutine-kit/gen`.
  *
  * @param cancel ends it: the promise rejects with the signal's reason, and `fn` is not called again.
- * @throws (as a rejection) the error of the last call; the cause of an AbortError, at once; if a context's
- * deadline comes before the next call, the error of the previous one.
+ * @throws (as a rejection) the error of the last call, if no attempt is left or `shouldRetry` refuses another.
+ * @throws (as a rejection) the cause of an AbortError, as soon as `fn` throws one.
+ * @throws (as a rejection) the error of the latest call, if the context's deadline would pass before the next.
  * @throws {RetryOptionError} if an option is out of range.
  * @throws {NotAFunctionError} if `fn` is not a function.
  */
