@@ -71,7 +71,7 @@ export const declarations = {
   plain: (body) => (n, ctx) => body(n, ctx),
   default:
     (body) =>
-    (n, ctx = background()) =>
+    (n, ctx: Context | undefined = background()) =>
       body(n, ctx),
   rest:
     (body) =>
@@ -148,7 +148,7 @@ interface Call {
 
 function endOf(cancel: Cancel): string {
   const reason = "err" in cancel ? (cancel as Context).err() : (cancel as AbortSignal).reason;
-  return reason === undefined ? "open" : `${reason} because of ${cause(cancel)}`;
+  return reason === undefined ? "open" : `${String(reason)} because of ${String(cause(cancel))}`;
 }
 
 class Interpreter {
@@ -170,7 +170,7 @@ class Interpreter {
       await sleep(1);
       const seen = this.#observers.map((hasSeenEnd) => hasSeenEnd());
       await sleep(1);
-      history.push(`${this.#events.splice(0).sort()}; ${seen}`);
+      history.push(`${this.#events.splice(0).sort().join()}; ${seen.join()}`);
       this.#calls.sort((a, b) => (a.name < b.name ? -1 : 1));
     }
     const calls = this.#calls.map(({ name, fate, ctx, parent }) => ({
@@ -234,7 +234,7 @@ class Interpreter {
 
   #receive(promise: PromiseLike<string | string[] | undefined> | undefined): void {
     const deliver = (results: string | string[] | undefined) => {
-      this.#events.push(`received ${results}`);
+      this.#events.push(`received ${String(results)}`);
       for (const call of this.#calls) if (results === call.name) call.fate = "delivered";
     };
     promise?.then(deliver, (error) => this.#events.push(`caught ${error}`));
