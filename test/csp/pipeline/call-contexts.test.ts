@@ -2,7 +2,7 @@
 
 import fc from "fast-check";
 import { expect, it } from "vitest";
-import { declarations, keyOf, outcomeOf, programs, uses } from "./call-programs.ts";
+import { keyOf, outcomeOf, programs, uses } from "./call-programs.ts";
 
 const plain = { declaration: "plain" } as const;
 
@@ -17,9 +17,10 @@ it("touching every context early changes no outcome", () =>
 
 it("declaring the function differently changes no outcome", () =>
   fc.assert(
-    fc.asyncProperty(programs, keyOf(uses), keyOf(declarations), async (program, touch, other) => {
+    fc.asyncProperty(programs, keyOf(uses), async (program, touch) => {
       const expected = await outcomeOf(program, { ...plain, touch });
-      expect(await outcomeOf(program, { declaration: other, touch })).toEqual(expected);
+      for (const declaration of ["default", "rest"] as const)
+        expect(await outcomeOf(program, { declaration, touch })).toEqual(expected);
     }),
     { numRuns: 100 },
   ));

@@ -67,7 +67,7 @@ export const uses = {
 type Body = (n: number, ctx: Context) => Promise<string>;
 
 /** The ways to declare a function that takes a context. */
-export const declarations = {
+const declarations = {
   plain: (body) => (n, ctx) => body(n, ctx),
   default:
     (body) =>
@@ -116,9 +116,16 @@ const step = fc.oneof(
 type ValueOf<A> = A extends fc.Arbitrary<infer T> ? T : never;
 type Step = ValueOf<typeof step>;
 
+/** Takes two results and leaves the loop, which random steps seldom do in this order. */
+const leaveLoop: Step[] = (["return", "receive", "return", "receive", "stop"] as const).map(
+  (action) => ({ do: action, pick: 0 }),
+);
+
 export const programs: fc.Arbitrary<Step[]> = fc
-  .tuple(start, fc.array(step, { maxLength: 24, size: "max" }))
-  .map(([first, rest]) => [first, ...rest]);
+  .tuple(start, fc.array(step, { maxLength: 24, size: "max" }), fc.option(fc.nat(24), { freq: 2 }))
+  .map(([first, rest, at]) =>
+    at === null ? [first, ...rest] : [first, ...rest.slice(0, at), ...leaveLoop, ...rest.slice(at)],
+  );
 
 /** How a program's functions are written. None of this may change its outcome. */
 export interface Style {
