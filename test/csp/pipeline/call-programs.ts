@@ -71,7 +71,8 @@ const declarations = {
   plain: (body) => (n, ctx) => body(n, ctx),
   default:
     (body) =>
-    (n, ctx: Context | undefined = background()) =>
+    // oxlint-disable-next-line typescript/no-useless-default-assignment -- it changes the function's `length`.
+    (n, ctx = background()) =>
       body(n, ctx),
   rest:
     (body) =>
