@@ -5,9 +5,9 @@
  * - A timer never fires early, and fires at most once.
  * - A real timer does not fire while another clock is installed; it waits until the real clock is back.
  * - Reading `second` costs one load; the event loop has not slept since its value was read.
- * - The clock goes on where it was when a test installs or removes fake timers, so a reading can be kept across that.
  * - When a test replaces `setTimeout` with fake timers, these determine the time: a timer fires when its fake
  *   one does, and the clock has then advanced by the same amount, whether or not `performance` is faked too.
+ * - Fake time counts only while its timers are installed. Removing them sets the clock back to the real time.
  */
 
 import { fakeTimers, isolatesRequests, unfaked } from "./platform/host.ts";
@@ -40,34 +40,27 @@ const LONGEST_TIMEOUT_MS = 0x7fff_ffff;
 const platformSetTimeout = /* @__PURE__ */ unfaked(globalThis, "setTimeout");
 const PlatformDate = /* @__PURE__ */ unfaked(globalThis, "Date");
 
-/** The time by which fake timers have advanced the clock beyond `performance.now()`. */
-let aheadMs = 0;
+/** The time by which fake timers have advanced the clock beyond `performance.now()`, and the timers that did so. */
+let lead: { readonly ms: number; readonly timers: unknown } | undefined;
+/** The real time at which each fake `performance` was first read. It is whole, so that fake durations stay exact. */
+const startsMs: WeakMap<object, number> = /* @__PURE__ */ new WeakMap();
 
-/** The platform's clock. Fake timers restart it at 0, and it jumps again when they are removed. */
-function platformMs(): number {
-  return performance.now() + aheadMs;
+function leadMs(): number {
+  if (lead !== undefined && lead.timers !== (fakeTimers() ?? areTimersFaked())) lead = undefined;
+  return lead?.ms ?? 0;
 }
 
-/** The fake `performance` of the last reading, if it had one, with its latest time and our time at its 0. */
-let fake: { readonly source: typeof performance; latestMs: number; startMs: number } | undefined;
-/** The time that has passed on earlier fake clocks. */
-let fakedMs = 0;
+/** The platform's clock. A fake `performance` restarts it at 0. */
+const platformMs = (): number => performance.now() + leadMs();
 
-/** Like `performance.now()`, but it never goes back. It ignores `swapClock`. */
+/** The time that has passed on the installed fake timers. */
+export const fakeMs = (): number => ("clock" in performance ? platformMs() : leadMs());
+
+/** Like `platformMs`, but a fake clock starts at the real time. It ignores `swapClock`. */
 export function monotonicMs(): number {
-  const source = performance;
-  const ms = source.now();
-  const isFake = "clock" in source;
-  // Clearing all fake timers resets their clock too.
-  if (fake !== undefined && (source !== fake.source || ms < fake.latestMs)) {
-    fakedMs += Math.ceil(Math.max(fake.latestMs, fake.source.now())) + 1;
-    fake = undefined;
-  }
-  if (!isFake) return ms + aheadMs + fakedMs;
-  // A whole number, so that durations on the fake clock stay exact.
-  fake ??= { source, latestMs: ms, startMs: Math.ceil(realMs()) + fakedMs };
-  fake.latestMs = ms;
-  return ms + aheadMs + fake.startMs;
+  if (!("clock" in performance)) return platformMs();
+  if (!startsMs.has(performance)) startsMs.set(performance, Math.ceil(realMs()));
+  return platformMs() + (startsMs.get(performance) as number);
 }
 
 /**
@@ -86,7 +79,7 @@ function areTimersFaked(): boolean {
 
 function wallMs(): number {
   if (isFaked(globalThis.Date, PlatformDate)) return Date.now();
-  return performance.timeOrigin + performance.now() + (areTimersFaked() ? aheadMs : 0);
+  return performance.timeOrigin + platformMs();
 }
 
 /** True if time is the machine's own: no simulation runs, and no test has faked the timers or the date. */
@@ -121,7 +114,7 @@ export function skewMs(): number {
 
 class RealTimer implements ClockTimer {
   pending = true;
-  readonly #isFake: boolean = areTimersFaked();
+  #isFake = false;
   #dueMs: number;
   readonly #fire: () => void;
   #handle: ReturnType<typeof setTimeout>;
@@ -159,8 +152,8 @@ class RealTimer implements ClockTimer {
     remainingMs: number = Math.max(0, this.#dueMs - nowMs),
   ): ReturnType<typeof setTimeout> {
     const delayMs = Math.min(remainingMs, LONGEST_TIMEOUT_MS);
-    const untilMs = nowMs + delayMs;
-    return setTimeout(() => this.#elapsed(untilMs), Math.ceil(delayMs));
+    this.#isFake = areTimersFaked();
+    return setTimeout(() => this.#elapsed(nowMs + delayMs), Math.ceil(delayMs));
   }
 
   // Platform timers are rounded to whole milliseconds and can fire a fraction early.
@@ -171,7 +164,8 @@ class RealTimer implements ClockTimer {
       overdue.push(this);
       return;
     }
-    if (areTimersFaked()) aheadMs += Math.max(0, untilMs - monotonicMs());
+    if (areTimersFaked())
+      lead = { ms: leadMs() + Math.max(0, untilMs - monotonicMs()), timers: fakeTimers() ?? true };
     if (monotonicMs() < this.#dueMs) {
       this.#handle = this.#arm();
       return;

@@ -50,6 +50,18 @@ it("growth causes one collection, also if each thread sees only a part of it", (
   expect(due).toEqual([0, 0, 1, 0, 0, 0, 1]);
 });
 
+it("full memory asks for a collection again after a test has removed its fake timers", () => {
+  const pacer = new Pacer(MIB);
+  pacer.onDue = vi.fn<() => void>();
+  onTestFinished(() => void vi.useRealTimers());
+  vi.useFakeTimers().advanceTimersByTime(3_600_000);
+  pacer.noteFull();
+  pacer.noteFull();
+  vi.useRealTimers();
+  pacer.noteFull();
+  expect(pacer.onDue).toHaveBeenCalledTimes(2);
+});
+
 it("a collection on Node reserves at most 128 MiB, and keeps none of it", async () => {
   const buffers: ArrayBuffer[] = [];
   const reserved = () => buffers.reduce((sum, { byteLength }) => sum + byteLength, 0);

@@ -90,7 +90,7 @@ export function newTimer(durationMs: number): Timer {
 export function after(durationMs: number): RecvChan<number> {
   if (arguments.length === 2) warnOfExtra("after", arguments[1], hintFor(arguments[1]));
   checkDuration("after", durationMs);
-  return new DueChannel(monotonicMs() + durationMs);
+  return new DueChannel(durationMs);
 }
 
 /**
@@ -99,21 +99,30 @@ export function after(durationMs: number): RecvChan<number> {
  */
 class DueChannel extends Channel<number> {
   override readonly recvq: WaitQueue = new TimedQueue(this);
-  readonly dueMs: number;
+  readonly #durationMs: number;
+  #dueMs: number;
   #sent = false;
 
-  constructor(dueMs: number) {
+  constructor(durationMs: number) {
     super(1);
-    this.dueMs = dueMs;
+    this.#durationMs = durationMs;
+    this.#dueMs = monotonicMs() + durationMs;
+  }
+
+  /** The time until it is due. It never exceeds the duration, even if a test's fake time has left the clock. */
+  leftMs(): number {
+    const nowMs = monotonicMs();
+    this.#dueMs = Math.min(this.#dueMs, nowMs + this.#durationMs);
+    return this.#dueMs - nowMs;
   }
 
   override get len(): number {
-    if (monotonicMs() >= this.dueMs) this.fire();
+    if (this.leftMs() <= 0) this.fire();
     return super.len;
   }
 
   override poll(): ReturnType<Channel<number>["poll"]> {
-    if (monotonicMs() >= this.dueMs) this.fire();
+    if (this.leftMs() <= 0) this.fire();
     return super.poll();
   }
 
@@ -121,7 +130,7 @@ class DueChannel extends Channel<number> {
   fire(): void {
     if (this.#sent) return;
     this.#sent = true;
-    this.trySend(currentTime() - Math.max(0, monotonicMs() - this.dueMs));
+    this.trySend(currentTime() + Math.min(0, this.leftMs()));
   }
 }
 
@@ -139,7 +148,7 @@ class TimedQueue extends WaitQueue {
     super.push(w);
     // The timer of an earlier receiver may end with that one's request.
     if (isolatesRequests) this.#timer = null;
-    this.#timer ??= startTimer(this.#channel.dueMs - monotonicMs(), () => this.#channel.fire());
+    this.#timer ??= startTimer(this.#channel.leftMs(), () => this.#channel.fire());
   }
 
   override remove(w: Waiter): void {

@@ -6,7 +6,7 @@
  * Invariant: a thread's children have all ended by the time that it has ended.
  */
 
-import { monotonicMs } from "../../runtime/clock.ts";
+import { realMs } from "../../runtime/time-slice.ts";
 import { isDead, markDead, parentOf } from "./thread-records.ts";
 
 /** A thread, as seen by the one that has started it. */
@@ -53,7 +53,7 @@ export function untilCheckMs(): number {
 
 /** Reports whether a child has ended. To be cheap, it does not check again before the interval has passed. */
 export function childHasEnded(): boolean {
-  const nowMs = monotonicMs();
+  const nowMs = realMs();
   if (nowMs - checkedMs < intervalMs) return false;
   checkedMs = nowMs;
   intervalMs = Math.min(intervalMs * GROWTH, LAST_CHECK_MS);

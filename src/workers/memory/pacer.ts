@@ -54,7 +54,8 @@ export class Pacer {
    */
   noteFull(): void {
     const nowMs = monotonicMs();
-    if (nowMs - this.#fullSinceMs < FULL_INTERVAL_MS) return;
+    // The clock goes back when a test removes its fake timers.
+    if (Math.abs(nowMs - this.#fullSinceMs) < FULL_INTERVAL_MS) return;
     this.#fullSinceMs = nowMs;
     this.onDue();
   }

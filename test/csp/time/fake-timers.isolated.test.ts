@@ -12,12 +12,15 @@ import {
   Gosched,
   go,
   newTicker,
+  newTimer,
   now,
   since,
   sleep,
   withDeadline,
   withTimeout,
 } from "../../../src/index.ts";
+
+const HOUR_MS = 3_600_000;
 
 const fakes = [
   {
@@ -156,10 +159,47 @@ describe.each(fakes)("under $name", ({ install, advance, uninstall }) => {
     await settle();
     expect(awake).toBe(true);
   });
+
+  describe("once they are removed", () => {
+    /** An earlier test, in which two hours pass before it calls `end`. */
+    function passTwoHours<T>(end?: () => T): T {
+      install();
+      afterFunc(2 * HOUR_MS, () => {});
+      advance(2 * HOUR_MS);
+      const result = end?.();
+      uninstall();
+      return result as T;
+    }
+
+    it("an older timer can be reset to an earlier time", async () => {
+      using timer = newTimer(HOUR_MS);
+      passTwoHours();
+      expect(timer.reset(1)).toBe(true);
+      await timer.c.recv();
+    });
+
+    it("their time does not count towards an older wait, even under the next fake timers", () => {
+      const due = after(HOUR_MS);
+      passTwoHours();
+      install();
+      expect(due.len).toBe(0);
+      uninstall();
+      expect(due.len).toBe(0);
+    });
+
+    it("a wait that began under them takes no longer than its duration", async () => {
+      await expect(passTwoHours(() => after(1)).recv()).resolves.toBeTypeOf("number");
+    });
+
+    it("a limiter that was emptied under them refills", async () => {
+      const limiter = new RateLimiter(1000, 1);
+      expect(passTwoHours(() => limiter.allow())).toBe(true);
+      while (!limiter.allow()) await sleep(1);
+    });
+  });
 });
 
 describe("across a switch of clocks", () => {
-  const HOUR_MS = 3_600_000;
   afterEach(() => {
     vi.useRealTimers();
   });
@@ -226,6 +266,17 @@ describe("across a switch of clocks", () => {
     await ticker.c.recv();
     vi.advanceTimersByTime(21);
     expect(ticker.c.len).toBe(1);
+  });
+
+  it("a real timer that has moved to fake timers can be reset after them", async () => {
+    using timer = newTimer(1);
+    timer.reset(20);
+    const moved = sleep(1); // fires just after the platform's timer, which the reset has left running
+    vi.useFakeTimers();
+    await moved;
+    vi.useRealTimers();
+    timer.reset(21);
+    await expect(timer.c.recv()).resolves.toBeTypeOf("number");
   });
 
   it("a real timer that is stopped under fake timers does not fire", async () => {

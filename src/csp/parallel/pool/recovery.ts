@@ -47,7 +47,9 @@ interface Outage {
   error: unknown;
   failedRetries: number;
   timeouts: number;
-  nextRetryMs: number;
+  /** The start and the length of the pause before the next retry. */
+  pausedAtMs: number;
+  pauseMs: number;
   /** True if a call or a warm-up has found a retry due while the last worker was still ending. */
   isRetryWanted: boolean;
 }
@@ -113,7 +115,8 @@ export class Recovery {
 
   #serve(outage: Outage): void {
     if (outage.calls.length === 0 && outage.warmUps.length === 0 && !outage.isRetryWanted) return;
-    const isDue = monotonicMs() >= outage.nextRetryMs;
+    // The clock goes back when a test removes its fake timers.
+    const isDue = Math.abs(monotonicMs() - outage.pausedAtMs) >= outage.pauseMs;
     outage.isRetryWanted = isDue && outage.state.name === "releasing";
     if (isDue && outage.state.name === "paused") this.#retry(outage);
     this.#scheduler.offerAll(outage.calls, true);
@@ -193,7 +196,7 @@ export class Recovery {
         this.#begin(call.fn, died(worker, call, end, loading));
     // The worker may have held a lock or a port that a retry needs.
     for (const outage of this.#outages.values()) {
-      if (worker.canRun(outage.fn)) outage.nextRetryMs = 0;
+      if (worker.canRun(outage.fn)) outage.pauseMs = 0;
       if (outage.state.worker === worker) this.#released(outage);
     }
     return retried;
@@ -271,7 +274,8 @@ export class Recovery {
       error,
       failedRetries: 0,
       timeouts: 0,
-      nextRetryMs: 0,
+      pausedAtMs: 0,
+      pauseMs: 0,
       isRetryWanted: false,
     };
     this.#outages.set(outage.module, outage);
@@ -290,7 +294,8 @@ export class Recovery {
   #retryFailed(outage: Outage, error: unknown, standby?: PoolWorker): void {
     outage.error = error;
     const pauses = ++outage.failedRetries - PROMPT_RETRIES;
-    if (pauses >= 0) outage.nextRetryMs = monotonicMs() + FIRST_PAUSE_MS * PAUSE_GROWTH ** pauses;
+    outage.pausedAtMs = monotonicMs();
+    if (pauses >= 0) outage.pauseMs = FIRST_PAUSE_MS * PAUSE_GROWTH ** pauses;
     if (!this.#refuse(outage) && standby !== undefined)
       reportFailedImport(standby, outage.module, error);
   }
