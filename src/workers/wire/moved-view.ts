@@ -34,7 +34,7 @@ const LARGE_BYTES = 2 ** 18;
  */
 export function movedViewOf(values: unknown, isForMain: boolean): MovedView | null {
   const view: unknown = Array.isArray(values) && values.length === 1 ? values[0] : undefined;
-  if (!ArrayBuffer.isView(view) || view.byteLength <= SMALL_BYTES) return null;
+  if (!isTypedArray(view) || view.byteLength <= SMALL_BYTES) return null;
   const kind = kindOf(view);
   if (kind < 0) return null;
   const list = transferOf(view);
@@ -48,10 +48,15 @@ export function movedViewOf(values: unknown, isForMain: boolean): MovedView | nu
   return isWhole && !isPinned(buffer) ? { kind, buffer } : null;
 }
 
+/** A DataView takes the general path, since even its `byteLength` throws once its buffer is detached or has shrunk. */
+function isTypedArray(value: unknown): value is Uint8Array {
+  return ArrayBuffer.isView(value) && "length" in value;
+}
+
 /** Returns -1 for a subclass. */
-function kindOf(view: ArrayBufferView): number {
+function kindOf(view: Uint8Array): number {
   if (isNodeBuffer(view)) return VIEWS.indexOf("Buffer");
-  const name = (view as Uint8Array)[Symbol.toStringTag];
+  const name = view[Symbol.toStringTag];
   const isPlain = Object.getPrototypeOf(view) === globalThis[name]?.prototype;
   return isPlain ? VIEWS.indexOf(name) : -1;
 }

@@ -68,6 +68,13 @@ export const giveBack = parallel(import.meta.url, function giveBack(view: Uint8A
   return transfer(view, [view.buffer]);
 });
 
+/** Returns a view whose buffer has been transferred elsewhere. */
+export const giveBackSpoilt = parallel(import.meta.url, function giveBackSpoilt() {
+  const view = new DataView(new ArrayBuffer(8));
+  structuredClone(view, { transfer: [view.buffer] });
+  return view;
+});
+
 /** Blocks for each buffer without the fallback of polling. Returns how often it has waited for the main thread. */
 export const receiveUnpolled = parallel(
   import.meta.url,

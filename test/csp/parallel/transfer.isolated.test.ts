@@ -6,6 +6,7 @@ import { afterAll, describe, expect, it } from "vitest";
 import { GOMAXPROCS, sharedChan, shutdown, transfer } from "../../../src/csp/parallel/index.ts";
 import {
   giveBack,
+  giveBackSpoilt,
   greet,
   increment,
   keepAndReturn,
@@ -19,6 +20,17 @@ import {
 
 GOMAXPROCS(2);
 afterAll(shutdown);
+
+it("a DataView that has lost its bytes is refused as the only argument or result", async () => {
+  const view = new DataView(new ArrayBuffer(100_000));
+  expect(await giveBack(transfer(view, [view.buffer]) as never)).toBeInstanceOf(DataView);
+  const refusal = {
+    name: "CannotCrossError",
+    message: expect.stringContaining("transferred earlier"),
+  };
+  await expect(giveBack(view as never)).rejects.toMatchObject(refusal);
+  await expect(giveBackSpoilt()).rejects.toMatchObject(refusal);
+});
 
 it.each([false, true])(
   "a large result arrives as a copy of its own class (Buffer: %s)",
