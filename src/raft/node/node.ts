@@ -24,7 +24,8 @@ export interface RaftNode<Answer> {
   /**
    * Recovers the state from storage, opens the transport and joins the cluster. Can be called only once.
    *
-   * If storage or transport throw, the node stops, and `start` rejects with that error.
+   * If storage or transport throw, the node stops, and `start` rejects with that error. The node closes both, unless
+   * another node is using them.
    *
    * @throws {StartedTwiceError} if the node was already started.
    */

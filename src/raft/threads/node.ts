@@ -20,6 +20,7 @@ import { type CheckedNodeOptions, checkNodeOptions, type NodeOptions } from "../
 import { recover } from "../node/pending-work.ts";
 import { PendingReplies, type Reply } from "../node/replies.ts";
 import { ReplyPool } from "../node/reply-pool.ts";
+import { Resources } from "../node/resources.ts";
 import type { Configuration, MembershipChange, NodeId } from "../rules/index.ts";
 import { applyCommitted } from "./applier.ts";
 import { timeElections } from "./election.ts";
@@ -49,6 +50,7 @@ class Node<Answer> implements RaftNode<Answer> {
   readonly #replyPool: ReplyPool<ReplyQueue<Answer>> = new ReplyPool(ReplyQueue<Answer>);
   readonly #cancellations: Cancellations;
   readonly #intake: Intake;
+  readonly #resources: Resources;
   readonly #ended: Event = new Event();
   #monitor: Monitor<Answer> | null = null;
   #state: "new" | "started" | "stopped" = "new";
@@ -59,6 +61,7 @@ class Node<Answer> implements RaftNode<Answer> {
     this.#inbox = new Inbox(options.maxQueuedMessages);
     this.#cancellations = new Cancellations(options.maxQueuedRequests);
     this.#intake = new Intake(options);
+    this.#resources = new Resources(options.transport, options.storage);
   }
 
   get id(): NodeId {
@@ -68,6 +71,7 @@ class Node<Answer> implements RaftNode<Answer> {
   async start(): Promise<void> {
     if (this.#state !== "new") throw new StartedTwiceError(this.id);
     this.#state = "started";
+    this.#resources.use();
     try {
       const pending = await recover(this.#options);
       const monitor = new Monitor(pending, this.#options);
@@ -76,7 +80,7 @@ class Node<Answer> implements RaftNode<Answer> {
       this.#newThread(() => this.#run(monitor, pending.application), "node").start();
       if (this.#isStopped) await monitor.stop();
     } catch (error) {
-      await this.#end({ error });
+      await this.#end({ error }, false);
       throw error;
     }
   }
@@ -123,12 +127,10 @@ class Node<Answer> implements RaftNode<Answer> {
     return this.#state === "stopped";
   }
 
-  async #end(failure: { readonly error: unknown } | null): Promise<void> {
+  async #end(failure: { readonly error: unknown } | null, hasRun = true): Promise<void> {
     this.#state = "stopped";
     this.#failure = failure;
-    const { transport, storage } = this.#options;
-    const closed = await Promise.allSettled([transport.close(), storage.close()]);
-    for (const each of closed)
+    for (const each of await this.#resources.close(hasRun))
       if (each.status === "rejected") this.#failure ??= { error: each.reason };
     this.#pendingReplies.rejectAll();
     this.#ended.set();
@@ -138,7 +140,7 @@ class Node<Answer> implements RaftNode<Answer> {
     const before = this.#state;
     this.#state = "stopped";
     await this.#monitor?.stop();
-    if (before === "new") await this.#end(null);
+    if (before === "new") await this.#end(null, false);
     await this.ended();
   }
 

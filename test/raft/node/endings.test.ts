@@ -2,7 +2,7 @@
 // the reason.
 
 import { getActiveResourcesInfo } from "node:process";
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, vi } from "vitest";
 import { NotRunningError, OutcomeUnknownError } from "../../../src/raft/node/errors.ts";
 import type { RaftNode } from "../../../src/raft/node/node.ts";
 import type { NodeOptions } from "../../../src/raft/node/options.ts";
@@ -77,6 +77,18 @@ class Fixture {
     await learner.start();
     await pause(1_000);
     await learner.stop();
+  }
+
+  /** Makes a node of another cluster, which has a storage and a transport of its own unless `options` has them. */
+  second(options: Partial<NodeOptions<RegisterAnswer>>): RaftNode<RegisterAnswer> {
+    return this.#makeNode({
+      ...this.#common,
+      id: 1,
+      storage: new MemoryStorage(new MemoryDisk()),
+      transport: new MemoryNetwork().endpoint(1),
+      stateMachine: new Registers(),
+      ...options,
+    });
   }
 
   /** Proposes enough commands for a snapshot. Ignores errors, since the node may end. */
@@ -276,6 +288,71 @@ describe.each(bothRafts)("a node in %s", (_name, makeNode) => {
       transport.open = reject;
       await expect(node.start()).rejects.toBeInstanceOf(PlannedError);
       await expect(storage.load()).rejects.toThrow("closed");
+    }));
+
+  describe.each([
+    { shared: ["transport"] },
+    { shared: ["storage"] },
+    { shared: ["transport", "storage"] },
+  ])("that is given the $shared of another", ({ shared }) => {
+    /** Returns a second node, and a function that counts the closes of its transport and its storage. */
+    function secondOf(fixture: Fixture, refusal: string) {
+      const transport = shared.includes("transport")
+        ? fixture.transport
+        : new MemoryNetwork().endpoint(1);
+      const storage = shared.includes("storage")
+        ? fixture.storage
+        : new MemoryStorage(new MemoryDisk());
+      if (refusal === "open") vi.spyOn(transport, "open").mockImplementationOnce(reject);
+      if (refusal === "load" || refusal === "readSnapshot")
+        vi.spyOn(storage, refusal).mockImplementationOnce(reject);
+      const limits = refusal === "limits" ? { keptEntries: -1 } : {};
+      const closes = [vi.spyOn(transport, "close"), vi.spyOn(storage, "close")];
+      return {
+        second: fixture.second({ transport, storage, limits }),
+        closed: () => closes.map(({ mock }) => mock.calls.length),
+      };
+    }
+    const own = ["transport", "storage"].map((name) => (shared.includes(name) ? 0 : 1));
+
+    it.each(["load", "readSnapshot", "limits", "open", "an early stop"])(
+      "closes only its own if its start is refused because of %s",
+      (refusal) =>
+        run(async (fixture) => {
+          await fixture.lead();
+          const { second, closed } = secondOf(fixture, refusal);
+          if (refusal === "an early stop") await second.stop();
+          await expect(second.start()).rejects.toBeInstanceOf(Error);
+          await second.stop().catch(() => undefined);
+          expect(closed()).toEqual(own);
+          await fixture.node.propose(command);
+          await fixture.node.stop();
+          expect(closed()).toEqual([1, 1]);
+        }),
+    );
+
+    it.each(["starts", "fails to start"])("leaves it to the other while that %s", (outcome) =>
+      run(async (fixture) => {
+        const { second, closed } = secondOf(fixture, "load");
+        const refused = second.start();
+        fixture.transport.open = () => pause(10).then(outcome === "starts" ? undefined : fail);
+        const started = fixture.node.start().catch(() => undefined);
+        await expect(refused).rejects.toBeInstanceOf(PlannedError);
+        expect(closed()).toEqual(own);
+        await started;
+        if (outcome === "starts") await fixture.node.stop();
+        expect(closed()).toEqual([1, 1]);
+      }),
+    );
+  });
+
+  it("closes a transport that a running node shares, if it has run itself", () =>
+    run(async (fixture) => {
+      const transport = { open: async () => {}, send() {}, close: vi.fn(async () => {}) };
+      const nodes = [fixture.second({ transport }), fixture.second({ transport })];
+      for (const node of nodes) await node.start();
+      for (const node of nodes) await node.stop();
+      expect(transport.close).toHaveBeenCalledTimes(2);
     }));
 
   it("leaves no timer, which would keep the process alive, if its transport does not open", async () => {
