@@ -4,9 +4,10 @@
 
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { makeHeap, SharedHeap } from "../../src/workers/memory/heap.ts";
+import { TooManyThreadsError } from "../../src/workers/errors.ts";
+import { enrol, makeHeap, SharedHeap } from "../../src/workers/memory/heap.ts";
 import { Segments } from "../../src/workers/memory/segments.ts";
-import { firstRecord } from "../../src/workers/memory/thread-records.ts";
+import { firstRecord, recordCount } from "../../src/workers/memory/thread-records.ts";
 
 const MEMORY_BYTES = 1 << 20;
 /** Less than the whole memory, which also holds the segment table, the thread records and the threads' stocks. */
@@ -82,6 +83,14 @@ describe("a heap", () => {
   it("falls back to the smaller size if the platform refuses the requested one", () => {
     expect(makeHeap(2 ** 52, MEMORY_BYTES).byteLength).toBe(MEMORY_BYTES);
   });
+});
+
+it("a refused thread changes nothing, so that refusals cannot make the count of threads wrap", () => {
+  const words = new Int32Array(makeHeap(MEMORY_BYTES));
+  for (let n = 1; n <= recordCount(words); n++) expect(enrol(words)).toBe(n);
+  const before = words.slice(0, 64);
+  expect(() => enrol(words)).toThrow(TooManyThreadsError);
+  expect(words.slice(0, 64)).toEqual(before);
 });
 
 describe("a thread that dies at any step while it holds the heap's lock", () => {

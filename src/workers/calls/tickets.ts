@@ -112,7 +112,7 @@ export class Tickets {
     Atomics.store(this.#words, LOADING, fn);
   }
 
-  /** The total time for which the thread has waited for imports while nothing held up its event loop. */
+  /** The total time for which the thread has waited for imports while nothing held up its event loop. It wraps at 32 bits. */
   get waitedMs(): number {
     return Atomics.load(this.#words, WAITED);
   }

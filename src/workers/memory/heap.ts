@@ -73,8 +73,7 @@ export function makeHeap(...sizes: readonly number[]): SharedArrayBuffer {
  */
 export function enrol(words: Int32Array): number {
   const number = countThread(words);
-  const most = recordCount(words);
-  if (number > most) throw new TooManyThreadsError(most);
+  if (number === 0) throw new TooManyThreadsError(recordCount(words));
   return number;
 }
 

@@ -8,8 +8,8 @@
  * - An address from `depart` comes with one reference to the object, which is given up once, by `arrive` or
  *   `drop`, on any thread.
  * - A transfer is packed when its value is put into a slot. Nothing moves until the value has been sent: then
- *   `send` sends the transfer. If the value will not be sent, `discard` discards it. A transfer's number is
- *   unique on its thread.
+ *   `send` sends the transfer. If the value will not be sent, `discard` discards it.
+ * - A transfer is identified by its sender and its number. Each fits into a word, and the number is never 0.
  */
 
 /** Carries shared objects. */
@@ -34,19 +34,18 @@ export interface Transport {
    * transferred rather than copied.
    */
   pack(objects: readonly object[], transferList: readonly object[]): number;
+  /** The sender of the transfer that was packed last. */
+  readonly sender: number;
   /**
    * Sends a transfer, after its value was sent or, if it `isAhead`, just before. Returns an error for the sender if the
    * platform refuses it.
    */
   send(transfer: number, isAhead: boolean): Error | null;
-  /**
-   * Discards a transfer whose value nobody will take, whether it was sent or not. The transfer is identified by its
-   * sender's number and its own.
-   */
+  /** Discards a transfer whose value nobody will take, whether it was sent or not. */
   discard(from: number, transfer: number): void;
   /**
-   * Returns null if `receive` need not wait for the transfer, which is identified by its sender's number and
-   * its own. Otherwise returns a promise that resolves once that is so. It may block for `blockMs` before it decides.
+   * Returns null if `receive` need not wait for the transfer. Otherwise returns a promise that resolves once that is so.
+   * It may block for `blockMs` before it decides.
    */
   arrival(from: number, transfer: number, blockMs: number): Promise<void> | null;
   /** Reports whether `receive` need not wait for the transfer. Unlike `arrival`, it leaves the transfer where it is. */

@@ -46,7 +46,7 @@ const KEPT = 22;
 /** A value that was dropped because shared memory stayed full. The next word is its size in words. */
 const DROPPED = 23;
 
-// The layout of a block with attachments: the number of shared objects; the thread and the number of the
+// The layout of a block with attachments: the number of shared objects; the sender and the number of the
 // transfer, which is 0 if there is none; then the addresses of the objects. The slot also holds the number of
 // the transfer, because its sender needs it when the block may already belong to the receiver.
 const OBJECTS = 0;
@@ -250,7 +250,7 @@ export class Slots {
     const list = [buffer];
     slots[at + 3] = this.#transport.pack(list, list);
     slots[at] = MOVED_VIEW;
-    slots[at + 1] = this.#heap.threadNumber;
+    slots[at + 1] = this.#transport.sender;
     slots[at + 2] = kind;
   }
 
@@ -303,8 +303,9 @@ export class Slots {
   }
 
   #keep(packed: Packed, attachments: Attachments, slots: Int32Array, at: number): void {
+    this.#lastKept = (this.#lastKept + 1) | 0;
     slots[at] = KEPT;
-    slots[at + 1] = ++this.#lastKept;
+    slots[at + 1] = this.#lastKept;
     this.#kept.set(this.#lastKept, { packed, attachments, isSent: false });
   }
 
@@ -331,9 +332,9 @@ export class Slots {
       this.#heap.free(block, wordsFor(packed.size, attachments));
       throw error;
     }
-    const { words, threadNumber } = this.#heap;
+    const { words } = this.#heap;
     words[block + OBJECTS] = addresses.length;
-    words[block + FROM] = threadNumber;
+    words[block + FROM] = transfer === 0 ? 0 : this.#transport.sender;
     words[block + TRANSFER] = transfer;
     words.set(addresses, block + ADDRESSES);
     packed.copyToBlock(this.#heap, block + ADDRESSES + wordsOfAddresses(addresses.length));

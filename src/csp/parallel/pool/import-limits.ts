@@ -50,7 +50,8 @@ export class ImportLimits {
     let spent = this.#imports.get(worker);
     if (spent?.fn !== fn) this.#imports.set(worker, (spent = { fn, ms: 0, waitedMs }));
     // If the worker runs nothing else, only the import itself can be holding up its event loop.
-    spent.ms += worker.load > open || worker.hasLiveGoroutines ? waitedMs - spent.waitedMs : ms;
+    spent.ms +=
+      worker.load > open || worker.hasLiveGoroutines ? (waitedMs - spent.waitedMs) | 0 : ms;
     spent.waitedMs = waitedMs;
     const limitMs = this.#limitMs * 2 ** (timeouts ?? 0);
     if (spent.ms < limitMs) return undefined;
