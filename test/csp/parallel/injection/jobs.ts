@@ -3,9 +3,12 @@
 
 import type { Context } from "goroutine-kit";
 import {
+  addressOf,
   background,
+  currentAgent,
   go,
   parallel,
+  placeOf,
   recv,
   type SharedChan,
   type SharedMutex,
@@ -15,6 +18,7 @@ import {
   send,
   sharedChan,
   transfer,
+  withinGate,
 } from "./library.ts";
 import { atomics, currentProbe } from "./probe.ts";
 
@@ -30,6 +34,8 @@ export const HAS_ARRIVED = 3;
 export const MAY_GO_ON = 4;
 export const HAS_SENT_RESULT = 5;
 export const HOLDS_LOCKS = 6;
+/** The address at which it has published the name of `produce`. */
+export const NAME = 7;
 
 /** The index of a mark. Calls are numbered from 1. */
 export const markOf = (call: number, mark: number): number => 8 * call + mark;
@@ -44,6 +50,17 @@ export const textOf = (call: number): string => `call ${call}; `.repeat(10);
 
 /** Enough bytes to go through a port, rather than shared memory. */
 export const TRANSFER_BYTES = 300_000;
+
+/** A value that takes a block of shared memory, and has a transfer. */
+export interface Parcel {
+  readonly text: string;
+  readonly buffer: ArrayBuffer;
+}
+
+export function parcelOf(text: string): Parcel {
+  const buffer = new ArrayBuffer(TRANSFER_BYTES);
+  return transfer({ text, buffer }, [buffer]);
+}
 
 function begin(call: number): void {
   const { marks, worker } = currentProbe();
@@ -96,14 +113,66 @@ export const stream = parallel(import.meta.url, async function* stream(call: num
   for (;;) yield text;
 });
 
+function makeParcel(call: number, text: string, _unused?: Parcel): Parcel {
+  if (call === 0) throw new RangeError(text);
+  begin(call);
+  compute(call);
+  return end(call, parcelOf(text));
+}
+
+/** Like `slowEcho`, with a transfer. */
+export const produce = parallel(import.meta.url, makeParcel);
+
+/** Begins a call that calls `produce`. That publishes a name, so do it now and note the address. */
+function beginNested(call: number): void {
+  begin(call);
+  withinGate(() => setMark(call, NAME, addressOf(currentAgent().heap, placeOf(makeParcel))));
+}
+
 /** Has another worker run the call with the next number. */
 export const delegate = parallel(
   import.meta.url,
   async function delegate(call: number, text: string) {
-    begin(call);
-    return end(call, await slowEcho.until(background(), call + 1, text));
+    beginNested(call);
+    return end(call, (await produce.until(background(), call + 1, text)).text);
   },
 );
+
+/** Makes the calls with the next four numbers, and receives none of their results. */
+export const leaveCalls = parallel(
+  import.meta.url,
+  async function leaveCalls(call: number, text: string) {
+    beginNested(call);
+    const controller = new AbortController();
+    const leave = (result: Promise<Parcel>) => void result.catch(() => {});
+    leave(produce.until(controller.signal, call + 1, text, parcelOf(text)));
+    leave(produce.until(background(), call + 2, text, parcelOf(text)));
+    controller.abort();
+    // This fails on a worker, after the pool has answered the cancelled call.
+    await produce(0, text).catch(() => {});
+    leave(produce(call + 3, text, parcelOf(text)));
+    leave(produce(call + 4, text, parcelOf(text)));
+    compute(call);
+    return end(call, text);
+  },
+);
+
+/** Leaves a goroutine behind until `stay` is closed. */
+export const linger = parallel(
+  import.meta.url,
+  function linger(call: number, text: string, stay: SharedChan<never>) {
+    begin(call);
+    go(() => stay.recv().catch(() => {}));
+    return end(call, text);
+  },
+);
+
+/** Never ends, but lets the other goroutines of its worker run. */
+export const hang = parallel(import.meta.url, function hang(call: number, _text: string) {
+  begin(call);
+  setMark(call, HAS_ARRIVED);
+  return new Promise<string>(() => {});
+});
 
 export interface Locks {
   readonly mutex: SharedMutex;

@@ -2,7 +2,12 @@
 
 export * from "../../../../src/csp/parallel/index.ts";
 export { background, go, recv, select, send, withCancel } from "../../../../src/index.ts";
-export { currentAgent } from "../../../../src/workers/index.ts";
-export { handledObjects } from "../../../../src/workers/memory/object-head.ts";
+export { addressOf, currentAgent, placeOf, withinGate } from "../../../../src/workers/index.ts";
+export { published } from "../../../../src/workers/memory/heap.ts";
 export { Segments, SMALLEST } from "../../../../src/workers/memory/segments.ts";
-export { FREE_LISTS, firstRecord } from "../../../../src/workers/memory/thread-records.ts";
+export {
+  FREE_LISTS,
+  firstRecord,
+  GATE,
+  recordOf,
+} from "../../../../src/workers/memory/thread-records.ts";

@@ -1,5 +1,6 @@
-// Measures the use of shared memory to the byte, while the main thread is the only one.
+// Measures the use of shared memory to the byte, and counts transferred buffers, while the main thread is the only one.
 
+import { Session } from "node:inspector/promises";
 import { setImmediate as turn } from "node:timers/promises";
 import * as jobs from "./jobs.ts";
 import {
@@ -7,7 +8,7 @@ import {
   FREE_LISTS,
   firstRecord,
   GOMAXPROCS,
-  handledObjects,
+  published,
   Segments,
   SMALLEST,
   sharedChan,
@@ -17,10 +18,6 @@ import { Probe, setProbe } from "./probe.ts";
 
 // The layout of a thread's free lists, as in src/workers/memory/heap.ts.
 const [LISTS, LIST_WORDS] = [7, 48];
-const CHANNEL_BYTES = 64;
-
-/** The channels of all workers so far. The pool's timers refer to a worker for a few seconds after its end. */
-const workerChannels = new Set<number>();
 
 /** Allocates all that the main thread never frees: its waiters, its list of handles and the names of the jobs. */
 export async function allocateAhead(): Promise<void> {
@@ -35,8 +32,38 @@ export async function allocateAhead(): Promise<void> {
   setProbe(undefined);
 }
 
-/** Collects garbage, and returns the bytes in use. `channels` are those of the workers that have ended since the last call. */
-export async function bytesInUse(channels: readonly number[] = []): Promise<number> {
+/** Frees the names that workers have published for their own calls. The library keeps those for good. */
+export function freeNames(names: readonly number[]): void {
+  const { heap } = currentAgent();
+  const freeText = (at: number) => heap.free(at, 1 + Math.ceil((heap.words[at] as number) / 4));
+  const outlines = new Set<number>(names.map((name) => JSON.parse(published(heap, name)).outline));
+  for (const name of names) freeText(name);
+  for (const outline of outlines) {
+    freeText(heap.words[outline] as number);
+    heap.free(outline, 1);
+  }
+}
+
+/** Collects garbage, and returns the number of the jobs' buffers that this thread still has. */
+export async function buffersInUse(): Promise<number> {
+  const session = new Session();
+  session.connect();
+  const { result } = await session.post("Runtime.evaluate", {
+    expression: "ArrayBuffer.prototype",
+  });
+  const { objects } = await session.post("Runtime.queryObjects", {
+    prototypeObjectId: result.objectId as string,
+  });
+  const count = await session.post("Runtime.callFunctionOn", {
+    objectId: objects.objectId,
+    functionDeclaration: `function () { return this.filter((each) => each.byteLength === ${jobs.TRANSFER_BYTES}).length; }`,
+  });
+  session.disconnect();
+  return count.result.value as number;
+}
+
+/** Collects garbage, and returns the bytes in use. */
+export async function bytesInUse(): Promise<number> {
   const { heap, thread } = currentAgent();
   const { words } = heap;
   await turn();
@@ -49,8 +76,5 @@ export async function bytesInUse(channels: readonly number[] = []): Promise<numb
   const freeLists = words[thread.record + FREE_LISTS] as number;
   for (let list = 0; list < LISTS; list++)
     bytes -= (words[freeLists + list * LIST_WORDS] as number) * (4 << (SMALLEST + list));
-  const handled = new Set(handledObjects(words, thread.record).map(({ address }) => address));
-  for (const channel of channels) workerChannels.add(channel);
-  for (const channel of workerChannels) if (!handled.has(channel)) workerChannels.delete(channel);
-  return bytes - CHANNEL_BYTES * workerChannels.size;
+  return bytes;
 }

@@ -2,10 +2,11 @@
 // Runs the trials in a JSON file, one after another. It prints the steps that each has reached or recorded as a line of JSON,
 // and ends at the first failure, with a report on standard error.
 
+import "./timers.ts";
 import assert from "node:assert/strict";
 import { readFileSync, writeSync } from "node:fs";
 import { setImmediate as turn } from "node:timers/promises";
-import { allocateAhead, bytesInUse } from "./memory.ts";
+import { allocateAhead, buffersInUse, bytesInUse, freeNames } from "./memory.ts";
 import { Probe, replaceAtomics, setProbe, type Trial } from "./probe.ts";
 import { Run } from "./run.ts";
 import { type Scenario, scenarios } from "./scenarios.ts";
@@ -25,8 +26,8 @@ let running: Run | undefined;
 
 const hang = (): never => assert.fail("the trial hangs");
 
-/** Returns whether memory may have been lost. Nothing refers to the run afterwards, so that its objects can be freed. */
-async function play(probe: Probe): Promise<boolean> {
+/** Returns the number of values that may be lost. Nothing refers to the run afterwards, so that its objects can be freed. */
+async function play(probe: Probe): Promise<number> {
   const run = new Run(probe, scenarios[probe.trial.scenario] as Scenario);
   // It must not keep the process alive, since that is the pool's duty.
   const timer = setTimeout(hang, LIMIT_MS).unref();
@@ -37,12 +38,13 @@ async function play(probe: Probe): Promise<boolean> {
   setProbe(undefined);
   clearTimeout(timer);
   running = undefined;
-  return run.mayLoseMemory;
+  freeNames(run.names);
+  return run.mostLostValues;
 }
 
 /** Returns the bytes in use once they are at most `limit`, or have stopped falling. */
 async function settledBytes(limit: number): Promise<number> {
-  let bytes = await bytesInUse(workers.flatMap(({ channels }) => channels));
+  let bytes = await bytesInUse();
   for (let n = 1; n < COLLECTIONS && bytes > limit; n++) bytes = await bytesInUse();
   return bytes;
 }
@@ -59,14 +61,20 @@ process.on("exit", () => running && writeSync(2, `${running.describe()}\n`));
 replaceAtomics();
 await allocateAhead();
 let before = await settledBytes(0);
+let buffers = 0;
 for (const trial of JSON.parse(readFileSync(process.argv[2] as string, "utf8")) as Trial[]) {
   const probe = new Probe(trial);
-  const mayLoseMemory = await play(probe);
+  const mostLost = await play(probe);
   await checkNothingKeepsProcessAlive();
   const after = await settledBytes(before);
   const lost = after - before;
-  assert(lost <= (mayLoseMemory ? MOST_LOST_BYTES : 0), `${lost} bytes of shared memory are lost`);
+  assert(lost <= (mostLost > 0 ? MOST_LOST_BYTES : 0), `${lost} bytes of shared memory are lost`);
   before = after;
+  if (scenarios[trial.scenario]?.transfers) {
+    const kept = (await buffersInUse()) - buffers;
+    assert(kept <= mostLost, `${kept} transferred buffers are never freed`);
+    buffers += kept;
+  }
   const steps = trial.fault ? probe.reachedSteps : probe.recordedSteps;
   console.log(JSON.stringify({ ...trial, steps }));
 }

@@ -1,7 +1,7 @@
 // One run of a scenario: it makes the scenario's calls, and checks what the pool promises about them.
 
 import assert from "node:assert/strict";
-import { setTimeout as sleep } from "node:timers/promises";
+import { Call } from "./call.ts";
 import * as jobs from "./jobs.ts";
 import {
   configureWorkers,
@@ -15,71 +15,14 @@ import {
 } from "./library.ts";
 import { atomics, IS_READY, LOCKS, type Probe, REACTED, VICTIM } from "./probe.ts";
 import type { Scenario } from "./scenarios.ts";
-import { workers } from "./workers.ts";
+import { promptly, until } from "./waiting.ts";
+import { exits, workers } from "./workers.ts";
 
 const nameOf = (error: unknown): string => (error as Error).name;
 
-/** A call, with its outcome once it has ended. */
-class Call {
-  readonly number: number;
-  readonly text: string;
-  readonly controller = new AbortController();
-  readonly result: Promise<unknown>;
-  readonly ended: Promise<void>;
-  /** The names of the errors that the scenario or the fault allow for. */
-  readonly excuses = new Set<string>();
-  outcome: { readonly value: unknown } | { readonly error: unknown } | undefined;
-  mayBegin = true;
-  readonly #probe: Probe;
-
-  constructor(probe: Probe, number: number, start: (call: Call) => Promise<unknown>) {
-    this.#probe = probe;
-    this.number = number;
-    this.text = jobs.textOf(number);
-    this.result = start(this);
-    this.ended = this.result.then(
-      (value) => void (this.outcome = { value }),
-      (error: unknown) => void (this.outcome = { error }),
-    );
-  }
-
-  get hasEnded(): boolean {
-    return this.outcome !== undefined;
-  }
-
-  mark(mark: number): number {
-    return atomics.load(this.#probe.marks, jobs.markOf(this.number, mark));
-  }
-
-  /** Waits until the job has got as far as it can alone, or never will. */
-  async arrival(): Promise<void> {
-    const isOver = () =>
-      this.outcome !== undefined &&
-      ("error" in this.outcome || workers[this.mark(jobs.WORKER) - 1]?.hasExited !== false);
-    while (this.mark(jobs.HAS_ARRIVED) === 0 && !isOver()) await sleep(1);
-  }
-
-  goOn(): void {
-    jobs.setMark(this.number, jobs.MAY_GO_ON);
-  }
-
-  mayFailWith(name: string): void {
-    this.excuses.add(name);
-  }
-
-  cancel(): void {
-    this.mayFailWith("AbortError");
-    this.controller.abort();
-  }
-
-  cancelBeforeItBegins(): void {
-    this.mayBegin = false;
-    this.cancel();
-  }
-}
-
 export class Run {
   readonly probe: Probe;
+  readonly workers = workers;
   readonly locks: jobs.Locks = {
     mutex: new SharedMutex(),
     rwMutex: new SharedRWMutex(),
@@ -103,6 +46,8 @@ export class Run {
     const watching = Promise.resolve(atomics.waitAsync(words, VICTIM, 0).value).then(() => {
       if (this.#victim !== 0 && trial.fault !== "crash") this.#react();
     });
+    const noticed: Promise<void>[] = [];
+    exits.on("exit", () => noticed.push(this.#checkExitIsNoticed()));
     await this.#scenario.play(this);
     this.#stage = "the calls";
     await Promise.all(this.#calls.map(({ ended }) => ended));
@@ -112,7 +57,8 @@ export class Run {
     await this.shutdown();
     atomics.notify(words, VICTIM);
     await watching;
-    await this.#reaction;
+    await Promise.all([this.#reaction, ...noticed, ...this.#calls.map(({ stopped }) => stopped)]);
+    exits.removeAllListeners();
     this.#stage = "the locks";
     await this.takeLocks();
     configureWorkers({ onError: undefined });
@@ -135,6 +81,11 @@ export class Run {
 
   get #victim(): number {
     return atomics.load(this.probe.words, VICTIM);
+  }
+
+  /** True once a fault has ended a worker or the calls, so that the scenario cannot go as planned. */
+  get isDisturbed(): boolean {
+    return this.#victim !== 0;
   }
 
   get #hasCrashed(): boolean {
@@ -163,9 +114,14 @@ export class Run {
       .map(({ number }) => number);
   }
 
-  /** True if a worker may have taken the values in its hands with it. */
-  get mayLoseMemory(): boolean {
-    return this.#stoppedAbruptly.length > 0 || this.#scenario.publishes === true;
+  /** The number of values that workers may have taken with them: the one in their hands, or all in a broken channel. */
+  get mostLostValues(): number {
+    return this.#mayHaveBrokenObject ? this.#calls.length : this.#stoppedAbruptly.length;
+  }
+
+  /** The addresses of the names that workers have published. */
+  get names(): number[] {
+    return this.#calls.flatMap((call) => call.mark(jobs.NAME) || []);
   }
 
   get #mayHaveBrokenObject(): boolean {
@@ -189,8 +145,26 @@ export class Run {
     const call = new Call(this.probe, this.#calls.length + 1, ({ number, text, controller }) =>
       start(number, text, isUntil ? controller.signal : undefined),
     );
+    call.mayBeAbandoned = this.#scenario.abandons === true;
     this.#calls.push(call);
     return call;
+  }
+
+  /** Stands for the call with the next number, which a worker makes. */
+  nested(): Call {
+    return Object.assign(
+      this.track(async () => {}),
+      { isNested: true },
+    );
+  }
+
+  /** Waits until no worker is ending, and the pool has no calls, not even those of workers. */
+  idle(): Promise<void> {
+    return until(() => {
+      const { workers: count, running, waiting } = workerStats();
+      const staying = workers.filter((each) => !each.hasExited && !each.isGateClosed);
+      return count === staying.length && running + waiting === 0;
+    });
   }
 
   async shutdown(): Promise<void> {
@@ -235,7 +209,7 @@ export class Run {
       const guard = await lock();
       for (const call of this.#calls)
         assert(
-          call.mark(jobs.HOLDS_LOCKS) === 0 || workers[call.mark(jobs.WORKER) - 1]?.hasExited,
+          call.mark(jobs.HOLDS_LOCKS) === 0 || call.worker?.hasExited,
           "a lock was handed on before its holder had stopped",
         );
       guard[Symbol.dispose]();
@@ -245,6 +219,15 @@ export class Run {
 
   // ---------------------------------------------------------------------------------------- checks
 
+  /** The next call and the locks wait for the pool to notice that a worker has gone. */
+  async #checkExitIsNoticed(): Promise<void> {
+    if (this.probe.trial.fault === "pause" || this.probe.wakesLate) return;
+    await promptly(
+      () => workerStats().workers === workers.filter(({ hasExited }) => !hasExited).length,
+      "the pool is slow to notice that a worker has exited",
+    );
+  }
+
   #checkCalls(): void {
     let lostBeforeRunning = 0;
     let lastTurn = 0;
@@ -252,7 +235,9 @@ export class Run {
       const { number, outcome = { error: "no end" } } = call;
       const [runs, turn] = [call.mark(jobs.RUNS), call.mark(jobs.TURN)];
       assert(runs <= (call.mayBegin ? 1 : 0), `call ${number} ran ${runs} times`);
-      if (this.#scenario.kind === "until" && runs > 0) {
+      if (call.isNested) continue;
+      // Once a call is abandoned, the next one does not wait for it.
+      if (this.#scenario.kind === "until" && runs > 0 && !(call.mayBeAbandoned && call.stopped)) {
         assert(turn > lastTurn, `call ${number} has overtaken an older one`);
         lastTurn = turn;
       }
@@ -277,8 +262,7 @@ export class Run {
 
   /** Checks a call that has failed, although neither its job nor the program made it fail. */
   #checkLoss(call: Call, error: unknown): void {
-    const isOnVictim =
-      [0, this.#victim].includes(call.mark(jobs.WORKER)) || this.#scenario.publishes;
+    const isOnVictim = [0, this.#victim].includes(call.mark(jobs.WORKER)) || this.#scenario.nests;
     const isDeath = ["WorkerDiedError", "TransferLostError"].includes(nameOf(error));
     assert(this.#hasCrashed && isOnVictim && isDeath, `call ${call.number} failed without a cause`);
     assert(

@@ -2,17 +2,29 @@
 // The Run records their outcomes, and judges them afterwards.
 
 import assert from "node:assert/strict";
+import type { Call } from "./call.ts";
 import * as jobs from "./jobs.ts";
 import { background, recycleWorkers, sharedChan, transfer, withCancel } from "./library.ts";
 import type { Run } from "./run.ts";
+import { turns, until } from "./waiting.ts";
 
 export interface Scenario {
   /** Whether its calls are plain ones, or are made with `until`. */
   readonly kind: "plain" | "until";
   readonly processors?: number;
-  /** True if a worker calls a parallel function, whose name then stays in shared memory. */
-  readonly publishes?: boolean;
+  /** True if a worker calls a parallel function, so that a call may fail by the death of another worker. */
+  readonly nests?: boolean;
+  /** True if workers have leftover goroutines, for whose sake a cancelled call runs on. */
+  readonly abandons?: boolean;
+  readonly transfers?: boolean;
   play(run: Run): Promise<void>;
+}
+
+function produce(run: Run, argument?: jobs.Parcel): Call {
+  return run.track(async (call, text, signal) => {
+    const parcel = await jobs.produce.until(signal as AbortSignal, call, text, argument);
+    return parcel.text;
+  });
 }
 
 async function generator(run: Run): Promise<void> {
@@ -70,9 +82,10 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
 
   "calls queued behind a cancelled one": {
     kind: "until",
+    transfers: true,
     async play(run) {
       const running = run.call(jobs.slowEcho);
-      const queued = [run.call(jobs.echo), run.call(jobs.echo), run.call(jobs.echo)];
+      const queued = [run.call(jobs.echo), produce(run, jobs.parcelOf("")), run.call(jobs.echo)];
       queued[1]?.cancelBeforeItBegins();
       await running.arrival();
       running.cancel();
@@ -113,6 +126,7 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
 
   transfers: {
     kind: "plain",
+    transfers: true,
     async play(run) {
       for (let n = 0; n < 2; n++)
         run.track(async (call, text) => {
@@ -126,15 +140,60 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
 
   "a call from a worker": {
     kind: "plain",
-    publishes: true,
+    nests: true,
+    transfers: true,
     async play(run) {
       const outer = run.call(jobs.delegate);
-      const inner = run.track((_, text) => outer.result.then(() => text));
-      // This thread sees only the outer call's outcome, so an error is judged there, once.
-      inner.mayFailWith("WorkerDiedError");
-      await inner.arrival();
+      const inner = run.nested();
+      await until(() => inner.hasArrived || outer.hasEnded);
       // If the outer call has failed, only the pool can end the inner one.
       if (!outer.hasEnded) inner.goOn();
+    },
+  },
+
+  "a cancelled worker's calls": {
+    kind: "until",
+    nests: true,
+    transfers: true,
+    async play(run) {
+      const outer = run.call(jobs.leaveCalls);
+      // These need the place of the outer call, and must end with it.
+      for (const queued of [run.nested(), run.nested()]) queued.mayBegin = false;
+      // The first is answered before the cancellation, and the second after it.
+      const [unread, late] = [run.nested(), run.nested()];
+      unread.goOn();
+      await until(() => (outer.hasArrived && late.hasArrived) || run.isDisturbed);
+      await turns();
+      outer.cancel();
+      late.goOn();
+      await run.idle();
+    },
+  },
+
+  "abandoned calls": {
+    kind: "until",
+    abandons: true,
+    transfers: true,
+    async play(run) {
+      const stay = sharedChan<never>();
+      // `until` has at most two workers, so the later calls must share one with a leftover goroutine.
+      for (let n = 0; n < 2; n++) await run.call(jobs.linger, stay).ended;
+      const brief = produce(run);
+      await brief.arrival();
+      brief.cancel();
+      brief.goOn();
+      await until(() => brief.mark(jobs.HAS_SENT_RESULT) === 1 || run.isDisturbed);
+      await turns();
+      const endless = run.call(jobs.hang);
+      await endless.arrival();
+      endless.cancel();
+      await turns();
+      if (run.probe.trial.fault === undefined) {
+        const ending = run.workers.map(({ isGateClosed }) => isGateClosed);
+        assert.deepEqual(ending, [false, false], "the two workers did not stay in service");
+      }
+      await run.unlessBroken(() => stay.close());
+      await until(() => endless.worker?.hasExited !== false);
     },
   },
 

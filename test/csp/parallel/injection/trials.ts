@@ -9,7 +9,19 @@ import { build, type Plugin } from "esbuild";
 import type { Trial } from "./probe.ts";
 import { scenarios } from "./scenarios.ts";
 
-const FILES = ["jobs", "library", "memory", "probe", "program", "run", "scenarios", "workers"];
+const FILES = [
+  "call",
+  "jobs",
+  "library",
+  "memory",
+  "probe",
+  "program",
+  "run",
+  "scenarios",
+  "timers",
+  "waiting",
+  "workers",
+];
 /** A trial spends much of its time in pauses. */
 const PROCESSES = 3 * Math.min(availableParallelism(), 4);
 
