@@ -1,7 +1,9 @@
 // Measures the use of shared memory to the byte, and counts transferred buffers, while the main thread is the only one.
 
-import { Session } from "node:inspector/promises";
+import assert from "node:assert/strict";
 import { setImmediate as turn } from "node:timers/promises";
+import { setFlagsFromString } from "node:v8";
+import { runInNewContext } from "node:vm";
 import * as jobs from "./jobs.ts";
 import {
   currentAgent,
@@ -15,6 +17,11 @@ import {
   shutdown,
 } from "./library.ts";
 import { Probe, setProbe } from "./probe.ts";
+
+// While the flag is set, V8 rejects the cached code of Node's own modules, and each worker has to compile them.
+setFlagsFromString("--expose-gc");
+const gc = runInNewContext("gc") as () => void;
+setFlagsFromString("--no-expose-gc");
 
 // The layout of a thread's free lists, as in src/workers/memory/heap.ts.
 const [LISTS, LIST_WORDS] = [7, 48];
@@ -44,22 +51,33 @@ export function freeNames(names: readonly number[]): void {
   }
 }
 
-/** Collects garbage, and returns the number of the jobs' buffers that this thread still has. */
-export async function buffersInUse(): Promise<number> {
-  const session = new Session();
-  session.connect();
-  const { result } = await session.post("Runtime.evaluate", {
-    expression: "ArrayBuffer.prototype",
+/** The jobs' buffers that this thread has had. */
+const buffers = new Set<WeakRef<ArrayBuffer>>();
+
+/** Notes each such buffer from now on. The library asks for the size of every buffer that it holds. */
+export function watchBuffers(): void {
+  const own = Object.getOwnPropertyDescriptor(ArrayBuffer.prototype, "byteLength");
+  const seen = new WeakSet<ArrayBuffer>();
+  Object.defineProperty(ArrayBuffer.prototype, "byteLength", {
+    get(this: ArrayBuffer) {
+      const bytes: unknown = own?.get?.call(this);
+      if (bytes === jobs.TRANSFER_BYTES && !seen.has(this)) {
+        seen.add(this);
+        buffers.add(new WeakRef(this));
+      }
+      return bytes;
+    },
   });
-  const { objects } = await session.post("Runtime.queryObjects", {
-    prototypeObjectId: result.objectId as string,
-  });
-  const count = await session.post("Runtime.callFunctionOn", {
-    objectId: objects.objectId,
-    functionDeclaration: `function () { return this.filter((each) => each.byteLength === ${jobs.TRANSFER_BYTES}).length; }`,
-  });
-  session.disconnect();
-  return count.result.value as number;
+  const channel = sharedChan(1);
+  channel.trySend(jobs.parcelOf(""));
+  assert.equal(buffersInUse(), 1, "a buffer in transit goes unnoticed");
+  channel.tryRecv();
+}
+
+/** Returns the number of those that are neither collected nor detached. */
+export function buffersInUse(): number {
+  for (const buffer of buffers) if (!buffer.deref()?.byteLength) buffers.delete(buffer);
+  return buffers.size;
 }
 
 /** Collects garbage, and returns the bytes in use. */
@@ -67,7 +85,7 @@ export async function bytesInUse(): Promise<number> {
   const { heap, thread } = currentAgent();
   const { words } = heap;
   await turn();
-  globalThis.gc?.();
+  gc();
   await turn(); // runs the finalizers
   thread.poll(); // frees the notices
   let bytes = 0;

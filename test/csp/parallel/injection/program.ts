@@ -6,7 +6,8 @@ import "./timers.ts";
 import assert from "node:assert/strict";
 import { readFileSync, writeSync } from "node:fs";
 import { setImmediate as turn } from "node:timers/promises";
-import { allocateAhead, buffersInUse, bytesInUse, freeNames } from "./memory.ts";
+import { isDeepStrictEqual } from "node:util";
+import { allocateAhead, buffersInUse, bytesInUse, freeNames, watchBuffers } from "./memory.ts";
 import { Probe, replaceAtomics, setProbe, type Trial } from "./probe.ts";
 import { Run } from "./run.ts";
 import { type Scenario, scenarios } from "./scenarios.ts";
@@ -42,11 +43,21 @@ async function play(probe: Probe): Promise<number> {
   return run.mostLostValues;
 }
 
-/** Returns the bytes in use once they are at most `limit`, or have stopped falling. */
-async function settledBytes(limit: number): Promise<number> {
-  let bytes = await bytesInUse();
-  for (let n = 1; n < COLLECTIONS && bytes > limit; n++) bytes = await bytesInUse();
-  return bytes;
+interface Use {
+  readonly bytes: number;
+  readonly buffers: number;
+}
+
+/** Returns the use of memory once it is within `limit`, or has not fallen in so many collections. */
+async function settledUse(limit: Use, patience: number): Promise<Use> {
+  let last: Use | undefined;
+  for (let unchanged = 0; ; ) {
+    const use = { bytes: await bytesInUse(), buffers: buffersInUse() };
+    unchanged = isDeepStrictEqual(use, last) ? unchanged + 1 : 0;
+    if (unchanged === patience || (use.bytes <= limit.bytes && use.buffers <= limit.buffers))
+      return use;
+    last = use;
+  }
 }
 
 async function checkNothingKeepsProcessAlive(): Promise<void> {
@@ -60,21 +71,18 @@ async function checkNothingKeepsProcessAlive(): Promise<void> {
 process.on("exit", () => running && writeSync(2, `${running.describe()}\n`));
 replaceAtomics();
 await allocateAhead();
-let before = await settledBytes(0);
-let buffers = 0;
+watchBuffers();
+let before = await settledUse({ bytes: 0, buffers: 0 }, 2);
 for (const trial of JSON.parse(readFileSync(process.argv[2] as string, "utf8")) as Trial[]) {
   const probe = new Probe(trial);
   const mostLost = await play(probe);
   await checkNothingKeepsProcessAlive();
-  const after = await settledBytes(before);
-  const lost = after - before;
+  // Where a loss is allowed, more collections would not change the verdict.
+  const after = await settledUse(before, mostLost > 0 ? 2 : COLLECTIONS);
+  const [lost, kept] = [after.bytes - before.bytes, after.buffers - before.buffers];
   assert(lost <= (mostLost > 0 ? MOST_LOST_BYTES : 0), `${lost} bytes of shared memory are lost`);
+  assert(kept <= mostLost, `${kept} transferred buffers are never freed`);
   before = after;
-  if (scenarios[trial.scenario]?.transfers) {
-    const kept = (await buffersInUse()) - buffers;
-    assert(kept <= mostLost, `${kept} transferred buffers are never freed`);
-    buffers += kept;
-  }
   const steps = trial.fault ? probe.reachedSteps : probe.recordedSteps;
   console.log(JSON.stringify({ ...trial, steps }));
 }

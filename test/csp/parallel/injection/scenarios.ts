@@ -16,7 +16,6 @@ export interface Scenario {
   readonly nests?: boolean;
   /** True if workers have leftover goroutines, for whose sake a cancelled call runs on. */
   readonly abandons?: boolean;
-  readonly transfers?: boolean;
   play(run: Run): Promise<void>;
 }
 
@@ -82,7 +81,6 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
 
   "calls queued behind a cancelled one": {
     kind: "until",
-    transfers: true,
     async play(run) {
       const running = run.call(jobs.slowEcho);
       const queued = [run.call(jobs.echo), produce(run, jobs.parcelOf("")), run.call(jobs.echo)];
@@ -126,7 +124,6 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
 
   transfers: {
     kind: "plain",
-    transfers: true,
     async play(run) {
       for (let n = 0; n < 2; n++)
         run.track(async (call, text) => {
@@ -141,7 +138,6 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
   "a call from a worker": {
     kind: "plain",
     nests: true,
-    transfers: true,
     async play(run) {
       const outer = run.call(jobs.delegate);
       const inner = run.nested();
@@ -154,7 +150,6 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
   "a cancelled worker's calls": {
     kind: "until",
     nests: true,
-    transfers: true,
     async play(run) {
       const outer = run.call(jobs.leaveCalls);
       // These need the place of the outer call, and must end with it.
@@ -173,7 +168,6 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
   "abandoned calls": {
     kind: "until",
     abandons: true,
-    transfers: true,
     async play(run) {
       const stay = sharedChan<never>();
       // `until` has at most two workers, so the later calls must share one with a leftover goroutine.

@@ -61,7 +61,7 @@ interface Outcome {
 function runProcess(folder: string, trials: readonly Trial[]): Promise<Outcome> {
   const file = join(folder, `${randomUUID()}.json`);
   writeFileSync(file, JSON.stringify(trials));
-  const command = ["--expose-gc", join(folder, "program.js"), file];
+  const command = [join(folder, "program.js"), file];
   return new Promise((resolve) => {
     execFile(process.execPath, command, { maxBuffer: 2 ** 28 }, (error, stdout, stderr) => {
       const lines = stdout.split("\n").slice(0, -1);
