@@ -128,6 +128,7 @@ describe("a transferred buffer", () => {
     };
     agent.slots.transport = {
       pack: () => 1,
+      sender: 1,
       send: () => null,
       discard: () => {},
       hasArrived: () => true,

@@ -348,11 +348,12 @@ describe.each(bothRafts)("a node in %s", (_name, makeNode) => {
 
   it("closes a transport that a running node shares, if it has run itself", () =>
     run(async (fixture) => {
-      const transport = { open: async () => {}, send() {}, close: vi.fn(async () => {}) };
+      const close = vi.fn<() => Promise<void>>(async () => {});
+      const transport = { open: async () => {}, send() {}, close };
       const nodes = [fixture.second({ transport }), fixture.second({ transport })];
       for (const node of nodes) await node.start();
       for (const node of nodes) await node.stop();
-      expect(transport.close).toHaveBeenCalledTimes(2);
+      expect(close).toHaveBeenCalledTimes(2);
     }));
 
   it("leaves no timer, which would keep the process alive, if its transport does not open", async () => {

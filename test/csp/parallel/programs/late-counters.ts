@@ -60,5 +60,5 @@ function keptValues(): void {
 if (isMainThread) {
   GOMAXPROCS(1);
   keptValues();
-  void transfers().then(() => console.log("done"));
+  transfers().then(() => console.log("done"), console.error);
 }
