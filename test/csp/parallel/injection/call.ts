@@ -19,6 +19,8 @@ export class Call {
   isNested = false;
   /** True if it may run on after its cancellation. */
   mayBeAbandoned = false;
+  /** True for a generator, whose step may have to wait for a value that its worker is just delivering. */
+  isStream = false;
   /** Rejects if its cancellation is slow to take effect. */
   stopped: Promise<void> | undefined;
   readonly #probe: Probe;
@@ -76,6 +78,7 @@ export class Call {
     const { worker } = this;
     const isComputing = this.hasArrived && this.mark(jobs.MAY_GO_ON) === 0;
     this.controller.abort();
+    if (this.isStream) await until(() => this.hasEnded || this.worker?.hasExited !== false);
     await promptly(() => this.hasEnded, `call ${this.number} outlasts its cancellation`);
     if (worker === undefined || this.mayBeAbandoned || "value" in Object(this.outcome)) return;
     // A worker may finish the operation that it is in, but must not begin another.

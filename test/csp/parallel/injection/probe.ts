@@ -126,7 +126,11 @@ export class Probe {
       this.trial.steps.flatMap((step, at) => (step.startsWith(`${thread}:`) ? [[step, at]] : [])),
     );
     if (this.trial.fault !== undefined && this.#targets.size === 0) return false;
-    const step = `${thread}: Atomics.${name} in ${callers()}`;
+    const start = `${thread}: Atomics.${name} in `;
+    // Taking the stack is slow, so skip it if the method already rules out the only step.
+    const [only] = this.#targets.size === 1 ? this.#targets.keys() : [];
+    if (only?.startsWith(start) === false && this.words[IS_READY + this.worker] === 1) return false;
+    const step = start + callers();
     if (step.includes("listen")) this.#set(IS_READY, 1);
     if (this.trial.fault === undefined) this.#record(step);
     const index = this.#targets.get(step);

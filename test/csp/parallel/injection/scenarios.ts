@@ -27,13 +27,15 @@ function produce(run: Run, argument?: jobs.Parcel): Call {
 }
 
 async function generator(run: Run): Promise<void> {
-  await run.track(async (call, text, signal) => {
+  const streaming = run.track(async (call, text, signal) => {
     const values = signal ? jobs.stream.until(signal, call, text) : jobs.stream(call, text);
     const first = await values.next();
     await values.next();
     await values.return(undefined as never);
     return first.value;
-  }).ended;
+  });
+  streaming.isStream = true;
+  await streaming.ended;
 }
 
 async function recycling(run: Run): Promise<void> {
