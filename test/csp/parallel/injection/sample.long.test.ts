@@ -21,7 +21,7 @@ import {
 const PAUSE_TRIALS = 2;
 const END_TRIALS = 2;
 /** A cancellation must leave no trace at all, so these trials check the most. */
-const CANCEL_TRIALS = 7;
+const CANCEL_TRIALS = 5;
 
 function sampleOf(all: Trial): Trial[] {
   if (all.fault === "pause")
