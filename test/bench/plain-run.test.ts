@@ -79,7 +79,7 @@ it("ends with its table, four lines of method and the finding", async () => {
 describe("its time", () => {
   const [LOOP, ON_WORKERS, OVER_TCP] = ["commit-throughput", WORKERS.rows[0], TCP.rows[0]];
   /** The seconds of a round with Node 20 on two slow cores. On the loop, two rounds run at once. */
-  const SLOW = { [LOOP]: 3.5, failover: 1, [ON_WORKERS]: 14.5, [OVER_TCP]: 8 };
+  const SLOW = { [LOOP]: 3.5, failover: 1, [ON_WORKERS]: 17.5, [OVER_TCP]: 10 };
   /** The build, and what comes before and after the measurement in a fresh clone. */
   const [BUILD_SECONDS, OTHER_SECONDS] = [2, 7];
 
@@ -116,13 +116,19 @@ describe("its time", () => {
       expect((await runTaking(percent / 100)).seconds, `${percent}%`).toBeLessThan(150);
   });
 
-  it("gives every ratio at least six rounds where they fit", async () => {
-    for (let percent = 30; percent <= 70; percent += 5)
-      expect(Math.min(...(await runTaking(percent / 100)).rounds)).toBeGreaterThanOrEqual(6);
-  });
+  it.each([
+    [6, 55],
+    [4, 85],
+  ])(
+    "gives every ratio %i rounds where they fit, up to %i percent of that time",
+    async (rounds, most) => {
+      for (let percent = 30; percent <= most; percent += 5)
+        expect(Math.min(...(await runTaking(percent / 100)).rounds)).toBeGreaterThanOrEqual(rounds);
+    },
+  );
 
-  it("gives the main ratio six rounds and the others four, even if the time is up", async () => {
-    expect((await runTaking(10)).rounds).toEqual([6, 4, 4]);
+  it("gives the main ratio six rounds and the others three, even if the time is up", async () => {
+    expect((await runTaking(10)).rounds).toEqual([6, 3, 3]);
   });
 });
 

@@ -40,14 +40,13 @@ const BUDGET_MS = 135_000;
 
 /**
  * Each row's claim on the budget; failover keeps its own. Between rounds, the ratio of the two Rafts varies by about 3%
- * on one event loop and by 5% elsewhere. A verdict therefore takes four to six rounds there, which run two at a time,
- * and six to eight here, which need the whole machine. With Node 20 on two slow cores, a round on workers takes 14
- * seconds, most of them to warm up, so these rows insist on only four.
+ * on one event loop and by 5 to 10% elsewhere, so a verdict takes about four rounds. On two cores, a round takes 15
+ * seconds on workers and 9 over TCP. A slower machine gets only three of each, so that it still ends in time.
  */
 const COSTS: Readonly<Record<string, Cost>> = {
   "commit-throughput": { ms: 20_000, rounds: 24, least: 6 },
-  [WORKERS_ROW]: { ms: 58_000, rounds: 16, least: 4 },
-  [TCP_ROW]: { ms: 44_000, rounds: 16, least: 4 },
+  [WORKERS_ROW]: { ms: 72_000, rounds: 16 },
+  [TCP_ROW]: { ms: 30_000, rounds: 16 },
 };
 
 /**
@@ -55,12 +54,12 @@ const COSTS: Readonly<Record<string, Cost>> = {
  * published rows would take several times as long as the measurement, and leave time for too few rounds.
  */
 const SHORT_WARM_UPS: Readonly<Record<string, readonly [many: number, one: number]>> = {
-  [WORKERS_ROW]: [12_000, 2_000],
+  [WORKERS_ROW]: [12_000, 1_000],
   [TCP_ROW]: [3_000, 0],
 };
 
-/** The time for which those rows are measured in each round. A lone client on workers keeps its usual two seconds. */
-const SHORT_RUN_MS = 600;
+/** After so short a warm-up, a throughput needs a longer measurement. A lone client on workers keeps its usual time. */
+const RUN_MS = 1_500;
 
 const CONDITIONS =
   "They then run in parallel: on a worker thread each, and as three processes over TCP with logs on disk and JSON commands.";
@@ -118,9 +117,7 @@ function clustersFor(runLength: RunLength): Clusters {
     phasesOf: (usual, { name }) => {
       const compileCommits = runLength === "brief" && SHORT_WARM_UPS[name];
       const oneClient = name === WORKERS_ROW && { oneClientMs: 2 * usual.runMs };
-      return compileCommits
-        ? { ...usual, compileCommits, runMs: SHORT_RUN_MS, ...oneClient }
-        : usual;
+      return compileCommits ? { ...usual, compileCommits, runMs: RUN_MS, ...oneClient } : usual;
     },
   };
 }
