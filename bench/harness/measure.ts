@@ -26,6 +26,8 @@ import { SIZE_STEP, type Size } from "./size.ts";
 /** The part of a workload needed to measure it. */
 export interface Measured {
   readonly size: Size;
+  /** Its durations, where they differ from the usual ones. */
+  readonly phases?: Partial<PhaseLengths> | undefined;
   /** The number of operations in a run of the given size. */
   operations(size: number): number;
 }
@@ -82,6 +84,12 @@ export const BRIEF_PHASES: PhaseLengths = {
   batches: 20,
   enoughNs: 240e6,
 };
+
+/**
+ * The minimum warm-up of a program with worker threads. Its threads sleep while they wait for each other's slow code, and
+ * each engine compiles on the same cores. In its first second, such a program can be ten times as slow as it is later.
+ */
+export const WORKERS_WARM_NS = 3e9;
 
 /**
  * The minimum number of times that `measureWake` parks and wakes its goroutines, since the first ones include the
@@ -145,7 +153,7 @@ export function measureTime(
   measure: typeof measureSpeed = measureSpeed,
 ): Promise<Measurement> {
   if (runLength === "quick") return measureOnce(program, workload, size, HERE.clock);
-  return measure(program, workload, size, phasesFor(runLength), HERE);
+  return measure(program, workload, size, { ...phasesFor(runLength), ...workload.phases }, HERE);
 }
 
 /** Finds the size, warms up and measures batches. */

@@ -73,6 +73,9 @@ export interface ProgramSuite<Name extends string>
   pairsOf(programs: readonly ProgramPlan[]): readonly Pair[];
 }
 
+/** The time of a program with worker threads in a round, most of which is its warm-up. */
+const WORKERS_ROUND_MS = 6_000;
+
 export function programSuite<Name extends string>(given: ProgramSuite<Name>): Suite {
   const spec = {
     takesPart: (program: string, name: Name): boolean =>
@@ -119,6 +122,10 @@ export function programSuite<Name extends string>(given: ProgramSuite<Name>): Su
         ? undefined
         : `--size must be a multiple of ${step}, but got ${size}`,
     canProfile: () => true,
+    roundMs({ programs }, _rows, runLength) {
+      const hasWorkers = programs.some((each) => each.hasManyCores && each.side === "ours");
+      return hasWorkers && runLength !== "quick" ? programs.length * WORKERS_ROUND_MS : undefined;
+    },
     async prepare(rows, signal, tree) {
       const running = rows.flatMap((row) => row.programs.map(({ name }) => name));
       const needed = programList.flatMap(({ program, runtime }) =>

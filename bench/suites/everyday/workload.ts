@@ -6,8 +6,10 @@ import { count as countText, type Size, sumBelow, type Workload } from "../../ha
 /** Our program comes first. */
 type Programs = readonly [ours: string, ...others: string[]];
 
-interface Task extends Workload {
+export interface Task extends Workload {
   readonly programs: Programs;
+  /** Set to wait until its worker threads have reached their steady speed. */
+  readonly warmsUpWorkers?: boolean;
 }
 
 /** The number of concurrent calls to a worker. */
@@ -42,6 +44,8 @@ function onWorkers(
     ...against("piscina", title, operation, count, "calls"),
     note: `piscina runs with ${options.join(", ")}; we run with GOMAXPROCS(${workers}).`,
     programs: [`ours-${use}`, `piscina-${use}`],
+    // Sparse calls would take minutes to get there, so their programs decide on the warm-up.
+    warmsUpWorkers: use !== "sparse",
   };
 }
 

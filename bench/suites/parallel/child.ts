@@ -8,22 +8,17 @@ import {
   measureSpeed,
   FULL_PHASES as ONE_THREAD,
   type PhaseLengths,
+  WORKERS_WARM_NS,
 } from "../../harness/measure.ts";
 import type { ProgramSet } from "./program-set.ts";
 import { WORKLOAD_NAMES, WORKLOADS, type Workload } from "./workload.ts";
 
 const NS_IN_MS = 1e6;
 
-/**
- * Two threads need a longer warm-up than one: they sleep while they wait for each other's slow code, and V8
- * compiles on the same two cores.
- */
-const WARM_NS = 600e6;
-
 const BRIEF_PHASES: PhaseLengths = {
   runNs: 15e6,
   batchNs: 30e6,
-  warmNs: WARM_NS,
+  warmNs: WORKERS_WARM_NS,
   batches: 6,
   enoughNs: 300e6,
 };
@@ -32,7 +27,7 @@ const FULL_PHASES: PhaseLengths = {
   ...ONE_THREAD,
   runNs: 80e6,
   batchNs: 80e6,
-  warmNs: 2 * WARM_NS,
+  warmNs: WORKERS_WARM_NS,
   batches: 8,
 };
 
