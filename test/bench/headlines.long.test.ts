@@ -76,15 +76,17 @@ describe("the headlines", () => {
     },
   );
 
-  it("state no undecided ratio, and mention no language that did not run", async () => {
+  it("mark an undecided ratio, and mention no language that did not run", async () => {
     const [noisy, steady] = [[8, 9, 10.4], [10]];
     const results = await resultsOf({
       "raft/commit-throughput": { "csp-event-loop": noisy, "threads-event-loop": steady },
       "small-raft/commit-throughput": { csp: noisy, threads: steady },
       "cores/computation": { "workers-2": noisy, workers: steady },
     });
-    expect(results.headlines).toEqual(new Array(3).fill(expect.stringContaining("is undecided")));
-    expect([...results.headlines, ...stylesTable(results).flat()].join()).not.toMatch(/\dx|%/);
+    expect(results.headlines).toEqual(
+      new Array(3).fill(expect.stringMatching(/1\.10x .* \(undecided\)\.$/)),
+    );
+    expect(stylesTable(results).flat()).toContain("1.10x, undecided");
     expect(stylesCaption(results)).not.toContain("Python");
   });
 
