@@ -21,7 +21,8 @@ import {
   signalOf,
 } from "../../runtime/cancellation/cancel.ts";
 import { afterCancelBatch } from "../../runtime/cancellation/cancel-batch.ts";
-import { type ClockTimer, fakeMs, now, startTimer } from "../../runtime/clock.ts";
+import { type ClockTimer, now, startTimer } from "../../runtime/clock.ts";
+import { earlierFakeMs } from "../../runtime/earlier-fake-time.ts";
 import { type Operation, operation } from "../../runtime/operation.ts";
 import { warnOfAnyExtra, warnUnlessType } from "../../runtime/options.ts";
 import { fakeTimers, isolatesRequests } from "../../runtime/platform/host.ts";
@@ -53,18 +54,8 @@ interface Ticket {
   ownTimer?: ClockTimer;
 }
 
-/** The fake timers of the last reading and their time, and the time of all earlier ones. */
-const fake: { timers?: unknown; ms: number; earlierNs: number } = { ms: 0, earlierNs: 0 };
-
-/** Unlike `now`, this does not go back when a test removes or clears its fake timers, which would stall every limiter. */
 function nowNs(): number {
-  const ms = fakeMs();
-  if (ms > 0 || fake.ms > 0) {
-    if (fake.ms > 0 && (ms < fake.ms || fakeTimers() !== fake.timers))
-      fake.earlierNs += Math.ceil(fake.ms + 1) * NANOSECONDS_PER_MS;
-    [fake.timers, fake.ms] = [fakeTimers(), ms];
-  }
-  return Math.round(now() * NANOSECONDS_PER_MS) + fake.earlierNs;
+  return Math.round(now() * NANOSECONDS_PER_MS) + earlierFakeMs() * NANOSECONDS_PER_MS;
 }
 
 /**

@@ -7,7 +7,13 @@
  */
 
 import "../../runtime/dispose.ts";
-import { type ClockTimer, now as monotonicMs, startTimer } from "../../runtime/clock.ts";
+import {
+  type ClockTimer,
+  isTimeReal,
+  now as monotonicMs,
+  startTimer,
+} from "../../runtime/clock.ts";
+import { earlierFakeMs } from "../../runtime/earlier-fake-time.ts";
 import { warnOfExtra } from "../../runtime/options.ts";
 import { isolatesRequests } from "../../runtime/platform/host.ts";
 import { type Waiter, WaitQueue } from "../../runtime/waiter.ts";
@@ -99,21 +105,20 @@ export function after(durationMs: number): RecvChan<number> {
  */
 class DueChannel extends Channel<number> {
   override readonly recvq: WaitQueue = new TimedQueue(this);
-  readonly #durationMs: number;
-  #dueMs: number;
+  readonly #dueMs: number;
+  /** Set if it was made under fake timers, whose time then still counts for it after they are removed. */
+  readonly #earlierMs: number | undefined = isTimeReal() ? undefined : earlierFakeMs();
   #sent = false;
 
   constructor(durationMs: number) {
     super(1);
-    this.#durationMs = durationMs;
     this.#dueMs = monotonicMs() + durationMs;
   }
 
-  /** The time until it is due. It never exceeds the duration, even if a test's fake time has left the clock. */
+  /** The time until it is due. */
   leftMs(): number {
-    const nowMs = monotonicMs();
-    this.#dueMs = Math.min(this.#dueMs, nowMs + this.#durationMs);
-    return this.#dueMs - nowMs;
+    const removedMs = this.#earlierMs === undefined ? 0 : earlierFakeMs() - this.#earlierMs;
+    return this.#dueMs - monotonicMs() - removedMs;
   }
 
   override get len(): number {

@@ -169,6 +169,9 @@ export class MemoryNetwork {
       return;
     }
     const nowMs = now();
+    // The clock goes back when a test removes its fake timers.
+    if (nowMs < link.lastSentMs) link.lastDueMs = 0;
+    link.lastSentMs = nowMs;
     link.lastDueMs = Math.max(nowMs + takesMs, link.lastDueMs);
     inFlight.push(message);
     startTimer(link.lastDueMs - nowMs, () => this.#arrive(inFlight.shift() as Message, link));
@@ -186,7 +189,7 @@ export class MemoryNetwork {
     }
     let link = links.get(to);
     if (link === undefined) {
-      link = { cut: false, slowMs: 0, inFlight: [], lastDueMs: 0 };
+      link = { cut: false, slowMs: 0, inFlight: [], lastSentMs: 0, lastDueMs: 0 };
       links.set(to, link);
     }
     return link;
@@ -203,8 +206,9 @@ function warnUnlessNumbers(method: string, ...values: unknown[]): void {
 interface Link {
   cut: boolean;
   slowMs: number;
-  /** The messages in transit, oldest first, and the time at which the last one arrives. */
+  /** The messages in transit, oldest first, and the times at which the last one was sent and arrives. */
   readonly inFlight: Message[];
+  lastSentMs: number;
   lastDueMs: number;
 }
 

@@ -8,6 +8,7 @@ import {
   after,
   afterFunc,
   background,
+  chan,
   DeadlineExceeded,
   Gosched,
   go,
@@ -19,6 +20,7 @@ import {
   withDeadline,
   withTimeout,
 } from "../../../src/index.ts";
+import { MemoryNetwork, reliableNetwork } from "../../../src/raft/transport/memory.ts";
 
 const HOUR_MS = 3_600_000;
 
@@ -219,6 +221,38 @@ describe("across a switch of clocks", () => {
     expect(limiter.allow()).toBe(false);
     limiter.perSecond = 1000;
     await limiter.wait();
+  });
+
+  it.each([vi.useRealTimers, vi.clearAllTimers])(
+    "a limiter and an after keep the fake time since they were last used, case %#",
+    (end) => {
+      vi.useFakeTimers();
+      const [limiter, due, later] = [new RateLimiter(0.01, 1), after(HOUR_MS), after(2 * HOUR_MS)];
+      expect(limiter.allow()).toBe(true);
+      vi.advanceTimersByTime(HOUR_MS);
+      // Clearing the timers also resets their clock, so only a reading before that can count.
+      if (end === vi.clearAllTimers) expect(later.len).toBe(0);
+      end();
+      expect([limiter.allow(), due.len, later.len]).toEqual([true, 1, 0]);
+      vi.useFakeTimers();
+      vi.advanceTimersByTime(HOUR_MS);
+      expect(later.len).toBe(1);
+    },
+  );
+
+  it("a memory network with delays delivers at once after a test with fake timers", async () => {
+    const network = new MemoryNetwork({ ...reliableNetwork, minDelayMs: 1, maxDelayMs: 1 });
+    const [sender, terms] = [network.endpoint(1), chan<number>(2)];
+    const unreachable = () => {};
+    await sender.open({ deliver() {}, unreachable });
+    await network.endpoint(2).open({ deliver: ({ term }) => terms.trySend(term), unreachable });
+    vi.useFakeTimers();
+    vi.advanceTimersByTime(HOUR_MS);
+    sender.send({ kind: "timeoutNow", from: 1, to: 2, term: 1 });
+    vi.advanceTimersByTime(1);
+    vi.useRealTimers();
+    sender.send({ kind: "timeoutNow", from: 1, to: 2, term: 2 });
+    expect([await terms.recv(), await terms.recv()]).toEqual([1, 2]);
   });
 
   it("a limiter serves waits behind one whose fake timer is gone", async () => {
