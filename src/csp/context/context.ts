@@ -25,8 +25,8 @@ import { contextLine } from "./line.ts";
  * once it has ended, throw its `err()`.
  *
  * A class of your own that implements Context may have a method `afterFunc(f): stop`, which contexts derived from it
- * use. Otherwise a goroutine waits for its `done()` as long as a derived context has not ended. All calls of `map` and
- * `retry` under it share one such goroutine, which waits until it ends.
+ * use. Otherwise a goroutine waits for its `done()` as long as a derived context has not ended. All calls of `map` under
+ * it share one such goroutine, which waits until it ends. `retry` listens to its `signal` instead.
  */
 export interface Context {
   /** The time at which it ends, on the scale of `Date.now()`; undefined if it has no deadline. */
