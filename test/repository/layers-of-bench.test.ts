@@ -12,7 +12,7 @@ const SUITE = /^bench\/suites\/(?!operations\/)[\w-]+\//;
 
 /** From the lowest layer up. Everything else in bench is above them. */
 const LAYERS = [
-  /^(src|examples)\//,
+  /^(src\/|examples\/|scripts\/build\/stamp\.ts)/,
   // The tables and charts that two suites have of their own.
   /^bench\/report\/figures\//,
   /^bench\/(harness\/|build\.ts)/,

@@ -14,6 +14,11 @@ export const parallelSuite: Suite = programSuite({
   workloads: WORKLOADS,
   sized: { rows: ["cpu-1", "cpu-2"], most: 10_000_000, step: 2_000 },
   programList: PROGRAM_LIST,
+  takesPart(name, row) {
+    const { programs, needsNode } = WORKLOADS[row];
+    const runtime = PROGRAM_LIST.find(({ program }) => program.name === name)?.runtime.kind;
+    return programs?.includes(name) ?? (!needsNode || runtime === "node");
+  },
   // A brief run compares ours with Node's own MessagePort and with Go, and for calls also with piscina, the
   // best-known pool.
   isUsual(program, name, runLength) {

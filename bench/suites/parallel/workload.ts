@@ -10,7 +10,6 @@ import type { Cannot, Program } from "../../harness/program.ts";
 import type { RowRecord } from "../../harness/record.ts";
 import { type Workload as Judged, SIZE_STEP, type Size, sumBelow } from "../../harness/size.ts";
 import { PAYLOADS, type Payload, weightOf } from "./payload.ts";
-import { PROGRAM_LIST } from "./program-list.ts";
 
 type Capacity = 0 | 128;
 
@@ -33,6 +32,8 @@ export interface Workload extends Judged {
   readonly programIn: (library: Abilities) => Program | Cannot | undefined;
   /** Set if the row is about calls, for which people would otherwise take a worker pool. */
   readonly isOfCalls?: true;
+  /** Set to leave out the programs in other languages. */
+  readonly needsNode?: true;
 }
 
 /** The number of values per batch, and of concurrent calls. */
@@ -71,10 +72,6 @@ const PAYLOAD_TITLES: Readonly<Record<Payload, string>> = {
   mixed: "an object of one of four shapes",
 };
 
-const IN_NODE = PROGRAM_LIST.filter(({ runtime }) => runtime.kind === "node").map(
-  ({ program }) => program.name,
-);
-
 /** Returns a row for each kind of payload. */
 function streams<C extends Capacity>(
   capacity: C,
@@ -87,7 +84,7 @@ function streams<C extends Capacity>(
       operation: `${PAYLOAD_TITLES[payload]} goes from one thread to another, ${how}`,
       expected: (size) => weightOf(payload, size),
       // Mixed shapes test the encoding of JavaScript's objects.
-      ...(payload === "mixed" && { programs: IN_NODE }),
+      ...(payload === "mixed" && { needsNode: true }),
       ...records[payload],
     });
   const rows = PAYLOADS.map((payload) => [`stream-${capacity}-${payload}`, rowOf(payload)]);
