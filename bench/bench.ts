@@ -9,6 +9,7 @@
  * Exit status: 0, done; 1, a program failed; 2, invalid arguments; 130, interrupted, with the results so far saved.
  */
 
+import "./harness/untraced.ts";
 import { parseArgs } from "node:util";
 import type { Output } from "../src/tools/benchmark/display.ts";
 import { runAndExitIfMain, UsageError } from "../src/tools/cli/command-line.ts";

@@ -3,6 +3,7 @@
  * own flags, result files and exit statuses.
  */
 
+import "../harness/untraced.ts";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import type { Output } from "../../src/tools/benchmark/display.ts";

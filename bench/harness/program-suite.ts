@@ -12,6 +12,7 @@ import { pathToFileURL } from "node:url";
 import { count, sweep } from "../../src/tools/benchmark/parameters.ts";
 import type { Command } from "../../src/tools/benchmark/processes/cores.ts";
 import { packageVersion } from "../../src/tools/benchmark/results.ts";
+import { PROGRAM_MS } from "../../src/tools/benchmark/rounds.ts";
 import {
   type Pair,
   type ProgramPlan,
@@ -124,7 +125,8 @@ export function programSuite<Name extends string>(given: ProgramSuite<Name>): Su
     canProfile: () => true,
     roundMs({ programs }, _rows, runLength) {
       const hasWorkers = programs.some((each) => each.hasManyCores && each.side === "ours");
-      return hasWorkers && runLength !== "quick" ? programs.length * WORKERS_ROUND_MS : undefined;
+      const isLong = hasWorkers && runLength !== "quick";
+      return programs.length * (isLong ? WORKERS_ROUND_MS : PROGRAM_MS[runLength]);
     },
     async prepare(rows, signal, tree) {
       const running = rows.flatMap((row) => row.programs.map(({ name }) => name));

@@ -82,10 +82,7 @@ function measureAllAtOnce<Name extends string>(suite: Programs<Name>): MeasureRo
       processes.get(key) ??
       runInterleaved([startFor(suite, program, asked, "quick", 0)], TIMEOUT_MS.quick, signal);
     processes.set(key, process);
-    const [ended] = await process.finally(() => {
-      // A round that is repeated after a pause needs a new process.
-      if (signal.aborted) processes.delete(key);
-    });
+    const [ended] = await process;
     return judgeEnded(ended as Ended<Line<Name>>, name, suite, "quick", program);
   };
   return async ({ name }, programs, signal) => {

@@ -38,7 +38,7 @@ it("one file and one line add a suite, which checks its answers", { timeout: 240
   writeFileSync(
     join(cwd, "bench/suites/buffers.ts"),
     // The timer must not keep the command from ending.
-    `${source}setInterval(() => {}, 1000); Object.assign(programs, { wrong: async (size) => 1 + (await sendAll(size, 1)) });`,
+    `${source}console.timeStamp("loaded"); setInterval(() => {}, 1000); Object.assign(programs, { wrong: async (size) => 1 + (await sendAll(size, 1)) });`,
   );
   writeFileSync(
     join(cwd, "bench/suites.ts"),

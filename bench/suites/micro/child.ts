@@ -25,12 +25,9 @@ async function runChecked(row: string, count: number): Promise<number> {
 const { log } = console;
 
 async function measure(row: string): Promise<number> {
-  // benny announces a suite before its first batch, which would count as the case's own output.
-  console.log = () => {};
-  const batch = async (): Promise<void> => {
-    console.log = log;
-    await runChecked(row, BATCH);
-  };
+  const batch = async (): Promise<void> => void (await runChecked(row, BATCH));
+  // benny announces each suite, which would count as the case's own output.
+  console.log = (...values) => String(values[0]).includes(`"${row}" suite`) || log(...values);
   const { results } = await benny.suite(row, benny.add(row, batch, SAMPLING));
   return ((results[0]?.details.median as number) * 1e9) / BATCH;
 }

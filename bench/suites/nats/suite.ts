@@ -191,6 +191,11 @@ function targets(rows: readonly Row[]): string {
 
 export const natsSuite: Suite = withOlderKeys({
   name: "nats",
+  // This suite measures in the command's own process, whose coverage cannot be switched off.
+  notices: () =>
+    process.env["NODE_V8_COVERAGE"]
+      ? ["NODE_V8_COVERAGE was set, which slows these programs."]
+      : [],
   coresOf: () => "all",
   title: "a work queue on NATS",
   refuse: () => NO_SERVER,

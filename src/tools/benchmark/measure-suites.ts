@@ -216,7 +216,7 @@ async function measureAll(
     const whole: MeasureRound = (plan, programs, outer, lane) =>
       withoutPause(
         outer,
-        (own) => measure(plan, programs, own, lane),
+        () => measure(plan, programs, outer, lane),
         () => repeats++,
       );
     return measureRow(row, { rounds, timeMs, lanes, signal, onRound, clock }, whole);
@@ -266,8 +266,8 @@ async function profiled(
 ): Promise<RowResult> {
   if (profile === undefined || signal.aborted) return row;
   const measured = row.programs.filter(({ summary }) => summary !== undefined);
-  const profiles = await withoutPause(signal, (own) =>
-    profile({ ...plan, programs: measured }, own),
+  const profiles = await withoutPause(signal, () =>
+    profile({ ...plan, programs: measured }, signal),
   );
   const programs = row.programs.map((program) => {
     const own = profiles.get(program.name);

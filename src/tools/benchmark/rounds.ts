@@ -12,11 +12,27 @@
  * - Each round starts with a different program.
  */
 
-import type { Cost, Figure, Measured, MeasureRound, Outcome, ProgramPlan, RowPlan } from "./row.ts";
+import type {
+  Cost,
+  Figure,
+  Measured,
+  MeasureRound,
+  Outcome,
+  ProgramPlan,
+  RowPlan,
+  RunLength,
+} from "./row.ts";
 import { sum } from "./statistics.ts";
 
 /** The fewest rounds whose figures may be quoted. */
 export const MIN_ROUNDS = 3;
+
+/** The rough duration of one program's part in a round. */
+export const PROGRAM_MS: Readonly<Record<RunLength, number>> = {
+  quick: 100,
+  brief: 700,
+  full: 2_500,
+};
 
 export interface Rounds {
   /** The rounds that are measured even if the time is up. */

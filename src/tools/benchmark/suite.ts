@@ -43,12 +43,8 @@ export interface Suite extends Presentation {
   close?(): void | Promise<void>;
   /** The rounds of every row unless `--rounds` is given. */
   readonly rounds?: number;
-  /** Returns the expected duration of one round of a row, or undefined for the usual estimate. */
-  readonly roundMs?: (
-    row: RowPlan,
-    rows: readonly RowPlan[],
-    runLength: RunLength,
-  ) => number | undefined;
+  /** Returns the expected duration of one round of a row. */
+  readonly roundMs?: (row: RowPlan, rows: readonly RowPlan[], runLength: RunLength) => number;
   /** The versions of everything installed that takes part, by name. */
   versions?(): Readonly<Record<string, string>>;
   /** Warnings about what is installed. */

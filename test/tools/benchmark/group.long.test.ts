@@ -131,19 +131,24 @@ it.skipIf(process.platform === "win32")(
     const pauses = new URL("../../../src/tools/benchmark/processes/pauses.ts", import.meta.url);
     const script = `
     import { once } from "node:events";
-    import { runningMs, withoutPause } from "${pauses}";
+    import { afterRunning, runningMs, withoutPause } from "${pauses}";
     const [{ signal }, beganMs, attempts] = [new AbortController(), runningMs(), [0, 0]];
     const alive = setInterval(() => {}, 1_000);
     await withoutPause(signal, async () => {
       attempts[0]++;
       Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 1_500);
     });
-    await withoutPause(signal, async (own) => {
+    let hasTimedOut = false;
+    await withoutPause(signal, async () => {
       if (attempts[1]++ > 0) return;
+      const stop = afterRunning(2_500, () => (hasTimedOut = true));
+      const continued = once(process, "SIGCONT");
       process.send("stop me");
-      await once(own, "abort");
+      await continued;
+      await new Promise((resolve) => setTimeout(resolve, 1));
+      stop();
     });
-    console.log(JSON.stringify({ attempts, isUncounted: performance.now() - (runningMs() - beganMs) > 2_900 }));
+    console.log(JSON.stringify({ attempts, hasTimedOut, isUncounted: performance.now() - (runningMs() - beganMs) > 2_900 }));
     clearInterval(alive);
     process.disconnect();`;
     const args = ["--import", "tsx", "--input-type=module", "--eval", script];
@@ -154,6 +159,7 @@ it.skipIf(process.platform === "win32")(
     child.kill("SIGCONT");
     expect(JSON.parse(await text(child.stdout as NodeJS.ReadableStream))).toEqual({
       attempts: [1, 2],
+      hasTimedOut: false,
       isUncounted: true,
     });
   },

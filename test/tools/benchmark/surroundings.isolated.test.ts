@@ -1,6 +1,5 @@
 // What surrounds a measurement: environment variables, a program's own output, signals and pauses.
 
-import { once } from "node:events";
 import { join } from "node:path";
 import { afterEach, describe, expect, it, vi } from "vitest";
 import { speedVariables } from "../../../src/tools/benchmark/processes/environment.ts";
@@ -121,16 +120,16 @@ describe("a pause", () => {
     return vi.spyOn(Date, "now").mockImplementation(() => now() + 3_600_000);
   }
 
-  it("stops and repeats its round, and keeps the finished ones", async () => {
+  it("repeats its round, and keeps the finished ones", async () => {
     // The watching thread has started once the clock can stand still.
     const asleep = sleepAnHour();
     await expect.poll(() => runningMs() === runningMs(), { timeout: 60_000 }).toBe(true);
     asleep.mockRestore();
     let calls = 0;
-    const results = await measuring(async (own) => {
+    const results = await measuring((own) => {
       if (++calls !== 2) return oneSample(calls);
       sleepAnHour();
-      await once(own, "abort");
+      expect(own.aborted).toBe(false);
       return { kind: "failed", reason: "timed out" };
     });
     expect(results.suites[0]?.rows[0]?.programs[0]?.outcome).toMatchObject({ samples: [1, 3, 4] });

@@ -14,6 +14,7 @@ import type { Readable, Writable } from "node:stream";
 import { setImmediate } from "node:timers/promises";
 import type { Command } from "./cores.ts";
 import { measuredEnvironment } from "./environment.ts";
+import { afterRunning } from "./pauses.ts";
 import { IN_TURN, SLICE_REQUEST } from "./slice.ts";
 
 /** The output of a finished process. */
@@ -183,11 +184,11 @@ class MeasuredProcess<Line> {
   }
 
   async #readUntilSliceRequest(): Promise<boolean> {
-    const timer = setTimeout(() => {
+    const stopTimer = afterRunning(this.#timeoutMs, () => {
       this.#hasTimedOut = true;
       this.#fault = `timed out after ${this.#timeoutMs} ms`;
       this.#child.kill("SIGKILL");
-    }, this.#timeoutMs);
+    });
     try {
       for (;;) {
         const { done, value: line } = await this.#output.next();
@@ -196,7 +197,7 @@ class MeasuredProcess<Line> {
         this.#read(line);
       }
     } finally {
-      clearTimeout(timer);
+      stopTimer();
     }
   }
 

@@ -1,5 +1,5 @@
 /**
- * Notices when the whole run was paused, as by Ctrl-Z, `docker pause` or a laptop's sleep. Afterwards every timeout and
+ * Notices when the whole run was paused, as by Ctrl-Z, `docker pause` or a laptop's sleep. Afterwards every
  * election timer fires at once, so the interrupted round says nothing about its programs.
  *
  * A thread writes down the time ten times a second, and a gap between two of these beats is a pause. The main thread
@@ -59,15 +59,22 @@ export function runningMs(): number {
   return observe().runningMs;
 }
 
-/** Like `AbortSignal.timeout`, without counting pauses. */
-export function runningTimeout(ms: number): AbortSignal {
-  const [controller, endMs] = [new AbortController(), runningMs() + ms];
+/** Calls `fire` after `ms` milliseconds, without counting pauses. Returns the function that stops it. */
+export function afterRunning(ms: number, fire: () => void): () => void {
+  const endMs = runningMs() + ms;
   const check = (): void => {
     const leftMs = endMs - runningMs();
-    if (leftMs > 0) setTimeout(check, leftMs).unref();
-    else controller.abort(new DOMException("The time is up", "TimeoutError"));
+    if (leftMs > 0) timer = setTimeout(check, leftMs).unref();
+    else fire();
   };
-  setTimeout(check, ms).unref();
+  let timer = setTimeout(check, ms).unref();
+  return () => clearTimeout(timer);
+}
+
+/** Like `AbortSignal.timeout`, without counting pauses. */
+export function runningTimeout(ms: number): AbortSignal {
+  const controller = new AbortController();
+  afterRunning(ms, () => controller.abort(new DOMException("The time is up", "TimeoutError")));
   return controller.signal;
 }
 
@@ -75,26 +82,19 @@ export function runningTimeout(ms: number): AbortSignal {
 const MAX_ATTEMPTS = 10;
 
 /**
- * Calls `attempt` until no pause interrupts it, and returns its result. A pause aborts the attempt's signal, as does
- * `signal`.
+ * Calls `attempt` until no pause interrupts it, or until the run is stopped, and returns its result. An interrupted attempt
+ * runs to its end, since a suite may have tied more than one round's processes to the signal.
  */
 export async function withoutPause<T>(
   signal: AbortSignal,
-  attempt: (signal: AbortSignal) => Promise<T>,
+  attempt: () => Promise<T>,
   onRepeat?: () => void,
 ): Promise<T> {
   for (let attempts = 0; attempts < MAX_ATTEMPTS; attempts++) {
-    const [paused, { pauses }] = [new AbortController(), observe()];
-    const check = (): void => {
-      if (observe().pauses > pauses) paused.abort();
-    };
-    const timer = setInterval(check, BEAT_MS).unref();
-    const own = AbortSignal.any([signal, paused.signal]);
-    const result = (async () => attempt(own))();
+    const { pauses } = observe();
+    const result = (async () => attempt())();
     await Promise.allSettled([result]);
-    clearInterval(timer);
-    check();
-    if (signal.aborted || !own.aborted) return result;
+    if (signal.aborted || observe().pauses <= pauses) return result;
     onRepeat?.();
   }
   throw new Error(`the machine paused during each of ${MAX_ATTEMPTS} attempts at a round`);

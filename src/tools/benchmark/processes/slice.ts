@@ -32,7 +32,7 @@ let diverted: NodeJS.WriteStream | undefined;
 export function divertOutput(): void {
   diverted ??= process.stdout;
   Object.defineProperty(process, "stdout", { value: process.stderr });
-  globalThis.console = new Console(process.stderr);
+  Object.assign(console, new Console(process.stderr));
   syncBuiltinESMExports();
 }
 

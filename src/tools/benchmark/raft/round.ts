@@ -135,8 +135,6 @@ async function runRound(
         signal,
         schedule,
       );
-      // Its processes were killed, which must not count against them.
-      signal.throwIfAborted();
       const failures = ended.map((each) => failureIn(each, clusters.runLength));
       let hasFallenBack = false;
       for (const [at, start] of starts.entries()) {
@@ -149,7 +147,7 @@ async function runRound(
         } else
           failed.set(programs[plans.indexOf(start)] as ProgramPlan, { kind: "failed", reason });
       }
-      if (hasFallenBack) {
+      if (hasFallenBack && !signal.aborted) {
         attempt--;
         continue;
       }

@@ -18,7 +18,7 @@ import { fullRaftsInWords } from "../../benchmark/raft/programs.ts";
 import { conditionsOf, Findings } from "../../benchmark/report/findings.ts";
 import { estimateText, ProgressBar } from "../../benchmark/report/progress.ts";
 import { capitalized } from "../../benchmark/report/words.ts";
-import { needsAllCores, shareMs } from "../../benchmark/rounds.ts";
+import { needsAllCores, PROGRAM_MS, shareMs } from "../../benchmark/rounds.ts";
 import { sum } from "../../benchmark/statistics.ts";
 import { type Command, type Kinds, runCommand, usageOf, type Values } from "../command-line.ts";
 import { openHistory, saveRun } from "../run-history.ts";
@@ -139,9 +139,8 @@ export function replay(
   return present(report, { ...outlets, runFile, draw, isReplay: true });
 }
 
-/** Rough durations of a build, and of one program's part in a round. */
+/** The rough duration of a build. */
 const BUILD_MS = 2_000;
-const PROGRAM_MS = { quick: 100, brief: 700, full: 2_500 };
 
 /** Returns the expected durations of the build and of each row. */
 function stepsOf({ suite, rows }: Session, request: SuitesRequest): readonly number[] {
