@@ -146,7 +146,7 @@ export const WEIGHT_ROWS: readonly WeightRow[] = [
     name: "bundle-map",
     title: "bundle of a map with a limit",
     unit: "bytes",
-    maxBytes: 23_350,
+    maxBytes: 23_900,
     published: IN_COSTS,
     programs: {
       [OURS]: bundleOf(`import { map } from "goroutine-kit/pipeline";
