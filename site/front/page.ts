@@ -111,8 +111,8 @@ function listing(source: string, language: Language): string {
 
 /** Takes the bundle size from the benchmarks, so that the home page and the results give the same figure. */
 function gzippedBytes({ suites }: ResultSet): number {
-  const row = rowIn(suites, "weight/bundle-select");
+  const row = rowIn(suites, "weight/bundle-go");
   const bytes = row?.programs.find(({ side }) => side === "ours")?.summary?.median;
-  if (bytes === undefined) throw new Error("the reference run has no size for bundle-select");
+  if (bytes === undefined) throw new Error("the reference run has no size for bundle-go");
   return bytes;
 }
