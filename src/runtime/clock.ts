@@ -41,7 +41,7 @@ const platformSetTimeout = /* @__PURE__ */ unfaked(globalThis, "setTimeout");
 const PlatformDate = /* @__PURE__ */ unfaked(globalThis, "Date");
 
 /** The time by which fake timers have advanced the clock beyond `performance.now()`, and the timers that did so. */
-let lead: { readonly ms: number; readonly timers: unknown } | undefined;
+let lead: { ms: number; readonly timers: unknown } | undefined;
 /** The real time at which each fake `performance` was first read. It is whole, so that fake durations stay exact. */
 const startsMs: WeakMap<object, number> = /* @__PURE__ */ new WeakMap();
 
@@ -53,8 +53,11 @@ function leadMs(): number {
 /** The platform's clock. A fake `performance` restarts it at 0. */
 const platformMs = (): number => performance.now() + leadMs();
 
-/** The time that has passed on the installed fake timers. */
-export const fakeMs = (): number => ("clock" in performance ? platformMs() : leadMs());
+/** Returns the lead of the installed fake timers, if there are any. It keeps its last value once they are removed. */
+export function currentLead(): { ms: number } | undefined {
+  leadMs();
+  return areTimersFaked() ? (lead ??= { ms: 0, timers: fakeTimers() ?? true }) : undefined;
+}
 
 /** Like `platformMs`, but a fake clock starts at the real time. It ignores `swapClock`. */
 export function monotonicMs(): number {
@@ -164,8 +167,8 @@ class RealTimer implements ClockTimer {
       overdue.push(this);
       return;
     }
-    if (areTimersFaked())
-      lead = { ms: leadMs() + Math.max(0, untilMs - monotonicMs()), timers: fakeTimers() ?? true };
+    const own = currentLead();
+    if (own !== undefined) own.ms += Math.max(0, untilMs - monotonicMs());
     if (monotonicMs() < this.#dueMs) {
       this.#handle = this.#arm();
       return;

@@ -5,22 +5,30 @@
  * channel of an `after` that a test has made may have become ready, so these two add it back.
  */
 
-import { fakeMs } from "./clock.ts";
-import { fakeTimers } from "./platform/host.ts";
+import { currentLead } from "./clock.ts";
 
-/** The last reading, if it was under fake timers. `source` is their `performance`, if they have one. */
-let last: { timers: unknown; source: typeof performance | undefined; ms: number } | undefined;
+/** The two parts of fake time: a fake `performance`, and the clock's lead over it. */
+interface FakeTime {
+  readonly source: typeof performance | undefined;
+  readonly lead: { readonly ms: number } | undefined;
+}
+
+const msOn = ({ source, lead }: FakeTime): number => (source?.now() ?? 0) + (lead?.ms ?? 0);
+
+/** The last reading, if it was under fake timers. */
+let last: (FakeTime & { readonly ms: number }) | undefined;
 let totalMs = 0;
 
 /** Returns a whole number, whose sum with `now()` never goes back. It counts only the fake timers under which it was called. */
 export function earlierFakeMs(): number {
-  const ms = fakeMs();
   const source = "clock" in performance ? performance : undefined;
-  if (last === undefined && source === undefined && ms === 0) return totalMs;
-  const timers = fakeTimers();
+  const lead = currentLead();
+  const isFake = source !== undefined || lead !== undefined;
+  if (last === undefined && !isFake) return totalMs;
+  const ms = msOn({ source, lead });
   // Clearing all fake timers resets their clock too.
-  if (last !== undefined && (timers !== last.timers || source !== last.source || ms < last.ms))
-    totalMs += Math.ceil(Math.max(last.ms, last.source?.now() ?? 0)) + 1;
-  last = source === undefined && ms === 0 ? undefined : { timers, source, ms };
+  if (last !== undefined && (source !== last.source || lead !== last.lead || ms < last.ms))
+    totalMs += Math.ceil(Math.max(last.ms, msOn(last))) + 1;
+  last = isFake ? { source, lead, ms } : undefined;
   return totalMs;
 }

@@ -193,6 +193,16 @@ describe.each(fakes)("under $name", ({ install, advance, uninstall }) => {
       await expect(passTwoHours(() => after(1)).recv()).resolves.toBeTypeOf("number");
     });
 
+    it("an after and a limiter from under them keep the time that has passed", () => {
+      install();
+      const [due, limiter] = [after(HOUR_MS), new RateLimiter(0.001, 1)];
+      expect(limiter.allow()).toBe(true);
+      afterFunc(2 * HOUR_MS, () => {});
+      advance(2 * HOUR_MS);
+      uninstall();
+      expect([due.len, limiter.allow()]).toEqual([1, true]);
+    });
+
     it("a limiter that was emptied under them refills", async () => {
       const limiter = new RateLimiter(1000, 1);
       expect(passTwoHours(() => limiter.allow())).toBe(true);
