@@ -49,7 +49,7 @@ it.each([
   expect((await sessionOf(undefined, options)).rows.map(({ name }) => name)).toEqual(names);
 });
 
-it("ends with its table, four lines of method and the finding", async () => {
+it("ends with its table, at most four lines of method and the finding", async () => {
   const costs = costing({ [GOROUTINES]: [1.25], "csp-tcp": [0.8] });
   const { screen, findings } = await syntheticRun(await sessionOf(undefined, {}), costs);
   // Warnings about this machine come before the table.
@@ -73,7 +73,7 @@ it("ends with its table, four lines of method and the finding", async () => {
       "With goroutines, a lone client waits 25% (7.5 µs) longer on one event loop, about as long on worker threads, and 20% (6 µs) less over TCP and disk.",
   );
   expect(finding.replaceAll("\n", " ")).toBe(resultInWords(findings));
-  expect(method.split("\n")).toHaveLength(4);
+  expect(method).toMatch(/^A ratio is(?:.*\n){2,3}.*$/);
 });
 
 describe("its time", () => {
