@@ -36,7 +36,7 @@ const [[WORKERS_ROW], [TCP_ROW]] = [WORKERS.rows, TCP.rows];
  * The time for building and measuring. The run should end within 150 seconds, and in a fresh clone its start and its
  * page take another seven. The rest is a margin, since a round can take longer than the one before it.
  */
-const BUDGET_MS = 135_000;
+const BUDGET_MS = 140_000;
 
 /**
  * Each row's claim on the budget; failover keeps its own. Between rounds, the ratio of the two Rafts varies by about 3%
@@ -45,8 +45,8 @@ const BUDGET_MS = 135_000;
  */
 const COSTS: Readonly<Record<string, Cost>> = {
   "commit-throughput": { ms: 20_000, rounds: 24, least: 6 },
-  [WORKERS_ROW]: { ms: 72_000, rounds: 16 },
-  [TCP_ROW]: { ms: 30_000, rounds: 16 },
+  [WORKERS_ROW]: { ms: 66_000, rounds: 16 },
+  [TCP_ROW]: { ms: 40_000, rounds: 16 },
 };
 
 /**
