@@ -35,7 +35,8 @@ export function ratiosChart(
       key: [line.heading, line.label].filter(Boolean).join(": "),
       colour: colour(own),
       value: `${ratioText(ratio)}${isUndecided ? ", undecided" : ""}`,
-      brief: `${times(ratio.mean)}${isUndecided ? ", undecided" : ""}`,
+      // A verdict would leave a phone no room for the bars.
+      brief: times(ratio.mean),
     }),
   );
   const description = `${title}: ${rows.map(({ key, value }) => `${key} ${value}`).join(", ")}.`;
