@@ -27,8 +27,9 @@ function against(rival: string, title: string, operation: string, count: number,
 }
 
 /** The options of piscina that differ from its defaults. */
-export function piscinaOptions(workers: number): Readonly<Record<string, number>> {
-  return { minThreads: workers, maxThreads: workers, concurrentTasksPerWorker: IN_FLIGHT };
+export function piscinaOptions(workers: number): Readonly<Record<string, number | boolean>> {
+  const threads = { minThreads: workers, maxThreads: workers };
+  return { ...threads, concurrentTasksPerWorker: IN_FLIGHT, recordTiming: false };
 }
 
 /** Both libraries have a program for each `use` of workers. */
@@ -100,7 +101,10 @@ export const WORKLOADS = {
   },
   "map-signals": {
     ...against("p-map", "map of 4 items, with a signal for each call", "a map of 4 items, 2 at a time, whose calls each read an AbortSignal of their own", 200, "maps"),
-    published: inTasks(5),
+    published: {
+      ...inTasks(5),
+      readme: { at: 5, label: "Map of 4 items that each read a signal", short: "With signals", task: "maps with signals", rival: "p-map", pair: ["ours", "p-map"] },
+    },
   },
   retry: {
     ...against("p-retry", "retry that succeeds", "a call succeeds at its first attempt", 2000, "calls"),
@@ -150,7 +154,7 @@ export const WORKLOADS = {
     ...echo("1 MB, transferred", 64),
     published: {
       ...inWorkers(5),
-      readme: { at: 5, label: "Transfer of 1 MB to a worker and back", short: "Transfer, 1 MB", task: "buffer transfers", rival: "piscina", pair: ["ours-worker", "piscina-worker"] },
+      readme: { at: 6, label: "Transfer of 1 MB to a worker and back", short: "Transfer, 1 MB", task: "buffer transfers", rival: "piscina", pair: ["ours-worker", "piscina-worker"] },
     },
   },
   "jobs-short": { ...jobs(ITERATIONS.short), published: inWorkers(9) },

@@ -46,7 +46,7 @@ export const WEIGHT_ROWS: readonly WeightRow[] = [
       piscina: firstCall(
         `import { Piscina } from "piscina";
         const filename = new URL("task.mjs", import.meta.url).href;`,
-        "new Piscina({ filename, minThreads: 1, maxThreads: 1 }).run(1)",
+        "new Piscina({ filename, minThreads: 1, maxThreads: 1, recordTiming: false }).run(1)",
         "export default (n) => n + 1;",
       ),
     },
@@ -59,7 +59,7 @@ export const WEIGHT_ROWS: readonly WeightRow[] = [
     published: {
       ...IN_COSTS,
       readme: {
-        label: "Gzipped bundle with select",
+        label: "Gzipped bundle of channels and select, without `go`",
         short: "Gzipped bundle",
         task: "bundle size",
         rival: "ts-chan",

@@ -3,4 +3,6 @@
 import { Piscina } from "piscina";
 import { poolPrograms } from "../pool.ts";
 
-export const programSet = poolPrograms((options) => new Piscina(options));
+export const programSet = poolPrograms(
+  (options) => new Piscina({ ...options, recordTiming: false }),
+);
