@@ -23,6 +23,7 @@ import { optionsOf } from "../src/tools/cli/compare/settings.ts";
 import { npmCommand } from "../src/tools/cli/run-options.ts";
 import { HELP, helpOf, listOfSuites } from "./cli/help.ts";
 import { OPTIONS, REPORT, savedReport, sessionOf } from "./cli/options.ts";
+import { besidePublished } from "./report/beside-published.ts";
 import { RAFT_FILE } from "./suites/small-raft/own-file.ts";
 import { SUITES, suiteNamed } from "./suites.ts";
 
@@ -63,10 +64,10 @@ export async function bench(args: readonly string[], output: Output): Promise<nu
         `give one suite or file, or several .ts, .go and .py files, but not ${targets.join(" and ")}; a list has commas and no spaces`,
       );
     if (target && /\.json$/i.test(target))
-      return replay(savedReport(target, values), values, output, draw);
+      return replay(savedReport(target, values), values, output, { draw, besidePublished });
     const session = await sessionOf(areRafts ? targets : target, values);
     return runSession(
-      { ...session, draw, command: npmCommand("run bench", args) },
+      { ...session, draw, besidePublished, command: npmCommand("run bench", args) },
       { ...values, out: values.out ?? REPORT },
       output,
     );

@@ -1,4 +1,4 @@
-/** `npm run reference`: replaces the published figures with those of new runs. */
+/** `npm run reference`: adds a run to the published ones, and rewrites the pages. */
 
 import { spawn } from "node:child_process";
 import { once } from "node:events";
@@ -7,19 +7,18 @@ import { join } from "node:path";
 import { readSavedRun } from "../bench/cli/saved-run.ts";
 import { REFERENCE, rowsIn } from "../bench/presets.ts";
 import {
-  judgedAgain,
-  MIN_RUNS,
+  historyText,
+  KEPT_RUNS,
   objectionsTo,
-  objectionsToPooling,
-  objectionsToUpdate,
-  pooled,
-  updated,
-} from "../bench/publish/pool.ts";
+  publishedWith,
+  uninstalledIn,
+} from "../bench/publish/add-run.ts";
 import { README_SECTIONS } from "../bench/publish/readme.ts";
 import { RESULTS_PAGES, resultCharts } from "../bench/publish/results.ts";
 import { withSections } from "../bench/publish/tables.ts";
 import { rowsCalled } from "../bench/report/published-rows.ts";
-import { REFERENCE_RUN, readReferenceRun, recordsOnLines } from "../bench/report/reference-run.ts";
+import { PUBLISHED_RUNS, type Published, readPublished } from "../bench/report/published-runs.ts";
+import { REFERENCE_RUN, recordsOnLines } from "../bench/report/reference-run.ts";
 import { SUITES } from "../bench/suites.ts";
 import { gatherPageData } from "../site/page-data.ts";
 import { paperOf } from "../site/paper/paper.ts";
@@ -32,34 +31,28 @@ import { ROOT } from "../src/tools/root.ts";
 
 const HELP = `usage: npm run reference -- [--only SUITE/ROW,...] [--from FILE,...]
 
-Runs npm start -- --reference ${MIN_RUNS} times and pools the rounds. Then writes
-${REFERENCE_RUN}, the paper in docs, and the figures in the README and
-the results. It takes over an hour; use an idle machine.
+Runs npm start -- --reference, and adds its figures to ${PUBLISHED_RUNS},
+where each row keeps its latest ${KEPT_RUNS} runs. A run with every row and program also
+becomes ${REFERENCE_RUN}, the source of the absolute figures. Then
+rewrites the figures in the README, the results and the paper. It takes about
+half an hour; use an idle machine.
 
-  --only  measure only these suites, groups or rows, and keep the others; needs
-          the same processor, and the same versions of the other programs
-  --from  pool the results.json of ${MIN_RUNS} or more such runs instead of measuring,
-          or regenerate the pages from ${REFERENCE_RUN}
+  --only  measure only these suites, groups or rows
+  --from  add the results.json of such runs instead of measuring, or regenerate
+          the pages from ${REFERENCE_RUN}
   --help  show this help
 `;
 
 const OPTIONS = { from: "string", only: "string" } as const;
 
-/** Measures each run in a process of its own. Returns their files, or undefined if one did not end well. */
-async function measure(only: string | undefined): Promise<readonly string[] | undefined> {
-  const files: string[] = [];
-  for (let run = 1; run <= MIN_RUNS; run++) {
-    const folder = join(ROOT, "report", `run-${run}`);
-    const args = ["--import", "tsx", "scripts/start.ts", "--reference", "--out", folder];
-    if (only !== undefined) args.push("--only", only);
-    const [status] = await once(
-      spawn(process.execPath, args, { cwd: ROOT, stdio: "inherit" }),
-      "exit",
-    );
-    if (status !== 0) return undefined;
-    files.push(join(folder, "results.json"));
-  }
-  return files;
+/** Returns the file of a new run, or undefined if it did not end well. */
+async function measure(only: string | undefined): Promise<string | undefined> {
+  const folder = join(ROOT, "report", "reference");
+  const args = ["--import", "tsx", "scripts/start.ts", "--reference", "--out", folder];
+  if (only !== undefined) args.push("--only", only);
+  const child = spawn(process.execPath, args, { cwd: ROOT, stdio: "inherit" });
+  const [status] = await once(child, "exit");
+  return status === 0 ? join(folder, "results.json") : undefined;
 }
 
 async function publish({ from, only }: Values<typeof OPTIONS>, output: Output): Promise<number> {
@@ -69,34 +62,34 @@ async function publish({ from, only }: Values<typeof OPTIONS>, output: Output): 
     output.err("Nothing was published.\n");
     return 1;
   }
-  const runs = files.map(readSavedRun).map(({ file: _file, ...run }): ResultSet => run);
+  const runs = [files]
+    .flat()
+    .map(readSavedRun)
+    .map(({ file: _file, ...run }): ResultSet => run);
+  let published = readPublished();
   const needed = names?.filter((name) => name.includes("/")) ?? rowsIn(REFERENCE);
-  const exact = SUITES.filter(({ rounds }) => rounds === 1).map(({ name }) => name);
-  const given = runs.length === 1 && runs[0]?.runs !== undefined ? runs[0] : undefined;
-  // A published run may predate some of the rows.
-  const objections = new Set([
-    ...runs.flatMap((run) => objectionsTo(run, given === undefined ? needed : [], exact)),
-    ...(given === undefined ? objectionsToPooling(runs) : []),
-    ...(only === undefined
-      ? []
-      : runs.flatMap((run) => objectionsToUpdate(readReferenceRun(), run))),
-  ]);
+  // The reference run may predate some of the rows.
+  const isNew = ({ startedAt }: ResultSet): boolean => startedAt !== published.startedAt;
+  const objections = new Set(runs.filter(isNew).flatMap((run) => objectionsTo(run, needed)));
   if (objections.size > 0) {
     output.err(`Nothing was published: ${[...objections].join("; ")}.\n`);
     return 1;
   }
-  const measured = given ?? pooled(runs);
-  const command = `npm run reference -- --only ${only}`;
-  await writePages(
-    judgedAgain(only === undefined ? measured : updated(readReferenceRun(), measured, command)),
-  );
-  for (const notice of measured.notices) output.err(`Warning: ${notice}\n`);
-  output.out(`Wrote ${REFERENCE_RUN}, and the figures in README.md and docs.\n`);
+  for (const run of runs.filter(isNew)) {
+    published = publishedWith(published, run, only === undefined);
+    for (const notice of run.notices) output.err(`Warning: ${notice}\n`);
+    for (const what of uninstalledIn(run)) output.err(`Warning: ${what} was not installed.\n`);
+    if (isNew(run)) output.out("The run is not complete, so it changes only the ranges.\n");
+  }
+  await writePages(published);
+  output.out(`Wrote ${PUBLISHED_RUNS}, ${REFERENCE_RUN}, and the figures in README.md and docs.\n`);
   return 0;
 }
 
-async function writePages(results: ResultSet): Promise<void> {
-  await writeFile(join(ROOT, REFERENCE_RUN), recordsOnLines(results));
+async function writePages(results: Published): Promise<void> {
+  const { history, ...reference } = results;
+  await writeFile(join(ROOT, PUBLISHED_RUNS), historyText(history));
+  await writeFile(join(ROOT, REFERENCE_RUN), recordsOnLines(reference));
   for (const [path, sections] of Object.entries({ ...RESULTS_PAGES, "README.md": README_SECTIONS }))
     await writeFile(
       join(ROOT, path),

@@ -1,6 +1,7 @@
 /** The data from which the paper and a report are written: benchmark results, code metrics, traces and sources. */
 
 import { join } from "node:path";
+import type { Published } from "../bench/report/published-runs.ts";
 import type { ResultSet } from "../src/tools/benchmark/results.ts";
 import type { Warn } from "../src/tools/cli/examples/catalogue.ts";
 import { type Comparison, compare } from "../src/tools/metrics/comparison.ts";
@@ -11,7 +12,8 @@ import { ROOT, readText } from "../src/tools/root.ts";
 import { recordTraces, type Traces } from "./trace/record.ts";
 
 export interface PageData {
-  readonly results: ResultSet;
+  /** The published runs, or a reader's own run. */
+  readonly results: ResultSet | Published;
   /** Metrics of the examples and of the two Raft nodes. */
   readonly comparisons: readonly Comparison[];
   /** The lines of code that both Raft nodes use: the rules, and the shared parts of a node. */

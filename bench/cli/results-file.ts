@@ -85,7 +85,6 @@ const comparison = object({ ratio: optional(object({ mean: number, low: number, 
 const savedRow = titled("row", {
   subjects: list(program),
   answers: list(comparison),
-  roundsOfRuns: optional(list(number)),
 });
 
 const run = object({

@@ -30,6 +30,8 @@ export interface TableLine {
   readonly at?: number;
   /** Default: the row's title. */
   readonly label?: string;
+  /** A program that the table leaves out. */
+  readonly without?: string;
   /** In a table with sections: the heading and the programs of its section. */
   readonly section?: { readonly heading: string; readonly pair: PairNames };
 }

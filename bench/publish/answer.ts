@@ -3,27 +3,22 @@
  * the home page, the paper and the results all take it from here, so that they agree.
  */
 
-import {
-  comparisonBetween,
-  rowIn,
-  rowsOfSuite,
-} from "../../src/tools/benchmark/report/comparisons.ts";
-import type { ResultSet } from "../../src/tools/benchmark/results.ts";
+import { rowIn } from "../../src/tools/benchmark/report/comparisons.ts";
+import { listed } from "../../src/tools/benchmark/report/words.ts";
 import type { Chart } from "../report/charts/draw.ts";
 import { ratiosChart } from "../report/charts/ratios.ts";
 import { MAIN_LINES } from "../report/published-rows.ts";
-import { setupOf } from "../report/reference-run.ts";
-import { findingOf } from "../suites/raft/two-rafts.ts";
+import { type Published, rangeOf, rangeText } from "../report/published-runs.ts";
 
-/** The headline in figures, in the words with which a plain `npm run bench` ends. */
-export function answerOf({ suites }: ResultSet): string {
-  return findingOf(rowsOfSuite(suites, "raft"));
-}
+/** test/bench/claims.test.ts checks it against every published run. */
+export const ANSWER =
+  "At full load, the two Rafts commit at nearly the same rate: within 10% of each other in every run. " +
+  "On one event loop, a lone client waits about a third longer with goroutines, which is a few microseconds. " +
+  "Over TCP and disk that difference disappears, so choose by the shape of your code.";
 
-/** Its cause and our advice, in Markdown. */
-export const EXPLANATION =
-  "The goroutines run a `select` with many cases for every event, while the threads' lock is nearly always free. " +
-  "A disk or a network hides the cost, so choose by the shape of your code: `select` if it waits for many kinds of event, and a lock for brief changes to shared state.";
+/** Our advice, in Markdown. */
+export const ADVICE =
+  "Use `select` if it waits for many kinds of event, and a lock if a change to shared state spans an `await`.";
 
 /**
  * A node in each style, abridged from the small Raft. Apart from the comments, each line is one of that file's, without
@@ -56,11 +51,13 @@ await lock.acquire();
 for (const thread of threads) await thread.join();`,
 } as const;
 
-/** Draws the ratios of the main lines. Throws if the run has none of them. */
-export function raftsChart({ suites }: ResultSet): Chart {
+/** Draws the ranges of the main lines. Throws if there are none. */
+export function raftsChart(results: Published): Chart {
   const lines = MAIN_LINES.flatMap(([heading, label, id, one, other]) => {
-    const ratio = comparisonBetween(rowIn(suites, id), one, other)?.ratio;
-    return ratio === undefined ? [] : { heading, label, ratio, colour: "go" as const };
+    const [row, ratio] = [rowIn(results.suites, id), rangeOf(results, id, one, other)];
+    return row && ratio
+      ? { heading, label, ratio, text: rangeText(row, ratio), colour: "go" as const }
+      : [];
   });
   const title = "Speed of the goroutines relative to the threads";
   const chart = ratiosChart("full-rafts", title, lines, ["goroutines", "threads"]);
@@ -68,11 +65,20 @@ export function raftsChart({ suites }: ResultSet): Chart {
   return chart;
 }
 
-/** Says how to read that chart, and where it was measured. */
-export function raftsCaption(results: ResultSet): string {
+/** Says how to read that chart. */
+export function raftsCaption(results: Published): string {
   const ids = MAIN_LINES.map(([, , id]) => id);
   return (
-    "Each dot is the goroutines' speed relative to the threads', and its bar is the 95% confidence interval. " +
-    `The cluster has three nodes, and 256 clients when we measure throughput. The figures are from ${setupOf(results, ids)}.`
+    `Each bar is the range of ${runsInWords(results, ids)}, widened by 5% on each side, and its dot is their median. ` +
+    "The cluster has three nodes, and 256 clients when we measure throughput."
   );
+}
+
+/** For example "5 to 10 runs on Node 20, 24 and 26". */
+export function runsInWords({ history }: Published, ids: readonly string[]): string {
+  const runs = ids.map((id) => history.filter(({ figures }) => id in figures));
+  const counts = runs.map(({ length }) => length);
+  const ends = new Set([Math.min(...counts), Math.max(...counts)]);
+  const nodes = new Set(runs.flat().map(({ node }) => node.replace(/\..*/, "")));
+  return `${[...ends].join(" to ")} runs on Node ${listed([...nodes].sort())}`;
 }

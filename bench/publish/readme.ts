@@ -1,10 +1,10 @@
 /** The generated parts of the README. */
 
-import type { ResultSet } from "../../src/tools/benchmark/results.ts";
 import { LIBRARIES } from "../report/libraries.ts";
-import type { Line } from "../report/published-rows.ts";
+import { isExact, type Line } from "../report/published-rows.ts";
+import type { Published } from "../report/published-runs.ts";
 import { setupOf } from "../report/reference-run.ts";
-import { answerOf, EXPLANATION, NODES, raftsCaption, raftsChart } from "./answer.ts";
+import { ADVICE, ANSWER, NODES, raftsCaption, raftsChart, runsInWords } from "./answer.ts";
 import { pairTable, type Sections, withCommands } from "./tables.ts";
 
 /** Markdown has no columns, so both listings go into one block. */
@@ -15,26 +15,21 @@ function nodesSideBySide(): string {
   return ["```ts fragment", ...lines, "```"].join("\n");
 }
 
-function answer(results: ResultSet): string {
+function answer(results: Published): string {
   const { title, name } = raftsChart(results);
   const chart = `![${title}](docs/charts/${name}.svg)`;
-  return [`**${answerOf(results)}** ${EXPLANATION}`, chart, raftsCaption(results)].join("\n\n");
+  return [`**${ANSWER}** ${ADVICE}`, chart, raftsCaption(results)].join("\n\n");
 }
 
-function figures(results: ResultSet): string {
+function figures(results: Published): string {
   const lines = LIBRARIES.map(
     ({ rival, label, id, pair }): Line => [`${label}, against ${rival}`, id, ...pair],
   );
-  const table = pairTable(results, lines, {
-    one: "goroutine-kit",
-    other: "The other library",
-    hasRatio: false,
-  });
-  const setup = setupOf(
-    results,
-    lines.map(([, id]) => id),
-  );
-  const note = `Bold marks a lead of 20% or more. The figures are from ${setup}. The ratios vary with the version of Node, so repeat the table on your machine:`;
+  const table = pairTable(results, lines, { one: "goroutine-kit", other: "The other" });
+  const timed = LIBRARIES.map(({ id }) => id).filter((id) => !isExact(id));
+  const note =
+    `A ratio above 1x means that we are faster. Its range covers ${runsInWords(results, timed)}, widened by 5%, and bold marks a lead of 20% in every run. ` +
+    `The other figures are from ${setupOf(results)}. To repeat the table on your machine, run:`;
   return withCommands(`${table}\n\n${note}`, ["libraries"]);
 }
 

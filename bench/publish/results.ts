@@ -1,22 +1,19 @@
 /** The tables and charts of the pages of results. */
 
 import { rowIn, rowsOfSuite } from "../../src/tools/benchmark/report/comparisons.ts";
-import { noticesOf } from "../../src/tools/benchmark/report/notices.ts";
-import { renderMissing } from "../../src/tools/benchmark/report/summary.ts";
 import { markdownTable } from "../../src/tools/benchmark/report/table.ts";
-import { capitalized, digits, listed, shortTitle } from "../../src/tools/benchmark/report/words.ts";
-import type { Origin, ResultSet, RowResult } from "../../src/tools/benchmark/results.ts";
+import { amount, capitalized, digits, shortTitle } from "../../src/tools/benchmark/report/words.ts";
+import type { ResultSet, RowResult } from "../../src/tools/benchmark/results.ts";
 import { plainName } from "../../src/tools/benchmark/row.ts";
 import { rankedBarsChart } from "../report/charts/bars.ts";
 import type { Chart } from "../report/charts/draw.ts";
 import { sweepChart } from "../report/charts/sweep.ts";
 import { electionCharts, medianTables } from "../report/figures/elections.ts";
-import { medianLimit } from "../report/figures/scale.ts";
 import { LANGUAGES } from "../report/headlines/sentences.ts";
 import { type Line, MAIN_LINES, tableLines } from "../report/published-rows.ts";
-import { originOf } from "../report/reference-run.ts";
-import { answerOf, raftsCaption, raftsChart } from "./answer.ts";
-import { ETCD_LEADS, LANGUAGE_LEADS, LIBRARY_LEADS, PORTS } from "./leads.ts";
+import { figuresOver, type Published } from "../report/published-runs.ts";
+import { setupOf } from "../report/reference-run.ts";
+import { ANSWER, raftsCaption, raftsChart } from "./answer.ts";
 import { type Columns, figureCell, pairTable, type Sections, withCommands } from "./tables.ts";
 
 const [GOROUTINES, THREADS] = ["csp-event-loop", "threads-event-loop"];
@@ -38,7 +35,7 @@ function downtimeChart(results: ResultSet): readonly Chart[] {
 }
 
 /** The charts that the pages link, other than the paper's. */
-export function resultCharts(results: ResultSet): readonly Chart[] {
+export function resultCharts(results: Published): readonly Chart[] {
   return [raftsChart(results), ...libraryCharts(results), ...downtimeChart(results)];
 }
 
@@ -50,7 +47,7 @@ function imageOf(chart: Chart, altText: string = chart.title): string {
 type Lines = (results: ResultSet) => readonly Line[];
 
 /** The lines of a table, as the records of its rows give them. */
-type Rows = readonly { readonly id: string; readonly label?: string }[];
+type Rows = readonly { readonly id: string; readonly label?: string; readonly without?: string }[];
 
 /** Returns these rows of a run with their labels and ids. A swept row comes once for each setting. */
 function rowsIn(
@@ -76,7 +73,8 @@ function between(one: string, other: string, rows: Rows): Lines {
 function againstEach(rows: Rows): Lines {
   return (results) =>
     rowsIn(results, rows).flatMap(([label, id, { programs }]) => {
-      const [ours, ...others] = programs.filter(({ summary }) => summary);
+      const { without } = rows.find((each) => each.id === id) ?? {};
+      const [ours, ...others] = programs.filter(({ name, summary }) => summary && name !== without);
       return others.map(
         (other): Line => [
           `${label}, against ${shortTitle(other)}`,
@@ -133,11 +131,14 @@ function delaysTable({ suites }: ResultSet): string {
 }
 
 /** The search is too coarse for more than two digits. */
-function largestClusterTable({ suites }: ResultSet): string {
+function largestClusterTable(results: Published): string {
   const id = "scale/one-cluster";
   const sizeOf = (name: string): string => {
-    const limit = medianLimit(rowIn(suites, id)?.programs.find((each) => each.name === name));
-    return limit?.held.toLocaleString("en", { maximumSignificantDigits: 2 }) ?? "not measured";
+    const sizes = figuresOver(results, id, name);
+    const ends = [Math.min(...sizes), Math.max(...sizes)].map((size) =>
+      size.toLocaleString("en", { maximumSignificantDigits: 2 }),
+    );
+    return sizes.length > 0 ? [...new Set(ends)].join(" to ") : "not measured";
   };
   const rows = LANGUAGES.map(({ language, channels, lock }) => [
     language,
@@ -169,22 +170,39 @@ const SECOND_CORE = {
 
 const RAFTS: Columns = { one: "Goroutines", other: "Threads" };
 
+/** The latency of each offered rate. */
+function offered(label: string, id: string): Sections[string] {
+  return table({ ...RAFTS, label }, (results) =>
+    rowsIn(results, [{ id }]).map(([, own, { parameters }]) => [
+      `${amount(Number(parameters?.["rate"]), "1/s")} offered`,
+      own,
+      GOROUTINES,
+      THREADS,
+    ]),
+  );
+}
+
+/** Every page says where its figures come from. */
+function origin(results: Published): string {
+  return `The figures are from [one run](results.md#reference-run) of ${setupOf(results)}, on ${results.startedAt.slice(0, 10)}. Each ratio is [a range over several runs](results.md#how-to-read-the-tables).`;
+}
+
 const RAFT_SECTIONS: Sections = {
   answer: (results) =>
-    [`**${answerOf(results)}**`, imageOf(raftsChart(results)), raftsCaption(results)].join("\n\n"),
+    [`**${ANSWER}**`, imageOf(raftsChart(results)), raftsCaption(results)].join("\n\n"),
   deployments: table(RAFTS, () =>
     MAIN_LINES.map(([heading, label, ...rest]) => [`${heading}: ${label.toLowerCase()}`, ...rest]),
   ),
   conditions: table(RAFTS, between(GOROUTINES, THREADS, tableLines("raft", "conditions"))),
-  load: table(RAFTS, between(GOROUTINES, THREADS, [{ id: "load/commit-latency" }])),
-  origin: (results) =>
-    [runsOf(results), ...noticesOf(results), renderMissing(results)].filter(Boolean).join("\n\n"),
+  load: offered("Median latency", "load/commit-latency"),
+  "tail latency": offered("p99 latency", "load/commit-latency-p99"),
+  "reference run": referenceRun,
 };
 
 const OTHER_RAFT_SECTIONS: Sections = {
-  ...ETCD_LEADS,
+  origin,
   etcd: table(
-    { other: "etcd's raft" },
+    { one: "Our Raft", other: "etcd's raft" },
     between(GOROUTINES, "etcd-raft", tableLines("raft", "etcd")),
   ),
   store: table(
@@ -199,9 +217,18 @@ const OTHER_RAFT_SECTIONS: Sections = {
 };
 
 const LANGUAGE_SECTIONS: Sections = {
-  ...LANGUAGE_LEADS,
+  origin,
+  styles: table(
+    { one: "Channels", other: "Lock" },
+    grid(
+      { Throughput: SMALL, "Latency of one client": "small-raft/commit-latency" },
+      Object.fromEntries(
+        LANGUAGES.map(({ language, channels, lock }) => [language, [channels, lock]]),
+      ),
+    ),
+  ),
   delays: delaysTable,
-  runtimes: table({ label: "Variant", one: "Throughput" }, () => [
+  runtimes: table({ label: "Throughput", one: "Variant", other: "Original" }, () => [
     ["Go with a lock, on OS threads", SMALL, "go-os-threads", "go-mutex"],
     ["Python with a queue, on asyncio", SMALL, "python-asyncio", "python-queue"],
   ]),
@@ -223,7 +250,7 @@ const LANGUAGE_SECTIONS: Sections = {
 const LIBRARY: Columns = { one: "goroutine-kit", other: "The other" };
 
 const LIBRARY_SECTIONS: Sections = {
-  ...LIBRARY_LEADS,
+  origin,
   "async goroutines": table(
     { one: "Async functions", other: "Go" },
     between("ours-async", "go-1", tableLines("channels", "against-go")),
@@ -237,7 +264,7 @@ const LIBRARY_SECTIONS: Sections = {
   parallel: table(LIBRARY, againstEach(tableLines("parallel", "streams"))),
   ports: table(
     { one: "Shared channels", other: "MessagePorts" },
-    between(...PORTS, tableLines("raft", "ports")),
+    between("csp-worker-threads", "csp-ports", tableLines("raft", "ports")),
   ),
   threading: table(
     { ...LIBRARY, one: "Our threads" },
@@ -274,30 +301,13 @@ function measuredVersions({ suites, versions }: ResultSet): readonly string[] {
     .map((entry) => entry.join(" "));
 }
 
-/** Lists the commits and days from which the rows come. One whose rows were all measured again is left out. */
-function runsOf(results: ResultSet): string {
-  const { machine, suites, versions, updates = [] } = results;
+function referenceRun(results: ResultSet): string {
+  const { machine, versions, commit, startedAt, notices } = results;
   const { cores, cpu, memoryBytes, platform, arch } = machine;
-  const origins = suites.flatMap(({ name: suite, rows }) =>
-    rows.map(({ name }) => ({ suite, origin: originOf(results, `${suite}/${name}`) })),
-  );
-  const sourceOf = ({ version, commit, startedAt }: Origin): string => {
-    const at = commit === null ? "" : ` (commit ${commit.slice(0, 7)})`;
-    return `goroutine-kit ${version ?? versions["goroutine-kit"]}${at}, on ${startedAt.slice(0, 10)}`;
-  };
-  const lines = [...new Set([...updates.toReversed(), results].map(sourceOf))].flatMap((source) => {
-    const own = origins.filter(({ origin }) => sourceOf(origin) === source);
-    if (own.length === 0) return [];
-    const names = listed([...new Set(own.map(({ suite }) => `\`${suite}\``))]);
-    const rows =
-      source === sourceOf(results)
-        ? `${own.length < origins.length ? "All other" : "All"} rows`
-        : `${own.length} row${own.length === 1 ? "" : "s"} of ${names}`;
-    return `- ${rows}: ${source}`;
-  });
   return [
-    ...lines,
+    `- Code: goroutine-kit ${versions["goroutine-kit"]}${commit ? ` (commit ${commit.slice(0, 7)})` : ""}, measured on ${startedAt.slice(0, 10)}`,
     `- Hardware: ${cores} cores of ${cpu}, ${digits(memoryBytes / 2 ** 30)} GiB, ${platform} ${arch}`,
     `- Versions: ${measuredVersions(results).join(", ")}`,
+    ...notices.map((notice) => `- ${notice}`),
   ].join("\n");
 }

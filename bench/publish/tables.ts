@@ -4,37 +4,26 @@
  */
 
 import { caveatOf } from "../../src/tools/benchmark/raft/metrics.ts";
-import {
-  comparisonBetween,
-  floorOf,
-  programsOf,
-  rowIn,
-} from "../../src/tools/benchmark/report/comparisons.ts";
-import {
-  caveatsOf,
-  verdictText,
-  winnerOf,
-  withSoundComparisons,
-} from "../../src/tools/benchmark/report/findings.ts";
+import { floorOf, programsOf, rowIn } from "../../src/tools/benchmark/report/comparisons.ts";
+import { caveatsOf, withSoundComparisons } from "../../src/tools/benchmark/report/findings.ts";
 import { markdownTable } from "../../src/tools/benchmark/report/table.ts";
 import {
   amount,
   capitalized,
+  clockInWords,
   figureOf,
   isSpeed,
-  ratioText,
-  shownRatio,
-  times,
   withClock,
 } from "../../src/tools/benchmark/report/words.ts";
-import type { Comparison, ResultSet, RowResult } from "../../src/tools/benchmark/results.ts";
+import type { RowResult } from "../../src/tools/benchmark/results.ts";
 import { commandsFor, type Line } from "../report/published-rows.ts";
+import { type Published, rangeOf, rangeText } from "../report/published-runs.ts";
 
 /** The generated parts of a page, by the names in their markers. */
-export type Sections = Readonly<Record<string, (results: ResultSet) => string>>;
+export type Sections = Readonly<Record<string, (results: Published) => string>>;
 
 /** Returns the page with each section between its markers. The prose around them stays. */
-export function withSections(page: string, sections: Sections, results: ResultSet): string {
+export function withSections(page: string, sections: Sections, results: Published): string {
   let text = page.replaceAll("\r\n", "\n");
   for (const [name, write] of Object.entries(sections)) {
     const [start, end] = [
@@ -53,66 +42,51 @@ export function withCommands(table: string, ids: readonly string[]): string {
   return [table, "", "```sh", ...commandsFor(ids), "```"].join("\n");
 }
 
-/** The headings of a table. A program without one has no column, because its figures stand elsewhere. */
+/** The headings of a table. */
 export interface Columns {
   /** Default: "Benchmark". */
   readonly label?: string;
-  readonly one?: string;
-  readonly other?: string;
-  /** Default: true. */
-  readonly hasRatio?: boolean;
+  readonly one: string;
+  readonly other: string;
 }
 
-/**
- * Returns a table of the figures, with the winner in bold. A ratio above 1x is good for a speed and bad for a size, so
- * sizes get a table of their own if there are ratios.
- */
-export function pairTable({ suites }: ResultSet, lines: readonly Line[], columns: Columns): string {
-  const { label = "Benchmark", one, other, hasRatio = true } = columns;
-  const isSize = ([, id]: Line): boolean => hasRatio && !isSpeed(rowIn(suites, id)?.unit ?? "ns");
-  const tableOf = (own: readonly Line[], quantity: string): string => {
-    const ratio = one === undefined ? `Our ${quantity}` : `${capitalized(quantity)} ratio`;
-    const head = [label, one, other, ...(hasRatio ? [ratio, "Verdict"] : [])];
-    const shown = <T>(cells: readonly T[]): T[] => cells.filter((_, i) => head[i] !== undefined);
-    const rows = own.map((line) => shown(cellsOf(rowIn(suites, line[1]), line)));
-    return markdownTable({ head: shown(head) as string[], rows, holds: "figures" });
-  };
-  const speeds = lines.filter((line) => !isSize(line));
-  return [tableOf(speeds, "speed"), tableOf(lines.filter(isSize), "size")]
-    .filter(Boolean)
-    .join("\n\n");
+/** Returns a table of the reference run's figures and the range of all runs. A winner's figure is in bold. */
+export function pairTable(results: Published, lines: readonly Line[], columns: Columns): string {
+  const { label = "Benchmark", one, other } = columns;
+  const rows = lines.map(([, id]) => rowIn(results.suites, id));
+  const [clock, ...others] = new Set(rows.map((row) => row && clockInWords(row)));
+  const hasOneClock = Boolean(clock) && others.length === 0;
+  const cells = lines.map(([text, id, ...pair], at) => {
+    const saved = rows[at];
+    if (saved === undefined) return [text, "not measured", "not measured"];
+    const row = withSoundComparisons({ caveatOf }, saved);
+    const range = rangeOf(results, id, ...pair);
+    const winner = pair[["better", "worse"].indexOf(range?.verdict ?? "")];
+    const programs = programsOf(row, { one: pair[0], other: pair[1] });
+    const [caveat] = programs.flatMap((each) => (each ? caveatsOf({ caveatOf }, each) : []));
+    const floor = floorOf(programs);
+    return [
+      hasOneClock ? capitalized(text) : withClock(capitalized(text), row),
+      ...pair
+        .map((name) => figureCell(row, name))
+        .map((cell, i) => (pair[i] === winner ? `**${cell}**` : cell)),
+      floor > 0 ? unbroken(amount(floor, row.unit, 2)) : "",
+      range
+        ? `${rangeText(row, range)}${isSpeed(row.unit) ? "" : " the size"}`
+        : (caveat?.status ?? ""),
+    ];
+  });
+  const ratio = rows.every((row) => row && isSpeed(row.unit)) ? "Speed ratio" : "Ratio";
+  const head = [hasOneClock ? `${label} (${clock})` : label, one, other, "Floor", ratio];
+  return markdownTable({ head, rows: cells, holds: "figures" });
 }
 
-/** Returns the label, both figures, the ratio and the verdict. A further column would not fit a phone. */
-function cellsOf(saved: RowResult | undefined, [label, , one, other]: Line): readonly string[] {
-  if (saved === undefined) return [label, "not measured", "not measured"];
-  const row = withSoundComparisons({ caveatOf }, saved);
-  const comparison = comparisonBetween(row, one, other);
-  const cellOf = (name: string): string => {
-    const text = figureCell(row, name);
-    return comparison && name === winnerOf(comparison) ? `**${text}**` : text;
-  };
-  const programs = programsOf(row, { one, other });
-  const [caveat] = programs.flatMap((program) => (program ? caveatsOf({ caveatOf }, program) : []));
-  const floor = floorOf(programs);
-  return [
-    withClock(capitalized(label), row) + (floor > 0 ? `; floor ${amount(floor, row.unit)}` : ""),
-    cellOf(one),
-    cellOf(other),
-    ratioCell(row, comparison),
-    caveat?.status ?? (comparison ? verdictText(row, comparison) : ""),
-  ];
+export function figureCell(row: RowResult | undefined, name: string | undefined): string {
+  const program = row?.programs.find((each) => each.name === name);
+  return (row && unbroken(figureOf(row, program))) || "not measured";
 }
 
 /** A figure stays on one line with its unit. */
-export function figureCell(row: RowResult | undefined, name: string | undefined): string {
-  const program = row?.programs.find((each) => each.name === name);
-  return (row && figureOf(row, program).replace(" ", "\u00a0")) || "not measured";
-}
-
-function ratioCell(row: RowResult, comparison: Comparison | undefined): string {
-  if (comparison?.ratio === undefined) return "";
-  const shown = shownRatio(row, comparison.ratio);
-  if (times(shown.low) === times(shown.high)) return times(shown.mean);
-  return ratioText(shown);
+function unbroken(text: string): string {
+  return text.replace(" ", "\u00a0");
 }

@@ -1,63 +1,72 @@
-/** The table and the chart of a run that repeats published rows: a plain `npm run bench`, or the suite `libraries`. */
+/** Sets a run beside the published ranges, if it repeats published rows: a plain `npm run bench`, or the suite `libraries`. */
 
-import { comparisonBetween, rowIn } from "../../src/tools/benchmark/report/comparisons.ts";
+import { comparisonBetween } from "../../src/tools/benchmark/report/comparisons.ts";
 import type { Findings } from "../../src/tools/benchmark/report/findings.ts";
-import { layoutOf } from "../../src/tools/benchmark/report/table.ts";
+import type { Table } from "../../src/tools/benchmark/report/table.ts";
 import { tablesOf } from "../../src/tools/benchmark/report/tables.ts";
-import { isSpeed, ratioText, shownRatio } from "../../src/tools/benchmark/report/words.ts";
-import type { Chart } from "./charts/draw.ts";
-import { type Line as Dot, ratiosChart } from "./charts/ratios.ts";
-import { type Block, escaped, table } from "./document/document.ts";
+import { isSpeed, shownRatio, times } from "../../src/tools/benchmark/report/words.ts";
+import type { Ratio } from "../../src/tools/benchmark/statistics.ts";
+import type { Line as Dot } from "./charts/ratios.ts";
 import { LIBRARIES } from "./libraries.ts";
 import { type Line, MAIN_LINES } from "./published-rows.ts";
-import { readReferenceRun, setupOf } from "./reference-run.ts";
+import { liesWithin, rangeOf, rangeText, readPublished } from "./published-runs.ts";
 
 export interface BesidePublished {
-  readonly table: Block;
-  /** Says where the published ratios were measured. */
-  readonly note: string;
-  readonly chart: Chart | undefined;
+  /** The run's main table, with a column for the published range. */
+  readonly table: Table;
+  /** Says how many rows lie within their ranges. */
+  readonly tally: string;
+  readonly dots: readonly Dot[];
 }
 
 /** Returns undefined for any other run. */
 export function besidePublished(findings: Findings): BesidePublished | undefined {
   const lines = publishedLinesOf(findings);
-  if (lines.length === 0 || !findings.hasFigures) return undefined;
-  const reference = readReferenceRun();
+  if (lines.length === 0) return undefined;
+  const published = readPublished();
   const compared = lines.flatMap(([heading, label, id, one, other]) => {
-    const metric = findings.metrics.find(({ rows }) => id.endsWith(`/${rows[0]?.name}`));
-    const row = metric?.rows[0];
-    if (metric === undefined || row === undefined) return [];
-    const published = comparisonBetween(rowIn(reference.suites, id), one, other);
-    return { heading, label, id, metric, row, own: comparisonBetween(row, one, other), published };
+    const row = findings.rows.find(({ name }) => id.endsWith(`/${name}`));
+    const { ratio, verdict } = comparisonBetween(row, one, other) ?? {};
+    const range = rangeOf(published, id, one, other);
+    return row && ratio && range ? { heading, label, row, ratio, verdict, range } : [];
   });
-  const cellFor = (label: string): string => {
-    const { row, published } = compared.find(({ metric }) => metric.label === label) ?? {};
-    return row && published?.ratio ? ratioText(shownRatio(row, published.ratio)) : "";
-  };
-  const dots = compared.flatMap(({ heading, label, row, own, published }): Dot[] =>
-    own?.ratio && isSpeed(row.unit)
-      ? [
-          {
-            heading,
-            label,
-            colour: "go",
-            ratio: own.ratio,
-            isUndecided: own.verdict === "noisy",
-            published: published?.ratio?.mean,
-          },
-        ]
-      : [],
-  );
-  const sides = findings.sideBySide?.sides;
+  const [main] = tablesOf(findings);
+  if (main === undefined || compared.length === 0) return undefined;
+  const at = main.head.length - 2;
+  const rows = main.rows.map((cells) => {
+    const { text } = cells[0] as { readonly text: string };
+    const row = findings.metrics.find(({ label }) => label === text)?.rows[0];
+    const ratio = row?.comparisons.find((pair) => findings.hasLine(pair))?.ratio;
+    const range = compared.find((each) => each.row === row)?.range;
+    return cells.toSpliced(
+      at,
+      1,
+      row && ratio ? withMargin(shownRatio(row, ratio)) : "",
+      row && range ? rangeText(row, range).replace(/x to (.*)x/, "–$1") : "",
+    );
+  });
+  const within = compared.filter(({ row, ratio, range }) => liesWithin(row, ratio, range)).length;
+  const total = `${compared.length} row${compared.length === 1 ? "" : "s"}`;
   return {
-    table: tableOf(findings, cellFor),
-    note: `The published ratios are from ${setupOf(
-      reference,
-      compared.map(({ id }) => id),
-    )}.`,
-    chart: ratiosChart("ratios", `Speed of ${sides?.join(" relative to ")}`, dots, sides),
+    table: { ...main, head: main.head.toSpliced(at, 1, "ratio", "published"), rows },
+    tally: `${within} of ${total} ${within === 1 ? "lies" : "lie"} within the published ranges.`,
+    dots: compared
+      .filter(({ row }) => isSpeed(row.unit))
+      .map(({ heading, label, ratio, verdict, range }) => ({
+        heading,
+        label,
+        colour: "go",
+        ratio,
+        isUndecided: verdict === "noisy",
+        published: range.mean,
+      })),
   };
+}
+
+/** For example "0.94x ±2%". A whole interval would leave no room for the range in 80 columns. */
+function withMargin({ mean, high }: Ratio): string {
+  const percent = Math.ceil(100 * (high / mean - 1) - 1e-6);
+  return percent > 0 ? `${times(mean)} ±${percent}%` : times(mean);
 }
 
 function publishedLinesOf({
@@ -68,20 +77,4 @@ function publishedLinesOf({
   if (suite.name === "libraries")
     return LIBRARIES.map(({ rival, short, id, pair }) => [`Against ${rival}`, short, id, ...pair]);
   return suite.name === "raft" && suite.rows.some(({ isExtra }) => isExtra) ? MAIN_LINES : [];
-}
-
-/** The terminal's table with its headings, and with a column for the published ratio. */
-function tableOf(findings: Findings, publishedFor: (metricLabel: string) => string): Block {
-  const [main = { head: [], rows: [] }] = tablesOf(findings);
-  const rows = main.rows.map((row) => {
-    const label = typeof row[0] === "object" ? row[0].text : "";
-    return [...row, publishedFor(label)];
-  });
-  const widened = { head: [...main.head, "published ratio"], rows };
-  const { head, sections } = layoutOf(widened, [main.head.indexOf("program")], true);
-  const cells = [...sections].flatMap(([heading, own]) => [
-    [`**${escaped(heading)}**`],
-    ...own.map((row) => row.map(escaped)),
-  ]);
-  return table("", "figures", head.map(escaped), cells);
 }

@@ -4,7 +4,13 @@
  */
 
 import { plainName } from "../../src/tools/benchmark/row.ts";
-import { byName, linesOf, type Records, type TableLine } from "../harness/record.ts";
+import {
+  byName,
+  linesOf,
+  type Publication,
+  type Records,
+  type TableLine,
+} from "../harness/record.ts";
 import { WORKLOADS as channels } from "../suites/channels/workload.ts";
 import { RECORDS as cores } from "../suites/cores/rows.ts";
 import { RECORDS as elections } from "../suites/elections/rows.ts";
@@ -32,6 +38,17 @@ export const RECORDS: Readonly<Record<string, Records>> = {
   load,
   micro,
 };
+
+/** Returns the publication of `suite/row`; undefined if the row is not published. */
+export function publicationOf(id: string): Publication | undefined {
+  const [suite = "", ...row] = plainName({ name: id }).split("/");
+  return RECORDS[suite]?.[row.join("/")]?.published;
+}
+
+/** True if the figures of a row depend only on the code, as the size of a bundle does. */
+export function isExact(id: string): boolean {
+  return WEIGHT_ROWS.some(({ name, unit }) => id === `weight/${name}` && unit === "bytes");
+}
 
 /** A line of a table or a chart: its label, its `suite/row`, and its two programs. */
 export type Line = readonly [label: string, row: string, one: string, other: string];

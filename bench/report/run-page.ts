@@ -45,6 +45,9 @@ import { reportSheet, wholeStyle } from "./style.ts";
 
 const DOTS = "A dot is a speed ratio, and its bar is the confidence interval.";
 
+const RANGES =
+  "A published range covers our latest runs, on several machines and versions of Node, and is widened by 5% on each side.";
+
 /** Without this, a reader of a plain run would take its finding to be about OS threads. */
 const ABOUT_THREADS = paragraph(
   "These threads are async functions, like the goroutines, and not OS threads.",
@@ -102,20 +105,32 @@ function suiteBlocks(findings: Findings, level: 2 | 3): readonly [Block, ...Bloc
   const paragraphs = (texts: readonly string[]): readonly Block[] =>
     texts.filter(Boolean).map((text) => paragraph(escaped(text)));
   const published = besidePublished(findings);
+  const sides = sideBySide?.sides;
   const metrics = findings.hasUsualReport && !published ? findings.metrics : [];
   const hasOneRatioChart = sideBySide !== undefined && swept.length === 0;
   const details = [conditions, ...derivedSettings(findings), ...originOf(findings)];
   return [
     paragraph(escaped(resultInWords(findings))),
     ...section("Results", [
-      ...(published ? [published.table, ...paragraphs([published.note])] : []),
+      ...(published
+        ? [groupedBlock(published.table), ...paragraphs([published.tally, RANGES])]
+        : []),
       ...tablesOf(findings, findings.hasUsualReport && !published).flatMap((each) => [
         tableBlock(each),
         ...paragraphs([each.note ?? ""]),
       ]),
       ...paragraphs([...notes, `${cores} ${legend}`.trim()]),
       ...(hasOneRatioChart ? ratioChart(findings, metrics, "ratios") : []),
-      ...withLink(findings, `${DOTS} A ring is the published ratio.`, published?.chart),
+      ...withLink(
+        findings,
+        `${DOTS} A ring is the median of the published runs.`,
+        ratiosChart(
+          "ratios",
+          `Speed of ${sides?.join(" relative to ")}`,
+          published?.dots ?? [],
+          sides,
+        ),
+      ),
     ]),
     ...section(
       "Overview",
@@ -136,6 +151,16 @@ function tableBlock(source: Table): Block {
   const { head, rows } = layoutOf(source);
   const cells = rows.map((row) => row.map(escaped));
   return table("", "figures", head.map(escaped), cells, source.title && escaped(source.title));
+}
+
+/** A table with the terminal's headings. */
+function groupedBlock(source: Table): Block {
+  const { head, sections } = layoutOf(source, [source.head.indexOf("program")], true);
+  const cells = [...sections].flatMap(([title, own]) => [
+    [`**${escaped(title)}**`],
+    ...own.map((row) => row.map(escaped)),
+  ]);
+  return table("", "figures", head.map(escaped), cells);
 }
 
 function coloursOf(findings: Findings): ReturnType<typeof distinctColours> {

@@ -55,7 +55,7 @@ export const librariesSuite: Suite = {
     return {
       finding,
       method:
-        'A ratio is our speed or size relative to the other library, with its 95% confidence interval. A winner needs a lead of 20%, and "close" means that the whole interval is within that.',
+        'A ratio is our speed or size relative to the other library, ± its 95% confidence interval. A winner needs a lead of 20%, and "close" means that the whole interval is within that.',
     };
   },
 };

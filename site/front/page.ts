@@ -1,16 +1,10 @@
 /** The home page: the README's first program, the two Rafts and their result, then a longer program. */
 
-import {
-  answerOf,
-  EXPLANATION,
-  NODES,
-  raftsCaption,
-  raftsChart,
-} from "../../bench/publish/answer.ts";
+import { ADVICE, ANSWER, NODES, raftsCaption, raftsChart } from "../../bench/publish/answer.ts";
 import type { Language } from "../../bench/report/document/document.ts";
 import { highlighted } from "../../bench/report/document/highlight.ts";
+import type { Published } from "../../bench/report/published-runs.ts";
 import { rowIn } from "../../src/tools/benchmark/report/comparisons.ts";
-import type { ResultSet } from "../../src/tools/benchmark/results.ts";
 import { choice } from "../layout/choice.ts";
 import { escapeHtml, inline, type Page } from "../layout/layout.ts";
 import { readmeProgram } from "../playground/programs.ts";
@@ -18,7 +12,7 @@ import { clusterPicture, selectPicture, threadsPicture } from "./pictures.ts";
 
 export const FIRST_OUTPUT = "write a b c\nwrite d\nwrite e";
 
-export function homePage(source: (path: string) => string, results: ResultSet): Page {
+export function homePage(source: (path: string) => string, results: Published): Page {
   const ping = readmeProgram(source);
   return {
     file: "index.html",
@@ -83,7 +77,7 @@ npx tsx site/front/first.ts</code></pre>
 }
 
 /** The code of a node in both styles, the finding with its chart, and the command that measures it. */
-function comparison(results: ResultSet): string {
+function comparison(results: Published): string {
   const [goroutines = "", threads = ""] = Object.values(NODES).map((source) =>
     listing(source, "typescript"),
   );
@@ -95,7 +89,7 @@ function comparison(results: ResultSet): string {
 <section class="halves" aria-labelledby="faster">
 <div>
 <h2 id="faster">Which is faster?</h2>
-<p><b>${escapeHtml(answerOf(results))}</b> ${inline(EXPLANATION)}</p>
+<p><b>${escapeHtml(ANSWER)}</b> ${inline(ADVICE)}</p>
 <p><a href="guides/results.html">These results</a> are for <a href="raft/index.html">our two full Rafts</a>, whose threads are async functions too. The code above is abridged from <a href="examples/27-raft.html">a smaller pair</a>. To measure every row of the chart on your own machine, run this in a clone of the repository:</p>
 <pre tabindex="0"><code>npm install &amp;&amp; npm run bench</code></pre>
 </div>
@@ -110,7 +104,7 @@ function listing(source: string, language: Language): string {
 }
 
 /** Takes the bundle size from the benchmarks, so that the home page and the results give the same figure. */
-function gzippedBytes({ suites }: ResultSet): number {
+function gzippedBytes({ suites }: Published): number {
   const row = rowIn(suites, "weight/bundle-go");
   const bytes = row?.programs.find(({ side }) => side === "ours")?.summary?.median;
   if (bytes === undefined) throw new Error("the reference run has no size for bundle-go");

@@ -5,9 +5,11 @@ import { curveChart } from "../../bench/report/charts/curve.ts";
 import type { Chart } from "../../bench/report/charts/draw.ts";
 import { styleColourOf } from "../../bench/report/charts/programs.ts";
 import { ratiosChart } from "../../bench/report/charts/ratios.ts";
-import { ratiosByClients } from "../../bench/report/figures/clients.ts";
 import { LANGUAGES } from "../../bench/report/headlines/sentences.ts";
+import { type Range, rangeText } from "../../bench/report/published-runs.ts";
 import { withClock } from "../../src/tools/benchmark/report/words.ts";
+import type { RowResult } from "../../src/tools/benchmark/results.ts";
+import type { Ratio } from "../../src/tools/benchmark/statistics.ts";
 import { complexityChart } from "../charts/complexity.ts";
 import { timelineChart } from "../charts/timeline.ts";
 import type { PageData } from "../page-data.ts";
@@ -20,13 +22,7 @@ type Draw = (name: string, facts: Facts) => Chart | undefined;
 /** The charts of benchmark results. */
 export const RUN_CHARTS: Readonly<Record<string, Draw>> = {
   "small-raft": smallRaft,
-  "raft-clients": (name, { pageData }) =>
-    curveChart(
-      name,
-      "The full Raft by clients (CPU time)",
-      "clients",
-      ratiosByClients(pageData.results),
-    ),
+  "raft-clients": byClients,
   "cores-raft": secondCore("two-cores", "The small Raft, given a second core"),
   "cores-computation": secondCore("primes", "Counting primes, given a second core"),
 };
@@ -66,6 +62,18 @@ function smallRaft(name: string, facts: Facts): Chart | undefined {
   );
 }
 
+function byClients(name: string, facts: Facts): Chart | undefined {
+  const points = [1, 16, 256, 4_096].flatMap((at) => {
+    const [row, ratio] = [facts.row(`full-${at}`), facts.ratio(`full-${at}`, "csp", "threads")];
+    return row && ratio ? { at, ratio, text: textOf(row, ratio) } : [];
+  });
+  return curveChart(name, "The full Raft by clients (CPU time)", "clients", points);
+}
+
+function textOf(row: RowResult, ratio: Ratio | Range): string | undefined {
+  return "verdict" in ratio ? rangeText(row, ratio) : undefined;
+}
+
 const RUNTIMES = [
   { program: "go", label: "Go", colour: "language" },
   { program: "python", label: "Python with the GIL", colour: "python" },
@@ -77,8 +85,8 @@ const RUNTIMES = [
 function secondCore(row: string, title: string): Draw {
   return (name, facts) => {
     const lines = RUNTIMES.flatMap(({ program, ...line }) => {
-      const ratio = facts.ratio(row, `${program}-2`, program);
-      return ratio === undefined ? [] : { ...line, ratio };
+      const [found, ratio] = [facts.row(row), facts.ratio(row, `${program}-2`, program)];
+      return found && ratio ? { ...line, ratio, text: textOf(found, ratio) } : [];
     });
     return ratiosChart(name, `${title} (wall time)`, lines);
   };

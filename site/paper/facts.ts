@@ -5,9 +5,10 @@
  */
 
 import { medianLimit } from "../../bench/report/figures/scale.ts";
+import { figuresOver, type Range, rangeOf } from "../../bench/report/published-runs.ts";
 import { comparisonBetween, rowIn } from "../../src/tools/benchmark/report/comparisons.ts";
 import type { ProgramResult, RowResult } from "../../src/tools/benchmark/results.ts";
-import type { Ratio } from "../../src/tools/benchmark/statistics.ts";
+import { inverseOf, type Ratio } from "../../src/tools/benchmark/statistics.ts";
 import type { PageData } from "../page-data.ts";
 import { countOf, METRICS } from "./code.ts";
 
@@ -20,6 +21,7 @@ export const ROWS: Readonly<Record<string, string>> = {
   "full-1": "raft/throughput-1-clients",
   "full-16": "raft/commit-throughput-few",
   "full-256": "raft/commit-throughput",
+  "full-4096": "raft/throughput-4096-clients",
   "full-1ms": "raft/throughput-256-clients-delayed",
   unbatched: "raft/commit-throughput-unbatched",
   disk: "raft/commit-throughput-disk",
@@ -65,15 +67,31 @@ export class Facts {
     return (isSearch ? medianLimit(program)?.held : program?.summary?.mean) ?? Number.NaN;
   }
 
-  /** The factor by which the first program is better, if the benchmark compared the two. */
-  ratio(row: string, one: string, other: string): Ratio | undefined {
+  /** The program's result in each published run, or in a reader's own. */
+  values(row: string, programName: string): readonly number[] {
+    const { results } = this.pageData;
+    return "history" in results
+      ? figuresOver(results, ROWS[row] ?? "", programName)
+      : [this.value(row, programName)].filter(Number.isFinite);
+  }
+
+  /** The factor by which the first program is better: its published range, or the interval of a reader's run. */
+  ratio(row: string, one: string, other: string): Ratio | Range | undefined {
     if (row in METRICS) return undefined;
-    const [found, first, second] = [
-      this.row(row),
-      this.program(row, one),
-      this.program(row, other),
-    ];
-    return found && first && second && comparisonBetween(found, first.name, second.name)?.ratio;
+    const { results } = this.pageData;
+    const [first, second] = [one, other].map((name) => this.program(row, name)?.name);
+    if (first === undefined || second === undefined) return undefined;
+    return "history" in results
+      ? rangeOf(results, ROWS[row] ?? "", first, second)
+      : comparisonBetween(this.row(row), first, second)?.ratio;
+  }
+
+  /** The ends of the published range of `times`, or else its one value. */
+  spread(row: string, one: string, other: string): readonly number[] {
+    const ratio = this.ratio(row, one, other);
+    if (ratio === undefined || !("verdict" in ratio)) return [this.times(row, one, other)];
+    const { low, high } = this.row(row)?.better === "higher" ? ratio : inverseOf(ratio);
+    return [low, high];
   }
 
   /** The first value divided by the second. It agrees with `ratio`, which may rest on more rounds than the values. */

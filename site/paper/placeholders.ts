@@ -1,8 +1,9 @@
 /** The placeholders of the paper's source, and the formats of its figures. README.md describes them. */
 
-import { answerOf } from "../../bench/publish/answer.ts";
+import { ANSWER } from "../../bench/publish/answer.ts";
 import { escaped } from "../../bench/report/document/document.ts";
-import { limitsOf, whole } from "../../bench/report/figures/scale.ts";
+import { whole } from "../../bench/report/figures/scale.ts";
+import { rangeText } from "../../bench/report/published-runs.ts";
 import { amount, figureOf, ratioText } from "../../src/tools/benchmark/report/words.ts";
 import { verdictOf } from "../../src/tools/benchmark/verdicts.ts";
 import { roundedCount } from "./code.ts";
@@ -20,44 +21,24 @@ const FORMATS: Readonly<Record<string, Format>> = {
   },
   count: (facts, metric, program) =>
     shown(roundedCount(facts.value(metric, program), metric, program), whole),
-  ratio(facts, row, one, other) {
-    const ratio = facts.ratio(row, one, other);
-    if (ratio === undefined) return undefined;
+  ratio(facts, name, one, other) {
+    const [row, ratio] = [facts.row(name), facts.ratio(name, one, other)];
+    if (row === undefined || ratio === undefined) return undefined;
+    if ("verdict" in ratio) return unbroken(rangeText(row, ratio));
     const text = ratioText(ratio).replace(/\(.*\)/, unbroken);
     return verdictOf(ratio) === "noisy" ? `${text}, undecided` : text;
   },
-  times: (facts, row, one, other) => shown(facts.times(row, one, other), twoDigits),
+  times: (facts, row, one, other) => endsOf(facts.spread(row, one, other), twoDigits),
   percent: (facts, row, one, other) => shown(facts.times(row, one, other), percent),
-  change(facts, row, one, other) {
-    const ratio = facts.ratio(row, one, other);
-    if (ratio === undefined) return undefined;
-    const factor = facts.times(row, one, other);
-    const text = `${factor < 1 ? "−" : "+"}${percent(factor)}`;
-    return verdictOf(ratio) === "noisy" ? `${text}, undecided` : text;
-  },
   gain: (facts, row, otherRow, program) => shown(facts.gain(row, otherRow, program), twoDigits),
   cost: (facts, row, program) => shown(facts.costNs(row, program), duration),
   extra: (facts, row, one, other) => shown(facts.extraNs(row, one, other), duration),
-  limit(facts, row, program) {
-    const median = shown(facts.value(row, program), twoDigits);
-    const range = rangeOf(limitsOf(facts.program(row, program)).map(({ held }) => held));
-    return range === median ? median : `${median} (${range})`;
-  },
-  span(facts, row, one, other) {
-    const sizes = (program: string): number[] =>
-      limitsOf(facts.program(row, program)).map(({ held }) => held);
-    return rangeOf(sizes(one).flatMap((size) => sizes(other).map((by) => size / by)));
-  },
-  finding: ({ pageData }) => answerOf(pageData.results),
+  limit: (facts, row, program) => endsOf(facts.values(row, program), twoDigits),
+  finding: (_facts) => ANSWER,
   version: ({ pageData }, name) => pageData.results.versions[name],
   run({ pageData }, field) {
-    const { startedAt, machine, runs = 1 } = pageData.results;
-    return {
-      date: startedAt.slice(0, 10),
-      cpu: machine.cpu,
-      cores: `${machine.cores}`,
-      count: `${runs}`,
-    }[field];
+    const { startedAt, machine } = pageData.results;
+    return { date: startedAt.slice(0, 10), cpu: machine.cpu, cores: `${machine.cores}` }[field];
   },
 };
 
@@ -98,10 +79,12 @@ function shown(value: number, format: (value: number) => string): string | undef
   return Number.isFinite(value) ? format(value) : undefined;
 }
 
-function rangeOf(values: readonly number[]): string | undefined {
-  if (values.length === 0) return undefined;
-  const ends = new Set([Math.min(...values), Math.max(...values)].map(twoDigits));
-  return unbroken([...ends].join(" to "));
+/** For example "5.0 to 6.3". */
+function endsOf(values: readonly number[], format: (value: number) => string): string | undefined {
+  const ends = [Math.min(...values), Math.max(...values)];
+  return ends.every(Number.isFinite)
+    ? unbroken([...new Set(ends.map(format))].join(" to "))
+    : undefined;
 }
 
 function twoDigits(value: number): string {

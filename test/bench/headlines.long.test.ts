@@ -91,10 +91,7 @@ describe("the headlines", () => {
   });
 
   it("fill at most twelve lines of a terminal, with their heading and the count of comparisons", () => {
-    // A terminal shows one run, so its sentences have no ranges.
-    const single = JSON.parse(
-      JSON.stringify(reference, (key, value) => (/runs$/i.test(key) ? undefined : value)),
-    );
+    const single = JSON.parse(JSON.stringify(reference));
     // It has only the rows of `npm start`.
     for (const suite of single.suites)
       suite.rows = suite.rows.filter((row: { name: string }) => START[suite.name]?.[row.name]);

@@ -23,13 +23,16 @@ it("prints one line for each row of the README's table, and needs no other langu
     "faster",
     "close",
     "slower",
+    "slower",
     "faster",
     "larger",
   ]);
   expect(screen.replaceAll("\n", " ")).toContain(
     "goroutine-kit beats ts-chan at ping-pong and select, and piscina at buffer transfers. " +
-      "It loses to p-map at short maps, and to ts-chan at bundle size. It is close to p-limit at limiting concurrency.",
+      "It loses to p-map at short maps and maps with signals, and to ts-chan at bundle size. It is close to p-limit at limiting concurrency.",
   );
+  expect(screen.match(/^ \w.*x +[\d.]+(–[\d.]+|x) +\w+$/gm)).toHaveLength(7);
+  expect(screen).toMatch(/\n\d of 7 rows lies? within the published ranges\.\n/);
   expect(screen).not.toMatch(/.{81}/);
   for (const { programs } of session.rows)
     expect(programs.map(({ side }) => side)).toEqual(["ours", "library"]);
@@ -38,8 +41,8 @@ it("prints one line for each row of the README's table, and needs no other langu
 it("ends with three sentences, even if it has all four verdicts", async () => {
   const costs = costing({ "ts-chan-unsafe": [3], "p-limit": [0.5, 2], "p-map": [0.5] });
   const { screen } = await syntheticRun(await sessionOf("libraries", {}), costs);
-  expect(screen.trimEnd().split("\n\n").at(-1)?.replaceAll("\n", " ")).toBe(
-    "goroutine-kit beats ts-chan at ping-pong and select. It loses to p-map at short maps. " +
+  expect(screen.trimEnd().split("\n\n").at(-2)?.replaceAll("\n", " ")).toBe(
+    "goroutine-kit beats ts-chan at ping-pong and select. It loses to p-map at short maps and maps with signals. " +
       "It is close to piscina at buffer transfers, and to ts-chan at bundle size, and has no clear result against p-limit at limiting concurrency.",
   );
 });

@@ -7,22 +7,18 @@ import { sessionOf } from "../../bench/cli/options.ts";
 import { raftsChart } from "../../bench/publish/answer.ts";
 import { chartsOf } from "../../bench/report/document/document.ts";
 import { MAIN_LINES } from "../../bench/report/published-rows.ts";
+import { rangeOf, readPublished } from "../../bench/report/published-runs.ts";
 import { readReferenceRun } from "../../bench/report/reference-run.ts";
 import { runDocument } from "../../bench/report/run-page.ts";
 import { findingOf, TCP, WORKERS } from "../../bench/suites/raft/two-rafts.ts";
 import { measureSuites } from "../../src/tools/benchmark/measure-suites.ts";
-import {
-  comparedRow,
-  comparisonBetween,
-  rowIn,
-} from "../../src/tools/benchmark/report/comparisons.ts";
+import { comparedRow, rowIn } from "../../src/tools/benchmark/report/comparisons.ts";
 import { coresInWords } from "../../src/tools/benchmark/report/cores.ts";
 import { toCsv } from "../../src/tools/benchmark/report/csv.ts";
 import { resultInWords } from "../../src/tools/benchmark/report/result.ts";
 import { renderTable } from "../../src/tools/benchmark/report/table.ts";
 import { tablesOf } from "../../src/tools/benchmark/report/tables.ts";
 import { MEAN_LATENCY } from "../../src/tools/benchmark/report/uneven.ts";
-import { ratioText } from "../../src/tools/benchmark/report/words.ts";
 import type { RowResult } from "../../src/tools/benchmark/results.ts";
 import { type MeasuredProgram, roundCounts } from "../../src/tools/benchmark/row.ts";
 import { ONE_OPERATION, workOf } from "../../src/tools/benchmark/work.ts";
@@ -32,6 +28,7 @@ import { costing, GOROUTINES, parseCsv, syntheticRun } from "./synthetic-run.ts"
 
 afterEach(() => void vi.restoreAllMocks());
 
+const RANGES = MAIN_LINES.flatMap(([, , ...line]) => rangeOf(readPublished(), ...line) ?? []);
 const ON_THE_LOOP = ["commit-throughput", "commit-latency", "failover"];
 const ALL = [...ON_THE_LOOP, ...WORKERS.rows, ...TCP.rows];
 
@@ -55,18 +52,23 @@ it("ends with its table, at most four lines of method and the finding", async ()
   // Warnings about this machine come before the table.
   const ending = screen.slice(screen.search(/^ +goroutines +threads/m));
   const [loop, workers, tcp, method = "", finding = ""] = ending.split("\n\n");
-  expect([loop, workers, tcp].join("\n").split("\n")).toEqual([
-    "                    goroutines    threads           speed ratio  verdict",
+  expect(
+    [loop, workers, tcp]
+      .join("\n")
+      .replace(/[\d.]+–[\d.]+/g, "#.##–#.##")
+      .split("\n"),
+  ).toEqual([
+    "                    goroutines    threads  ratio  published  verdict",
     "One event loop",
-    " Throughput (CPU)    400,000/s  500,000/s  0.80x (0.80 to 0.80)  threads win",
-    " Latency, 1 client     37.5 µs      30 µs  0.80x (0.80 to 0.80)  threads win",
+    " Throughput (CPU)    400,000/s  500,000/s  0.80x  #.##–#.##  threads win",
+    " Latency, 1 client     37.5 µs      30 µs  0.80x  #.##–#.##  threads win",
     " Failover               300 ms     240 ms",
     "Worker threads",
-    " Throughput (wall)   500,000/s  500,000/s  1.00x (1.00 to 1.00)  close",
-    " Latency, 1 client       30 µs      30 µs  1.00x (1.00 to 1.00)  close",
+    " Throughput (wall)   500,000/s  500,000/s  1.00x  #.##–#.##  close",
+    " Latency, 1 client       30 µs      30 µs  1.00x  #.##–#.##  close",
     "TCP and disk",
-    " Throughput (wall)   625,000/s  500,000/s  1.25x (1.25 to 1.25)  goroutines win",
-    " Latency, 1 client       24 µs      30 µs  1.25x (1.25 to 1.25)  goroutines win",
+    " Throughput (wall)   625,000/s  500,000/s  1.25x  #.##–#.##  goroutines win",
+    " Latency, 1 client       24 µs      30 µs  1.25x  #.##–#.##  goroutines win",
   ]);
   expect(finding.replaceAll("\n", " ")).toBe(
     "At full load, the goroutines commit 20% less than the threads on one event loop, about as much on worker threads, and 25% more over TCP and disk. " +
@@ -75,6 +77,46 @@ it("ends with its table, at most four lines of method and the finding", async ()
   expect(finding.replaceAll("\n", " ")).toBe(resultInWords(findings));
   expect(method).toMatch(/^A ratio is(?:.*\n){2,3}.*$/);
 });
+
+it.each([6, 5, 1, 0])(
+  "ends by saying that %i rows lie within the published ranges",
+  async (count) => {
+    // The others miss their ranges by 2%, alternately above and below.
+    const speeds = RANGES.map(({ low, mean, high }, i) =>
+      i < count ? mean : i % 2 ? 0.98 * low : 1.02 * high,
+    );
+    const { screen } = await syntheticRun(await sessionOf(undefined, {}), (row, program, round) => {
+      const speed = speeds[MAIN_LINES.findIndex(([, , id]) => id === `raft/${row.name}`)] ?? 1;
+      const cost = program.name.startsWith("csp") ? 1 / speed : 1;
+      return costing({ [program.name]: [cost] })(row, program, round);
+    });
+    expect(screen.trimEnd().split("\n").at(-1)).toBe(
+      `${count} of 6 rows ${count === 1 ? "lies" : "lie"} within the published ranges.`,
+    );
+  },
+);
+
+it("fits a ratio's margin and its published range into 80 columns", async () => {
+  const costs = costing({ "csp-tcp": [0.5, 0.8], [GOROUTINES]: [0.2] });
+  const { screen, findings } = await syntheticRun(
+    await sessionOf(undefined, { rounds: "6" }),
+    costs,
+  );
+  const { mean = 0, high = 0 } =
+    rowIn([findings.suite], `raft/${TCP.rows[0]}`)?.comparisons[0]?.ratio ?? {};
+  const [, margin] = /1\.58x ±(\d\d)% +[\d.]+–[\d.]+ +goroutines win/.exec(screen) ?? [];
+  expect(Number(margin)).toBe(Math.ceil(100 * (high / mean - 1)));
+  expect(screen).not.toMatch(/.{81}/);
+});
+
+it.each([{ nodes: "3" }, { against: "site/reference-run.json" }])(
+  "shows no published range with %j",
+  async (options) => {
+    const { screen } = await syntheticRun(await sessionOf(undefined, options));
+    expect(screen).toMatch(/speed ratio/);
+    expect(screen).not.toContain("published");
+  },
+);
 
 describe("its time", () => {
   const [LOOP, ON_WORKERS, OVER_TCP] = ["commit-throughput", WORKERS.rows[0], TCP.rows[0]];
@@ -135,7 +177,7 @@ describe("its time", () => {
 it("has the rows of the README's chart under the same labels, in a terminal of any width", async () => {
   const { findings } = await syntheticRun(await sessionOf(undefined, {}));
   const printed = tablesOf(findings).map((table) => renderTable(table, 200));
-  const drawn = raftsChart(readReferenceRun()).description.matchAll(
+  const drawn = raftsChart(readPublished()).description.matchAll(
     /[:,] ([A-Z][\w ]+): (Throughput|Latency, 1 client)/g,
   );
   const sections = printed.join().split(/\n(?=\S)/);
@@ -146,18 +188,14 @@ it("has the rows of the README's chart under the same labels, in a terminal of a
   ).toEqual(new Array(6).fill(true));
 });
 
-it("shows each figure once on its page, with the published ratio beside it", async () => {
+it("shows each figure once on its page, with the published range beside it", async () => {
   const costs = costing({ [GOROUTINES]: [1.25] });
   const page = runDocument([(await syntheticRun(await sessionOf(undefined, {}), costs)).findings]);
   const [table, ...others] = page.blocks.flatMap((block) =>
     block.kind === "table" ? block.table : [],
   );
-  const { suites } = readReferenceRun();
-  const published = MAIN_LINES.map(([, , id, one, other]) => {
-    const ratio = comparisonBetween(rowIn(suites, id), one, other)?.ratio;
-    return ratio && ratioText(ratio);
-  });
-  const column = table?.head.indexOf("published ratio") ?? -1;
+  const published = RANGES.map(({ low, high }) => `${low.toFixed(2)}–${high.toFixed(2)}`);
+  const column = table?.head.indexOf("published") ?? -1;
   expect(table?.rows.map((row) => row[column]).filter(Boolean)).toEqual(published);
   expect(others).toEqual([]);
   const drawn = chartsOf(page).map(({ svg }) => svg.replace(/<[^>]*>/g, " "));

@@ -2,6 +2,7 @@
 
 import { join } from "node:path";
 import { sessionOf } from "../../bench/cli/options.ts";
+import { besidePublished } from "../../bench/report/beside-published.ts";
 import type { CommitsLine } from "../../src/tools/benchmark/raft/load.ts";
 import { Findings } from "../../src/tools/benchmark/report/findings.ts";
 import type {
@@ -69,7 +70,7 @@ export async function syntheticRun(
   const suite = { ...session.suite, prepare: async () => {}, measure: () => measure };
   const { out, err } = await runCaptured((output) =>
     runSession(
-      { ...session, suite, time: undefined },
+      { ...session, suite, besidePublished, time: undefined },
       { json: true },
       { ...output, isTerminal: false, width: 80, interrupted: new AbortController().signal },
     ),

@@ -7,8 +7,7 @@ import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import type { Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { answerOf } from "../../bench/publish/answer.ts";
-import { readReferenceRun } from "../../bench/report/reference-run.ts";
+import { ANSWER } from "../../bench/publish/answer.ts";
 import { readExamples } from "../../src/tools/cli/examples/catalogue.ts";
 import { hasBrowser, openSite, type Site } from "./open-site.ts";
 
@@ -154,13 +153,12 @@ describe.runIf(hasBrowser)("the site", () => {
   );
 
   it("gives the same finding on the home page, in the results and in the README", async () => {
-    const answer = answerOf(readReferenceRun());
     for (const file of ["index.html", "guides/results.html"]) {
       const { page } = await site.open(file);
-      expect(await page.textContent("main"), file).toContain(answer);
+      expect(await page.textContent("main"), file).toContain(ANSWER);
       await page.close();
     }
-    expect(await readFile("README.md", "utf8")).toContain(answer);
+    expect(await readFile("README.md", "utf8")).toContain(ANSWER);
   });
 
   it("keeps the equal lines of the two Go Rafts level, and marks the others", async () => {

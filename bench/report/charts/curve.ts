@@ -12,11 +12,15 @@ export function curveChart(
   name: string,
   title: string,
   axis: string,
-  points: readonly { readonly at: number; readonly ratio: Ratio }[],
+  points: readonly {
+    readonly at: number;
+    readonly ratio: Ratio;
+    readonly text?: string | undefined;
+  }[],
 ): Chart | undefined {
   if (points.length < 2) return undefined;
   const rows = points.map(({ at, ratio }) => ({ at, ...ratio }));
-  const description = `${title}: ${rows.map((row) => `${ratioText(row)} at ${row.at}`).join(", ")}.`;
+  const description = `${title}: ${points.map(({ at, ratio, text = ratioText(ratio) }) => `${text} at ${at}`).join(", ")}.`;
   const scale = ratioScale(rows);
   const drawn = drawTwice(description, () => ({
     height: 230,

@@ -12,6 +12,8 @@ export interface Line {
   readonly label: string;
   readonly colour: ColourName;
   readonly ratio: Ratio;
+  /** Printed beside the bar. Default: the ratio with its interval. */
+  readonly text?: string | undefined;
   /** Default: by the usual verdict on the interval. */
   readonly isUndecided?: boolean;
   /** Consecutive lines with the same heading stand below it. */
@@ -34,7 +36,7 @@ export function ratiosChart(
       ...line,
       key: [line.heading, line.label].filter(Boolean).join(": "),
       colour: colour(own),
-      value: `${ratioText(ratio)}${isUndecided ? ", undecided" : ""}`,
+      value: line.text ?? `${ratioText(ratio)}${isUndecided ? ", undecided" : ""}`,
       // A verdict would leave a phone no room for the bars.
       brief: times(ratio.mean),
     }),

@@ -72,7 +72,11 @@ function tuned(name: string, clients: number): NamedRow {
 /** Returns a throughput row, followed by the latency of one client in the same processes, as a section of the table of deployments. */
 function deployment(
   row: NamedRow,
-  { section, at, rounds }: Required<Omit<TableLine, "label">> & Pick<Publication, "rounds">,
+  {
+    section,
+    at,
+    rounds,
+  }: Required<Pick<TableLine, "section" | "at">> & Pick<Publication, "rounds">,
 ): readonly NamedRow[] {
   const name = row.name.replace(MAIN, "commit-latency");
   const title = row.title.replace("commits, 256 clients", "commit latency, one client");

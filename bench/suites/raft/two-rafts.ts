@@ -1,6 +1,6 @@
 /**
  * The comparison of the two full Rafts: their throughput and latency in three deployments. A plain `npm run bench` and
- * the published results have the same six rows, and both take their labels and their finding from here.
+ * the published results have the same six rows, and both take their labels from here.
  *
  * Invariant: the finding names each metric that it speaks of, and names a winner only where the table does.
  */
@@ -147,7 +147,7 @@ function methodOf({ cores, canPin }: Machine): string {
       ? `The event loop had one core, and the other rows could use ${cores}.`
       : `Every program could use ${cores === 1 ? "one core" : `${cores} cores`}.`;
   return (
-    "A ratio is the goroutines' speed relative to the threads', with its 95% confidence interval. " +
+    "A ratio is the goroutines' speed relative to the threads', ± its 95% confidence interval. " +
     `A winner needs a lead of 10%, and "close" means within 20%. Throughput is commits per second. ${used}`
   );
 }

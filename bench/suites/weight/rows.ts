@@ -147,7 +147,7 @@ export const WEIGHT_ROWS: readonly WeightRow[] = [
     title: "bundle of a map with a limit",
     unit: "bytes",
     maxBytes: 23_900,
-    published: IN_COSTS,
+    published: { rounds: 4, tables: { costs: { without: "p-limit" } } },
     programs: {
       [OURS]: bundleOf(`import { map } from "goroutine-kit/pipeline";
         map([1], async (n) => n + 1, { limit: 2 }).then(([n]) => console.log(n));`),

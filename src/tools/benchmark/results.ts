@@ -65,10 +65,6 @@ export interface ResultSet {
   readonly ended: "complete" | "early";
   readonly startedAt: string;
   readonly lastedMs: number;
-  /** The number of separate runs whose rounds are pooled here; missing for a single run. */
-  readonly runs?: number;
-  /** The rows that were measured later on the same kind of machine, each time in as many runs. */
-  readonly updates?: readonly Origin[];
   readonly rule: string;
   /** Warnings to show before any figures, for example that the machine was busy. */
   readonly notices: readonly string[];
@@ -86,11 +82,6 @@ export interface ResultSet {
   /** The names of the environment variables that were set and can change a speed. Missing up to 0.14.0. */
   readonly variables?: readonly string[];
   readonly suites: readonly SuiteResult[];
-}
-
-/** The run that measured a row. `version` is that of goroutine-kit, if it is not the one among the run's `versions`. */
-export interface Origin extends Pick<ResultSet, "command" | "commit" | "startedAt" | "lastedMs"> {
-  readonly version?: string | undefined;
 }
 
 /** The part of the results from which findings are drawn. */

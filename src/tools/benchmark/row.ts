@@ -213,8 +213,6 @@ export type MeasuredProgram = ProgramPlan & {
 
 export type Row = Omit<RowPlan, "programs" | "pairs" | "sameAs" | "cost" | "rounds" | "config"> & {
   readonly programs: readonly MeasuredProgram[];
-  /** If the samples come from several runs, one after another: the number of rounds of each. */
-  readonly roundsOfRuns?: readonly number[];
 };
 
 /**

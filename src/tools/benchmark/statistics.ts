@@ -54,8 +54,6 @@ export interface Ratio {
   readonly high: number;
   /** The number of rounds behind the ratio. */
   readonly rounds: number;
-  /** If the rounds come from several runs: the ratio in each of them. */
-  readonly runs?: readonly number[];
 }
 
 /**
@@ -125,27 +123,6 @@ function fromLogs(mean: number, margin: number, rounds: number): Ratio {
   };
 }
 
-/**
- * Like `ratioOf`, for samples of several runs, which have `roundsOfRuns` rounds. A machine can favour one program for a
- * whole run, so the interval is widened until it contains the ratio of each.
- */
-export function ratioOfRuns(
-  one: readonly number[],
-  other: readonly number[],
-  better: "lower" | "higher",
-  roundsOfRuns: readonly number[],
-): Ratio | undefined {
-  const pooled = ratioOf(one, other, better);
-  if (pooled === undefined) return undefined;
-  const runs = roundsOfRuns.flatMap((rounds, run) => {
-    const from = sum(roundsOfRuns.slice(0, run));
-    const partOf = (samples: readonly number[]) => samples.slice(from, from + rounds);
-    return ratioOf(partOf(one), partOf(other), better)?.mean ?? [];
-  });
-  const [low, high] = [Math.min(pooled.low, ...runs), Math.max(pooled.high, ...runs)];
-  return { ...pooled, low, high, runs };
-}
-
 /** A confidence level in percent. */
 export type Confidence = 95 | 99;
 
@@ -161,7 +138,6 @@ function criticalT(degrees: number, confidence: Confidence): number {
 }
 
 /** Returns the ratio as seen from the other program. */
-export function inverseOf({ mean, low, high, rounds, runs }: Ratio): Ratio {
-  const inverse = { mean: 1 / mean, low: 1 / high, high: 1 / low, rounds };
-  return runs === undefined ? inverse : { ...inverse, runs: runs.map((run) => 1 / run) };
+export function inverseOf({ mean, low, high, rounds }: Ratio): Ratio {
+  return { mean: 1 / mean, low: 1 / high, high: 1 / low, rounds };
 }

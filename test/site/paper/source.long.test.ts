@@ -26,18 +26,36 @@ it.each([
   ["times small go python", [6_540], "6.5"],
   ["times small python go", [500], "2.0"],
   ["percent small go python", [800], "20%"],
-  ["change small go python", [800], "−20%"],
-  ["change small go python", [700, 1_000, 1_500], "+2%, undecided"],
   ["gain small small-1ms go", [800], "16"],
   ["cost small go", [800], "1.25 ms"],
   ["extra small go python", [800], "250 µs"],
-  ["limit nodes go", [2_263, 951, 1_903], "1,900 (950 to 2,300)"],
   ["limit nodes go", [1_903], "1,900"],
   ["extra small go csp", [800], "not measured"],
   ["limit clusters go", [800], "not measured"],
 ])("fills {{%s}} for %j against 1,000", async (placeholder, go, text) => {
   expect(filled(`{{${placeholder}}}`, await factsWith(go)).replace(/\s/g, " ")).toBe(text);
 });
+
+it.each([
+  ["ratio small go python", "higher", "1.90x to 4.2x"],
+  ["times small go python", "higher", "1.9 to 4.2"],
+  ["ratio small go python", "lower", "0.24x to 0.53x"],
+  ["times small go python", "lower", "1.9 to 4.2"],
+  ["limit nodes go", "higher", "2,000 to 4,000"],
+] as const)(
+  "fills {{%s}} with the range of all published runs, if %s is better",
+  async (placeholder, better, text) => {
+    const { results } = (await factsWith([3_000], better)).pageData;
+    const history = [2_000, 4_000].map((go) => ({
+      figures: {
+        "small-raft/commit-throughput": { go, python: 1_000 },
+        "scale/one-cluster": { go },
+      },
+    }));
+    const facts = new Facts({ results: { ...results, history } } as unknown as PageData);
+    expect(filled(`{{${placeholder}}}`, facts).replace(/\s/g, " ")).toBe(text);
+  },
+);
 
 it.each([0, 2])("rounds the length of the full Rafts, with %i more lines", (more) => {
   const totals = { lines: { source: 557 + more }, tokens: 4_410 + 10 * more, cognitive: 104 };
@@ -53,7 +71,7 @@ it.each([0, 2])("rounds the length of the full Rafts, with %i more lines", (more
 });
 
 it("divides results, not speeds, where lower is better", async () => {
-  expect(filled("{{change small go python}}", await factsWith([1_670], "lower"))).toBe("+67%");
+  expect(filled("{{times small go python}}", await factsWith([1_670], "lower"))).toBe("1.7");
 });
 
 it.each([

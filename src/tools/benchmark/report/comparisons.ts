@@ -5,14 +5,7 @@
 
 import type { Comparison, ProgramResult, RowResult, SuiteResult } from "../results.ts";
 import { type MeasuredProgram, type Pair, type Row, roundCounts } from "../row.ts";
-import {
-  median,
-  type Ratio,
-  ratioOf,
-  ratioOfRuns,
-  typical,
-  unpairedRatioOf,
-} from "../statistics.ts";
+import { median, type Ratio, ratioOf, typical, unpairedRatioOf } from "../statistics.ts";
 import { type Rival, verdictOf } from "../verdicts.ts";
 import { BYTES, differencesInWork } from "../work.ts";
 import { comparisonInWords, differenceInWords, shortTitle } from "./words.ts";
@@ -149,14 +142,11 @@ function judged(row: Row, pair: Pair, ratio: Ratio, unequalWork: string): Compar
 }
 
 function ratioFor(
-  { better, roundsOfRuns }: Row,
+  { better }: Row,
   { baseline }: Pair,
   one: readonly number[],
   other: readonly number[],
 ): Ratio | undefined {
   if (baseline === "saved") return unpairedRatioOf(one, other, better, 99);
-  if (baseline === "interleaved") return ratioOf(one, other, better, 99);
-  return roundsOfRuns === undefined
-    ? ratioOf(one, other, better)
-    : ratioOfRuns(one, other, better, roundsOfRuns);
+  return ratioOf(one, other, better, baseline === "interleaved" ? 99 : 95);
 }

@@ -183,16 +183,16 @@ export function estimateOf(samples: readonly number[], unit: Unit): string {
 }
 
 /**
- * Formats the figure of a program; empty if it has none. A published or compared figure has three digits, so that its
+ * Formats the figure of a program; empty if it has none. A compared figure has three digits, so that its
  * ratios can be recomputed.
  */
 export function figureOf(
-  { unit, roundsOfRuns, comparisons }: Pick<RowResult, "unit" | "roundsOfRuns" | "comparisons">,
+  { unit, comparisons }: Pick<RowResult, "unit" | "comparisons">,
   program: ProgramResult | undefined,
 ): string {
   if (program?.summary === undefined || program.outcome.kind !== "measured") return "";
   const { mean, rounds } = program.summary;
-  return roundsOfRuns !== undefined || comparisons.some(({ ratio }) => ratio !== undefined)
+  return comparisons.some(({ ratio }) => ratio !== undefined)
     ? amount(mean, unit)
     : estimateOf(program.outcome.samples.slice(0, rounds), unit);
 }

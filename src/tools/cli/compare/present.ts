@@ -6,7 +6,7 @@ import type { Findings } from "../../benchmark/report/findings.ts";
 import { derivedSettings, originOf, roundsInWords } from "../../benchmark/report/origin.ts";
 import { resultInWords } from "../../benchmark/report/result.ts";
 import { renderRight, renderWarnings } from "../../benchmark/report/summary.ts";
-import { renderTable } from "../../benchmark/report/table.ts";
+import { renderTable, type Table } from "../../benchmark/report/table.ts";
 import { tablesOf } from "../../benchmark/report/tables.ts";
 import { capitalized } from "../../benchmark/report/words.ts";
 import type { ResultSet } from "../../benchmark/results.ts";
@@ -23,6 +23,10 @@ import {
 export interface Outlets {
   /** Writes a page with charts next to the run's file, and returns its path. */
   readonly draw?: (report: readonly Findings[], runFile: string) => Promise<string>;
+  /** Returns the main table with the published ranges, and a closing line, if the run repeats published rows. */
+  readonly besidePublished?: (
+    findings: Findings,
+  ) => { readonly table: Table; readonly tally: string } | undefined;
   /** Set to print the suite's targets at any run length, not only in a full run. */
   readonly hasTargets?: boolean;
   readonly output: Output;
@@ -108,7 +112,7 @@ function withCurrentVerdicts(report: readonly Findings[]): ResultSet {
 /** The suites of a saved run share their origin, so only the first states it. */
 function print(
   findings: Findings,
-  { display, output, isStreamed, hasTargets, isReplay }: Outlets,
+  { display, output, isStreamed, hasTargets, isReplay, besidePublished }: Outlets,
   isFirst: boolean,
 ): void {
   const { sideBySide, hasUsualReport, rows, presentation, results } = findings;
@@ -122,7 +126,9 @@ function print(
   // of libraries and includes its own notes.
   const hasBlocks = hasUsualReport && sideBySide === undefined;
   if (hasBlocks && !isStreamed) for (const row of rows) display.row(row);
-  for (const table of tablesOf(findings, hasUsualReport && !hasBlocks))
+  const published = besidePublished?.(findings);
+  if (published) display.block(renderTable(published.table, output.width));
+  for (const table of tablesOf(findings, hasUsualReport && !hasBlocks && !published))
     display.block(renderTable(table, output.width));
   if (hasTargets || results.runLength === "full") display.block(presentation.targets?.(rows) ?? "");
   const { hasFigures, swept, cores, advice } = findings;
@@ -135,6 +141,7 @@ function print(
   display.lines([...details, ...(hasBlocks ? [] : findings.notes)].filter(Boolean));
   // The answer comes last, where a reader looks first.
   if (hasFigures && sideBySide) display.paragraph(resultInWords(findings));
+  if (published) display.paragraph(published.tally);
 }
 
 /** Returns the path relative to the directory in which the user typed the command if it is below that, else in full. */

@@ -46,7 +46,7 @@ export const SESSION_HELP = `  --rounds N       measure exactly N rounds; more g
 export interface Session
   extends SuitePlan,
     Pick<Run, "amend" | "save">,
-    Pick<Outlets, "draw" | "hasTargets"> {
+    Pick<Outlets, "draw" | "besidePublished" | "hasTargets"> {
   /**
    * For a brief run of one setting: the time to fill with rounds, and the time at which it is stopped. Other runs have
    * a fixed number of rounds.
@@ -132,11 +132,11 @@ export function replay(
   report: readonly Findings[],
   values: Options,
   output: Output,
-  draw: NonNullable<Session["draw"]>,
+  shows: Pick<Outlets, "draw" | "besidePublished">,
 ): Promise<number> {
   const outlets = openOutlets(values, output);
   const runFile = values.out && saveRun(openHistory(values.out), (report[0] as Findings).results);
-  return present(report, { ...outlets, runFile, draw, isReplay: true });
+  return present(report, { ...outlets, ...shows, runFile, isReplay: true });
 }
 
 /** The rough duration of a build. */

@@ -1,0 +1,88 @@
+/** Adds a run to the published ones. Invariant: a run leaves only because of its age, never because of its result. */
+
+import { caveatOf } from "../../src/tools/benchmark/raft/metrics.ts";
+import { caveatsOf, withSoundComparisons } from "../../src/tools/benchmark/report/findings.ts";
+import type { ResultSet, RowResult } from "../../src/tools/benchmark/results.ts";
+import { MIN_ROUNDS } from "../../src/tools/benchmark/rounds.ts";
+import { plainName } from "../../src/tools/benchmark/row.ts";
+import { isExact, publicationOf } from "../report/published-rows.ts";
+import type { Published, PublishedRun } from "../report/published-runs.ts";
+
+/** The runs that a row keeps. */
+export const KEPT_RUNS = 10;
+
+function rowsOf({ suites }: ResultSet): readonly (readonly [id: string, row: RowResult])[] {
+  return suites.flatMap(({ name, rows }) =>
+    rows.map((row) => [`${name}/${row.name}`, row] as const),
+  );
+}
+
+/** Adds a run to the ranges. If it has all rows and programs, it also becomes the reference run. */
+export function publishedWith(before: Published, run: ResultSet, hasAllRows: boolean): Published {
+  const isComplete = hasAllRows && uninstalledIn(run).length === 0;
+  return { ...(isComplete ? run : before), history: withRun(before.history, run) };
+}
+
+/** Returns the history with `run`, which changes nothing if it is there already. */
+export function withRun(history: readonly PublishedRun[], run: ResultSet): readonly PublishedRun[] {
+  const { startedAt, commit, machine, versions } = run;
+  if (history.some((each) => each.startedAt === startedAt)) return history;
+  const figures = Object.fromEntries(rowsOf(run).map(([id, row]) => [id, figuresOf(row)]));
+  const added = { startedAt, commit, cpu: machine.cpu, node: versions["Node"] ?? "", figures };
+  const all = [...history, added].sort((a, b) => Date.parse(a.startedAt) - Date.parse(b.startedAt));
+  return all.flatMap((each, at) => {
+    const later = (id: string): number => all.slice(at + 1).filter((to) => id in to.figures).length;
+    const kept = Object.entries(each.figures).filter(
+      ([id]) => publicationOf(id) && later(id) < (isExact(id) ? 1 : KEPT_RUNS),
+    );
+    return kept.length > 0 ? { ...each, figures: Object.fromEntries(kept) } : [];
+  });
+}
+
+function figuresOf(saved: RowResult): PublishedRun["figures"][string] {
+  const { programs, comparisons } = withSoundComparisons({ caveatOf }, saved);
+  const figures = programs.flatMap((program) => {
+    const { name, summary } = program;
+    const isUnfit =
+      caveatsOf({ caveatOf }, program).some(({ hasNoRatio }) => hasNoRatio) ||
+      comparisons.some(({ one, verdict }) => one === name && verdict === "different work");
+    return summary ? [[name, isUnfit ? null : Number(summary.mean.toPrecision(4))]] : [];
+  });
+  return Object.fromEntries(figures);
+}
+
+/** Returns JSON with a line for each row of a run. */
+export function historyText(history: readonly PublishedRun[]): string {
+  const runs = history.map(({ figures, ...origin }) => {
+    const rows = Object.entries(figures).map(([id, own]) => `\n  "${id}":${JSON.stringify(own)}`);
+    return `${JSON.stringify(origin).slice(0, -1)},"figures":{${rows.join()}}}`;
+  });
+  return `[${runs.join(",\n")}]\n`;
+}
+
+/** Returns the reasons why a run must not be published, given the names (`suite/row`) of the rows it needs. */
+export function objectionsTo(run: ResultSet, needed: readonly string[]): readonly string[] {
+  const rows = rowsOf(run);
+  const present = rows.map(([name]) => plainName({ name }));
+  const isSound = (id: string, { outcome }: RowResult["programs"][number]): boolean =>
+    outcome.kind === "measured"
+      ? outcome.samples.length >= Math.min(MIN_ROUNDS, publicationOf(id)?.rounds ?? MIN_ROUNDS)
+      : outcome.kind !== "failed";
+  return [
+    ...(run.ended === "early" ? ["it ended early"] : []),
+    ...needed.filter((name) => !present.includes(name)).map((name) => `${name} is missing`),
+    ...rows
+      .filter(([id, { programs }]) => !programs.every((program) => isSound(id, program)))
+      .map(([name]) => `${name} has a failure or fewer than ${MIN_ROUNDS} rounds`),
+  ];
+}
+
+/** Returns the programs that a run lacks because they were not installed. */
+export function uninstalledIn(run: ResultSet): readonly string[] {
+  const programs = rowsOf(run).flatMap(([, row]) => row.programs);
+  return [
+    ...new Set(
+      programs.flatMap(({ outcome }) => (outcome.kind === "not installed" ? outcome.what : [])),
+    ),
+  ];
+}

@@ -1,0 +1,100 @@
+/**
+ * The published runs, and the ranges of their ratios. A ratio varies more between days, machines and versions of Node
+ * than between the rounds of one run, so we publish its range over several runs, and not the interval of one.
+ */
+
+import { join } from "node:path";
+import { caveatOf } from "../../src/tools/benchmark/raft/metrics.ts";
+import { comparisonBetween, rivalIn, rowIn } from "../../src/tools/benchmark/report/comparisons.ts";
+import { withSoundComparisons } from "../../src/tools/benchmark/report/findings.ts";
+import { figure, shownRatio, times } from "../../src/tools/benchmark/report/words.ts";
+import type { ResultSet, RowResult } from "../../src/tools/benchmark/results.ts";
+import { median, type Ratio } from "../../src/tools/benchmark/statistics.ts";
+import { type Verdict, verdictOf } from "../../src/tools/benchmark/verdicts.ts";
+import { ROOT, readText } from "../../src/tools/root.ts";
+import { isExact } from "./published-rows.ts";
+import { readReferenceRun } from "./reference-run.ts";
+
+export const PUBLISHED_RUNS = "site/published-runs.json";
+
+/** The factor by which a range is widened on each side. */
+const MARGIN = 1.05;
+
+export interface PublishedRun {
+  readonly startedAt: string;
+  readonly commit: string | null;
+  readonly cpu: string;
+  readonly node: string;
+  /**
+   * By `suite/row` and program; their quotients are the run's ratios. Null stands for a figure that cannot be compared,
+   * such as the latency of a saturated cluster.
+   */
+  readonly figures: Readonly<Record<string, Readonly<Record<string, number | null>>>>;
+}
+
+/** The reference run, which has the absolute figures, with all published runs from the oldest to the latest. */
+export interface Published extends ResultSet {
+  readonly history: readonly PublishedRun[];
+}
+
+export function readPublished(root: string = ROOT): Published {
+  return { ...readReferenceRun(root), history: JSON.parse(readText(join(root, PUBLISHED_RUNS))) };
+}
+
+/** Returns a program's figure in each run that has one. */
+export function figuresOver({ history }: Published, id: string, name: string): readonly number[] {
+  return history.flatMap(({ figures }) => figures[id]?.[name] ?? []);
+}
+
+/** `mean` is the median of the runs, `low` and `high` are the widened ends, and `rounds` counts the runs. */
+export interface Range extends Ratio {
+  /** "noisy" means that the runs disagree. */
+  readonly verdict: Verdict;
+  /** Set if the ratio depends only on the code, so that its range needs no printing. */
+  readonly isExact: boolean;
+}
+
+/** Returns the factor by which `one` is better than `other`; undefined if the reference run does not compare them. */
+export function rangeOf(
+  { suites, history }: Published,
+  id: string,
+  one: string,
+  other: string,
+): Range | undefined {
+  const saved = rowIn(suites, id);
+  const row = saved && withSoundComparisons({ caveatOf }, saved);
+  const comparison = comparisonBetween(row, one, other);
+  const pairs = history
+    .map(({ figures }) => [figures[id]?.[one], figures[id]?.[other]])
+    .filter((pair) => !pair.includes(undefined));
+  const ratios = pairs.flatMap(([a, b]) =>
+    a && b ? (row?.better === "higher" ? a / b : b / a) : [],
+  );
+  if (row === undefined || comparison?.ratio === undefined || ratios.length === 0) return undefined;
+  const [least, most] = [Math.min(...ratios), Math.max(...ratios)];
+  // With the smallest lead as its mean, a ratio has a winner only if every run has the same one.
+  const canWin = ratios.length === pairs.length && !comparison.isWithinFloor;
+  const lead = canWin ? Math.min(Math.max(least, 1), most) : 1;
+  const rounds = ratios.length;
+  return {
+    mean: median(ratios),
+    low: least / MARGIN,
+    high: most * MARGIN,
+    rounds,
+    verdict: verdictOf({ mean: lead, low: least, high: most, rounds }, rivalIn(row, comparison)),
+    isExact: isExact(id),
+  };
+}
+
+/** For example "0.89x to 1.04x". Like any ratio, it compares sizes as they are, and times as speeds. */
+export function rangeText(row: Pick<RowResult, "unit" | "better">, range: Range): string {
+  const { mean, low, high } = shownRatio(row, range);
+  return range.isExact ? times(mean) : `${times(low)} to ${times(high)}`;
+}
+
+/** Compares the ratios as they are printed, so that a reader comes to the same answer. */
+export function liesWithin(row: RowResult, ratio: Ratio, range: Range): boolean {
+  const printed = (value: number): number => Number(figure(value));
+  const [{ mean }, { low, high }] = [shownRatio(row, ratio), shownRatio(row, range)];
+  return printed(low) <= printed(mean) && printed(mean) <= printed(high);
+}

@@ -1,0 +1,190 @@
+// The file of published runs, and the ranges that come from it.
+
+import { join } from "node:path";
+import fc from "fast-check";
+import { describe, expect, it } from "vitest";
+import { REFERENCE } from "../../bench/presets.ts";
+import { historyText, objectionsTo, publishedWith, withRun } from "../../bench/publish/add-run.ts";
+import { LIBRARIES } from "../../bench/report/libraries.ts";
+import { isExact, MAIN_LINES } from "../../bench/report/published-rows.ts";
+import {
+  PUBLISHED_RUNS,
+  type PublishedRun,
+  rangeOf,
+  readPublished,
+} from "../../bench/report/published-runs.ts";
+import { ROOT, readText } from "../../src/tools/root.ts";
+import { type Outcomes, resultsOf } from "../tools/benchmark/results.ts";
+
+const ROW = "channels/ping-pong";
+const day = (at: number) => new Date(Date.UTC(2030, 0, 1 + at)).toISOString();
+const runOn = async (at: number, found: Outcomes) => ({
+  ...(await resultsOf(found)),
+  startedAt: day(at),
+});
+
+describe("a range", async () => {
+  const reference = await resultsOf({
+    [ROW]: { "ours-async": [1], "ours-generator": [1], "go-1": [1] },
+  });
+  /** Our program takes a time of 1 in each run, so the rival's time is our speed. */
+  const publishedWith = (rival: string, speeds: readonly (number | null)[]) => ({
+    ...reference,
+    history: speeds.map((speed, at) => ({
+      startedAt: day(at),
+      commit: null,
+      cpu: "",
+      node: "",
+      figures: { [ROW]: { "ours-async": 1, [rival]: speed } },
+    })),
+  });
+  const rangeWith = (rival: string, ...speeds: (number | null)[]) =>
+    rangeOf(publishedWith(rival, speeds), ROW, "ours-async", rival);
+
+  it("spans all runs and 5% more on each side, around their median", () => {
+    expect(rangeWith("go-1", 2.1, 4, 3)).toMatchObject({ low: 2, mean: 3, high: 4.2, rounds: 3 });
+  });
+
+  it.each([
+    ["ours-generator", [1.1, 1.5, 3], "better"],
+    ["ours-generator", [1.05, 1.5, 3], "noisy"],
+    ["ours-generator", [0.9, 0.5], "worse"],
+    ["ours-generator", [0.95, 1.15], "close"],
+    ["ours-generator", [2, 2, 0.5], "noisy"],
+    ["go-1", [1.2, 3], "better"],
+    ["go-1", [1.15, 3, 3], "noisy"],
+    ["go-1", [3, 3, null], "noisy"],
+  ])("against %s with the speeds %j is %s", (rival, speeds, verdict) => {
+    expect(rangeWith(rival, ...speeds)?.verdict).toBe(verdict);
+  });
+
+  it("is missing if no run can be compared", () => {
+    expect([rangeWith("go-1"), rangeWith("go-1", null)]).toEqual([undefined, undefined]);
+  });
+
+  it("is the inverse from the other side, and so treats wins and losses alike", () => {
+    const speeds = fc.array(fc.integer({ min: 50, max: 200 }), { minLength: 1, maxLength: 10 });
+    fc.assert(
+      fc.property(speeds, (percents) => {
+        const published = publishedWith(
+          "go-1",
+          percents.map((each) => each / 100),
+        );
+        const ours = rangeOf(published, ROW, "ours-async", "go-1");
+        const theirs = rangeOf(published, ROW, "go-1", "ours-async");
+        expect(Number(ours?.low) * Number(theirs?.high)).toBeCloseTo(1);
+        const swapped = { better: "worse", worse: "better" }[ours?.verdict as string];
+        expect(theirs?.verdict).toBe(swapped ?? ours?.verdict);
+      }),
+    );
+  });
+});
+
+describe("adding a run", () => {
+  it("keeps each row's latest ten, whatever their results and their order of arrival", async () => {
+    let history: readonly PublishedRun[] = [];
+    for (const at of [11, 0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10]) {
+      const found = { [ROW]: { ours: [at === 5 ? 1e6 : 1 + at] } };
+      const rare = at === 1 ? { "channels/spawn": { ours: [7] } } : {};
+      history = withRun(history, await runOn(at, { ...found, ...rare }));
+    }
+    expect(history.map(({ figures }) => figures[ROW]?.["ours"])).toEqual([
+      undefined,
+      3,
+      4,
+      5,
+      1e6,
+      7,
+      8,
+      9,
+      10,
+      11,
+      12,
+    ]);
+    expect(history[0]?.figures).toEqual({ "channels/spawn": { ours: 7 } });
+    expect(JSON.parse(historyText(history))).toEqual(history);
+  });
+
+  it("records its origin, and changes nothing the second time", async () => {
+    const run = {
+      ...(await runOn(0, { [ROW]: { ours: [1] } })),
+      commit: "abc",
+      versions: { Node: "24.1.0" },
+    };
+    const history = withRun([], run);
+    expect(history).toMatchObject([{ commit: "abc", node: "24.1.0", cpu: run.machine.cpu }]);
+    expect(withRun(history, run)).toEqual(history);
+  });
+
+  it("keeps only the latest size of a bundle, and no unpublished row", async () => {
+    const sized = (at: number) =>
+      runOn(at, { "weight/bundle-go": { ours: [at] }, "a/b": { ours: [1] } });
+    const history = withRun(withRun([], await sized(1)), await sized(2));
+    expect(history.map(({ figures }) => figures)).toEqual([{ "weight/bundle-go": { ours: 2 } }]);
+  });
+
+  it("keeps no figure of a saturated cluster", () => {
+    const [run] = withRun([], readPublished());
+    const figuresAt = (rate: number) =>
+      Object.values(run?.figures[`load/commit-latency@rate=${rate}`] ?? {});
+    expect(figuresAt(2_000_000)).toEqual([null, null]);
+    expect(figuresAt(10_000)).toEqual([expect.any(Number), expect.any(Number)]);
+  });
+
+  it("is refused if the run is incomplete or has a failure", async () => {
+    const sound = await resultsOf({ [ROW]: { ours: [1] } });
+    expect(objectionsTo(sound, [ROW])).toEqual([]);
+    expect(objectionsTo({ ...sound, ended: "early" }, ["raft/b"])).toEqual([
+      "it ended early",
+      "raft/b is missing",
+    ]);
+    const failed = await resultsOf({ [ROW]: { ours: { kind: "failed", reason: "wrong" } } });
+    expect(objectionsTo(failed, [])).toEqual([`${ROW} has a failure or fewer than 3 rounds`]);
+  });
+
+  it.each([
+    ["a complete run", [2], true, day(1)],
+    ["a run of some rows", [2], false, day(0)],
+    ["a run without Go", { kind: "not installed", what: "Go", debian: "" }, true, day(0)],
+  ] as const)(
+    "after %s, takes the absolute figures from one run",
+    async (_, go, hasAllRows, source) => {
+      const first = await runOn(0, { [ROW]: { ours: [1], go: [1] } });
+      const second = await runOn(1, { [ROW]: { ours: [2], go } });
+      const { history, ...reference } = publishedWith(
+        { ...first, history: withRun([], first) },
+        second,
+        hasAllRows,
+      );
+      expect(reference).toEqual([first, second].find(({ startedAt }) => startedAt === source));
+      expect(history.map(({ figures }) => figures[ROW]?.["ours"])).toEqual([1, 2]);
+    },
+  );
+});
+
+describe("the published runs", () => {
+  const published = readPublished();
+  const runsOf = (id: string) => published.history.filter(({ figures }) => id in figures);
+
+  it("include the reference run, and are saved in their usual form", () => {
+    expect(published.history.map(({ startedAt }) => startedAt)).toContain(published.startedAt);
+    expect(readText(join(ROOT, PUBLISHED_RUNS)) === historyText(published.history)).toBe(true);
+  });
+
+  it("are at least three for every timed row", () => {
+    const ids = published.suites.flatMap(({ name, rows }) =>
+      rows.map((row) => `${name}/${row.name}`),
+    );
+    expect(published.suites.map(({ name }) => name).sort()).toEqual(Object.keys(REFERENCE).sort());
+    expect(ids.filter((id) => !isExact(id) && runsOf(id).length < 3)).toEqual([]);
+  });
+
+  it("are at least five for every timed row of the README, on Node 20, 24 and 26", () => {
+    const ids = [...MAIN_LINES.map(([, , id]) => id), ...LIBRARIES.map(({ id }) => id)];
+    for (const id of ids.filter((each) => !isExact(each))) {
+      expect(runsOf(id).length, id).toBeGreaterThanOrEqual(5);
+      const nodes = runsOf(id).map(({ node }) => Number.parseInt(node, 10));
+      expect(nodes, id).toEqual(expect.arrayContaining([20, 24, 26]));
+    }
+  });
+});
