@@ -17,6 +17,7 @@ export const releases: readonly string[] = [
   "dd82770a",
   "ac250080",
   "b7bef4f8",
+  "6957ca01",
 ];
 
 /** The corrected tests of each release, by the names that `npm run test:releases` prints. */

@@ -81,6 +81,8 @@ const withBackups = [
   "ac250080/restored-data",
   "b7bef4f8/data",
   "b7bef4f8/restored-data",
+  "6957ca01/data",
+  "6957ca01/restored-data",
 ];
 
 it.each(["6f71040/data", "6f71040/marked-data", ...withBackups])(
