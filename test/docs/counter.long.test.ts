@@ -13,11 +13,15 @@ const page = await readFile(join(root, "docs/raft.md"), "utf8");
 const ports = await freePorts(10);
 const folder = programFolder();
 const patiently = { timeout: 30_000 };
-const source = (/(?<=^```ts fragment\n).*?(?=^```$)/ms.exec(page)?.[0] ?? "")
+const [counter = "", administration = ""] =
+  page.match(/(?<=^```ts fragment\n).*?(?=^```$)/gms) ?? [];
+const source = (counter + administration)
+  .replace("await answer(request)", "await administer(request)")
   .replace("7200 + n", `[${ports.join()}][n + 4] ?? 0`)
   .replace("8200 + id", `[${ports.join()}][id - 1]`)
   .replace("forwardProposals", "snapshotEveryEntries: 2, $&");
 writeProgram(join(folder, "counter.ts"), source);
+writeProgram(join(folder, "first-counter.ts"), counter);
 afterAll(() => rm(folder, { recursive: true }));
 
 let data = "";
@@ -67,7 +71,7 @@ async function postUntilClosed(id: number): Promise<string[]> {
   }
 }
 
-it("compiles", async () => {
+it("compiles, with and without its administration", async () => {
   expect(await typeErrors(folder)).toBe("");
 });
 
