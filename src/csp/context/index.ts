@@ -1,6 +1,7 @@
 /** Go's context: deadlines, cancellation with causes and values, and AbortSignal both ways. */
 
 export * from "./argument-errors.ts";
+export { removeStacksSoon } from "./compat/old-names.ts";
 export { background, type Context, type ContextKey, contextKey, todo } from "./context.ts";
 export {
   afterFunc,
@@ -24,7 +25,6 @@ export {
   DeadlineExceeded,
   DeadlineExceededError,
   errorIs,
-  removeStacksSoon,
   SignalError,
 } from "./errors.ts";
 export { contextFromSignal } from "./parents.ts";
