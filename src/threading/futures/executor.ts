@@ -73,9 +73,9 @@ export abstract class Executor implements AsyncDisposable {
    * result of pool.map(fn, values))`. The last argument may be options.
    *
    * @throws {ValueError} if `buffersize` is not a positive integer.
-   * @throws from the loop: the error of a call, in place of its result; {TimeoutError} if a result does not
-   *   come in time. Either way, and also when the loop is left early, calls that have not begun are
-   *   cancelled.
+   * @throws (from the loop) the error of a call, in place of its result.
+   * @throws {TimeoutError} (from the loop) if a result does not come in time. After either error, or if the loop is left
+   *   early, calls that have not begun are cancelled.
    */
   map<A extends readonly unknown[], R>(
     fn: (...args: A) => R,

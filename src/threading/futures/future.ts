@@ -83,8 +83,9 @@ export class Future<T> implements WaitedOn {
    * Returns the result, waiting for it for at most `timeoutMs` milliseconds. With a timeout of 0 or less it
    * does not wait.
    *
-   * @throws (as a rejection) the error of the call; {CancelledError} if the future was cancelled;
-   *   {TimeoutError} if it is not done in time.
+   * @throws (as a rejection, like the others) the error of the call.
+   * @throws {CancelledError} if the future was cancelled.
+   * @throws {TimeoutError} if it is not done in time.
    */
   result(timeoutMs?: number): Promise<T> {
     warnOfTimeout("Future.result: timeoutMs", timeoutMs);
@@ -103,8 +104,8 @@ export class Future<T> implements WaitedOn {
   /**
    * Returns the error of the call, or undefined if it threw none. Waits like `result`.
    *
-   * @throws (as a rejection) {CancelledError} if the future was cancelled; {TimeoutError} if it is not done
-   *   in time.
+   * @throws {CancelledError} (as a rejection) if the future was cancelled.
+   * @throws {TimeoutError} (as a rejection) if it is not done in time.
    */
   async exception(timeoutMs?: number): Promise<unknown> {
     warnOfTimeout("Future.exception: timeoutMs", timeoutMs);

@@ -71,8 +71,9 @@ export class OsThread<A extends readonly unknown[] = readonly unknown[]> extends
   #worker: Worker | null = null;
 
   /**
-   * @throws {NotCallableError} if the target is not a function; {NotPortableError} if it was not marked by
-   *   `portable`; {SharedMemoryError} if the process has no shared memory left for the thread.
+   * @throws {NotCallableError} if the target is not a function.
+   * @throws {NotPortableError} if it was not marked by `portable`.
+   * @throws {SharedMemoryError} if the process has no shared memory left for the thread.
    */
   constructor(options: OsThreadOptions<A>) {
     requireThat(!isMissing(options), "OsThread: options", "an object", options);
@@ -87,9 +88,9 @@ export class OsThread<A extends readonly unknown[] = readonly unknown[]> extends
   /**
    * Starts the thread.
    *
-   * @throws {RuntimeError} if it was started before, or if a new thread is still importing the module that
-   *   calls `start`; {CannotCrossError} if an argument cannot be sent to another thread; {SharedMemoryError}
-   *   if there is no shared memory left for the arguments.
+   * @throws {RuntimeError} if it was started before, or if a new thread is still importing the module that calls `start`.
+   * @throws {CannotCrossError} if an argument cannot be sent to another thread.
+   * @throws {SharedMemoryError} if there is no shared memory left for the arguments.
    */
   override start(): void {
     if (this.ident !== undefined) throw new RuntimeError("threads can only be started once");
@@ -123,8 +124,8 @@ export class OsThread<A extends readonly unknown[] = readonly unknown[]> extends
   /**
    * Like `join`, but blocks the calling thread.
    *
-   * @throws {RuntimeError} if the thread was not started; {MustNotBlockError} if the calling thread must not
-   *   block.
+   * @throws {RuntimeError} if the thread was not started.
+   * @throws {MustNotBlockError} if the calling thread must not block.
    */
   joinSync(timeoutMs?: number): void {
     if (this.ident === undefined) throw new RuntimeError("cannot join thread before it is started");
@@ -197,7 +198,8 @@ class Worker implements CallThreadListener {
    * Waits until the target has ended. This wait does not keep the process alive; `#keepAlive` does, unless
    * the thread is a daemon.
    *
-   * @throws what the target threw; {WorkerDiedError} if the worker ended before the target.
+   * @throws what the target threw.
+   * @throws {WorkerDiedError} if the worker ended before the target.
    */
   async end(): Promise<void> {
     if (this.#end === null) {

@@ -82,8 +82,9 @@ export class ProcessPoolExecutor<I extends readonly unknown[] = readonly []>
   }
 
   /**
-   * @throws {ValueError} if `maxWorkers` is not a positive integer; {NotCallableError} if there is an
-   *   initializer and it is not a function; {NotPortableError} if it was not marked by `portable`.
+   * @throws {ValueError} if `maxWorkers` is not a positive integer.
+   * @throws {NotCallableError} if there is an initializer and it is not a function.
+   * @throws {NotPortableError} if it was not marked by `portable`.
    */
   constructor(options: ProcessPoolOptions<I> = {}) {
     super();
@@ -115,10 +116,12 @@ export class ProcessPoolExecutor<I extends readonly unknown[] = readonly []>
    * Schedules the call `fn(...args)` on one of the workers. Returns a future of a copy of its result; if `fn`
    * returns a promise, of the promise's value.
    *
-   * @throws {RuntimeError} if the executor was shut down, or if a new thread is still importing the module
-   *   that calls `submit`; {BrokenProcessPool} if a worker ended abruptly; {NotCallableError} if `fn` is not
-   *   a function; {NotPortableError} if it was not marked by `portable`; {CannotCrossError} if an argument
-   *   cannot be sent to another thread.
+   * @throws {RuntimeError} if the executor was shut down, or if a new thread is still importing the module that calls
+   *   `submit`.
+   * @throws {BrokenProcessPool} if a worker ended abruptly.
+   * @throws {NotCallableError} if `fn` is not a function.
+   * @throws {NotPortableError} if it was not marked by `portable`.
+   * @throws {CannotCrossError} if an argument cannot be sent to another thread.
    */
   submit<A extends readonly unknown[], R>(fn: (...args: A) => R, ...args: A): Future<Awaited<R>> {
     if (this.#state === "broken") throw new BrokenProcessPool(BROKEN);

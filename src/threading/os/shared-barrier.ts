@@ -112,7 +112,8 @@ export class SharedBarrier extends SharedObject {
   /**
    * Like `wait`, but blocks the calling thread.
    *
-   * @throws {MustNotBlockError} if the calling thread must not block; {BrokenBarrierError} like `wait`.
+   * @throws {MustNotBlockError} if the calling thread must not block.
+   * @throws {BrokenBarrierError} like `wait`.
    */
   waitSync(timeoutMs: number | undefined = this.#timeoutMs): number {
     warnOfTimeout("SharedBarrier.waitSync: timeoutMs", timeoutMs);

@@ -81,8 +81,8 @@ export abstract class SharedLockable extends SharedObject {
   /**
    * Like `acquire`, but blocks the calling thread.
    *
-   * @throws {MustNotBlockError} if the calling thread must not block; {ValueError} if `timeoutMs` is negative
-   *   or NaN.
+   * @throws {MustNotBlockError} if the calling thread must not block.
+   * @throws {ValueError} if `timeoutMs` is negative or NaN.
    */
   acquireSync(): Held;
   acquireSync(timeoutMs: number | undefined): Held | false;

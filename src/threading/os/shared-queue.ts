@@ -104,9 +104,11 @@ export class SharedQueue<T> extends SharedObject {
   /**
    * Puts `value` into the queue, waiting while it is full, for at most `timeoutMs` milliseconds.
    *
-   * @throws (as a rejection) {Full} if there was no room in time; {ShutDown} if the queue is shut down,
-   *   before or during the wait; {ValueError} if `timeoutMs` is negative or NaN; {CannotCrossError} if the
-   *   value cannot be sent to another thread; {SharedMemoryError} if there is no shared memory left for it.
+   * @throws {Full} (as a rejection, like the others) if there was no room in time.
+   * @throws {ShutDown} if the queue is shut down, before or during the wait.
+   * @throws {ValueError} if `timeoutMs` is negative or NaN.
+   * @throws {CannotCrossError} if the value cannot be sent to another thread.
+   * @throws {SharedMemoryError} if there is no shared memory left for it.
    */
   async put(value: T, timeoutMs?: number): Promise<void> {
     if (timeoutMs !== undefined) checkTimeout("SharedQueue.put: timeoutMs", timeoutMs);
@@ -126,8 +128,9 @@ export class SharedQueue<T> extends SharedObject {
   /**
    * Puts `value` into the queue without waiting.
    *
-   * @throws {Full} if there is no room; {ShutDown} if the queue is shut down; {CannotCrossError} and
-   *   {SharedMemoryError} like `put`.
+   * @throws {Full} if there is no room.
+   * @throws {ShutDown} if the queue is shut down.
+   * @throws {CannotCrossError} and {SharedMemoryError} like `put`.
    */
   putNowait(value: T): void {
     this.putSync(value, 0);
@@ -162,8 +165,9 @@ export class SharedQueue<T> extends SharedObject {
    * Removes and returns the next value, waiting while the queue is empty, for at most `timeoutMs`
    * milliseconds.
    *
-   * @throws (as a rejection) {Empty} if no value came in time; {ShutDown} if the queue is empty and shut
-   *   down, before or during the wait; {ValueError} if `timeoutMs` is negative or NaN.
+   * @throws {Empty} (as a rejection, like the others) if no value came in time.
+   * @throws {ShutDown} if the queue is empty and shut down, before or during the wait.
+   * @throws {ValueError} if `timeoutMs` is negative or NaN.
    */
   async get(timeoutMs?: number): Promise<T> {
     if (timeoutMs !== undefined) checkTimeout("SharedQueue.get: timeoutMs", timeoutMs);
@@ -186,7 +190,8 @@ export class SharedQueue<T> extends SharedObject {
   /**
    * Removes and returns the next value without waiting.
    *
-   * @throws {Empty} if there is none; {ShutDown} if the queue is empty and shut down.
+   * @throws {Empty} if there is none.
+   * @throws {ShutDown} if the queue is empty and shut down.
    */
   getNowait(): T {
     return this.getSync(0);

@@ -72,8 +72,9 @@ export class Queue<T> implements WaitedOn {
   /**
    * Puts `value` into the queue, waiting while it is full, for at most `timeoutMs` milliseconds.
    *
-   * @throws (as a rejection) {Full} if there was no room in time; {ShutDown} if the queue is shut down,
-   *   before or during the wait; {ValueError} if `timeoutMs` is negative or NaN.
+   * @throws {Full} (as a rejection, like the others) if there was no room in time.
+   * @throws {ShutDown} if the queue is shut down, before or during the wait.
+   * @throws {ValueError} if `timeoutMs` is negative or NaN.
    */
   put(value: T, timeoutMs?: number): Promise<void> {
     if (timeoutMs !== undefined) return this.#putWithin(value, timeoutMs);
@@ -95,7 +96,8 @@ export class Queue<T> implements WaitedOn {
   /**
    * Puts `value` into the queue without waiting.
    *
-   * @throws {Full} if there is no room; {ShutDown} if the queue is shut down.
+   * @throws {Full} if there is no room.
+   * @throws {ShutDown} if the queue is shut down.
    */
   putNowait(value: T): void {
     if (!this.#offer(value)) throw new Full(this.#maxsize);
@@ -105,8 +107,9 @@ export class Queue<T> implements WaitedOn {
    * Removes and returns the next value, waiting while the queue is empty, for at most `timeoutMs`
    * milliseconds.
    *
-   * @throws (as a rejection) {Empty} if no value came in time; {ShutDown} if the queue is empty and shut
-   *   down, before or during the wait; {ValueError} if `timeoutMs` is negative or NaN.
+   * @throws {Empty} (as a rejection, like the others) if no value came in time.
+   * @throws {ShutDown} if the queue is empty and shut down, before or during the wait.
+   * @throws {ValueError} if `timeoutMs` is negative or NaN.
    */
   get(timeoutMs?: number): Promise<T> {
     if (timeoutMs !== undefined) return this.#getWithin(timeoutMs);
@@ -133,7 +136,8 @@ export class Queue<T> implements WaitedOn {
   /**
    * Removes and returns the next value without waiting.
    *
-   * @throws {Empty} if there is none; {ShutDown} if the queue is empty and shut down.
+   * @throws {Empty} if there is none.
+   * @throws {ShutDown} if the queue is empty and shut down.
    */
   getNowait(): T {
     if (this.stored() > 0) return this.#take();

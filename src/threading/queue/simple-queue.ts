@@ -42,8 +42,8 @@ export class SimpleQueue<T> implements WaitedOn {
    * Removes and returns the oldest value, waiting while the queue is empty, for at most `timeoutMs`
    * milliseconds.
    *
-   * @throws (as a rejection) {Empty} if no value came in time; {ValueError} if `timeoutMs` is negative or
-   *   NaN.
+   * @throws {Empty} (as a rejection) if no value came in time.
+   * @throws {ValueError} (as a rejection) if `timeoutMs` is negative or NaN.
    */
   get(timeoutMs?: number): Promise<T> {
     if (timeoutMs !== undefined) return this.#getWithin(timeoutMs);
