@@ -1,10 +1,7 @@
 // Doc comments as Markdown.
 
 import ts from "typescript-6";
-
-/** A longer text has corner cases, which should not push the options and the example off the screen. */
-const MAX_PARAGRAPHS = 4;
-const OPENING_PARAGRAPHS = 2;
+import { withSectionLinks } from "../../site/api/sections.ts";
 
 /** The parts of a comment, as paragraphs. */
 export interface Comment {
@@ -20,10 +17,11 @@ export function hasComment(declaration: ts.Declaration): boolean {
 }
 
 export function commentOf(declaration: ts.Declaration): Comment {
-  const [text = "", ...tags] = `\n${rawCommentOf(declaration)}`
-    .replaceAll("```ts\n", "```ts fragment\n")
-    .replace(/\{@link (\S+?)\}/g, "`$1`")
-    .split("\n@");
+  const [text = "", ...tags] =
+    `\n${withSectionLinks(rawCommentOf(declaration), (page) => `${page}.md`)}`
+      .replaceAll("```ts\n", "```ts fragment\n")
+      .replace(/\{@link (\S+?)\}/g, "`$1`")
+      .split("\n@");
   // A function's signature shows how it uses its type parameters.
   const omitted = ts.isFunctionLike(declaration) ? /^(example|typeParam|param at )/ : /^example/;
   return {
@@ -39,17 +37,7 @@ export function commentOf(declaration: ts.Declaration): Comment {
 export function paragraphsOf(comment: Comment, options: readonly string[] = []): string[] {
   const { text, tags, examples } = comment;
   const list = tags.length === 0 ? [] : [tags.join("\n")];
-  const cut = text.findIndex((_, i) => i >= OPENING_PARAGRAPHS && !text[i - 1]?.endsWith(":"));
-  const isCut = text.length > MAX_PARAGRAPHS && cut !== -1 && options.length + examples.length > 0;
-  if (!isCut) return [...text, ...list, ...options, ...examples];
-  return [
-    ...text.slice(0, cut),
-    ...list,
-    ...options,
-    ...examples,
-    "**Details**",
-    ...text.slice(cut),
-  ];
+  return [...text, ...examples, ...list, ...options];
 }
 
 function rawCommentOf(declaration: ts.Declaration): string {
@@ -65,6 +53,9 @@ function itemOf(tag: string): string {
     .replace(/^- (?:param|typeParam) ([\w.]+)/, "- `$1`:")
     .replace(/^- `cancel`:/, "- `cancel`") // its text continues the sentence
     .replace(/^- deprecated/, "- Deprecated.")
-    .replace(/\{([A-Z][\w, ]*)\}/g, (_, names: string) => `\`${names.replaceAll(", ", "` or `")}\``)
+    .replace(
+      /\{([A-Z][\w, ]*)\}/g,
+      (_, names: string) => `\`${names.replace(/, (?=\w+$)/, "` or `").replaceAll(", ", "`, `")}\``,
+    )
     .replace(/^- (\w)/, (_, initial: string) => `- ${initial.toUpperCase()}`);
 }

@@ -18,6 +18,9 @@ const UNCALLED = /LastResort<|SharedLocation/;
 /** The names of the types whose properties are listed with the function that takes them. */
 const OPTIONS = /(Options|Settings)$/;
 
+/** The everyday methods of channels and locks, which come before their variants. */
+const MAIN_METHODS = ["send", "recv", "recvOk", "close", "lock", "unlock", "rLock", "rUnlock"];
+
 /** Headings of types and classes say so, since `chan` and `Chan` would have the same anchor. */
 export function headingOf(entry: Export): string {
   if (isClass(entry)) return `\`${entry.name}\` (class)`;
@@ -102,11 +105,12 @@ export class Entries {
     );
     const { fresh, links } = this.#claim(all, heading);
     const methods = fresh.filter((member) => isCallable(declarationOf(member)));
+    const main = MAIN_METHODS.flatMap((each) => methods.filter((method) => method.name === each));
     const properties = fresh.filter((member) => !methods.includes(member));
     return [
       ...(links === "" ? [] : [`\`${name}\` has ${links}.`]),
       ...(properties.length === 0 ? [] : ["**Properties**:", this.#list(properties)]),
-      ...methods.flatMap((method) => {
+      ...[...new Set([...main, ...methods])].flatMap((method) => {
         const title = `\`${name}.${method.name}\``;
         return [`#### ${title}`, ...this.#overloads(method.name, method, title)];
       }),
@@ -129,7 +133,10 @@ export class Entries {
   /** The signature and the comment of each overload. One that repeats an earlier signature is left out. */
   #overloads(name: string, symbol: ts.Symbol, heading: string): string[] {
     const declarations = symbol.declarations ?? [];
-    const overloads = declarations.filter((each) => !("body" in each && each.body !== undefined));
+    const overloads = withFirst(
+      declarations.filter((each) => !("body" in each && each.body !== undefined)),
+      (each) => isCallable(each) && each.parameters.length === 0,
+    );
     const blocks: { signatures: string[]; declarations: [ts.Declaration, ...ts.Declaration[]] }[] =
       [];
     for (const declaration of overloads.length > 0 ? overloads : declarations) {
@@ -159,7 +166,9 @@ export class Entries {
     const entry = this.#listed.find(({ symbol }) => symbol === type);
     if (entry !== undefined) return [`For the options, see ${linkTo(headingOf(entry))}.`];
     this.optionTypes.add(type);
-    const { fresh, links } = this.#claim(this.#membersOf(type), heading);
+    const isInherited = (member: ts.Symbol): boolean =>
+      declarationOf(member).parent !== declarationOf(type);
+    const { fresh, links } = this.#claim(withFirst(this.#membersOf(type), isInherited), heading);
     const remark = commentOf(declarationOf(type))
       .text.join(" ")
       .replace(/^.*?\.(\s|$)/s, "");
@@ -204,6 +213,10 @@ export function isDocumented(symbol: ts.Symbol): boolean {
 
 function referencesIn(node: ts.Node): ts.TypeReferenceNode[] {
   return ts.isTypeReferenceNode(node) ? [node] : node.getChildren().flatMap(referencesIn);
+}
+
+function withFirst<T>(items: readonly T[], isFirst: (item: T) => boolean): T[] {
+  return [...items.filter(isFirst), ...items.filter((item) => !isFirst(item))];
 }
 
 function listOf(words: readonly string[]): string {

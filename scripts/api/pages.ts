@@ -3,13 +3,11 @@
 /** The types that appear in signatures, but are not exported. Each page lists those that it uses. */
 export const UNEXPORTED_TYPES: Readonly<Record<string, string>> = {
   Acquirable: "A `Semaphore`, or one that worker threads share.",
-  AnyEvent: "The event of any case.",
   GoroutineFunction: "A plain, async or generator function that `go` can start.",
   Lockable: "A `Mutex`, an `RWMutex` or its `rLocker()`, or a lock that worker threads share.",
   Locked: "A plain, async or generator function that returns the given type.",
   Named: "A thread, of which you can read the `name`.",
   Nil: "`null` or `undefined`, which stand for Go's nil channel.",
-  NumericEvent: "The event of a case whose key is a number.",
   SelectCase: "The result of `recv` or `send`, or nil.",
   SharedReceived: "`{ value, ok }`, where `ok` is false once the channel is closed and drained.",
   Steps: "The generator of a goroutine that returns the given type.",

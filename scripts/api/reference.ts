@@ -1,8 +1,12 @@
 // The reference pages of the manual, in Markdown. A page has the exports of its entry points in the order of topics.json.
 // Options, errors and deprecated names need no topic: options stand with their function, and the others at the end.
+// Corner cases that would crowd an editor's hover are in notes/, which has the closing chapters of a page under its name.
 
+import { existsSync } from "node:fs";
+import { join } from "node:path";
 import ts from "typescript-6";
 import { type EntryPoint, REFERENCE_PAGES, type ReferencePage } from "../../site/api/pages.ts";
+import { readText } from "../../src/tools/root.ts";
 import { commentOf } from "./comments.ts";
 import { declarationOf, Entries, headingOf, isDocumented, linkTo } from "./entries.ts";
 import { type Export, isDeprecated, isErrorClass, type Library, readLibrary } from "./exports.ts";
@@ -21,10 +25,17 @@ interface Chapter {
  */
 export function referencesOf(root: string): Map<string, string> {
   const library = readLibrary(root, Object.keys(topics));
-  return new Map(REFERENCE_PAGES.map((page) => [`docs/${page.name}.md`, textOf(page, library)]));
+  return new Map(
+    REFERENCE_PAGES.map((page) => {
+      const file = join(root, `scripts/api/notes/${page.name}.md`);
+      const notes = existsSync(file) ? [readText(file).trim()] : [];
+      const text = textOf(page, notes, library).replaceAll(`](${page.name}.md#`, "](#");
+      return [`docs/${page.name}.md`, text];
+    }),
+  );
 }
 
-function textOf(page: ReferencePage, library: Library): string {
+function textOf(page: ReferencePage, notes: readonly string[], library: Library): string {
   const { checker } = library;
   const own = library.exports.filter((each) =>
     page.entryPoints.some((name) => name === each.entryPoint),
@@ -34,7 +45,7 @@ function textOf(page: ReferencePage, library: Library): string {
   const entries = new Entries(checker, listed);
   const body = chapters.flatMap(({ title, entryPoint, exports }) => [
     `## ${title}`,
-    ...(entryPoint === page.entryPoints[0] ? [] : [`Import these from \`${entryPoint}\`.`]),
+    ...importNote(entryPoint, page),
     ...exports.flatMap((each) => entries.of(each)),
   ]);
   const rest = own.filter(
@@ -51,10 +62,12 @@ function textOf(page: ReferencePage, library: Library): string {
   return `${[
     `# ${page.title}`,
     page.opening + (hasOutput ? "\nIn the examples, `// =>` gives the output." : ""),
-    "<!-- npm run generate writes this page from the comments in the source. -->",
+    `<!-- npm run generate writes this page from the comments in the source${notes.length === 0 ? "" : " and scripts/api/notes"}. -->`,
     contentsOf(chapters),
+    ...notes.map(contentsOfNotes),
     ...body,
     ...errorChapter(errors, page, library),
+    ...notes,
     "## Types in the signatures",
     table(["Name", "Meaning"], typeRows(entries.signatures, own, library)),
     ...(deprecated.length === 0
@@ -87,34 +100,55 @@ function contentsOf(chapters: readonly Chapter[]): string {
   );
 }
 
-/** A table of the errors. The few whose comments have several paragraphs continue below it. */
+function contentsOfNotes(notes: string): string {
+  const links = (notes.match(/(?<=^## ).*/gm) ?? []).map((title) => linkTo(title));
+  return `Limits and corner cases are at the end of the page: ${links.join(", ")}.`;
+}
+
+/** A table of errors for each entry point, and one of their properties. A comment of several paragraphs continues below. */
 function errorChapter(
   errors: readonly Export[],
   page: ReferencePage,
   { checker }: Library,
 ): string[] {
   const sorted = errors.toSorted((a, b) => a.name.localeCompare(b.name, "en"));
-  const rows = sorted.map(({ name, symbol, entryPoint }) => {
+  const rowOf = ({ name, symbol }: Export): string[] => {
     const base = checker.getDeclaredTypeOfSymbol(symbol).getBaseTypes()?.[0]?.symbol;
-    const sentences = [
-      commentOf(declarationOf(symbol)).text[0],
-      errors.some((each) => each.symbol === base) && `Extends \`${base?.name}\`.`,
-      ...[...(symbol.members?.values() ?? [])].filter(isDocumented).map(propertyOf),
-      entryPoint !== page.entryPoints[0] && `Import it from \`${entryPoint}\`.`,
-    ];
-    return [`\`${name}\``, sentences.filter(Boolean).join(" ")];
+    const heritage = errors.some((each) => each.symbol === base)
+      ? `Extends \`${base?.name}\`.`
+      : "";
+    return [`\`${name}\``, `${summaryOf(symbol)} ${heritage}`];
+  };
+  const classes = page.entryPoints.flatMap((entryPoint) => {
+    const rows = sorted.filter((each) => each.entryPoint === entryPoint).map(rowOf);
+    if (rows.length === 0) return [];
+    return [...importNote(entryPoint, page), table(["Class", "Meaning"], rows)];
   });
+  const properties = sorted.flatMap(({ name, symbol }) =>
+    [...(symbol.members?.values() ?? [])]
+      .filter((member) => member.flags & ts.SymbolFlags.Property && isDocumented(member))
+      .map((member) => [`\`${name}.${member.name}\``, summaryOf(member)]),
+  );
   const details = errors.flatMap(({ name, symbol }) => {
     const { text } = commentOf(declarationOf(symbol));
     return text.length > 1 ? [`### \`${name}\``, ...text] : [];
   });
-  return ["## Errors", table(["Class", "Meaning"], rows), ...details];
+  return [
+    "## Errors",
+    ...classes,
+    ...(properties.length === 0
+      ? []
+      : ["### Properties of errors", table(["Property", "Meaning"], properties)]),
+    ...details,
+  ];
 }
 
-function propertyOf(member: ts.Symbol): string {
-  const [text] = commentOf(declarationOf(member)).text;
-  if (text === undefined || !(member.flags & ts.SymbolFlags.Property)) return "";
-  return `\`${member.name}\`: ${text.replace(/^[A-Z]/, (initial) => initial.toLowerCase())}`;
+function importNote(entryPoint: EntryPoint, page: ReferencePage): string[] {
+  return entryPoint === page.entryPoints[0] ? [] : [`Import these from \`${entryPoint}\`.`];
+}
+
+function summaryOf(symbol: ts.Symbol): string {
+  return commentOf(declarationOf(symbol)).text[0] ?? "";
 }
 
 /** Explains the types that the signatures use, and that neither the page nor the language defines. */
@@ -126,7 +160,6 @@ function typeRows(
   const code = signatures.join("\n").replace(/".*?"/g, "");
   const isKnown = (name: string): boolean =>
     own.some((each) => each.name.replace(/.*\./, "") === name) ||
-    code.includes(`infer ${name}`) ||
     name === "AbortSignal" ||
     library.checker.resolveName(name, undefined, ts.SymbolFlags.All, false) !== undefined;
   // This skips type parameters, which are single letters, and the names of properties and methods.
@@ -140,8 +173,10 @@ function typeRows(
         (each) => each.entryPoint === "goroutine-kit" && each.name === name,
       );
       if (core === undefined) throw new Error(`explain the type ${name} in scripts/api/pages.ts`);
-      const [text = ""] = commentOf(declarationOf(core.symbol)).text;
-      return [linkTo(headingOf(core), "api.md"), text.replace(/(?<=\.)\s.*/s, "")];
+      return [
+        linkTo(headingOf(core), "api.md"),
+        summaryOf(core.symbol).replace(/(?<=\.)\s.*/s, ""),
+      ];
     });
 }
 

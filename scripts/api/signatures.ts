@@ -9,6 +9,8 @@ const SIMPLIFICATIONS: readonly (readonly [pattern: RegExp, replacement: string]
   [/ & \{ valueOf\?: unknown \}/g, ""],
   [/\(([^&]+)\) & CheckedWith<.*?>/g, "$1"], // rejects arguments that cannot cross to another thread
   [/SelectCase<".*?">/g, "SelectCase"], // the text is for the compiler's message
+  [/Readonly<\s+(.*)\s+>/g, "Readonly<$1>"], // fits on one line without that text
+  [/ & Readonly<Record<string, any>>/g, ""], // makes a CaseList assignable to Cases
   [/^at\?: SharedLocation$| \| SharedLocation/g, ""], // attaches to an existing shared object
   [/^(\w+): (.+?)(?: \| undefined)? = (?:\{\}|this\..*)$/g, "$1?: $2"],
   [/: \| \[/g, ": ["],
@@ -37,8 +39,7 @@ export function signatureOf(
 ): string {
   if (name === "parallel") return PARALLEL;
   if (isCallable(declaration)) return callOf(name, declaration);
-  if (ts.isTypeAliasDeclaration(declaration))
-    return simplified(declaration.getText().replace(/^export |;$|^ *\/[/*].*\n/gm, ""));
+  if (ts.isTypeAliasDeclaration(declaration)) return aliasOf(declaration);
   const { type, questionToken } = declaration as ts.PropertySignature;
   const text = type ? oneLine(type) : checker.typeToString(checker.getTypeAtLocation(declaration));
   if (questionToken === undefined) return `${name}: ${text}`;
@@ -53,6 +54,17 @@ export function callableInterfaceOf(declaration: ts.Declaration): string | undef
   return call && `${head} {\n  ${callOf("", call)};\n}`;
 }
 
+/** A conditional type is hard to read, so its definition is left out. Its comment says what it amounts to. */
+function aliasOf(declaration: ts.TypeAliasDeclaration): string {
+  if (isConditional(declaration.type))
+    return `type ${declaration.name.text}${genericsOf(declaration)}`;
+  return simplified(declaration.getText().replace(/^export |;$|^ *\/[/*].*\n/gm, ""));
+}
+
+function isConditional(node: ts.Node): boolean {
+  return ts.isConditionalTypeNode(node) || node.getChildren().some(isConditional);
+}
+
 function callOf(name: string, declaration: ts.SignatureDeclaration): string {
   const head = `${name}${genericsOf(declaration)}(`;
   const parameters = declaration.parameters
@@ -64,7 +76,8 @@ function callOf(name: string, declaration: ts.SignatureDeclaration): string {
   return [head, ...parameters.map((each) => `  ${each},`), tail].join("\n");
 }
 
-function genericsOf({ typeParameters }: ts.InterfaceDeclaration | ts.SignatureDeclaration): string {
+function genericsOf(declaration: ts.DeclarationWithTypeParameterChildren): string {
+  const { typeParameters } = declaration;
   return typeParameters ? `<${typeParameters.map(oneLine).join(", ")}>` : "";
 }
 

@@ -1,14 +1,21 @@
-/** A typedoc plugin that adds the site's header, footer, style and code colours to the API documentation. */
+/** A typedoc plugin that adds the site's header, footer, style and code colours to the API documentation, and links it to the guides. */
 
-import { Application, JSX } from "typedoc";
+import { Application, Converter, JSX } from "typedoc";
 import { highlighted } from "../../bench/report/document/highlight.ts";
 import { languageOf } from "../layout/languages.ts";
 import { siteAssets, siteFooter, siteHeader } from "../layout/layout.ts";
+import { withSectionLinks } from "./sections.ts";
 
 export function load(app: Application): void {
   // Typedoc resets its options after it has loaded the plugins.
   app.on(Application.EVENT_BOOTSTRAP_END, () => {
     app.options.setValue("markdownItLoader", (parser) => void parser.set({ highlight }));
+  });
+  app.converter.on(Converter.EVENT_RESOLVE, (_, { comment }) => {
+    const tags = comment?.blockTags.flatMap(({ content }) => content) ?? [];
+    // The page of every export is two folders below the site's root.
+    for (const part of [...(comment?.summary ?? []), ...tags])
+      part.text = withSectionLinks(part.text, (page) => `../../guides/${page}.html`);
   });
   const { hooks } = app.renderer;
   hooks.on("head.end", ({ page }) => raw(siteAssets(`api/${page.url}`, "api")));

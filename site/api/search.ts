@@ -75,6 +75,7 @@ function textOf(reflection: DeclarationReflection): string {
     .join(" ")
     .replace(/```.*?```/gs, "")
     .replace(/\{@link ([^}]*)\}/g, "$1")
+    .replace(/\[([^\]]+)\]\(\.\.\/[^)]*\)/g, "$1")
     .replaceAll("`", "")
     .replace(/\s+/g, " ")
     .trim();

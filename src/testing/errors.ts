@@ -64,19 +64,7 @@ function notParkedText(all: Snapshot): string {
   return `\nNot parked: goroutine ${silent.join(", ")}. It awaits a promise that no goroutine settles, or real I/O (fetch, a file, import(), a real timer), which never ends in a simulation. Wrap real I/O in external().`;
 }
 
-/**
- * Virtual time would have passed while real I/O was pending, so that any timeout would have won against it.
- *
- * The check sees files, DNS, connections, writes to sockets and pipes, child processes, workers, message ports, real
- * timers, `zlib`, `crypto`, blobs, `WebAssembly`, `Atomics.waitAsync` and `vm.measureMemory`. It cannot see the
- * following, so wrap them in `external`:
- * - an event that the run has not caused: data on an open socket or on standard input, a connection to a server, a
- *   message, a change to a watched file, a signal, or the exit of a child process that was started before the run;
- * - a function of `crypto`, `dns` or `WebAssembly` that was saved before the run (see `preload`);
- * - `fileHandle.readableWebStream()`, the `stream()` of a file's blob, `navigator.locks`, `node:inspector` and native
- *   addons;
- * - if the test itself runs on a worker thread: messages to ports, and `import()` through a custom loader.
- */
+/** Virtual time would have passed while real I/O was pending; see "Real I/O" in docs/api-testing.md. */
 export class RealIOError extends SimulationError {
   override readonly name = "RealIOError";
   constructor(origin: Origin, kinds: readonly string[], dump: string, shared?: string) {

@@ -36,19 +36,15 @@ export interface FullExploration {
   /** The number of schedules tried, without the runs in the real order. */
   readonly schedules: number;
   /**
-   * True if `outcomes` has the result of every seed and every real run. False if `maxSchedules` or `from` left
-   * schedules out, with `stepMs`, if the program drew from `Math.random` or `randomUnit`, if two timers were so close
-   * that real lateness could swap them, and on platforms other than Node, which do not show their microtasks.
-   *
-   * Each wait before a timer's start may make that timer 1 ms late. With `stepMs`, only some timings are tried: a timer
-   * fires before a step or after it, and wake-ups are all on time or all late.
+   * True if `outcomes` has the result of every seed and every real run. For the reasons why it may be false, see
+   * "Exhaustive search" in docs/api-testing.md.
    */
   readonly complete: boolean;
   /** The different results, by their text (JSON if possible), in the order of their first occurrence. */
   readonly outcomes: ReadonlyMap<string, ScheduleOccurrences>;
 }
 
-/** The occurrences of a result. */
+/** How often a result of `exploreAll` occurred, and how to replay it. */
 export interface ScheduleOccurrences {
   /** The number of schedules that gave it, at least 1. */
   readonly count: number;
@@ -59,22 +55,15 @@ export interface ScheduleOccurrences {
 const DEFAULT_MAX_SCHEDULES = 100_000;
 
 /**
- * Simulates `fn` under all its schedules, one after another. For small programs: `n` steps with a choice of two each
- * have `2 ** n` schedules. `randomUnit` and `Math.random` return the same numbers in each. With the option `stepMs`, a
- * timer that is due within that time may fire before any step.
+ * Simulates `fn` under all its schedules, one after another. Use it for small programs, since `n` steps with two choices each
+ * make `2 ** n` schedules. For the choices that it varies, see "Exhaustive search" in docs/api-testing.md.
  *
- * The search tries all combinations of these choices:
- * - the ready goroutine that runs next, or the due timer that fires;
- * - the moment at which it runs, if microtasks or ticks of other goroutines are still queued;
- * - the ready case that a select takes, and each result of `randomBelow`;
- * - in the order of a real run: the kind of code that calls `fn`, and up to two operations at which a time slice ends.
- *
- * It does not vary the results of `external`. Without `stepMs` it assumes that code takes no time, so that no timer
- * falls due while a goroutine can run.
- *
- * @throws {ScheduleError} (as a rejection) for the first schedule that fails; its `cause` is what
- * `simulate` throws. {NotRepeatableError} if the program runs differently under the same choices;
- * {ConcurrentSimulationError}, {ProgramError} and {OptionError} as `simulate`; the reason of the option `signal`.
+ * @throws {ScheduleError} (as a rejection, like the others) for the first schedule that fails. Its `cause` is what `simulate`
+ *   throws.
+ * @throws {NotRepeatableError} if the program runs differently under the same choices.
+ * @throws {ConcurrentSimulationError} inside another simulation.
+ * @throws {ProgramError, OptionError} if an argument is not valid.
+ * @throws the reason of the option `signal`, if that is aborted.
  */
 export async function exploreAll<T>(
   fn: Program<T>,

@@ -40,9 +40,9 @@ export interface Exploration {
   readonly elapsedMs: number;
 }
 
-/** The occurrences of a result. */
+/** How often a result of `explore` occurred, and how to replay it. */
 export interface Occurrences {
-  /** The number of the given seeds that gave it; 1 if only further runs did. */
+  /** How many of your seeds gave this result; 1 if only the added runs did. */
   readonly count: number;
   /** The first seed that gave it. */
   readonly seed: number;
@@ -57,34 +57,32 @@ const STEPS_PER_LOOP_ITERATION = 2000;
 const STEPS_PER_RUN = 20;
 
 /**
- * Simulates `fn` under each of `seeds`, and counts the different results. It then adds about a seventh as many runs,
- * and at least five. These interleave goroutines at plain awaits, follow the order of a real run, or check that a seed
- * replays.
+ * Simulates `fn` under each of `seeds`, and counts the different results. It stops at the first seed that fails.
  *
- * A plain await is one of a promise that is not an operation of this package. The kinds of run have their own seeds:
- * - Below 2 ** 32: any ready goroutine may run after each operation, and then runs through its plain awaits.
- * - From 10 billion, one run for every 8 seeds: a goroutine may also run during the plain awaits of others.
- * - From 20, 30 and 40 billion, one run for every 50 seeds and at least three: the order of a real run on an idle
- *   machine. The program is called from a goroutine, a microtask or a callback, which decides whether goroutines,
- *   microtasks or ticks run first. A test that awaits a program usually calls it from a microtask.
+ * It also adds about a seventh as many runs with other strategies. These report very large seeds, which you replay like any
+ * other. See "Scheduling strategies" in docs/api-testing.md.
  *
- * For more runs of one kind, give seeds of its range: `explore({ from: 1e10, to: 1e10 + 999 }, fn)`. A failing run of
- * more than 5,000 steps is neither shrunk nor listed. Livelocks and runs in the real order are listed, but not shrunk.
+ * @throws {ExploreError} (as a rejection, like the others) for the first seed that fails, with a shrunk schedule. Its `cause`
+ *   is what `simulate` throws for that seed.
+ * @throws {NotRepeatableError} if a run depends on earlier ones.
+ * @throws {ConcurrentSimulationError} inside another simulation.
+ * @throws {SeedsError, ProgramError, OptionError} if an argument is not valid.
+ * @throws {SeedError} when it reaches an invalid seed.
+ * @throws the reason of the option `signal`, if that is aborted.
  *
- * A package may remember a timer that the end of a run has dropped, and not start it again. So a run that drops a new
- * kind of timer is repeated. If the repetition does not start that timer, these rules apply:
- * - A timeout is fired once a run has lasted long enough to reach it, and at the end of every later run. One that no
- *   run reaches, such as a watchdog, never fires.
- * - An interval, or a timeout that restarts itself or throws, stays dropped and causes a warning. It may be a harmless
- *   cleanup timer, or update a cached clock.
+ * @example
+ * ```ts
+ * import { chan, go } from "goroutine-kit";
+ * import { explore } from "goroutine-kit/testing";
  *
- * This check sees only the `setTimeout` and `setInterval` of the exploration's own runs. If other code has started the
- * package's timer before, reset the package, or explore in a file of its own.
- *
- * @throws {ExploreError} (as a rejection) for the first seed that fails, with a shrunk schedule; its `cause` is what
- * `simulate` throws for that seed. {NotRepeatableError} if a run depends on earlier ones; {SeedsError} if `seeds` is
- * not valid; {SeedError} when it reaches an invalid seed; {ConcurrentSimulationError}, {ProgramError} and {OptionError}
- * as `simulate`; the reason of the option `signal`.
+ * const { outcomes } = await explore(100, () => {
+ *   const replies = chan<string>(2);
+ *   go(() => replies.send("a"));
+ *   go(() => replies.send("b"));
+ *   return replies.recv();
+ * });
+ * console.log([...outcomes.keys()].sort().join(" or ")); // => a or b
+ * ```
  */
 export async function explore<T>(
   seeds: Seeds,

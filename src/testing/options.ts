@@ -13,35 +13,26 @@ import type { LineWriter } from "./transcript.ts";
 
 /** The options of `simulate`. */
 export interface SimulateOptions {
-  /**
-   * The largest number of steps, an integer or Infinity; 10 million by default. Without this option and
-   * `maxTimeMs`, a run prints a warning once intervals have fired 250,000 times with no other timer to wait for.
-   */
+  /** The largest number of steps, an integer or Infinity; 10 million by default. */
   readonly maxSteps?: number | undefined;
   /** The largest virtual time, in milliseconds; no limit by default. */
   readonly maxTimeMs?: number | undefined;
   /**
    * The largest virtual time of a step, in milliseconds. With 0, the default, time stands still while any goroutine
-   * is ready, so no timer fires while one is running. With more, each step takes a random time up to that, so that
-   * timers race with running code as they do in reality. In half of all runs the event loop also wakes late, by up to
-   * three times that. Recommended for programs with timers, with a small fraction of their durations.
-   *
-   * The delays add up, so 500 waits of 1 ms can lose against a timeout of 505 ms, as they do in reality.
+   * is ready. With more, each step takes a random time up to that, so that timers race with running code as they do in
+   * reality. If your program has timers, set it to a small fraction of their durations.
    */
   readonly stepMs?: number | undefined;
   /**
-   * The treatment of goroutines that are alive when the main goroutine returns. `"abandon"`, the default: they stop,
-   * as in Go. `"fail"`: ready ones run on until all have ended or wait, without time passing, and any that are left
-   * are a LeakError.
+   * What happens to goroutines that are alive when the main goroutine returns. With `"abandon"`, the default, they stop, as in
+   * Go. With `"fail"`, they run on until all have ended or wait, without time passing, and any that are left cause a LeakError.
    */
   readonly leaks?: "abandon" | "fail" | undefined;
   /** Called with each line of the transcript, one for each step. The same seed gives the same lines, to the byte. */
   readonly transcript?: LineWriter | undefined;
   /**
-   * Ends the call, which rejects with the signal's reason: between two runs, or while a run waits for `external`.
-   *
-   * Without it, an exploration that a test runner has given up goes on in the background, and alternates with those of
-   * later tests. Only an `external` that never ends holds these up.
+   * Ends the call between two runs, or while a run waits for `external`. Pass your test's signal, or an exploration that has
+   * timed out goes on in the background. It then takes turns with later tests, and blocks them if an `external` never ends.
    */
   readonly signal?: AbortSignal | undefined;
 }

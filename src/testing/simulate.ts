@@ -22,35 +22,37 @@ import { following, parseSwitches, seeded } from "./switches.ts";
 import { asExternal } from "./wrappers.ts";
 
 /**
- * Runs `fn` as the main goroutine in virtual time, with all choices determined by `seed`: which ready goroutine runs
- * next, which ready case a select takes, and which of several due timers fires first. When all goroutines wait, the
- * clock jumps to the next timer. Returns the result of `fn`; goroutines that are still alive then are abandoned, as
- * in Go.
+ * Runs `fn` as the main goroutine in virtual time, and returns its result. `seed` determines every choice: which ready
+ * goroutine runs next, which ready case a select takes, and which of several due timers fires first. When all goroutines
+ * wait, the clock jumps to the next timer.
  *
- * Create channels and locks inside `fn`: those made outside keep their state from run to run. The platform's
- * timers, clocks and `Math.random` are virtual too, except in a browser. Real I/O never ends in a simulation; see
- * `external`. Concurrent calls run one after another.
+ * Create channels and locks inside `fn`, because those made outside keep their state from run to run. The platform's timers,
+ * clocks and `Math.random` are virtual too, except in a browser. Real I/O never ends in a simulation, so wrap it in
+ * `external`. Concurrent calls run one after another. See also "Virtual time" and "Real I/O" in docs/api-testing.md.
  *
- * These are virtual: the timer globals, `node:timers`, `node:timers/promises`, `AbortSignal.timeout`, `Date`,
- * `performance.now`, `process.hrtime` and `process.uptime`. Time starts at midnight UTC on 1 January 2000. A loop that
- * polls with `setImmediate` or `Date.now()` slowly moves it. Promise microtasks, ticks, immediates and timeouts of
- * equal delay keep their order. Timeouts of different delays that are due at the same instant fire in either order.
+ * @param seed an integer from 0 to 4,294,967,295, or a seed that `explore` has reported.
+ * @throws {PanicError} (as a rejection, like the others) if an error escapes `fn` or another goroutine. That error is its `cause`.
+ * @throws {DeadlockError} if all goroutines wait and no timer is left.
+ * @throws {StepLimitError, TimeLimitError} if the run exceeds `maxSteps` or `maxTimeMs`.
+ * @throws {LeakError} if goroutines are left and the option `leaks` is `"fail"`.
+ * @throws {UnhandledRejectionError} if a rejection has no handler in time.
+ * @throws {RealIOError} if time would pass during real I/O.
+ * @throws {ConcurrentSimulationError} inside another simulation.
+ * @throws {SeedError, ProgramError, OptionError} if an argument is not valid.
+ * @throws the reason of the option `signal`, if that is aborted.
  *
- * Fake timers that were installed before the run return after it. Those that `fn` installs replace the virtual timers,
- * so only `fn` advances them; a run that fails removes them. `vi.waitFor`, `vi.waitUntil` and `expect.poll` use real
- * timers, and so fail the run.
+ * @example
+ * ```ts
+ * import { now, since, sleep } from "goroutine-kit";
+ * import { simulate } from "goroutine-kit/testing";
  *
- * When `fn` has returned, pending immediates and timeouts of 0 ms still fire, and those that they start, eight levels
- * deep. They cannot fail the run. So a package that batches its work behind an immediate still works afterwards. A run
- * that has nothing to wait for but 10,000 unreferenced timers in a row counts as a deadlock.
- *
- * @param seed an integer from 0 to 4,294,967,295, or a seed that `explore` has named.
- * @throws {DeadlockError} (as a rejection) if all goroutines wait and no timer is left; {PanicError} if an
- * error escapes `fn` or another goroutine, with that error as its `cause`; {StepLimitError} or {TimeLimitError} if a
- * limit is exceeded; {LeakError} if goroutines are left and the option `leaks` is `"fail"`;
- * {UnhandledRejectionError} if a rejection has no handler in time; {RealIOError} if time would pass during real I/O;
- * {ConcurrentSimulationError} inside another simulation; {SeedError}, {ProgramError} and {OptionError} if an
- * argument is not valid; the reason of the option `signal`.
+ * const elapsedMs = await simulate(1, async () => {
+ *   const start = now();
+ *   await sleep(60_000); // takes no real time
+ *   return since(start);
+ * });
+ * console.log(elapsedMs); // => 60000
+ * ```
  */
 export async function simulate<T>(
   seed: number,
@@ -137,7 +139,8 @@ export function external<T>(what: () => PromiseLike<T>): PromiseLike<T> {
  * time. In your own code, look the function up at each call, or import it by name from `node:timers` (not in Jest's ES
  * modules).
  *
- * @throws (as a rejection) what `load()` throws or rejects with; {ProgramError} if it is not a function.
+ * @throws (as a rejection) what `load()` throws or rejects with.
+ * @throws {ProgramError} (as a rejection) if it is not a function.
  */
 export async function preload<T>(load: () => PromiseLike<T> | T): Promise<T> {
   checkProgram("preload", load);

@@ -12,6 +12,10 @@ import { ROOT, readText } from "../../src/tools/root.ts";
 const read = (name: string): string => readText(join(ROOT, `docs/${name}.md`));
 const names = parseNames(readText(join(ROOT, "test/api/names.txt")));
 
+function anchorsOf(page: string): string[] {
+  return (read(page).match(/(?<=^#+ ).*/gm) ?? []).map(anchorOf);
+}
+
 /** The text from a heading to the next one. */
 function sectionOf(page: string, heading: string): string | undefined {
   return read(page)
@@ -32,10 +36,17 @@ describe("the reference pages", () => {
     expect(sectionOf("api-pipeline", "`mapUnordered`")).toMatch(/`stopOnError`.*\]\(#map\)/);
   });
 
+  it("keep the corner cases of parallel out of its entry, and link to them", () => {
+    const entry = sectionOf("api-parallel", "`parallel`");
+    expect(entry).toContain("[Failed imports](#failed-imports)");
+    expect(entry).not.toContain("NotDeclaredError");
+    expect(sectionOf("api-parallel", "Reloading")).toContain("NotDeclaredError");
+  });
+
   it("leave out what only the package or the compiler uses", () => {
     const all = REFERENCE_PAGES.map(({ name }) => read(name)).join("\n");
     expect(
-      all.match(/SharedLocation|LastResort|Checked\w*<|this\.#|`address|`replay`/g),
+      all.match(/SharedLocation|LastResort|Checked\w*<|this\.#|`address|`replay`|\binfer [A-Z]/g),
     ).toBeNull();
   });
 });
@@ -56,8 +67,21 @@ describe.each(REFERENCE_PAGES)("docs/$name.md", ({ name: page, entryPoints }) =>
     expect(read(page).match(/^ *(- )?@\w+|\{@link|[^$]\{[A-Z][\w, ]*\}/gm)).toBeNull();
   });
 
+  it("gives each cause of an error a line of its own", () => {
+    expect(read(page).match(/^- Throws .*; `[A-Z].*/gm)).toBeNull();
+  });
+
+  it("has turned each reference to a section into a link that leads there", () => {
+    expect(read(page).match(/"\s+in\s+docs\/.*/g)).toBeNull();
+    const links = [...read(page).matchAll(/\]\((?:([\w-]+)\.md)?#([^)]+)\)/g)];
+    const broken = links.filter(
+      ([, target = page, anchor = ""]) => !anchorsOf(target).includes(anchor),
+    );
+    expect(broken.map(([link]) => link)).toEqual([]);
+  });
+
   it("gives each heading an anchor of its own", () => {
-    const anchors = (read(page).match(/(?<=^#+ ).*/gm) ?? []).map(anchorOf);
+    const anchors = anchorsOf(page);
     expect(anchors.filter((anchor, i) => anchors.indexOf(anchor) !== i)).toEqual([]);
   });
 });

@@ -20,7 +20,7 @@ export { Canceled, CanceledError };
 /** The class of `DeadlineExceeded`. */
 export class DeadlineExceededError extends Error {
   override readonly name = "DeadlineExceededError";
-  /** True for all errors that mean "too late", as Go's `Timeout()`. */
+  /** Always true. It marks an error as a timeout, like Go's `Timeout()`. */
   readonly timeout = true;
   constructor() {
     super("context deadline exceeded");

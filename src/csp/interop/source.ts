@@ -57,7 +57,7 @@ export interface SourceOptions {
   readonly capacity?: number | undefined;
   /** Stops the source when it is aborted, with the signal's reason. */
   readonly cancel?: Cancel | undefined;
-  /** Works like `cancel`, so that a context serves as options. If both are given, either stops it. */
+  /** Works like `cancel`, so you can pass a context in place of the options. If both are given, either stops it. */
   readonly signal?: AbortSignal | undefined;
 }
 

@@ -62,7 +62,7 @@ export class MapError extends AggregateError {
 /** The source of `idleTimeout` has been silent for too long. */
 export class IdleTimeoutError extends Error {
   override readonly name = "IdleTimeoutError";
-  /** True for all errors that mean "too late", as for those of a context. */
+  /** Always true, as on `DeadlineExceeded`, so that one check finds both kinds of timeout. */
   readonly timeout = true;
   constructor(timeoutMs: number) {
     super(`idleTimeout: the source was silent for ${timeoutMs} ms`);
@@ -105,7 +105,7 @@ export class BurstError extends RangeError {
 /** The RateLimiter would not allow the events before the deadline of the context. */
 export class RateDeadlineError extends Error {
   override readonly name = "RateDeadlineError";
-  /** True for all errors that mean "too late", as for those of a context. */
+  /** Always true, as on `DeadlineExceeded`, so that one check finds both kinds of timeout. */
   readonly timeout = true;
   constructor(n: number, leftMs: number) {
     super(`RateLimiter.wait: ${n} events would exceed the context's deadline, in ${leftMs} ms`);

@@ -55,7 +55,7 @@ import { GOING, WAITING } from "./operations.ts";
 import { WaitGroup } from "./wait-group.ts";
 
 /**
- * The function of a goroutine in a Group: async, generator or plain. It fails by throwing or, as in Go, by
+ * The function of a goroutine in a Group: async, generator or plain, without arguments. It fails by throwing or, as in Go, by
  * returning an Error (`return ctx.err()`). Other return values are the results of a group made by
  * `withResults<T>`, whose `R` is `T[]`; other groups ignore them.
  */

@@ -26,7 +26,7 @@ import {
 } from "./operations.ts";
 import { RankedQueue } from "./ranked-queue.ts";
 
-/** The options of `withLock`. A context serves as options. */
+/** The options of `withLock`. You can pass a context in place of the options. */
 export interface LockOptions {
   /** The weight to acquire of a semaphore; 1 by default. */
   readonly weight?: number | undefined;

@@ -22,29 +22,11 @@ let isTransferUsed = false;
  * argument of `postMessage`. Returns `value`, which must be the whole argument, result, thrown value or channel value,
  * not a property of it.
  *
- * The list may have whatever the platform can transfer, such as an ArrayBuffer, MessagePort, stream, FileHandle or
- * OffscreenCanvas. For a typed array or a Buffer, list its `.buffer`. A buffer that the platform will not move, such as
- * Node's pool of small Buffers or the memory of a WebAssembly module, is copied.
+ * You can list whatever the platform can transfer, such as an ArrayBuffer, MessagePort, stream, FileHandle or
+ * OffscreenCanvas. For a typed array or a Buffer, list its `.buffer`. Once `value` has been sent, the sender can no longer
+ * use these objects. If the send is cancelled or refused, it keeps them.
  *
- * The sender can no longer use the objects once `value` has been sent. If the send is cancelled or refused, it keeps
- * them. It must leave them alone while the send waits: if the platform then refuses to move one, the send throws a
- * CannotCrossError and the receive a TransferLostError. The same happens with a FileHandle that is being read, or an
- * OffscreenCanvas that has a context, which cannot be detected in advance.
- *
- * A stream's source or sink stays on the sender's thread, and does not keep a worker from ending. If that thread ends first,
- * a read or a write fails with a TransferLostError, or on another worker with an Error of the same message. A writer's `close` fails too.
- * An idle stream raises no error, so its `closed` and a `pipeTo` without chunks stay pending.
- * But once a read from a TransformStream has failed, its writable side fails too, so `pipeThrough` cancels its source. For
- * a TransformStream, all this holds only on the main thread, and once you have used one of its sides there, only `transfer`
- * can pass it on, not `postMessage`. A sender is not told when the receiver's thread ends.
- *
- * A browser delivers transferred objects, Blobs and SharedArrayBuffers only through the event loop, so receive values that
- * contain them with `await` or `select`. There, `recvSync` throws and drops such a value, and `tryRecv` and `trySelect` may
- * leave it in the channel.
- *
- * Deno does not check a transfer list until it moves the objects. So if a listed object is not transferable, the buffers beside
- * it may be gone, and the receive fails as well as the send. Deno also drops the messages on a transferred port whose other end
- * is closed. Bun cannot transfer streams.
+ * See also "Transferred objects", "Transferred streams" and "Differences by host" in docs/api-parallel.md.
  */
 export function transfer<T extends object>(value: T, list: readonly object[]): T {
   requireThat(Object(value) === value, "transfer: value", "an object", value);

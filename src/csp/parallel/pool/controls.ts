@@ -12,7 +12,7 @@ import { checkOptions } from "./settings.ts";
  * Sets the maximum number of workers that run parallel goroutines and returns the previous setting, which is NumCPU()
  * at first. If `n` is less than 1, the setting does not change. Workers are started on demand; surplus workers end
  * once nothing runs on them. Calls made with `until` have a separate set of workers, with the same limit. Blocked workers
- * do not count, nor do those that stand in after a failed import; see `parallel`.
+ * do not count, nor do those that stand in after a failed import; see "Workers" and "Failed imports" in docs/api-parallel.md.
  *
  * @throws {ProcessorsError} if `n` is not an integer.
  * @throws {OnMainThreadOnlyError} on a worker, except in a file of `--require`, where it does nothing.
@@ -57,8 +57,6 @@ export function workerStats(): WorkerStats {
  * fail with a ShutdownError, so wait for them first. A parallel goroutine started later starts new workers,
  * which are no longer kept warm. The settings of `configureWorkers` remain.
  *
- * In a browser and on Deno, it waits at most about five seconds for a worker that the host does not stop, which then keeps its locks.
- *
  * Most programs need not call this: workers do not keep the process alive.
  *
  * @throws {OnMainThreadOnlyError} (as a rejection) on a worker.
@@ -76,39 +74,23 @@ export interface RecycleOptions {
 }
 
 /**
- * With `warmFirst`, replaces all workers only once their successors are ready. GOMAXPROCS new workers import the modules of
- * all functions whose `warmUp` has succeeded, as do GOMAXPROCS more if any was warmed for `until`. Meanwhile the old workers
- * take every call. Then the new ones take over, and the old ones finish their work as they do without the option. Modules
- * that were not warmed are not checked.
+ * With `warmFirst`, the old workers take every call until the new ones have imported the modules of all functions whose
+ * `warmUp` has succeeded. If that fails, the old workers stay in service. Modules that were not warmed are not checked.
  *
- * There is no timeout: if an import hangs, the old workers go on serving, and the promise keeps the process alive. A later
- * recycling of either kind starts the imports anew on other workers, and this promise then shares their outcome.
- *
- * @throws (as a rejection) the error of an import, a NotDeclaredError if those modules have lost a function that was used, a
- *   WorkerDiedError if a new worker dies, or the reason why one could not start. The old workers then stay in service. But a
- *   worker that starts later, such as after a death, loads the new code.
- * @throws {ShutdownError} (as a rejection) if `shutdown` is called before the new workers have taken over.
- * @throws {TypeError} (as a rejection) if `warmFirst` is not a boolean.
+ * @throws (as a rejection, like the others) the error of an import, or the reason why a worker could not start.
+ * @throws {NotDeclaredError} if those modules have lost a function that was used.
+ * @throws {WorkerDiedError} if a new worker dies.
+ * @throws {ShutdownError} if `shutdown` is called before the new workers have taken over.
+ * @throws {TypeError} if `warmFirst` is not a boolean.
  */
 export function recycleWorkers(options: RecycleOptions | undefined): Promise<void>;
 /**
  * Replaces all workers without disturbing their work, and resolves when the old ones have ended. Use it to release leaked
- * memory, to reload code, or after Node's `setEnvironmentData`. See `parallel` for how functions are found in a
- * reloaded module. It does not check that the modules load; for that, pass `{ warmFirst: true }`. Node resolves symbolic
- * links once, so a deploy that switches a link such as `current` needs a restart.
+ * memory, to reload code, or after Node's `setEnvironmentData`. To check first that the new code loads, pass
+ * `{ warmFirst: true }`.
  *
- * Every later call runs on a fresh worker, even before the promise resolves. A call that has not begun may run on either
- * kind. If it waits five seconds for an import on an old worker, it moves to a fresh one, and that time doubles with each move.
- *
- * An old worker ends once its calls, generators and goroutines have, so one that never ends keeps the promise
- * pending, and the process alive, until `shutdown`. Timers, sockets and streams outside goroutines end with their worker, so
- * an unfinished stream that it has returned fails, and a context that it has returned never reaches its deadline.
- * Goroutines that a module started at its top level end too, provided that the worker ran nothing else when it imported the
- * module. To ensure that, call `warmUp` before the first call.
- *
- * Old workers do not count towards GOMAXPROCS, although their calls by `until` do. They share the limit of 256 extra
- * workers with blocked ones, beyond which calls wait. A process can start 65,535 workers in all. Await one recycling before
- * the next, or a busy machine may spend its time starting workers.
+ * An old worker ends once its calls, generators and goroutines have. If one of these never ends, the promise stays pending,
+ * and keeps the process alive, until `shutdown`. See also "Reloading" and "Recycling" in docs/api-parallel.md.
  *
  * @throws {OnMainThreadOnlyError} (as a rejection) on a worker.
  */

@@ -14,14 +14,8 @@ import { OnMainThreadOnlyError } from "../errors.ts";
 export interface WorkerSettings {
   /**
    * Node's limits on the memory of each worker that starts from now on; `recycleWorkers` replaces the others. A worker
-   * that exceeds its heap dies, and the calls that it has begun fail with a WorkerDiedError. If you limit the main heap,
-   * `maxYoungGenerationSizeMb` defaults to 16, because with more Node may abort the process instead.
-   *
-   * Node's `--max-old-space-size` overrides the limit on the main heap, and `--max-semi-space-size` that on the young
-   * generation, even from `NODE_OPTIONS`. A single large allocation, such as by a growing Map, can still abort the process.
-   * On Node 26, a leak of small objects can grow well past the limit and slow its worker to a crawl. In a browser, on Bun and
-   * with `workersFrom`, the limits only cause a warning; with `workersFrom` on Node, pass them to your own `new Worker`.
-   * Deno does not always report a worker that exceeds its heap, and the call then hangs, so make it with `until` and a timeout.
+   * that exceeds its heap dies, and the calls that it has begun fail with a WorkerDiedError. For the cases in which a limit
+   * does not hold, see "Memory limits" and "Differences by host" in docs/api-parallel.md.
    */
   readonly resourceLimits?: ResourceLimits | undefined;
   /**
