@@ -12,7 +12,7 @@ import { variantPages } from "../../site/examples/variants.ts";
 import { siteLinks } from "../../site/guides/links.ts";
 import { PAPER_SOURCE } from "../../site/paper/paper.ts";
 import { type Example, readExamples } from "../../src/tools/cli/examples/catalogue.ts";
-import { introductionOf, isLong, StepError, stepsOf } from "../../src/tools/cli/examples/steps.ts";
+import { introductionOf, StepError, stepsOf } from "../../src/tools/cli/examples/steps.ts";
 import { ROOT, readText } from "../../src/tools/root.ts";
 import { folderWith } from "../temporary-folder.ts";
 
@@ -107,9 +107,6 @@ describe("the README of an example", () => {
     expect(readText(file), "run: npm run generate").toBe(readme);
     const excerpts = listingsIn(readme);
     expect(excerpts).toHaveLength(4);
-    const points = steps.filter(({ isPoint }) => isPoint);
-    expect(points.length > 0).toBe(!isLong(steps));
-    for (const { text } of points) expect(readme).toContain(text);
     for (const { file, source } of example.programs) {
       const imports = source.match(/^(import|from \S+ import|\} from) .*/gm);
       const [excerpt] = listingsIn(readme.slice(readme.indexOf(`rom [${file}]`)));

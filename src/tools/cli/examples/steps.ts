@@ -8,12 +8,11 @@
  *     ts: await operationDone.recv
  *     go: <-operationDone
  *
- * A paragraph may have four more lines:
+ * A paragraph may have three more lines:
  * - `title: …` begins a section of a long example.
  * - `readme: yes` selects the step for the README's listings. If no step has it, they show the whole programs.
- * - `point: yes` marks the steps that make the example's point, whose notes introduce the README's listings.
- * - `differs: yes` takes its place in a long example, and marks every step in which the styles differ. The terminal
- *   leaves out the other steps, and the site folds the sections that have no such step.
+ * - `differs: yes` marks every step of a long example in which the styles differ. The terminal leaves out the other
+ *   steps, and the site folds the sections that have no such step.
  *
  * Invariant: the imports and the lines of all steps, in order, are the whole program.
  */
@@ -30,8 +29,6 @@ export interface Step {
   readonly title: string | undefined;
   /** Whether it belongs to the excerpt in the README. */
   readonly isKey: boolean;
-  /** Whether it makes the example's point. */
-  readonly isPoint: boolean;
   /** Whether it is marked as one in which the styles differ. */
   readonly differs: boolean;
   /** The lines by language; a step may have none in some languages. */
@@ -78,7 +75,6 @@ function split(example: Example, written: readonly Written[]): readonly Step[] {
       text,
       title: starts.get("title"),
       isKey: starts.has("readme"),
-      isPoint: starts.has("point"),
       differs: starts.has("differs"),
       code: Object.fromEntries(
         parts.flatMap(({ name, code }) => (code[i] ? [[name, code[i]] as const] : [])),
