@@ -5,7 +5,6 @@
 import { type ChildProcess, spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { mkdtempSync, rmSync } from "node:fs";
-import { connect as connectSocket } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { connect, type NatsConnection } from "@nats-io/transport-node";
@@ -61,17 +60,29 @@ export class Server implements AsyncDisposable {
     return server;
   }
 
-  /** Starts the server on its port and folder. Resolves once it accepts connections. */
+  /** Starts the server on its port and folder. Resolves once it listens, or rejects with its log if it ends first. */
   async restart(...more: readonly string[]): Promise<void> {
     const args = ["-a", "127.0.0.1", "-p", `${this.port}`, "-js", "-sd", this.#folder];
-    const child = spawn(this.#program, [...args, ...this.#flags, ...more], { stdio: "ignore" });
+    const child = spawn(this.#program, [...args, ...this.#flags, ...more], {
+      stdio: ["ignore", "ignore", "pipe"],
+    });
     children.add(child);
     child.once("exit", () => children.delete(child));
     this.#child = child;
-    while (!(await accepts(this.port))) {
-      if (child.exitCode !== null) throw new Error(`nats-server ended with ${child.exitCode}`);
-      await new Promise((resolve) => setTimeout(resolve, 20));
-    }
+    const ports = this.#flags.includes("--cluster") ? ["client", "route"] : ["client"];
+    let log = "";
+    await new Promise<void>((resolve, reject) => {
+      child.stderr.on("data", (text) => {
+        log += text;
+        if (!ports.every((kind) => log.includes(`Listening for ${kind} connections`))) return;
+        // The pipe keeps flowing, so the server never waits to write.
+        child.stderr.removeAllListeners("data");
+        resolve();
+      });
+      child.once("close", (status, signal) =>
+        reject(new Error(`nats-server ended with ${signal ?? status}:\n${log}`)),
+      );
+    });
   }
 
   /** Kills the process. */
@@ -142,16 +153,4 @@ export async function startServers(
       ),
     ),
   );
-}
-
-async function accepts(port: number): Promise<boolean> {
-  const socket = connectSocket(port, "127.0.0.1");
-  try {
-    await once(socket, "connect");
-    return true;
-  } catch {
-    return false;
-  } finally {
-    socket.destroy();
-  }
 }
