@@ -131,9 +131,10 @@ export function siteFooter(file: string): string {
   return `<footer class="site">${parts.join(" · ")}</footer>`;
 }
 
-/** A section is a page, or a folder with all its pages. The tutorial and the guides about benchmarks form their own. */
+/** A section is a page, or a folder with all its pages. Some pages in `guides` belong to other sections. */
 function sectionOf(file: string): string {
   if (file === TUTORIAL_PAGE) return file;
+  if (file.startsWith("guides/api")) return "api";
   if (/^guides\/(benchmark|results)/.test(file)) return "benchmarks";
-  return file.includes("/") ? file.replace(/\/.*/, "") : file;
+  return file.replace(/\/.*/, "");
 }
