@@ -35,9 +35,9 @@ export function newNodeView(
     pathLength: 100,
     transform: "rotate(-90)",
   });
-  // Below the top node, the term would cover its links.
-  const place = node === 1 ? { class: "term right", x: 40, y: 4 } : { class: "term", y: 52 };
-  const term = svg("text", place);
+  // The term stands outside the ring, where no message can cover it.
+  const outside = { class: "term", y: node === 2 || node === 5 ? -42 : 52 };
+  const term = svg("text", node === 1 ? { class: "term right", x: 40, y: 4 } : outside);
   // The button has an accessible name, so the visible texts stand beside it.
   const target = svg(
     "g",
