@@ -13,18 +13,28 @@ export interface Column {
   /** The path of the file in the repository. */
   readonly path: string;
   readonly source: string;
+  /** Shown folded, above the source. */
+  readonly imports?: string;
+  /** The heading links to the first line that contains `code`. */
+  readonly landmark?: { readonly code: string; readonly title: string } | undefined;
 }
 
 export function sourceColumns(columns: readonly Column[]): string {
   const tabs = Object.fromEntries(columns.map(({ title }, i) => [i, title]));
   const rows = alignedRows(columns);
-  const sections = columns.map(({ kind, title, path, source }, side) => {
+  const sections = columns.map(({ kind, title, path, source, imports, landmark }, side) => {
     const lines = highlighted(source.trimEnd(), languageOf(path)).split(/(?=<span class="line")/);
+    const at = source.split("\n").findIndex((line) => landmark && line.includes(landmark.code));
+    if (at >= 0) lines[at] = `<span id="landmark-${side}"></span>${lines[at]}`;
+    const link = at >= 0 ? ` <a href="#landmark-${side}">${landmark?.title}</a>` : "";
+    const folded = imports
+      ? `<details><summary>Imports</summary><pre><code>${highlighted(imports, languageOf(path))}</code></pre></details>`
+      : "";
     const parts = rows?.map(
       ({ differs, lengths }) =>
         `<code${differs ? ' class="differs"' : ""}>${lines.splice(0, lengths[side]).join("")}</code>`,
     );
-    return `<section class="${kind}"><h2>${title} <small>${escapeHtml(path)}</small></h2><pre>${parts?.join("") ?? `<code>${lines.join("")}</code>`}</pre></section>`;
+    return `<section class="${kind}"><h2>${title} <small>${escapeHtml(path)}</small>${link}</h2>${folded}<pre>${parts?.join("") ?? `<code>${lines.join("")}</code>`}</pre></section>`;
   });
   return `${rows ? "<p>Tinted lines differ between the two files.</p>" : ""}
 ${columns.length > 1 ? choice("side", tabs) : ""}

@@ -15,6 +15,12 @@ const GROUPS: readonly SourcePage["group"][] = [
   "Shared by both",
 ];
 
+/** The heart of each Raft, which lies far below the top of its file. */
+const LANDMARKS: Readonly<Record<string, Column["landmark"]>> = {
+  [`${CSP}/owner.ts`]: { code: "async #loop(", title: "Go to the loop" },
+  [`${THREADS}/monitor.ts`]: { code: "async turn(", title: "Go to the turn" },
+};
+
 export function raftPages(root: string, links: Links): Page[] {
   const sources = sourcePages(root);
   const readme = readText(join(root, README));
@@ -46,13 +52,12 @@ function filesOf(sources: readonly SourcePage[], current?: SourcePage): string {
 
 function pageOf(root: string, source: SourcePage, sources: readonly SourcePage[]): Page {
   const { file, title, group, paths } = source;
-  const columns = paths.map(
-    (path): Column => ({
-      ...headOf(path),
-      path,
-      source: unwrapped(readText(join(root, path))),
-    }),
-  );
+  const columns = paths.map((path): Column => {
+    const whole = unwrapped(readText(join(root, path)));
+    const [block = "", imports = ""] = /^((?:import [^;]*;\n)+)\n/m.exec(whole) ?? [];
+    const rest = { source: whole.replace(block, ""), imports: imports.trimEnd() };
+    return { ...headOf(path), path, ...rest, landmark: LANDMARKS[path] };
+  });
   return {
     file,
     title: `${title} of the Raft node`,

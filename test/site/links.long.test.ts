@@ -1,8 +1,10 @@
 // The pages of the Rafts' sources, and where the links of the repository's documents lead on the site.
 
+import { parseHTML } from "linkedom";
 import { describe, expect, it } from "vitest";
 import { siteLinks } from "../../site/guides/links.ts";
 import { guidePages } from "../../site/guides/pages.ts";
+import { siteHeader } from "../../site/layout/layout.ts";
 import { raftPages } from "../../site/raft/pages.ts";
 import { sourcePages } from "../../site/raft/sources.ts";
 import { ROOT } from "../../src/tools/root.ts";
@@ -43,6 +45,23 @@ describe("the sources of the Rafts", () => {
       "/**\n * One sentence.\n * - An item.\n */\nawait 1 &lt; 2;",
     );
   });
+});
+
+it("the page of the owner and the monitor folds their imports, and links to the loop and the turn", () => {
+  const page = raftPages(ROOT, siteLinks(ROOT)).find(({ file }) => file === "raft/owner.ts.html");
+  const { document } = parseHTML(`<main>${page?.body}</main>`);
+  for (const [kind, code] of Object.entries({ go: "async #loop(", threads: "async turn(" })) {
+    const find = (selector: string) => document.querySelector(`.columns > .${kind} ${selector}`);
+    expect(find("details pre")?.textContent).toMatch(/^import /);
+    expect(find("> pre")?.textContent).not.toMatch(/^import /m);
+    expect(find(`${find("h2 a")?.getAttribute("href")} + .line`)?.textContent).toContain(code);
+  }
+});
+
+it("the menu counts a one-page reference as part of the API", () => {
+  expect(siteHeader("guides/api-pipeline.html").match(/(?<=aria-current="page">)\w+/g)).toEqual([
+    "API",
+  ]);
 });
 
 describe("a link", () => {

@@ -100,7 +100,7 @@ describe.runIf(hasBrowser)("the site", () => {
     ["guides/index.html", "main li b, main li span"],
     ["guides/tutorial.html", "main > p, main h2, main pre"],
     ["examples/04-lock.html", ".lead, .step > pre.ts:not(.none), .prints .ts, .timeline .name"],
-    ["raft/owner.ts.html", ".columns .go pre, .files a"],
+    ["raft/owner.ts.html", ".columns .go > pre, .columns .go h2 a, .files a"],
     ["clusters.html#7/@900", "#go-panel .key, .inside > .key, #go-logs .committed, #story"],
     ["paper.html#7/@900", "main > p, .listing pre, #go-panel .key, .inside > .key"],
     ["playground.html", ".intro p, .cm-line, #output, .timeline .name"],
