@@ -65,7 +65,7 @@ describe("examples", () => {
   it("leaves the path through the student's paper on a screen of 24 lines", async () => {
     // The prompt takes the last line.
     expect((await run()).out.split("\n").slice(-24).join("\n")).toMatch(
-      /^The student's paper.*\n {4}goroutine +draft, "Goroutines".*\n {4}raft .*\nPatterns\n/s,
+      /^Kiederle's paper.*\n {4}goroutine +draft, "Goroutines".*\n {4}raft .*\nPatterns\n/s,
     );
     expect((await runIn(40)).out).not.toMatch(/.{41}/);
   });
