@@ -4,6 +4,7 @@
 import { Event, Lock, main, Thread, Timer } from "goroutine-kit/threading";
 
 const HOUR_MS = 3_600_000;
+// An hour is too long to fire, even on a slow machine.
 const timeoutsMs = [HOUR_MS, HOUR_MS, 10];
 
 class RestartableTimer {

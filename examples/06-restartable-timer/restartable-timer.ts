@@ -4,6 +4,7 @@
 import { chan, go, main, newTimer, recv, type SendChan, select } from "goroutine-kit";
 
 const HOUR_MS = 3_600_000;
+// An hour is too long to fire, even on a slow machine.
 const timeoutsMs = [HOUR_MS, HOUR_MS, 10];
 
 async function leader(heartbeats: SendChan<number>) {
