@@ -62,6 +62,7 @@ export function examplePage(options: ExamplePageOptions): Page {
   const isLong = sections.length > 0;
   const leading = isLong ? 2 : 1;
   const [advice, others] = [notes.slice(0, leading), notes.slice(leading)];
+  const hasNotes = others.some((note) => !note.startsWith("Our paper discusses"));
   return {
     file: `examples/${example.folder}.html`,
     title: title.replaceAll("`", ""),
@@ -84,7 +85,7 @@ ${inSections(rows)
   .join("\n")}
 <div class="row prints"><p>Output</p>${programs.map(outputOf).join("")}</div>
 </div>
-<section class="notes"><h2 id="notes">Notes on the four programs</h2>
+<section class="notes">${hasNotes ? '<h2 id="notes">Notes on the four programs</h2>' : ""}
 ${[...(paper ? [`Paper: [${paper}](${PAPER_URL})`] : []), ...others].map(remarkOf).join("\n")}
 <p class="remark">To run all four: <code>npm run examples -- ${example.name}</code></p>${playgroundRemarkOf(example)}</section>
 ${runOf(run)}
@@ -162,7 +163,11 @@ function introOf(example: Example, program: Program): string {
   const id = playable(example, program)?.id;
   const link =
     id === undefined ? "" : ` <a href="${playgroundLink(id)}">Open in the playground</a>`;
-  return `<div class="${program.language.name}">${inline(introductionOf(program))}${link}</div>`;
+  const text = introductionOf(program);
+  const first = inReadingOrder(example).find(
+    (other) => other.language.style === program.language.style && introductionOf(other) === text,
+  );
+  return `<div class="${program.language.name}"><span${first === program ? "" : ' class="repeated"'}>${inline(text)}</span>${link}</div>`;
 }
 
 /** Splits the steps before each title. */

@@ -166,6 +166,13 @@ describe("the page of an example", () => {
     expect(head?.nextElementSibling?.className).toBe(port);
   });
 
+  it("marks a caption that repeats its neighbour's, and has a heading for notes only if there are any", () => {
+    expect(bodyOf("operation-done").match(/class="repeated"/g)).toHaveLength(2);
+    expect(bodyOf("operation-done")).not.toContain('id="notes"');
+    expect(bodyOf("goroutine")).not.toContain('class="repeated"');
+    expect(bodyOf("goroutine")).toContain('id="notes"');
+  });
+
   it("links to the playground if its programs run there", () => {
     const body = bodyOf("lock");
     expect(body.match(/Open in the playground/g)).toHaveLength(2);
