@@ -22,6 +22,10 @@ export const releases: readonly string[] = [
 
 /** The corrected tests of each release, by the names that `npm run test:releases` prints. */
 export const corrections: Readonly<Record<string, readonly string[]>> = {
+  "6957ca01": [
+    // The first chapter's title named a student who had not been introduced.
+    "test/tools/cli/examples/command.long.test.ts: examples leaves the path through the student's paper on a screen of 24 lines",
+  ],
   b7bef4f8: [
     // Waits left an interval running, which a check for leaks reported.
     "test/runtime/fake-globals.test.ts: the interval that times waits is neither started nor stopped on a fake clock",
