@@ -25,16 +25,8 @@ import {
 } from "../../src/tools/benchmark/row.ts";
 import { addSavedNames } from "../../src/tools/benchmark/saved-names.ts";
 import type { Suite } from "../../src/tools/benchmark/suite.ts";
-import {
-  builtFile,
-  type Languages,
-  languageNotices,
-  languageVersions,
-  NO_LANGUAGES,
-  NODE,
-  nodeStart,
-  prepareLanguages,
-} from "./languages.ts";
+import { buildPrograms } from "../build.ts";
+import { builtFile, NODE, nodeStart, Toolchains } from "./languages.ts";
 import { measureBy, type Programs } from "./programs.ts";
 import { operationOf, type Workload } from "./size.ts";
 
@@ -85,12 +77,12 @@ export function programSuite<Name extends string>(given: ProgramSuite<Name>): Su
   };
   const { workloads, programList, takesPart } = spec;
   const names = Object.keys(workloads) as Name[];
-  let languages: Languages = NO_LANGUAGES;
+  const toolchains = new Toolchains();
   const entryOf = ({ name }: ProgramPlan): ProgramEntry<Name> =>
     programList.find(({ program }) => program.name === name) as ProgramEntry<Name>;
   const programs: Programs<Name> = {
     workloads,
-    startOf: (program) => startOf(spec.name, { ...entryOf(program), program }, languages),
+    startOf: (program) => startOf(spec.name, { ...entryOf(program), program }, toolchains),
     takesPart: (program, name) => takesPart(program.name, name),
     limitOf: (program, name) => entryOf(program).limits?.[name],
   };
@@ -133,7 +125,8 @@ export function programSuite<Name extends string>(given: ProgramSuite<Name>): Su
       const needed = programList.flatMap(({ program, runtime }) =>
         running.includes(program.name) ? runtime.kind : [],
       );
-      languages = await prepareLanguages(spec.name, signal, tree, needed);
+      await buildPrograms(signal, tree);
+      await toolchains.prepare(spec.name, needed, signal);
     },
     plan(runLength, variants, settings) {
       const rowsAt = (setting?: Setting): readonly RowPlan[] => {
@@ -156,8 +149,8 @@ export function programSuite<Name extends string>(given: ProgramSuite<Name>): Su
         );
       };
     },
-    notices: () => languageNotices(languages),
-    versions: () => ({ ...languageVersions(languages), ...packageVersions(programList) }),
+    ...toolchains.reports,
+    versions: () => ({ ...toolchains.reports.versions(), ...packageVersions(programList) }),
   };
 }
 
@@ -196,7 +189,7 @@ function rowOf<Name extends string>(
 function startOf(
   suite: string,
   { program, runtime }: Pick<ProgramEntry, "program" | "runtime">,
-  languages: Languages,
+  toolchains: Toolchains,
 ): Command | Unavailable {
   if (runtime.kind === "node") {
     const preload =
@@ -210,7 +203,7 @@ function startOf(
       [...NODE, ...preload],
     );
   }
-  const toolchain = languages[runtime.kind];
+  const toolchain = toolchains[runtime.kind];
   if ("kind" in toolchain) return toolchain;
   const env = runtime.kind === "go" ? { GOMAXPROCS: `${runtime.maxProcs}` } : {};
   return { command: [...toolchain.command, ...(runtime.flags ?? [])], env };
