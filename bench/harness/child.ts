@@ -13,20 +13,12 @@ import { pathToFileURL } from "node:url";
 import { parseArgs } from "node:util";
 import { printResult } from "../../src/tools/benchmark/processes/slice.ts";
 import type { RunLength } from "../../src/tools/benchmark/row.ts";
-import { readWorkloadSize } from "./workload-size.ts";
-
-/** Measures a library's program at the given size. */
-export type MeasureProgram<ProgramSet, Name> = (
-  programSet: ProgramSet,
-  name: Name,
-  size: number,
-  runLength: RunLength,
-) => Promise<object>;
+import { readArgument } from "./workload-size.ts";
 
 /** Measures the workloads on the command line, then exits. */
 export async function runChild<ProgramSet, Name extends string>(
-  names: readonly Name[],
-  measure: MeasureProgram<ProgramSet, Name>,
+  workloads: Readonly<Record<Name, unknown>>,
+  measure: (set: ProgramSet, name: Name, size: number, runLength: RunLength) => Promise<object>,
 ): Promise<never> {
   const { values, positionals } = parseArgs({
     options: { module: { type: "string" }, effort: { type: "string", default: "full" } },
@@ -38,8 +30,8 @@ export async function runChild<ProgramSet, Name extends string>(
   const file = resolve(dirname(process.argv[1] as string), values.module);
   const { programSet } = (await import(pathToFileURL(file).href)) as { programSet: ProgramSet };
   for (const argument of positionals) {
-    const { name, size } = readWorkloadSize(argument, names);
-    const measured = await measure(programSet, name, size, values.effort as RunLength);
+    const { name, size } = readArgument(argument, workloads);
+    const measured = await measure(programSet, name as Name, size, values.effort as RunLength);
     await printResult({ workload: name, ...measured });
   }
   process.exit(0);

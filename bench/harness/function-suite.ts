@@ -48,10 +48,7 @@ export async function functionSuite(name: string): Promise<Suite> {
     metrics: { [WALL_ROW]: { title: capitalized(title), isFirst: true } },
     prepare: (_rows, signal, tree) => buildPrograms(signal, tree),
     measure(runLength) {
-      const measure = measureBy(
-        { workloads: { time }, startOf, takesPart: () => true, limitOf: () => undefined },
-        runLength,
-      );
+      const measure = measureBy({ workloads: { time }, startOf }, runLength);
       return (_row, ...rest) => measure(cpu, ...rest);
     },
     canProfile: (each, rows) => each.name === rows[0]?.name,

@@ -69,22 +69,18 @@ export interface ProgramSuite<Name extends string>
 /** The time of a program with worker threads in a round, most of which is its warm-up. */
 const WORKERS_ROUND_MS = 6_000;
 
-export function programSuite<Name extends string>(given: ProgramSuite<Name>): Suite {
-  const spec = {
-    takesPart: (program: string, name: Name): boolean =>
-      given.workloads[name].programs?.includes(program) ?? true,
-    ...given,
-  };
-  const { workloads, programList, takesPart } = spec;
-  const names = Object.keys(workloads) as Name[];
+export function programSuite<Name extends string>(spec: ProgramSuite<Name>): Suite {
+  const { workloads, programList } = spec;
+  const takesPart = (program: string, name: Name): boolean =>
+    spec.takesPart?.(program, name) ?? workloads[name].programs?.includes(program) ?? true;
   const toolchains = new Toolchains();
   const entryOf = ({ name }: ProgramPlan): ProgramEntry<Name> =>
     programList.find(({ program }) => program.name === name) as ProgramEntry<Name>;
-  const programs: Programs<Name> = {
+  const programs: Programs = {
     workloads,
-    startOf: (program) => startOf(spec.name, { ...entryOf(program), program }, toolchains),
-    takesPart: (program, name) => takesPart(program.name, name),
-    limitOf: (program, name) => entryOf(program).limits?.[name],
+    startOf: (program) => startOf(spec.name, program, entryOf(program).runtime, toolchains),
+    takesPart,
+    limitOf: (program, name: Name) => entryOf(program).limits?.[name],
   };
   const { rows: sized, most, step = 1 } = spec.sized;
   const parameters = [
@@ -96,16 +92,10 @@ export function programSuite<Name extends string>(given: ProgramSuite<Name>): Su
       phrase: (size) => `size ${size}`,
     }),
   ];
-  /** With a size, only the workloads that take one remain. */
-  const workloadsAt = ({ size }: Setting = {}): typeof workloads => {
-    const resized = (name: Name) => [
-      name,
-      {
-        ...workloads[name],
-        size: { ...workloads[name].size, quick: size, brief: size, full: size },
-      },
-    ];
-    return size === undefined ? workloads : Object.fromEntries(sized.map(resized));
+  const sizedAt = (name: Name, { size }: Setting = {}): Workload => {
+    const own = workloads[name];
+    const sizes = { quick: Number(size), brief: Number(size), full: Number(size) };
+    return size === undefined ? own : { ...own, size: { ...own.size, ...sizes } };
   };
   return {
     ...spec,
@@ -129,12 +119,19 @@ export function programSuite<Name extends string>(given: ProgramSuite<Name>): Su
       await toolchains.prepare(spec.name, needed, signal);
     },
     plan(runLength, variants, settings) {
-      const rowsAt = (setting?: Setting): readonly RowPlan[] => {
-        const own = { ...spec, workloads: workloadsAt(setting) };
-        return names
-          .filter((name) => name in own.workloads)
-          .map((name) => rowOf(own, name, runLength, variants));
-      };
+      const isIn = (program: string, name: Name): boolean =>
+        takesPart(program, name) &&
+        (variants === "all" || (spec.isUsual?.(program, name, runLength, variants) ?? true));
+      // With a size, only the workloads that take one remain.
+      const rowsAt = (setting: Setting = {}): readonly RowPlan[] =>
+        (Object.keys(workloads) as Name[])
+          .filter((name) => setting["size"] === undefined || sized.includes(name))
+          .map((name) => {
+            const own = programList.flatMap(({ program }) =>
+              isIn(program.name, name) ? program : [],
+            );
+            return rowOf(name, sizedAt(name, setting), runLength, own, spec.pairsOf(own));
+          });
       const hasSizes = settings?.some(({ size }) => size);
       return addSavedNames(settings && hasSizes ? sweep(parameters, settings, rowsAt) : rowsAt());
     },
@@ -142,11 +139,8 @@ export function programSuite<Name extends string>(given: ProgramSuite<Name>): Su
       const usual = measureBy(programs, runLength);
       return (row, ...rest) => {
         const name = plainName(row) as Name;
-        const only = { [name]: workloadsAt(row.parameters)[name] } as typeof workloads;
-        return (row.parameters ? measureBy({ ...programs, workloads: only }, runLength) : usual)(
-          { ...row, name },
-          ...rest,
-        );
+        const only = { ...programs, workloads: { [name]: sizedAt(name, row.parameters) } };
+        return (row.parameters ? measureBy(only, runLength) : usual)({ ...row, name }, ...rest);
       };
     },
     ...toolchains.reports,
@@ -154,23 +148,15 @@ export function programSuite<Name extends string>(given: ProgramSuite<Name>): Su
   };
 }
 
-function rowOf<Name extends string>(
-  spec: ProgramSuite<Name>,
-  name: Name,
+function rowOf(
+  name: string,
+  workload: Workload,
   runLength: RunLength,
-  variants: VariantSet,
+  programs: readonly ProgramPlan[],
+  pairs: readonly Pair[],
 ): RowPlan {
-  const workload = spec.workloads[name];
   const { title, unit, clock, scale, note } = workload;
-  const programs = spec.programList
-    .map(({ program }) => program)
-    .filter(({ name: programName }) => spec.takesPart?.(programName, name))
-    .filter(
-      ({ name: programName }) =>
-        variants === "all" || (spec.isUsual?.(programName, name, runLength, variants) ?? true),
-    );
-  const has = (programName: string): boolean =>
-    programs.some((program) => program.name === programName);
+  const names = programs.map((program) => program.name);
   return {
     name,
     title,
@@ -182,26 +168,21 @@ function rowOf<Name extends string>(
     ...(note && { note }),
     ...(workload.isDistribution && { needsWholeMachine: true }),
     programs,
-    pairs: spec.pairsOf(programs).filter(({ one, other }) => has(one) && has(other)),
+    pairs: pairs.filter(({ one, other }) => names.includes(one) && names.includes(other)),
   };
 }
 
 function startOf(
   suite: string,
-  { program, runtime }: Pick<ProgramEntry, "program" | "runtime">,
+  program: ProgramPlan,
+  runtime: Runtime,
   toolchains: Toolchains,
 ): Command | Unavailable {
   if (runtime.kind === "node") {
-    const preload =
-      runtime.preload === undefined
-        ? []
-        : ["--import", pathToFileURL(builtFile(program, `${suite}/${runtime.preload}`)).href];
-    return nodeStart(
-      program,
-      `${suite}/child.js`,
-      ["--module", `./programs/${program.name}.js`],
-      [...NODE, ...preload],
-    );
+    const preload = runtime.preload && builtFile(program, `${suite}/${runtime.preload}`);
+    const node = preload ? [...NODE, "--import", pathToFileURL(preload).href] : NODE;
+    const args = ["--module", `./programs/${program.name}.js`];
+    return nodeStart(program, `${suite}/child.js`, args, node);
   }
   const toolchain = toolchains[runtime.kind];
   if ("kind" in toolchain) return toolchain;
@@ -209,9 +190,7 @@ function startOf(
   return { command: [...toolchain.command, ...(runtime.flags ?? [])], env };
 }
 
-function packageVersions(
-  programList: readonly Pick<ProgramEntry, "runtime">[],
-): Record<string, string> {
+function packageVersions(programList: readonly ProgramEntry[]): Record<string, string> {
   const names = programList.flatMap(({ runtime }) =>
     runtime.kind === "node" ? (runtime.packageName ?? []) : [],
   );

@@ -14,28 +14,29 @@ import {
   type MeasureRound,
   type Outcome,
   type ProgramPlan,
+  type RowPlan,
   type RunLength,
   type Unavailable,
 } from "../../src/tools/benchmark/row.ts";
 import { oneSample } from "../../src/tools/benchmark/work.ts";
 import { LATENCY_SHARES, type Measurement } from "./measure.ts";
-import { count, type Workload, workloadSizeOf, workOfSize } from "./size.ts";
+import { count, type Workload, workOfSize } from "./size.ts";
 import { argumentOf, sizeFault } from "./workload-size.ts";
 
 /** The line that a program prints for each workload. */
-export type Line<Name extends string> = { readonly workload: Name } & (
+export type Line<Name extends string = string> = { readonly workload: Name } & (
   | Measurement
   | { readonly cannot: string }
 );
 
-export interface Programs<Name extends string> {
-  readonly workloads: Readonly<Record<Name, Workload>>;
+export interface Programs {
+  readonly workloads: Readonly<Record<string, Workload>>;
   /** The command that starts a program, or the missing language. */
   startOf(program: ProgramPlan): Command | Unavailable;
   /** False if the program is not in the row of a workload. */
-  takesPart(program: ProgramPlan, name: Name): boolean;
+  takesPart?(programName: string, name: string): boolean;
   /** The largest size that a program can run in reasonable time and memory, if limited. */
-  limitOf(program: ProgramPlan, name: Name): number | undefined;
+  limitOf?(program: ProgramPlan, name: string): number | undefined;
 }
 
 /** Longer than any measurement that is not stuck. */
@@ -46,50 +47,82 @@ const TIMEOUT_MS: Readonly<Record<RunLength, number>> = {
 };
 
 /** Measures by running the programs. A quick run starts each program once for all workloads. */
-export function measureBy<Name extends string>(
-  suite: Programs<Name>,
-  runLength: RunLength,
-): MeasureRound {
-  if (runLength === "quick") return measureAllAtOnce(suite);
-  return async ({ name }, programs, signal, lane) => {
-    const workload = name as Name;
-    const plans = programs.map(
-      (program) =>
-        refusalOf(suite, program, workload, runLength) ??
-        startFor(suite, program, [workload], runLength, lane),
-    );
-    const starts = plans.filter((plan) => "command" in plan);
-    const ended = await runInterleaved<Line<Name>>(starts, TIMEOUT_MS[runLength], signal);
-    return plans.map((plan, i) => {
-      if ("kind" in plan) return plan;
-      const own = ended[starts.indexOf(plan)] as Ended<Line<Name>>;
-      return judgeEnded(own, workload, suite, runLength, programs[i] as ProgramPlan);
-    });
-  };
-}
+export function measureBy(suite: Programs, runLength: RunLength): MeasureRound {
+  const workloadOf = (name: string): Workload => suite.workloads[name] as Workload;
 
-function measureAllAtOnce<Name extends string>(suite: Programs<Name>): MeasureRound {
-  const names = Object.keys(suite.workloads) as Name[];
-  const processes = new Map<string, Promise<readonly Ended<Line<Name>>[]>>();
-  const outcomeOf = async (program: ProgramPlan, name: Name, signal: AbortSignal) => {
-    const refusal = refusalOf(suite, program, name, "quick");
+  /** Returns why the program cannot run this workload, or null if it can. */
+  function refusalOf(program: ProgramPlan, name: string): Outcome | null {
+    const start = suite.startOf(program);
+    if ("kind" in start) return start;
+    const { size } = workloadOf(name);
+    const limit = suite.limitOf?.(program, name) ?? Number.POSITIVE_INFINITY;
+    if (size.kind === "calibrated" || size[runLength] <= limit) return null;
+    const reason = `${count(size[runLength])} ${size.of} would take too much time or memory`;
+    return { kind: "cannot", reason };
+  }
+
+  /** The command that runs these workloads of an installed program. */
+  function startFor(program: ProgramPlan, names: readonly string[], lane: number): Command {
+    const { command, env } = suite.startOf(program) as Command;
+    const sizes = names.map((name) => argumentOf(name, workloadOf(name).size, runLength));
+    const start = { command: [...command, "--effort", runLength, ...sizes], env };
+    return program.hasManyCores ? start : onOneCore(start, lane);
+  }
+
+  function judgeEnded(ended: Ended<Line>, name: string, program: ProgramPlan): Outcome {
+    const { lines, error, hasPrinted } = ended;
+    const line = lines.find(({ workload }) => workload === name);
+    if (line === undefined) return { kind: "failed", reason: error || "printed no result" };
+    const outcome = judge(line, workloadOf(name), runLength, program);
+    return hasPrinted && outcome.kind === "measured" ? { ...outcome, hasPrinted } : outcome;
+  }
+
+  if (runLength !== "quick")
+    return async ({ name }, programs, signal, lane) => {
+      const plans = programs.map((each) => refusalOf(each, name) ?? startFor(each, [name], lane));
+      const starts = plans.filter((plan) => "command" in plan);
+      const ended = await runInterleaved<Line>(starts, TIMEOUT_MS[runLength], signal);
+      return plans.map((plan, i) => {
+        if ("kind" in plan) return plan;
+        return judgeEnded(
+          ended[starts.indexOf(plan)] as Ended<Line>,
+          name,
+          programs[i] as ProgramPlan,
+        );
+      });
+    };
+  const processes = new Map<string, Promise<Ended<Line>>>();
+  return oneAtATime(async ({ name }, program, signal) => {
+    const refusal = refusalOf(program, name);
     if (refusal !== null) return refusal;
-    const asked = names.filter(
-      (each) => suite.takesPart(program, each) && refusalOf(suite, program, each, "quick") === null,
+    const asked = Object.keys(suite.workloads).filter(
+      (each) => (suite.takesPart?.(program.name, each) ?? true) && !refusalOf(program, each),
     );
     const key = `${program.name} ${program.tree?.folder}`;
     const process =
-      processes.get(key) ??
-      runInterleaved([startFor(suite, program, asked, "quick", 0)], TIMEOUT_MS.quick, signal);
+      processes.get(key) ?? runAlone<Line>(startFor(program, asked, 0), TIMEOUT_MS.quick, signal);
     processes.set(key, process);
-    const [ended] = await process;
-    return judgeEnded(ended as Ended<Line<Name>>, name, suite, "quick", program);
-  };
-  return async ({ name }, programs, signal) => {
+    return judgeEnded(await process, name, program);
+  });
+}
+
+/** Measures the programs of a round one after another, instead of in alternating slices. */
+export function oneAtATime(
+  measure: (row: RowPlan, program: ProgramPlan, signal: AbortSignal) => Promise<Outcome>,
+): MeasureRound {
+  return async (row, programs, signal) => {
     const outcomes: Outcome[] = [];
-    for (const program of programs) outcomes.push(await outcomeOf(program, name as Name, signal));
+    for (const program of programs) outcomes.push(await measure(row, program, signal));
     return outcomes;
   };
+}
+
+export async function runAlone<T>(
+  start: Command,
+  timeoutMs: number,
+  signal: AbortSignal,
+): Promise<Ended<T>> {
+  return (await runInterleaved<T>([start], timeoutMs, signal))[0] as Ended<T>;
 }
 
 /**
@@ -100,11 +133,8 @@ export async function measureValues(
   starts: readonly Command[],
   signal: AbortSignal,
 ): Promise<readonly Outcome[]> {
-  const ended = await runInterleaved<{ row: string; value: number }>(
-    starts,
-    TIMEOUT_MS.full,
-    signal,
-  );
+  type Value = { row: string; value: number };
+  const ended = await runInterleaved<Value>(starts, TIMEOUT_MS.full, signal);
   return ended.map(({ lines: [first, ...more], error, hasPrinted }) =>
     first === undefined || error !== ""
       ? { kind: "failed", reason: error || "printed no result" }
@@ -116,63 +146,16 @@ export async function measureValues(
   );
 }
 
-/** Returns why the program cannot run this workload, or null if it can. */
-function refusalOf<Name extends string>(
-  suite: Programs<Name>,
-  program: ProgramPlan,
-  name: Name,
-  runLength: RunLength,
-): Outcome | null {
-  const start = suite.startOf(program);
-  if ("kind" in start) return start;
-  const { size } = suite.workloads[name];
-  const limit = suite.limitOf(program, name) ?? Number.POSITIVE_INFINITY;
-  if (size.kind === "calibrated" || size[runLength] <= limit) return null;
-  return {
-    kind: "cannot",
-    reason: `${count(size[runLength])} ${size.of} would take too much time or memory`,
-  };
-}
-
-/** The command that runs these workloads of an installed program. */
-function startFor<Name extends string>(
-  suite: Programs<Name>,
-  program: ProgramPlan,
-  names: readonly Name[],
-  runLength: RunLength,
-  lane: number,
-): Command {
-  const { command, env } = suite.startOf(program) as Command;
-  const sizes = names.map((name) =>
-    argumentOf(workloadSizeOf(name, suite.workloads[name].size, runLength)),
-  );
-  const start = { command: [...command, "--effort", runLength, ...sizes], env };
-  return program.hasManyCores ? start : onOneCore(start, lane);
-}
-
-function judgeEnded<Name extends string>(
-  { lines, error, hasPrinted }: Ended<Line<Name>>,
-  name: Name,
-  suite: Programs<Name>,
-  runLength: RunLength,
-  program: ProgramPlan,
-): Outcome {
-  const line = lines.find(({ workload }) => workload === name);
-  if (line === undefined) return { kind: "failed", reason: error || "printed no result" };
-  const outcome = judge(line, suite.workloads[name], runLength, program);
-  return hasPrinted && outcome.kind === "measured" ? { ...outcome, hasPrinted } : outcome;
-}
-
 /** Checks the answer and the size of a printed line. */
-export function judge<Name extends string>(
-  line: Line<Name>,
+export function judge(
+  line: Line,
   workload: Workload,
   runLength: RunLength,
   program: Pick<ProgramPlan, "hasManyCores" | "deployment"> = {},
 ): Outcome {
   if ("cannot" in line) return { kind: "cannot", reason: line.cannot };
-  const { workload: name, size, answer, value, processorValue = value, batches } = line;
-  const fault = sizeFault(workloadSizeOf(name, workload.size, runLength), size);
+  const { size, answer, value, processorValue = value, batches } = line;
+  const fault = sizeFault(workload.size, runLength, size);
   if (fault !== null) return { kind: "failed", reason: fault };
   const expected = workload.expected(size);
   if (answer !== expected) {

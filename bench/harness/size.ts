@@ -6,7 +6,6 @@
 import type { Figure, RowPlan, RunLength } from "../../src/tools/benchmark/row.ts";
 import { ONE_OPERATION, workOf } from "../../src/tools/benchmark/work.ts";
 import type { RowRecord } from "./record.ts";
-import type { WorkloadSize } from "./workload-size.ts";
 
 /** Calibrated sizes are multiples of this, so they divide evenly among 16 channels or 10 goroutines. */
 export const SIZE_STEP = 80;
@@ -56,22 +55,10 @@ export function sizeFor(size: Size, runLength: RunLength): number {
 }
 
 /** The operation, and how many there are if the size is fixed. */
-export function operationOf(
-  { operation, size }: { readonly operation: string; readonly size: Size },
-  runLength: RunLength,
-): string {
+export function operationOf({ operation, size }: Workload, runLength: RunLength): string {
   return size.kind === "calibrated"
     ? operation
     : `${operation}; ${count(size[runLength])} ${size.of}`;
-}
-
-/** The argument by which a process in any language is told its workload and size. */
-export function workloadSizeOf<Name extends string>(
-  name: Name,
-  size: Size,
-  runLength: RunLength,
-): WorkloadSize<Name> {
-  return { name, size: sizeFor(size, runLength), mayGrow: size.kind === "calibrated" };
 }
 
 /** The amount of work that one sample stands for, by which programs are checked to have done the same. */

@@ -5,31 +5,23 @@
  * Invariant: programs have no default sizes, so all compared programs get the same one.
  */
 
-/** A workload for a process to run. */
-export interface WorkloadSize<Name extends string = string> {
-  readonly name: Name;
-  readonly size: number;
-  /** True if the program may increase the size, because the cost of an operation does not depend on it. */
-  readonly mayGrow: boolean;
+import type { RunLength } from "../../src/tools/benchmark/row.ts";
+import { type Size, sizeFor } from "./size.ts";
+
+export function argumentOf(name: string, size: Size, runLength: RunLength): string {
+  return `${name}${size.kind === "calibrated" ? ">=" : "="}${sizeFor(size, runLength)}`;
 }
 
-export function argumentOf({ name, size, mayGrow }: WorkloadSize): string {
-  return `${name}${mayGrow ? ">=" : "="}${size}`;
-}
-
-/** Parses the output of `argumentOf` for workloads with these names. */
-export function readWorkloadSize<Name extends string>(
-  argument: string,
-  names: readonly Name[],
-): WorkloadSize<Name> {
-  const [, name, sign, size] = /^([\w-]+)(>?=)(\d+)$/.exec(argument) ?? [];
-  const known = names.find((candidate) => candidate === name);
-  if (known === undefined) throw new Error(`${argument} is not a known workload with a size`);
-  return { name: known, size: Number(size), mayGrow: sign === ">=" };
+/** Parses the output of `argumentOf` for these workloads. */
+export function readArgument(argument: string, workloads: object): { name: string; size: number } {
+  const [, name = "", size] = /^([\w-]+)>?=(\d+)$/.exec(argument) ?? [];
+  if (Object.hasOwn(workloads, name)) return { name, size: Number(size) };
+  throw new Error(`${argument} is not a known workload with a size`);
 }
 
 /** Returns why the size that a program ran is wrong, or null if it is right. */
-export function sizeFault({ size, mayGrow }: WorkloadSize, ran: number): string | null {
-  const right = mayGrow ? ran >= size : ran === size;
-  return right ? null : `ran size ${ran} instead of ${size}`;
+export function sizeFault(size: Size, runLength: RunLength, ran: number): string | null {
+  const asked = sizeFor(size, runLength);
+  const isRight = size.kind === "calibrated" ? ran >= asked : ran === asked;
+  return isRight ? null : `ran size ${ran} instead of ${asked}`;
 }

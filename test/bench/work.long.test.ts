@@ -3,7 +3,7 @@
 import { describe, expect, it } from "vitest";
 import { judge, type Line } from "../../bench/harness/programs.ts";
 import type { Workload } from "../../bench/harness/size.ts";
-import { argumentOf, readWorkloadSize, sizeFault } from "../../bench/harness/workload-size.ts";
+import { argumentOf, readArgument, sizeFault } from "../../bench/harness/workload-size.ts";
 import { WORKLOADS as CHANNELS } from "../../bench/suites/channels/workload.ts";
 import { WORKLOADS as PARALLEL } from "../../bench/suites/parallel/workload.ts";
 import { SUITES } from "../../bench/suites.ts";
@@ -67,22 +67,22 @@ describe("the work of two programs", () => {
 
 describe("the size requested from a program", () => {
   it.each([
-    { name: "spawn", size: 20_000, mayGrow: false, argument: "spawn=20000" },
-    { name: "ping-pong", size: 80, mayGrow: true, argument: "ping-pong>=80" },
-  ])("is written and read as $argument", ({ argument, ...asked }) => {
-    expect(argumentOf(asked)).toBe(argument);
-    expect(readWorkloadSize(argument, ["spawn", "ping-pong"])).toEqual(asked);
+    { name: "memory", size: 20_000, argument: "memory=20000" },
+    { name: "ping-pong", size: 80, argument: "ping-pong>=80" },
+  ] as const)("is written and read as $argument", ({ argument, name, size }) => {
+    expect(argumentOf(name, CHANNELS[name].size, "brief")).toBe(argument);
+    expect(readArgument(argument, CHANNELS)).toEqual({ name, size });
   });
 
   it("is refused if the workload is unknown", () => {
-    expect(() => readWorkloadSize("spwan=5", ["spawn"])).toThrow("spwan=5");
+    expect(() => readArgument("spwan=5", CHANNELS)).toThrow("spwan=5");
   });
 
   it("must be the size that it ran, unless it may grow", () => {
-    const fixed = { name: "cpu-2", size: 1_000_000, mayGrow: false };
-    expect(sizeFault(fixed, 1_000_000)).toBeNull();
-    expect(sizeFault(fixed, 4_000_000)).toBe("ran size 4000000 instead of 1000000");
-    expect(sizeFault({ ...fixed, mayGrow: true }, 4_000_000)).toBeNull();
+    const fixed = PARALLEL["cpu-2"].size;
+    expect(sizeFault(fixed, "brief", 1_000_000)).toBeNull();
+    expect(sizeFault(fixed, "brief", 4_000_000)).toBe("ran size 4000000 instead of 1000000");
+    expect(sizeFault({ kind: "calibrated", quick: 1_000_000 }, "brief", 4_000_000)).toBeNull();
   });
 });
 

@@ -4,9 +4,9 @@ import { runChild } from "../../harness/child.ts";
 import { HERE, measureMemory, measureTime, measureWake, phasesFor } from "../../harness/measure.ts";
 import { measureLatency } from "./latency.ts";
 import { type ProgramSet, programOf } from "./program-set.ts";
-import { WORKLOAD_NAMES, WORKLOADS } from "./workload.ts";
+import { WORKLOADS } from "./workload.ts";
 
-await runChild(WORKLOAD_NAMES, async (programSet: ProgramSet, name, size, runLength) => {
+await runChild(WORKLOADS, async (programSet: ProgramSet, name, size, runLength) => {
   const workload = WORKLOADS[name];
   if (workload.task !== undefined) {
     const program = programOf(programSet, workload.task);

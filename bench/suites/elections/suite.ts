@@ -7,12 +7,12 @@ import {
   productOf,
   sweep,
 } from "../../../src/tools/benchmark/parameters.ts";
-import { runInterleaved } from "../../../src/tools/benchmark/processes/group.ts";
 import type { Outcome, ProgramPlan, RunLength, Setting } from "../../../src/tools/benchmark/row.ts";
 import type { Suite } from "../../../src/tools/benchmark/suite.ts";
 import { buildPrograms } from "../../build.ts";
 import { withOlderKeys } from "../../harness/compat/older-suite.ts";
 import { nodeStart } from "../../harness/languages.ts";
+import { runAlone } from "../../harness/programs.ts";
 import { electionCharts, electionTables } from "../../report/figures/elections.ts";
 import { type Conditions, type Downtime, JITTER, LIMIT_MS } from "./conditions.ts";
 import { outcomeOf } from "./outcome.ts";
@@ -114,12 +114,9 @@ async function measure(
   // Without randomness, nearly every trial runs to the limit. The paper also makes only a tenth as many of those.
   const trials = minMs === maxMs && !preVote ? Math.ceil(asked / 10) : asked;
   const start = nodeStart(program, "elections/child.js", [`${trials}`, JSON.stringify(conditions)]);
-  const [ended] = await runInterleaved<{ downtimes: Downtime[] }>(
-    [start],
-    60_000 + 5_000 * trials,
-    signal,
-  );
-  const line = ended?.lines[0];
-  if (line === undefined) return { kind: "failed", reason: ended?.error || "it printed no result" };
+  const timeoutMs = 60_000 + 5_000 * trials;
+  const { lines, error } = await runAlone<{ downtimes: Downtime[] }>(start, timeoutMs, signal);
+  const [line] = lines;
+  if (line === undefined) return { kind: "failed", reason: error || "it printed no result" };
   return outcomeOf(line.downtimes, PAPER_MEDIANS[range]);
 }

@@ -19,6 +19,7 @@ import { oneSample } from "../../../src/tools/benchmark/work.ts";
 import { natsServer, Server } from "../../../test/extras/nats/server.ts";
 import { BENCH_DIST, buildPrograms } from "../../build.ts";
 import { withOlderKeys } from "../../harness/compat/older-suite.ts";
+import { oneAtATime } from "../../harness/programs.ts";
 
 const IN_FLIGHT = 256;
 const LIMIT = 1.3;
@@ -75,11 +76,8 @@ async function plain(connection: NatsConnection): Promise<Side> {
   };
 }
 
-interface Times {
-  readonly send: number;
-  readonly receive: number;
-  readonly one: number;
-}
+/** By row. */
+type Times = Readonly<Record<keyof typeof TITLES, number>>;
 
 /**
  * Measures microseconds per value: sending many at a time, receiving, and sending one at a time to a
@@ -121,7 +119,7 @@ async function measure(side: Side, count: number): Promise<Times> {
   };
 }
 
-const TITLES: Readonly<Record<keyof Times, string>> = {
+const TITLES = {
   send: `send, ${IN_FLIGHT} at a time`,
   receive: "receive and acknowledge",
   one: "send one at a time",
@@ -212,16 +210,10 @@ export const natsSuite: Suite = withOlderKeys({
   },
   targets,
   plan: () => ROWS,
-  measure: (runLength) => async (row, programs) => {
-    const outcomes: Measured[] = [];
-    for (const { name, tree } of programs) {
-      const times = await measure(
-        sides.get(`${name} ${tree?.commit}`) as Side,
-        runLength === "quick" ? 500 : 20_000,
-      );
-      outcomes.push(outcomeOf(times, row.name));
-    }
-    return outcomes;
-  },
+  measure: (runLength) =>
+    oneAtATime(async (row, { name, tree }) => {
+      const side = sides.get(`${name} ${tree?.commit}`) as Side;
+      return outcomeOf(await measure(side, runLength === "quick" ? 500 : 20_000), row.name);
+    }),
   versions: () => ({ "nats-server": natsServer ?? "" }),
 });

@@ -11,7 +11,7 @@ import {
   WORKERS_WARM_NS,
 } from "../../harness/measure.ts";
 import type { ProgramSet } from "./program-set.ts";
-import { WORKLOAD_NAMES, WORKLOADS, type Workload } from "./workload.ts";
+import { WORKLOADS, type Workload } from "./workload.ts";
 
 const NS_IN_MS = 1e6;
 
@@ -39,7 +39,7 @@ function measured({ size, unit }: Workload): Measured {
   return { size, operations: (count) => (unit === "ns" ? count : NS_IN_MS) };
 }
 
-await runChild(WORKLOAD_NAMES, async (programSet: ProgramSet, name, size, runLength) => {
+await runChild(WORKLOADS, async (programSet: ProgramSet, name, size, runLength) => {
   const workload = WORKLOADS[name];
   const program = programSet.programs[name];
   if ("cannot" in program) return program;

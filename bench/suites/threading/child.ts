@@ -4,11 +4,9 @@ import { runChild } from "../../harness/child.ts";
 import { HERE, measureMemory, measureOnce, measureTime } from "../../harness/measure.ts";
 import { oneEach } from "../../harness/size.ts";
 import { type ProgramSet, parkThreads, startAndJoin } from "./program-set.ts";
-import { WORKLOADS, type WorkloadName } from "./workload.ts";
+import { WORKLOADS } from "./workload.ts";
 
-const NAMES = Object.keys(WORKLOADS) as WorkloadName[];
-
-await runChild(NAMES, async (programSet: ProgramSet, name, size, runLength) => {
+await runChild(WORKLOADS, async (programSet: ProgramSet, name, size, runLength) => {
   const workload = { size: WORKLOADS[name].size, operations: oneEach };
   const program = programSet[name]?.program;
   if (program !== undefined) return measureTime(program, workload, size, runLength);

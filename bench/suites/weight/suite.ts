@@ -6,7 +6,8 @@ import type { Outcome, RowPlan } from "../../../src/tools/benchmark/row.ts";
 import type { Suite } from "../../../src/tools/benchmark/suite.ts";
 import { oneSample } from "../../../src/tools/benchmark/work.ts";
 import { withOlderKeys } from "../../harness/compat/older-suite.ts";
-import { OURS, type Project } from "./programs.ts";
+import { oneAtATime } from "../../harness/programs.ts";
+import { OURS, type Project, type Sample } from "./programs.ts";
 import { buildProject } from "./project.ts";
 import { RIVALS, WEIGHT_ROWS, type WeightRow } from "./rows.ts";
 
@@ -58,16 +59,12 @@ export const weightSuite: Suite = withOlderKeys({
     }
   },
   plan: () => WEIGHT_ROWS.map(planOf),
-  measure: () => async (row, programs, signal) => {
-    if (projects.size === 0) return programs.map(() => NEEDS_LINKS);
-    const samples = WEIGHT_ROWS.find(({ name }) => name === row.name)?.programs ?? {};
-    const outcomes: Outcome[] = [];
-    for (const { name, tree } of programs) {
+  measure: () =>
+    oneAtATime(async (row, { name, tree }, signal) => {
+      if (projects.size === 0) return NEEDS_LINKS;
       signal.throwIfAborted();
-      const project = projects.get(tree?.commit ?? null) as Project;
-      outcomes.push((await samples[name]?.(project).then(oneSample, failureOf)) as Outcome);
-    }
-    return outcomes;
-  },
+      const sample = WEIGHT_ROWS.find((each) => each.name === row.name)?.programs[name] as Sample;
+      return sample(projects.get(tree?.commit ?? null) as Project).then(oneSample, failureOf);
+    }),
   versions: () => Object.fromEntries(RIVALS.map((name) => [name, packageVersion(name)])),
 });

@@ -5,7 +5,6 @@
 
 import { count, parameter, sweep, withUnits } from "../../../../src/tools/benchmark/parameters.ts";
 import type { Command } from "../../../../src/tools/benchmark/processes/cores.ts";
-import { runInterleaved } from "../../../../src/tools/benchmark/processes/group.ts";
 import { percent } from "../../../../src/tools/benchmark/raft/parameters.ts";
 import { fullRaftProgram } from "../../../../src/tools/benchmark/raft/programs.ts";
 import type {
@@ -20,6 +19,7 @@ import type { Suite } from "../../../../src/tools/benchmark/suite.ts";
 import { MESSAGES, workOf } from "../../../../src/tools/benchmark/work.ts";
 import { withOlderKeys } from "../../../harness/compat/older-suite.ts";
 import { nodeStart } from "../../../harness/languages.ts";
+import { oneAtATime, runAlone } from "../../../harness/programs.ts";
 import { PROGRAM_LIST, type ProgramEntry, preparePrograms, versions } from "../program-list.ts";
 import type { Conditions, Result } from "./conditions.ts";
 
@@ -73,7 +73,8 @@ export const lossSuite: Suite = withOlderKeys({
 /** The seed of a round is its number, so a run can be repeated exactly. */
 function measure(runLength: RunLength): MeasureRound {
   const rounds = new Map<string, number>();
-  return async ({ name, parameters = {} }, programs, signal) => {
+  return (row, ...rest) => {
+    const { name, parameters = {} } = row;
     const seed = (rounds.get(name) ?? 0) + 1;
     rounds.set(name, seed);
     const conditions: Conditions = {
@@ -85,9 +86,7 @@ function measure(runLength: RunLength): MeasureRound {
       electionTimeoutMs: ELECTION_TIMEOUT_MS,
       seed,
     };
-    const outcomes: Outcome[] = [];
-    for (const program of programs) outcomes.push(await outcomeOf(program, conditions, signal));
-    return outcomes;
+    return oneAtATime((_row, each, signal) => outcomeOf(each, conditions, signal))(row, ...rest);
   };
 }
 
@@ -98,10 +97,10 @@ async function outcomeOf(
 ): Promise<Outcome> {
   const start = startOf(program, JSON.stringify(conditions));
   if ("kind" in start) return start;
-  const [ended] = await runInterleaved<Result>([start], 120_000, signal);
-  const line = ended?.lines[0];
+  const { lines, error } = await runAlone<Result>(start, 120_000, signal);
+  const [line] = lines;
   if (line?.elapsedMs === undefined)
-    return { kind: "failed", reason: ended?.error || "it printed no result" };
+    return { kind: "failed", reason: error || "it printed no result" };
   const { clients, writesEach } = conditions;
   return {
     kind: "measured",

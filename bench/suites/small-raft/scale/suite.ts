@@ -12,6 +12,7 @@ import type {
 } from "../../../../src/tools/benchmark/row.ts";
 import type { Suite } from "../../../../src/tools/benchmark/suite.ts";
 import { withOlderKeys } from "../../../harness/compat/older-suite.ts";
+import { oneAtATime } from "../../../harness/programs.ts";
 import { besideOf, scaleTables } from "../../../report/figures/scale.ts";
 import { PROGRAMS, smallRaftBuilds } from "../build.ts";
 import { startDriver } from "./driver-process.ts";
@@ -61,12 +62,8 @@ export const scaleSuite: Suite = withOlderKeys({
   plan: (_runLength, _variants, settings) => sweep(PARAMETERS, settings, () => ROWS),
   roundMs: ({ programs, parameters }, _rows, runLength) =>
     programs.length * (runLength === "quick" || parameters?.["size"] ? 4_000 : 25_000),
-  measure: (runLength) => async (row, programs, signal) => {
-    const outcomes: Outcome[] = [];
-    for (const program of programs)
-      outcomes.push(await measureLimit(row, program, runLength, signal).catch(failureOf));
-    return outcomes;
-  },
+  measure: (runLength) =>
+    oneAtATime((...args) => measureLimit(runLength, ...args).catch(failureOf)),
   hasOwnReport: true,
   tables: scaleTables,
 });
@@ -91,9 +88,9 @@ function sizesOf(row: RowPlan, { name }: ProgramPlan, runLength: RunLength): Siz
 }
 
 async function measureLimit(
+  runLength: RunLength,
   row: RowPlan,
   program: ProgramPlan,
-  runLength: RunLength,
   signal: AbortSignal,
 ): Promise<Outcome> {
   if (process.platform === "win32")
