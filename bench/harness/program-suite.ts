@@ -32,12 +32,8 @@ import { operationOf, type Workload } from "./size.ts";
 
 /** The runtime of a program. In Node, its source is in `programs/<name>.ts`. */
 export type Runtime =
-  | {
-      readonly kind: "node";
-      readonly packageName: string | null;
-      /** A module of the suite to load first. */
-      readonly preload?: string;
-    }
+  /** `preload` is a module of the suite to load first. */
+  | { readonly kind: "node"; readonly packageName?: string | undefined; readonly preload?: string }
   | { readonly kind: "go"; readonly maxProcs: number; readonly flags?: readonly string[] }
   | { readonly kind: "python"; readonly flags?: readonly string[] };
 
@@ -47,6 +43,23 @@ export interface ProgramEntry<Name extends string = string> {
   /** The largest sizes that it can run in reasonable time and memory. Larger workloads leave it out. */
   readonly limits?: Readonly<Partial<Record<Name, number>>>;
 }
+
+/** A program in Node, by default on an event loop. The run records the version of its package. */
+export function inNode(program: ProgramPlan, packageName?: string): ProgramEntry {
+  const { deployment = "event loop" } = program;
+  return { program: { ...program, deployment }, runtime: { kind: "node", packageName } };
+}
+
+export const PYTHON_THREADS: ProgramEntry = {
+  program: {
+    name: "python",
+    title: "Python, threading",
+    side: "language",
+    style: "threads",
+    deployment: "OS threads",
+  },
+  runtime: { kind: "python" },
+};
 
 export interface ProgramSuite<Name extends string>
   extends Pick<Suite, "defaultRows" | "name" | "title" | "setting"> {

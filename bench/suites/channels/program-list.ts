@@ -1,7 +1,6 @@
 /** The programs of the channel suite, and the rows in which each takes part. */
 
-import type { ProgramPlan } from "../../../src/tools/benchmark/row.ts";
-import type { ProgramEntry as Entry } from "../../harness/program-suite.ts";
+import { type ProgramEntry as Entry, inNode, PYTHON_THREADS } from "../../harness/program-suite.ts";
 import type { Kind, WorkloadName } from "./workload.ts";
 
 type ProgramEntry = Entry<WorkloadName>;
@@ -9,20 +8,13 @@ type ProgramEntry = Entry<WorkloadName>;
 /** The program that all ratios refer to. */
 export const REFERENCE = "go-1";
 
-function node(program: ProgramPlan, packageName: string): ProgramEntry {
-  return {
-    program: { ...program, deployment: "event loop" },
-    runtime: { kind: "node", packageName },
-  };
-}
-
 function ours(name: string, title: string): ProgramEntry {
-  return node({ name, title: `goroutine-kit, ${title}`, side: "ours" }, "goroutine-kit");
+  return inNode({ name, title: `goroutine-kit, ${title}`, side: "ours" }, "goroutine-kit");
 }
 
 /** The title starts with the name of the package. */
 function library(name: string, title: string = name): ProgramEntry {
-  return node({ name, title, side: "library" }, title.replace(/,.*/, "").toLowerCase());
+  return inNode({ name, title, side: "library" }, title.replace(/,.*/, "").toLowerCase());
 }
 
 function go(maxProcs: number, title: string): ProgramEntry {
@@ -38,17 +30,7 @@ function go(maxProcs: number, title: string): ProgramEntry {
   };
 }
 
-const python: ProgramEntry = {
-  program: {
-    name: "python",
-    title: "Python, threading",
-    side: "language",
-    style: "threads",
-    deployment: "OS threads",
-  },
-  runtime: { kind: "python" },
-  limits: { sieve: 200, memory: 10_000 },
-};
+const python: ProgramEntry = { ...PYTHON_THREADS, limits: { sieve: 200, memory: 10_000 } };
 
 const CHANNELS: readonly Kind[] = ["ping-pong", "buffered", "unbuffered", "parked", "latency"];
 const NO_SPAWN: readonly Kind[] = [...CHANNELS, "lock"];

@@ -2,18 +2,16 @@
 
 import type { ProgramPlan } from "../../../src/tools/benchmark/row.ts";
 import type { Suite } from "../../../src/tools/benchmark/suite.ts";
-import { type ProgramEntry, programSuite } from "../../harness/program-suite.ts";
+import { inNode, type ProgramEntry, programSuite } from "../../harness/program-suite.ts";
 import { WORKLOADS } from "./workload.ts";
 
 function entry(name: string, packageName: string, more: Partial<ProgramPlan> = {}): ProgramEntry {
   const side = packageName === "goroutine-kit" ? "ours" : "library";
-  return {
-    program: { name, title: packageName, side, deployment: "event loop", ...more },
-    runtime: { kind: "node", packageName },
-  };
+  return inNode({ name, title: packageName, side, ...more }, packageName);
 }
 
 const threads = { deployment: "worker threads" } as const;
+const spread = { ...threads, hasManyCores: true } as const;
 
 export const everydaySuite: Suite = programSuite({
   name: "everyday",
@@ -22,16 +20,15 @@ export const everydaySuite: Suite = programSuite({
   sized: { rows: ["map-source", "limit", "priorities", "spawn"], most: 100_000 },
   programList: [
     entry("ours", "goroutine-kit"),
-    entry("ours-worker", "goroutine-kit", { ...threads, hasManyCores: true }),
+    entry("ours-worker", "goroutine-kit", spread),
     entry("ours-sparse", "goroutine-kit", threads),
-    entry("ours-pool", "goroutine-kit", { ...threads, hasManyCores: true }),
-    entry("piscina-pool", "piscina", { ...threads, hasManyCores: true }),
+    entry("ours-pool", "goroutine-kit", spread),
+    entry("piscina-pool", "piscina", spread),
     entry("ours-no-context", "goroutine-kit", {
-      ...threads,
-      hasManyCores: true,
+      ...spread,
       title: "goroutine-kit, without a context",
     }),
-    entry("piscina-worker", "piscina", { ...threads, hasManyCores: true }),
+    entry("piscina-worker", "piscina", spread),
     entry("piscina-sparse", "piscina", threads),
     ...["p-map", "p-retry", "p-limit", "p-queue", "effection"].map((name) => entry(name, name)),
   ],

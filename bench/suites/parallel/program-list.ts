@@ -11,29 +11,28 @@ function entry(program: ProgramPlan, runtime: Runtime): ProgramEntry {
 }
 
 function ours(name: string, title: string): ProgramEntry {
-  return entry(
-    { name, title: `goroutine-kit, ${title}`, side: "ours", style: "go" },
-    { kind: "node", packageName: "goroutine-kit" },
-  );
+  const program = { name, title: `goroutine-kit, ${title}`, side: "ours", style: "go" } as const;
+  return entry(program, { kind: "node", packageName: "goroutine-kit" });
 }
 
 function library(name: string, preload?: string): ProgramEntry {
-  return entry(
-    { name, title: name, side: "library" },
-    { kind: "node", packageName: name, ...(preload && { preload }) },
-  );
+  const runtime = { kind: "node", packageName: name, ...(preload && { preload }) } as const;
+  return entry({ name, title: name, side: "library" }, runtime);
+}
+
+function python(on: "threads" | "processes", module: string): ProgramEntry {
+  const words = { name: `python-${on}`, title: `Python, ${module}` };
+  const deployment = on === "threads" ? "OS threads" : on;
+  const runtime = { kind: "python", flags: ["--on", on] } as const;
+  return entry({ side: "language", style: "threads", ...words, deployment }, runtime);
 }
 
 const go = { side: "language", style: "go" } as const;
-const python = { side: "language", style: "threads" } as const;
 
 export const PROGRAM_LIST: readonly ProgramEntry[] = [
   ours("ours-async", "await"),
   ours("ours-blocking", "blocking"),
-  entry(
-    { name: REFERENCE, title: "MessagePort", side: "library" },
-    { kind: "node", packageName: null },
-  ),
+  entry({ name: REFERENCE, title: "MessagePort", side: "library" }, { kind: "node" }),
   library("piscina"),
   library("tinypool"),
   library("comlink"),
@@ -46,17 +45,6 @@ export const PROGRAM_LIST: readonly ProgramEntry[] = [
     { ...go, name: "go-locked", title: "Go, locked to threads", deployment: "OS threads" },
     { kind: "go", maxProcs: 2, flags: ["-locked"] },
   ),
-  entry(
-    { ...python, name: "python-threads", title: "Python, threading", deployment: "OS threads" },
-    { kind: "python", flags: ["--on", "threads"] },
-  ),
-  entry(
-    {
-      ...python,
-      name: "python-processes",
-      title: "Python, multiprocessing",
-      deployment: "processes",
-    },
-    { kind: "python", flags: ["--on", "processes"] },
-  ),
+  python("threads", "threading"),
+  python("processes", "multiprocessing"),
 ];

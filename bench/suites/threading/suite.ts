@@ -1,11 +1,10 @@
 /** The threading suite of the comparison: Lock against Mutex, Queue against a channel, and threads against Python's. */
 
 import type { Suite } from "../../../src/tools/benchmark/suite.ts";
-import { programSuite } from "../../harness/program-suite.ts";
+import { inNode, PYTHON_THREADS, programSuite } from "../../harness/program-suite.ts";
 import { WORKLOADS } from "./workload.ts";
 
 const ours = { side: "ours", deployment: "event loop" } as const;
-const node = { kind: "node", packageName: null } as const;
 
 export const threadingSuite: Suite = programSuite({
   name: "threading",
@@ -15,24 +14,9 @@ export const threadingSuite: Suite = programSuite({
   workloads: WORKLOADS,
   sized: { rows: ["start", "memory"], most: 10_000 },
   programList: [
-    {
-      program: { ...ours, name: "ours-thread", title: "goroutine-kit, threads", style: "threads" },
-      runtime: node,
-    },
-    {
-      program: { ...ours, name: "ours-async", title: "goroutine-kit, goroutines", style: "go" },
-      runtime: node,
-    },
-    {
-      program: {
-        name: "python",
-        title: "Python, threading",
-        side: "language",
-        style: "threads",
-        deployment: "OS threads",
-      },
-      runtime: { kind: "python" },
-    },
+    inNode({ ...ours, name: "ours-thread", title: "goroutine-kit, threads", style: "threads" }),
+    inNode({ ...ours, name: "ours-async", title: "goroutine-kit, goroutines", style: "go" }),
+    PYTHON_THREADS,
   ],
   pairsOf: () => ["ours-async", "python"].map((other) => ({ one: "ours-thread", other })),
 });
