@@ -24,7 +24,7 @@ import type { ParkProgram, Program } from "./program.ts";
 import { SIZE_STEP, type Size } from "./size.ts";
 
 /** The part of a workload needed to measure it. */
-export interface Measured {
+interface Measured {
   readonly size: Size;
   /** Its durations, where they differ from the usual ones. */
   readonly phases?: Partial<PhaseLengths> | undefined;

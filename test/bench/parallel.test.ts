@@ -27,7 +27,7 @@ describe("the CPU workload", () => {
 describe("a program set", () => {
   it("has a program or a reason for not having one for every workload", () => {
     const call = async () => 0;
-    const { programs } = programSetOf(
+    const programs = programSetOf(
       { call, fanOut: (workers) => async () => workers },
       "no channels",
     );

@@ -7,7 +7,7 @@ import { WORKLOAD_NAMES, WORKLOADS } from "../parallel/workload.ts";
 import { everydayRows } from "./everyday-rows.ts";
 import { type Row, type Rows, SIZE, timed } from "./row.ts";
 
-function rowsOf(group: string, { programs }: ProgramSet): [string, Row][] {
+function rowsOf(group: string, programs: ProgramSet): [string, Row][] {
   return WORKLOAD_NAMES.flatMap((name): [string, Row][] => {
     const workload = WORKLOADS[name];
     const program = programs[name];

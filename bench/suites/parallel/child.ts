@@ -1,52 +1,25 @@
 /** The measured process for the Node programs of the thread benchmark. */
 
 import { runChild } from "../../harness/child.ts";
-import {
-  HERE,
-  type Measured,
-  measureOnce,
-  measureSpeed,
-  FULL_PHASES as ONE_THREAD,
-  type PhaseLengths,
-  WORKERS_WARM_NS,
-} from "../../harness/measure.ts";
+import { measureTime, WORKERS_WARM_NS } from "../../harness/measure.ts";
 import type { ProgramSet } from "./program-set.ts";
-import { WORKLOADS, type Workload } from "./workload.ts";
+import { WORKLOADS } from "./workload.ts";
 
 const NS_IN_MS = 1e6;
 
-const BRIEF_PHASES: PhaseLengths = {
-  runNs: 15e6,
-  batchNs: 30e6,
-  warmNs: WORKERS_WARM_NS,
-  batches: 6,
-  enoughNs: 300e6,
-};
+const BRIEF = { runNs: 15e6, batchNs: 30e6, batches: 6, enoughNs: 300e6 };
 /** Longer runs than for one thread, since each run has to synchronise its threads first. */
-const FULL_PHASES: PhaseLengths = {
-  ...ONE_THREAD,
-  runNs: 80e6,
-  batchNs: 80e6,
-  warmNs: WORKERS_WARM_NS,
-  batches: 8,
-};
-
-/**
- * The harness divides the nanoseconds of a run by `operations`. A workload in ns gives its real count, for the time
- * per operation. A workload in ms gives a million, which converts the whole run's time to milliseconds.
- */
-function measured({ size, unit }: Workload): Measured {
-  return { size, operations: (count) => (unit === "ns" ? count : NS_IN_MS) };
-}
+const FULL = { runNs: 80e6, batchNs: 80e6, batches: 8 };
 
 await runChild(WORKLOADS, async (programSet: ProgramSet, name, size, runLength) => {
-  const workload = WORKLOADS[name];
-  const program = programSet.programs[name];
+  const program = programSet[name];
   if ("cannot" in program) return program;
+  const { size: planned, unit } = WORKLOADS[name];
+  // The harness divides the nanoseconds of a run by `operations`. A workload in ns gives its real count, for the time
+  // per operation. A workload in ms gives a million, which converts the whole run's time to milliseconds.
+  const operations = (count: number): number => (unit === "ns" ? count : NS_IN_MS);
+  const phases = { ...(runLength === "brief" ? BRIEF : FULL), warmNs: WORKERS_WARM_NS };
+  const workload = { size: planned, operations, phases };
   // A process has only one first call.
-  if (runLength === "quick" || name === "start") {
-    return measureOnce(program, measured(workload), size, HERE.clock);
-  }
-  const phases = runLength === "brief" ? BRIEF_PHASES : FULL_PHASES;
-  return measureSpeed(program, measured(workload), size, phases, HERE);
+  return measureTime(program, workload, size, name === "start" ? "quick" : runLength);
 });

@@ -3,8 +3,7 @@
 import { GOMAXPROCS } from "goroutine-kit/parallel";
 import type { Program } from "../../harness/program.ts";
 import { identity, primes } from "./bodies/ours.ts";
-import type { Abilities } from "./program-set.ts";
-import { oneByOne, primesBy, sixtyFourAtOnce, unevenBy } from "./program-set.ts";
+import { type Abilities, callsOf, primesBy, unevenBy } from "./program-set.ts";
 
 /** Gives the pool as many workers as the other programs of a row have, whatever the number of cores. */
 export function workers(count: number): void {
@@ -21,9 +20,11 @@ function on(count: number, program: Program): Program {
 // Ping-pong, streams and select have one other thread.
 workers(1);
 
+const { call, calls } = callsOf(identity);
+
 export const common: Abilities = {
   cpu: (count) => on(count, primesBy(primes, count)),
   uneven: on(2, unevenBy(primes)),
-  call: on(1, oneByOne(identity)),
-  calls: on(1, sixtyFourAtOnce(identity)),
+  call: on(1, call),
+  calls: on(1, calls),
 };

@@ -1,14 +1,7 @@
 /** The programs of worker pools. */
 
 import { fileURLToPath } from "node:url";
-import {
-  type Identity,
-  oneByOne,
-  primesBy,
-  programSetOf,
-  sixtyFourAtOnce,
-  unevenBy,
-} from "./program-set.ts";
+import { callsOf, primesBy, programSetOf, unevenBy } from "./program-set.ts";
 import { BATCH } from "./workload.ts";
 
 /** The options common to all pools. */
@@ -42,13 +35,11 @@ export function poolPrograms(makePool: (options: PoolOptions) => Pool) {
     pools.set(threads, made);
     return made;
   };
-  const identity: Identity = (n) => pool(1).run([n]);
   return programSetOf(
     {
       cpu: (workers) => primesBy((limit, part) => pool(workers).run([limit, part]), workers),
       uneven: unevenBy((limit, part) => pool(2).run([limit, part])),
-      call: oneByOne(identity),
-      calls: sixtyFourAtOnce(identity),
+      ...callsOf((n) => pool(1).run([n])),
     },
     "a pool calls functions and has no channels",
   );

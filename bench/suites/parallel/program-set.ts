@@ -18,24 +18,27 @@ import {
 
 export type { Abilities } from "./workload.ts";
 
-export interface ProgramSet {
-  readonly programs: Readonly<Record<WorkloadName, Program | Cannot>>;
-}
+export type ProgramSet = Readonly<Record<WorkloadName, Program | Cannot>>;
 
 /** Returns a set with these programs; `reason` explains the missing ones. */
-export function programSetOf(abilities: Abilities, reason: string): ProgramSet {
+export function programSetOf(abilities: Abilities, reason = ""): ProgramSet {
   const programs = WORKLOAD_NAMES.map((name): [WorkloadName, Program | Cannot] => [
     name,
     WORKLOADS[name].programIn(abilities) ?? cannot(reason),
   ]);
-  return { programs: Object.fromEntries(programs) as ProgramSet["programs"] };
+  return Object.fromEntries(programs) as ProgramSet;
 }
 
 /** Returns its argument from another thread. */
-export type Identity = (n: number) => Promise<number>;
+type Identity = (n: number) => Promise<number>;
+
+/** Returns the programs that only call a worker. */
+export function callsOf(identity: Identity): Required<Pick<Abilities, "call" | "calls">> {
+  return { call: oneByOne(identity), calls: sixtyFourAtOnce(identity) };
+}
 
 /** Makes one call at a time. */
-export function oneByOne(identity: Identity): Program {
+function oneByOne(identity: Identity): Program {
   return async (size) => {
     let sum = 0;
     for (let i = 0; i < size; i++) sum += await identity(i);
@@ -44,7 +47,7 @@ export function oneByOne(identity: Identity): Program {
 }
 
 /** Runs BATCH callers, each with one call at a time. */
-export function sixtyFourAtOnce(identity: Identity): Program {
+function sixtyFourAtOnce(identity: Identity): Program {
   return async (size) => {
     const caller = async (first: number) => {
       let sum = 0;

@@ -4,13 +4,7 @@ import { Worker } from "node:worker_threads";
 import { type Remote, wrap } from "comlink";
 import nodeEndpoint from "comlink/dist/esm/node-adapter.mjs";
 import type { Comparison } from "../bodies/comlink.ts";
-import {
-  type Identity,
-  oneByOne,
-  primesBy,
-  programSetOf,
-  sixtyFourAtOnce,
-} from "../program-set.ts";
+import { callsOf, primesBy, programSetOf } from "../program-set.ts";
 
 const remotes: Remote<Comparison>[] = [];
 
@@ -22,16 +16,13 @@ function remote(worker: number): Remote<Comparison> {
   return remotes[worker] as Remote<Comparison>;
 }
 
-const identity: Identity = (n) => remote(0)([n]);
-
 export const programSet = programSetOf(
   {
     cpu: (workers) => {
       let next = 0;
       return primesBy((limit, part) => remote(next++ % workers)([limit, part]), workers);
     },
-    call: oneByOne(identity),
-    calls: sixtyFourAtOnce(identity),
+    ...callsOf((n) => remote(0)([n])),
   },
   "comlink calls functions and has no channels",
 );

@@ -6,15 +6,7 @@
 import { MessageChannel, type MessagePort, Worker } from "node:worker_threads";
 import type * as bodies from "../bodies/message-port.ts";
 import { KINDS } from "../payload.ts";
-import {
-  type Abilities,
-  type Identity,
-  oneByOne,
-  primesBy,
-  programSetOf,
-  sixtyFourAtOnce,
-  sumOf,
-} from "../program-set.ts";
+import { type Abilities, callsOf, primesBy, programSetOf, sumOf } from "../program-set.ts";
 import { BATCH, BATCHES, SELECT_CHANNELS } from "../workload.ts";
 
 const workers: Worker[] = [];
@@ -169,21 +161,15 @@ const on = (worker: number) => {
   return callers[worker] as (typeof callers)[number];
 };
 
-const identity: Identity = (n) => on(0)(n);
-
-export const programSet = programSetOf(
-  {
-    pingPong,
-    stream,
-    batches,
-    fanOut,
-    select,
-    cpu: (count) => {
-      let next = 0;
-      return primesBy((limit, part) => on(next++ % count)(limit, part), count);
-    },
-    call: oneByOne(identity),
-    calls: sixtyFourAtOnce(identity),
+export const programSet = programSetOf({
+  pingPong,
+  stream,
+  batches,
+  fanOut,
+  select,
+  cpu: (count) => {
+    let next = 0;
+    return primesBy((limit, part) => on(next++ % count)(limit, part), count);
   },
-  "",
-);
+  ...callsOf((n) => on(0)(n)),
+});

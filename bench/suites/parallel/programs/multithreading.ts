@@ -6,15 +6,7 @@
 
 import { channel, initRuntime, move, spawn } from "multithreading";
 import { cannot } from "../../../harness/program.ts";
-import {
-  type Abilities,
-  type Identity,
-  oneByOne,
-  primesBy,
-  programSetOf,
-  sixtyFourAtOnce,
-  sumOf,
-} from "../program-set.ts";
+import { type Abilities, callsOf, primesBy, programSetOf, sumOf } from "../program-set.ts";
 
 initRuntime({ maxWorkers: 4 });
 
@@ -77,8 +69,6 @@ const fanOut: Abilities["fanOut"] = (workers) => async (size) => {
   return sumOf((await Promise.all(consumers)).map(valueOf));
 };
 
-const identity: Identity = async (n) => valueOf(await spawn(move(n), (same) => same).join());
-
 async function count(limit: number, part: number): Promise<number> {
   const counted = spawn(move(limit, part), async (below, of) => {
     const { countPrimes } = await import("../primes.ts");
@@ -94,8 +84,7 @@ export const programSet = programSetOf(
     batches: ONLY_NUMBERS,
     fanOut,
     cpu: (workers) => primesBy(count, workers),
-    call: oneByOne(identity),
-    calls: sixtyFourAtOnce(identity),
+    ...callsOf(async (n) => valueOf(await spawn(move(n), (same) => same).join())),
   },
   "multithreading has no select",
 );

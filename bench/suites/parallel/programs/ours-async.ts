@@ -64,7 +64,11 @@ const selectOf: Abilities["select"] = (capacity) => async (size) => {
   return sum;
 };
 
-export const programSet = programSetOf(
-  { ...common, pingPong, stream, batches, fanOut, select: selectOf },
-  "",
-);
+export const programSet = programSetOf({
+  ...common,
+  pingPong,
+  stream,
+  batches,
+  fanOut,
+  select: selectOf,
+});
