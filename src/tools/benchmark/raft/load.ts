@@ -9,53 +9,31 @@
  */
 
 import { isAlone, nextSlice, peakBytes, processorMs } from "../processes/slice.ts";
-import { quantile } from "../statistics.ts";
-import { offerLoad } from "./open-loop.ts";
+import { quantile, sum } from "../statistics.ts";
+import { type Loaded, type Offer, offerLoad } from "./open-loop.ts";
 
 /**
  * The load of one slice. As a line, `run 256 10` means that 256 clients commit 10 commands each, and `warm 256 10` is
- * the same without being measured.
+ * the same without being measured. `forMs` and `rate` may follow.
  */
-export interface Instruction {
+export interface Instruction extends Offer {
   readonly isMeasured: boolean;
   /** Set for the warm-up of V8, which may leave out a delay. Its line starts with `compile`. */
   readonly isCompiling?: boolean;
-  readonly clients: number;
   /** The number of commands of each client. */
   readonly each: number;
-  /** For a FaultyCluster or an open loop: the clients continue until this time is up. It is the fourth word of the line. */
-  readonly forMs?: number;
-  /** The commands per second of an open loop, and the fifth word. */
-  readonly rate?: number | undefined;
 }
 
 /** The instruction that ends the measurement of a load. */
 export const REPORT = "report";
 
-export function lineOf({
-  isMeasured,
-  isCompiling,
-  clients,
-  each,
-  forMs,
-  rate,
-}: Instruction): string {
-  return [isMeasured ? "run" : isCompiling ? "compile" : "warm", clients, each, forMs, rate]
-    .join(" ")
-    .trimEnd();
+export function lineOf(instruction: Instruction): string {
+  const { isMeasured, isCompiling, clients, each, forMs, rate } = instruction;
+  const kind = isMeasured ? "run" : isCompiling ? "compile" : "warm";
+  return [kind, clients, each, forMs, rate].join(" ").trimEnd();
 }
 
-export interface Loaded {
-  readonly wallMs: number;
-  /** Default: `each` for every client. */
-  readonly commits?: number;
-  /** True if the last commands committed only after the faults were switched off. */
-  readonly hasStalled?: boolean;
-  /** The latencies of an evenly drawn sample of the commands. */
-  readonly latenciesMs: readonly number[];
-  /** In an open loop: the generator's delay in sending each of them. */
-  readonly latenessMs?: readonly number[];
-}
+export type { Loaded };
 
 /** The messages that the nodes of a cluster have sent to each other. */
 export interface Traffic {
@@ -143,7 +121,7 @@ export class Clients {
     };
     const beganMs = performance.now();
     await runAll(clients, runClient);
-    return { wallMs: performance.now() - beganMs, latenciesMs };
+    return { wallMs: performance.now() - beganMs, latenciesMs, commits: clients * each };
   }
 }
 
@@ -161,21 +139,19 @@ export async function followInstructions(
 ): Promise<CommitsLine[]> {
   const lines: CommitsLine[] = [];
   let window: Window | null = null;
-  let last: Instruction | undefined;
   for await (const instruction of isAlone() ? ownInstructions(alone) : parentsInstructions()) {
     if (instruction === REPORT) {
-      if (window !== null)
-        lines.push({
-          ...window.close(processorMs(), await cluster.traffic()),
-          ...(last?.rate && { floorUs: await measureFloor(last) }),
-        });
+      if (window !== null) lines.push(await closed(window, processorMs(), await cluster.traffic()));
       window = null;
-      continue;
-    }
-    if (instruction.isMeasured) window ??= new Window(await cluster.traffic(), processorMs());
-    last = instruction;
-    const loaded = await cluster.load(instruction);
-    if (instruction.isMeasured) window?.add(instruction, loaded);
+    } else if (instruction.isMeasured) {
+      window ??= {
+        instruction,
+        slices: [],
+        before: await cluster.traffic(),
+        beganMs: processorMs(),
+      };
+      window.slices.push(await cluster.load(instruction));
+    } else await cluster.load(instruction);
   }
   return lines;
 }
@@ -198,66 +174,51 @@ function quantilesUs(latenciesMs: readonly number[]): readonly number[] {
 }
 
 /** The measured slices of one load. */
-class Window {
-  readonly #before: Traffic;
-  readonly #beganMs: number;
-  readonly #slices: Loaded[] = [];
-  #clients = 0;
-  #commits = 0;
-
-  constructor(before: Traffic, beganMs: number) {
-    this.#before = before;
-    this.#beganMs = beganMs;
-  }
-
-  add({ clients, each }: Instruction, loaded: Loaded): void {
-    this.#slices.push(loaded);
-    this.#clients = clients;
-    this.#commits += loaded.commits ?? clients * each;
-  }
-
-  close(endedMs: number, { messages, drops, elections }: Traffic): CommitsLine {
-    // Read first, since sorting the latencies takes memory too.
-    const peak = peakBytes();
-    const wallMs = this.#slices.reduce((sum, slice) => sum + slice.wallMs, 0);
-    const lateness = this.#slices.flatMap((slice) => slice.latenessMs ?? []);
-    return {
-      clients: this.#clients,
-      commits: this.#commits,
-      commitsASecond: (1_000 * this.#commits) / wallMs,
-      processorMs: endedMs - this.#beganMs,
-      messages: messages - this.#before.messages,
-      ...(drops !== undefined && { drops: drops - (this.#before.drops ?? 0) }),
-      ...(elections !== undefined && { elections: elections - (this.#before.elections ?? 0) }),
-      ...(this.#slices.some((slice) => slice.hasStalled) && { hasStalled: true }),
-      peakBytes: peak,
-      ...(lateness.length > 0 && { latenessUs: 1_000 * quantile(lateness, 0.99) }),
-      latencyUs: quantilesUs(this.#slices.flatMap((slice) => slice.latenciesMs)),
-    };
-  }
+interface Window {
+  /** That of its first slice. All have the same clients. */
+  readonly instruction: Instruction;
+  readonly slices: Loaded[];
+  readonly before: Traffic;
+  readonly beganMs: number;
 }
 
-async function* parentsInstructions(): AsyncGenerator<Instruction | typeof REPORT> {
+async function closed(window: Window, endedMs: number, after: Traffic): Promise<CommitsLine> {
+  // Read first, since sorting the latencies takes memory too.
+  const peak = peakBytes();
+  const [{ instruction, slices, before, beganMs }, { messages, drops, elections }] = [
+    window,
+    after,
+  ];
+  const commits = sum(slices.map((slice) => slice.commits));
+  const lateness = slices.flatMap((slice) => slice.latenessMs ?? []);
+  return {
+    clients: instruction.clients,
+    commits,
+    commitsASecond: (1_000 * commits) / sum(slices.map((slice) => slice.wallMs)),
+    processorMs: endedMs - beganMs,
+    messages: messages - before.messages,
+    ...(drops !== undefined && { drops: drops - (before.drops ?? 0) }),
+    ...(elections !== undefined && { elections: elections - (before.elections ?? 0) }),
+    ...(slices.some((slice) => slice.hasStalled) && { hasStalled: true }),
+    peakBytes: peak,
+    ...(lateness.length > 0 && { latenessUs: 1_000 * quantile(lateness, 0.99) }),
+    latencyUs: quantilesUs(slices.flatMap((slice) => slice.latenciesMs)),
+    ...(instruction.rate && { floorUs: await measureFloor(instruction) }),
+  };
+}
+
+type Step = Instruction | typeof REPORT;
+
+async function* parentsInstructions(): AsyncGenerator<Step> {
   for (let line = await nextSlice(); line !== null; line = await nextSlice()) {
-    const [kind, clients, each, forMs = 0, rate = 0] = line.split(" ");
-    yield kind === REPORT
-      ? REPORT
-      : {
-          isMeasured: kind === "run",
-          isCompiling: kind === "compile",
-          clients: Number(clients),
-          each: Number(each),
-          forMs: Number(forMs),
-          rate: Number(rate),
-        };
+    const [kind, ...numbers] = line.split(" ");
+    const [clients = 0, each = 0, forMs = 0, rate = 0] = numbers.map(Number);
+    const [isMeasured, isCompiling] = [kind === "run", kind === "compile"];
+    yield kind === REPORT ? REPORT : { isMeasured, isCompiling, clients, each, forMs, rate };
   }
 }
 
-function* ownInstructions({
-  clients,
-  warmMs,
-  runMs,
-}: LoadAlone): Generator<Instruction | typeof REPORT> {
+function* ownInstructions({ clients, warmMs, runMs }: LoadAlone): Generator<Step> {
   const each = Math.ceil(1_000 / clients);
   for (const isMeasured of [false, true]) {
     const endMs = performance.now() + (isMeasured ? runMs : warmMs);

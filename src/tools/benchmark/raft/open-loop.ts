@@ -19,17 +19,22 @@ const TIMER_ERROR_MS = 2;
 
 export interface Offer {
   readonly clients: number;
-  /** Commands per second. */
+  /** The commands per second of an open loop. */
   readonly rate?: number | undefined;
+  /** For an open loop or a FaultyCluster: the clients continue until this time is up. */
   readonly forMs?: number;
 }
 
-export interface Delivered {
+/** The result of a slice, with an open or a closed loop. */
+export interface Loaded {
   readonly commits: number;
   readonly wallMs: number;
+  /** The latencies of an evenly drawn sample of the commands. */
   readonly latenciesMs: readonly number[];
-  /** The generator's own delays in sending the sampled commands. */
-  readonly latenessMs: readonly number[];
+  /** In an open loop: the generator's delay in sending each of them. */
+  readonly latenessMs?: readonly number[];
+  /** True if the last commands committed only after the faults were switched off. */
+  readonly hasStalled?: boolean;
 }
 
 export interface Time {
@@ -48,7 +53,7 @@ export async function offerLoad(
   { clients, rate = 1, forMs = 0 }: Offer,
   propose: (client: number) => Promise<unknown>,
   time: Time = REAL_TIME,
-): Promise<Delivered> {
+): Promise<Required<Omit<Loaded, "hasStalled">>> {
   const total = Math.max(1, Math.round((rate * forMs) / 1_000));
   const stride = Math.ceil(total / MAX_SAMPLES);
   const beganMs = time.nowMs();

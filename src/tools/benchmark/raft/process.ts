@@ -106,7 +106,7 @@ async function measureCommits(cluster: Cluster, alone: LoadAlone): Promise<Commi
   let proposed = 0;
   const load: Cluster["load"] = async (instruction) => {
     const loaded = await cluster.load(instruction);
-    proposed += loaded.commits ?? instruction.clients * instruction.each;
+    proposed += loaded.commits;
     return loaded;
   };
   const lines = await followInstructions({ load, traffic: () => cluster.traffic() }, alone);
