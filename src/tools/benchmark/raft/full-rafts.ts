@@ -45,12 +45,6 @@ export function fullRafts(childOf: (program: ProgramPlan) => Command = ownChild)
 function ownChild(): Command {
   const isSource = import.meta.url.endsWith(".ts");
   const child = fileURLToPath(new URL(`child.${isSource ? "ts" : "js"}`, import.meta.url));
-  return {
-    command: [
-      process.execPath,
-      ...(isSource ? ["--import", import.meta.resolve("tsx")] : []),
-      child,
-    ],
-    env: {},
-  };
+  const loader = isSource ? ["--import", import.meta.resolve("tsx")] : [];
+  return { command: [process.execPath, ...loader, child], env: {} };
 }

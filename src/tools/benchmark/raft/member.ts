@@ -35,10 +35,7 @@ export async function newMember(
   settings: ClusterSettings,
   id: number,
   transport: Transport,
-  appliedCommands: AppliedCommands = new AppliedCommands(
-    settings.clients,
-    settings.loss !== undefined,
-  ),
+  appliedCommands = new AppliedCommands(settings.clients, settings.loss !== undefined),
 ): Promise<Member> {
   const { style, nodes, batching, electionTimeoutMs } = settings;
   const newNode = await newNodeOf(style);

@@ -23,11 +23,7 @@ const QUANTILES = { latency: "Median latency", "latency-p99": "p99 latency" };
 
 export function isSaturated(program: ProgramResult): boolean {
   const [offered, achieved] = [samplesBeside(program, OFFERED), samplesBeside(program, ACHIEVED)];
-  return (
-    offered !== undefined &&
-    achieved !== undefined &&
-    typical(achieved) < KEEPS_UP * typical(offered)
-  );
+  return !!offered && !!achieved && typical(achieved) < KEEPS_UP * typical(offered);
 }
 
 const rateOf = ({ parameters }: RowResult): number => Number(parameters?.[RATE.key] ?? 0);
@@ -36,12 +32,8 @@ function loadedRows(rows: readonly RowResult[], metric: string | undefined): rea
   return rows.filter((row) => row.metric === metric && rateOf(row) > 0);
 }
 
-function otherAxes(
-  rows: readonly RowResult[],
-  parameters: readonly Parameter[],
-): readonly Parameter[] {
-  return sweptIn(settingsOf(rows), parameters).filter((each) => each !== RATE);
-}
+const otherAxes = (rows: readonly RowResult[], parameters: readonly Parameter[]): Parameter[] =>
+  sweptIn(settingsOf(rows), parameters).filter((each) => each !== RATE);
 
 /** The table is empty unless the rows have a rate. */
 export function offeredLoadTable(
@@ -51,32 +43,17 @@ export function offeredLoadTable(
   const others = otherAxes(rows, parameters);
   const lines = loadedRows(rows, rows[0]?.metric).flatMap((row) =>
     row.programs.flatMap((program) => {
-      const [achieved, lateness] = [
-        samplesBeside(program, ACHIEVED),
-        samplesBeside(program, LATENESS),
-      ];
+      const [achieved, lateness] = [ACHIEVED, LATENESS].map((what) => samplesBeside(program, what));
       if (achieved === undefined || lateness === undefined) return [];
       const labels = [...others, RATE].map((each) => cellOf(row.parameters, each));
-      return [
-        [
-          ...labels,
-          shortTitle(program),
-          estimateOf(achieved, "1/s"),
-          estimateOf(lateness, "us"),
-          isSaturated(program) ? "saturated" : "keeps up",
-        ],
-      ];
+      const figures = [estimateOf(achieved, "1/s"), estimateOf(lateness, "us")];
+      const status = isSaturated(program) ? "saturated" : "keeps up";
+      return [[...labels, shortTitle(program), ...figures, status]];
     }),
   );
+  const options = others.map(({ option }) => option);
   return {
-    head: [
-      ...others.map(({ option }) => option),
-      "offered",
-      "program",
-      "achieved",
-      "p99 lateness",
-      "status",
-    ],
+    head: [...options, "offered", "program", "achieved", "p99 lateness", "status"],
     rows: lines,
     folds: [[...others.keys()]],
     note:

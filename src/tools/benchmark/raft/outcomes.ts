@@ -75,20 +75,11 @@ export function ofCommits(line: CommitsLine, unit: Unit, clock: Clock): Measured
     line.elections === undefined
       ? []
       : [workOf(LEADER_CHANGES, line.elections), workOf(STALLS, line.hasStalled ? 1 : 0)];
+  const beside = [p99, ...changes, mean];
   if (unit === "1/s")
-    return {
-      kind: "measured",
-      samples: [rate],
-      work,
-      beside: [latency(MEDIAN_LATENCY, 0.5), p99, ...changes, mean],
-    };
-  return {
-    kind: "measured",
-    samples: [usAt(0.5) / 1_000],
-    work,
-    distribution: LATENCY_SHARES.map((share) => ({ share, value: usAt(share) / 1_000 })),
-    beside: [p99, ...changes, mean],
-  };
+    return { ...oneSample(rate), work, beside: [latency(MEDIAN_LATENCY, 0.5), ...beside] };
+  const distribution = LATENCY_SHARES.map((share) => ({ share, value: msAt(latencyUs, share) }));
+  return { ...oneSample(msAt(latencyUs, 0.5)), work, distribution, beside };
 }
 
 export function ofOpenLoop(
@@ -120,10 +111,6 @@ function ofPeakMemory({ peakBytes }: CommitsLine): Measured {
 }
 
 function ofFailover({ electMs, failoverMs }: FailoverLine, { nodes }: ClusterConfig): Measured {
-  return {
-    kind: "measured",
-    samples: [failoverMs],
-    work: [workOf("nodes", nodes)],
-    beside: [{ what: "to elect the first leader", unit: "ms", samples: [electMs] }],
-  };
+  const beside = [workOf("to elect the first leader", electMs, "ms")];
+  return { ...oneSample(failoverMs), work: [workOf("nodes", nodes)], beside };
 }

@@ -83,12 +83,6 @@ export function withFlags({ command, env }: Command, flags: Flags): Command {
   return { command: [...command, ...args], env };
 }
 
-/** Returns the function that measures a round. A row's processes also measure the rows of `wanted` that share them. */
-export function measureClusters(wanted: readonly RowPlan[], clusters: Clusters): MeasureRound {
-  return (row, programs, signal, lane) =>
-    runRound({ ...row, programs }, wanted, clusters, { lane, signal });
-}
-
 /** Returns the numbers of clients that a round measures, in rising order, and the lengths of its phases. */
 function scheduleOf(
   row: RowPlan,
@@ -103,17 +97,37 @@ function scheduleOf(
 }
 
 /**
- * Measures all programs in alternating slices. If one of them lost its leader or needs its fallback, the round is
- * repeated, but without those that have failed: a second try would hide a rare crash.
+ * Returns the function that measures a round, in alternating slices. A row's processes also measure the rows of `wanted`
+ * that share them. If one of them lost its leader or needs its fallback, the round is repeated, but without those that
+ * have failed: a second try would hide a rare crash.
  */
+export function measureClusters(wanted: readonly RowPlan[], clusters: Clusters): MeasureRound {
+  return (row, programs, signal, lane) =>
+    runRound({ ...row, programs }, wanted, clusters, lane, signal);
+}
+
 async function runRound(
   row: RowPlan,
   wanted: readonly RowPlan[],
   clusters: Clusters,
-  { lane, signal }: { readonly lane: number; readonly signal: AbortSignal },
+  lane: number,
+  signal: AbortSignal,
 ): Promise<readonly Outcome[]> {
-  const [config, { programs }] = [configIn(row), row];
+  const [config, { programs }, { runLength, timeoutMs = TIMEOUT_MS }] = [
+    configIn(row),
+    row,
+    clusters,
+  ];
   const { loads, phases } = scheduleOf(row, wanted, clusters);
+  // A program that uses several cores is not pinned, and neither is a cluster with a disk, whose writes run on other OS
+  // threads.
+  const pinnedStart = (program: ProgramPlan, flags: Flags): ClusterCommand | Outcome => {
+    const start = clusters.startOf(program, flags, config);
+    if ("kind" in start || program.hasManyCores || config.storage === "disk") return start;
+    return { ...start, ...onOneCore(start, lane) };
+  };
+  const isProbed = config.measure === "commits" && runLength !== "quick";
+  const lanes = needsAllCores(row) ? [...new Array(LANES).keys()] : [lane];
   const folder =
     config.storage === "disk" ? await mkdtemp(join(clusters.scratch, "goroutine-kit-logs-")) : null;
   const failed = new Map<ProgramPlan, Outcome>();
@@ -123,19 +137,12 @@ async function runRound(
         ...flagsOf({ ...config, clients: Math.max(...loads) }, attempt),
         ...(folder === null ? {} : { folder }),
       };
-      const plans = programs.map(
-        (program) => failed.get(program) ?? pinnedStart(program, flags, config, lane, clusters),
-      );
+      const plans = programs.map((program) => failed.get(program) ?? pinnedStart(program, flags));
       const starts = plans.filter((plan) => "command" in plan);
       const parts = starts.map((start) => ({ compiles: true, share: 1, planted: 0, ...start }));
       const schedule = config.measure === "commits" ? slicesOf(parts, loads, phases) : undefined;
-      const ended = await runInterleaved<Line>(
-        starts,
-        clusters.timeoutMs ?? TIMEOUT_MS,
-        signal,
-        schedule,
-      );
-      const failures = ended.map((each) => failureIn(each, clusters.runLength));
+      const ended = await runInterleaved<Line>(starts, timeoutMs, signal, schedule);
+      const failures = ended.map((each) => failureIn(each, runLength));
       let hasFallenBack = false;
       for (const [at, start] of starts.entries()) {
         const [{ isStuck, lines }, failure] = [ended[at] as Ended<Line>, failures[at]];
@@ -153,7 +160,7 @@ async function runRound(
       }
       const isLossy = config.measure === "failover" && (config.loss ?? 0) > 0;
       if (!isLossy && failures.some((failure) => failure?.isVoid) && attempt < ATTEMPTS) continue;
-      const share = starts.length > 0 ? await probed(row, clusters, lane, signal) : undefined;
+      const share = isProbed && starts.length > 0 ? await probeCores(lanes, signal) : undefined;
       return plans.map((plan, i) => {
         if ("kind" in plan) return plan;
         const at = starts.indexOf(plan);
@@ -187,37 +194,10 @@ async function runRound(
   }
 }
 
-/** Returns the share of a round's cores that was free. */
-async function probed(
-  row: RowPlan,
-  { runLength }: Clusters,
-  lane: number,
-  signal: AbortSignal,
-): Promise<number | undefined> {
-  if (configIn(row).measure !== "commits" || runLength === "quick") return undefined;
-  return probeCores(needsAllCores(row) ? [...new Array(LANES).keys()] : [lane], signal);
-}
-
 function withQueuesMarked(outcome: Measured, { queuedAfter }: ClusterCommand): Measured {
   return queuedAfter
     ? { ...outcome, queuedAfter, beside: [...(outcome.beside ?? []), workOf(QUEUED, 1)] }
     : outcome;
-}
-
-/**
- * Returns the command of a program, pinned to the lane's core. A program that uses several cores is not pinned, and
- * neither is a cluster with a disk, whose writes run on other OS threads.
- */
-function pinnedStart(
-  program: ProgramPlan,
-  flags: Flags,
-  config: ClusterConfig,
-  lane: number,
-  clusters: Clusters,
-): ClusterCommand | Outcome {
-  const start = clusters.startOf(program, flags, config);
-  if ("kind" in start || program.hasManyCores || config.storage === "disk") return start;
-  return { ...start, ...onOneCore(start, lane) };
 }
 
 /** Rough costs for `estimateRoundMs`: the start and exit of a process, and one node's part in an unbatched commit. */
@@ -280,13 +260,9 @@ function flagsOf(config: ClusterConfig, attempt: number): Flags {
   // A node's turn takes longer with more commands and more peers, so a large cluster needs a longer timeout.
   const size = Math.max(1, (nodes * clients) / 6_000);
   const electionMs = Math.round(ELECTION_MS * size) * 2 ** (attempt - 1);
+  const flagOf = (key: string): string => key.replace(/[A-Z]/g, "-$&").toLowerCase();
   return {
-    ...Object.fromEntries(
-      Object.entries(fields).map(([key, value]) => [
-        key.replace(/[A-Z]/g, "-$&").toLowerCase(),
-        value,
-      ]),
-    ),
+    ...Object.fromEntries(Object.entries(fields).map(([key, value]) => [flagOf(key), value])),
     "election-ms":
       electionTimeoutMs ??
       Math.max(

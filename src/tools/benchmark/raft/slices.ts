@@ -112,17 +112,10 @@ export function* slicesOf(
       );
     if (phases.isContinuous) yield parts.map(() => lineOf(whole));
     else
-      yield* together(cohorts, (cohort, i) =>
-        measure(
-          cohort,
-          {
-            isMeasured: true,
-            clients,
-            each: measuredEach(speeds[i], phases),
-          },
-          runMsOf(phases, clients),
-        ),
-      );
+      yield* together(cohorts, (cohort, i) => {
+        const each = measuredEach(speeds[i], phases);
+        return measure(cohort, { isMeasured: true, clients, each }, runMsOf(phases, clients));
+      });
     yield parts.map(() => REPORT);
   }
 }
@@ -218,12 +211,7 @@ function* measure(parts: Cohort, instruction: Instruction, runMs: number): Phase
 }
 
 function linesOf(parts: Cohort, instruction: Instruction): readonly (string | null)[] {
-  return parts.map(
-    (part) =>
-      part &&
-      lineOf({
-        ...instruction,
-        each: Math.max(MIN_EACH, Math.round(instruction.each * part.share)),
-      }),
-  );
+  const eachOf = ({ share }: Part): number =>
+    Math.max(MIN_EACH, Math.round(instruction.each * share));
+  return parts.map((part) => part && lineOf({ ...instruction, each: eachOf(part) }));
 }

@@ -64,9 +64,8 @@ export function raftSweep(rafts: RaftPrograms): Suite {
     defaultRows: () => Object.keys(COSTS),
     metrics: METRICS,
     aliases: {
-      ...Object.fromEntries(
-        ["throughput", "commit-throughput"].map((name) => [name, OTHER_CLOCK_ROWS]),
-      ),
+      throughput: OTHER_CLOCK_ROWS,
+      "commit-throughput": OTHER_CLOCK_ROWS,
       latency: ["commit-latency"],
       memory: ["peak-memory", "idle-memory"],
     },
@@ -178,11 +177,8 @@ function rowsOf(rafts: RaftPrograms, settings: readonly Setting[]): readonly Row
       .filter(({ name }) => rafts.rows.includes(name))
       .map((row) => {
         const cost = COSTS[(row.sameAs ?? row).name];
-        return {
-          ...row,
-          cost:
-            cost && isSweep ? { ...cost, rounds: Math.min(cost.rounds, MAX_SWEEP_ROUNDS) } : cost,
-        };
+        const most = isSweep ? MAX_SWEEP_ROUNDS : Number.POSITIVE_INFINITY;
+        return { ...row, cost: cost && { ...cost, rounds: Math.min(cost.rounds, most) } };
       });
   });
 }
