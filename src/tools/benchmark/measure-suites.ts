@@ -126,12 +126,8 @@ export async function measureSuites(
   const { runLength, rounds, limitMs, baseline, machine = thisMachine() } = request;
   const limit = limitMs === undefined ? new AbortController().signal : runningTimeout(limitMs);
   const signal = AbortSignal.any([request.signal, limit]);
-  const { suites, stopped, repeats } = await measureAll(
-    plan,
-    { ...request, signal, machine },
-    listener,
-    clock,
-  ).finally(() => listener.end?.());
+  const measuring = measureAll(plan, { ...request, signal, machine }, listener, clock);
+  const { suites, stopped, repeats } = await measuring.finally(() => listener.end?.());
   const { node, v8 } = process.versions;
   const versions: ResultSet["versions"] = Object.assign(
     { Node: node, V8: v8, "goroutine-kit": packageVersion("goroutine-kit") },
@@ -139,25 +135,19 @@ export async function measureSuites(
   );
   const variables = speedVariables(versions);
   const rows = suites.flatMap((suite) => suite.rows);
+  const repeated = repeats === 1 ? "one round was" : `${repeats} rounds were`;
   const notices = [
-    ...(limit.aborted
-      ? ["The machine was too slow to finish in time. With --rounds 3, a run has no time limit."]
-      : []),
-    ...(stopped ? keptRounds(stopped) : []),
-    ...(repeats > 0
-      ? [
-          `The run was paused, so ${repeats === 1 ? "one round was" : `${repeats} rounds were`} repeated.`,
-        ]
-      : []),
-    ...(rounds !== null && rounds < MIN_ROUNDS
-      ? [
-          `With fewer than ${MIN_ROUNDS} rounds, the figures are rough and most verdicts stay undecided.`,
-        ]
-      : []),
+    limit.aborted &&
+      "The machine was too slow to finish in time. With --rounds 3, a run has no time limit.",
+    stopped && keptRounds(stopped),
+    repeats > 0 && `The run was paused, so ${repeated} repeated.`,
+    rounds !== null &&
+      rounds < MIN_ROUNDS &&
+      `With fewer than ${MIN_ROUNDS} rounds, the figures are rough and most verdicts stay undecided.`,
     ...machineNotices(machine, rows),
     ...printingNotices(rows),
     ...new Set(plan.flatMap(({ suite }) => suite.notices?.() ?? [])),
-  ];
+  ].filter((notice) => typeof notice === "string");
   return {
     format: 2,
     runLength,
@@ -177,27 +167,21 @@ export async function measureSuites(
 }
 
 /** States the rounds of the row during which a run was stopped, unless it has none. */
-function keptRounds(row: RowResult): readonly string[] {
+function keptRounds(row: RowResult): string | undefined {
   const counts = roundCounts(row);
-  if (counts.length === 0) return [];
+  if (counts.length === 0) return undefined;
   const count = Math.max(...counts);
   const warning = count < MIN_ROUNDS ? " That is too few to quote." : "";
-  return [
-    `Kept ${count} finished round${count === 1 ? "" : "s"} of the interrupted row (${row.title}).${warning}`,
-  ];
+  return `Kept ${count} finished round${count === 1 ? "" : "s"} of the interrupted row (${row.title}).${warning}`;
 }
 
+/** `stopped` is the row during which the run was stopped, and `repeats` counts the rounds repeated after a pause. */
 async function measureAll(
   plan: readonly SuitePlan[],
   request: SuitesRequest & { readonly machine: Machine },
   listener: Listener,
   clock: () => number,
-): Promise<{
-  readonly suites: readonly SuiteResult[];
-  readonly stopped: RowResult | undefined;
-  /** The number of rounds that were repeated after a pause. */
-  readonly repeats: number;
-}> {
+): Promise<{ suites: SuiteResult[]; stopped: RowResult | undefined; repeats: number }> {
   const { runLength, signal, budgetMs } = request;
   const startedMs = clock();
   const allRows = plan.flatMap(({ rows }) => rows);
@@ -235,12 +219,8 @@ async function measureAll(
       const reused = row.sameAs && found.get(row.sameAs.name);
       const outcomes = reused ?? (await outcomesOf(suite, row, measure));
       found.set(row.name, outcomes);
-      const result = await profiled(
-        suite,
-        row,
-        withSoundComparisons(suite, rowWith(row, outcomes, runLength)),
-        signal,
-      );
+      const sound = withSoundComparisons(suite, rowWith(row, outcomes, runLength));
+      const result = await profiled(suite, row, sound, signal);
       if (signal.aborted) stopped ??= result;
       compared.push(result);
       listener.row?.(result);

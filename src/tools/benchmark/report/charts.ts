@@ -20,10 +20,8 @@ export function sweepCharts(
   what: string,
 ): readonly LineChart[] {
   const countOf = (axis: Parameter): number => valuesIn(settingsOf(rows), axis).length;
-  const [axis, ...others] = axes.toSorted((a, b) => countOf(b) - countOf(a)) as [
-    Parameter,
-    ...Parameter[],
-  ];
+  const byCount = axes.toSorted((a, b) => countOf(b) - countOf(a));
+  const [axis, ...others] = byCount as [Parameter, ...Parameter[]];
   const xOf = (row: RowResult): Value => valueIn(row.parameters, axis) ?? "";
   const { unit, better } = rows[0] as RowResult;
   const chart = {
@@ -60,16 +58,12 @@ export function lineCharts(
       const { outcome, summary } = program;
       if (outcome.kind !== "measured" || summary === undefined) continue;
       const { label, ...place } = placeOf(row, program);
-      const point = {
-        ...place,
-        y: summary.mean,
-        ...intervalAround(outcome.samples.slice(0, summary.rounds)),
-      };
-      lines.set(label, {
-        label,
-        colour: program,
-        points: [...(lines.get(label)?.points ?? []), point],
-      });
+      const interval = intervalAround(outcome.samples.slice(0, summary.rounds));
+      const points = [
+        ...(lines.get(label)?.points ?? []),
+        { ...place, y: summary.mean, ...interval },
+      ];
+      lines.set(label, { label, colour: program, points });
     }
   }
   const within = (text: string, panel: string): string => [text, panel].filter(Boolean).join(", ");

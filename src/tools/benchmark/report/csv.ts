@@ -38,12 +38,8 @@ type CsvRecord = Readonly<Record<string, Value | undefined>>;
 const columnOf = (key: string): string => slug(key.replace(/[A-Z]/g, " $&")).replaceAll("-", "_");
 
 export function toCsv(report: readonly Findings[]): string {
-  const parametersOf = ({ presentation }: Findings): readonly string[] =>
-    (presentation.parameters ?? []).map(({ key }) => columnOf(key));
-  const leading = report.flatMap((each) =>
-    each.presentation.leadingColumns
-      ? Object.keys(each.presentation.leadingColumns)
-      : parametersOf(each),
+  const leading = report.flatMap(({ presentation: { leadingColumns, parameters = [] } }) =>
+    leadingColumns ? Object.keys(leadingColumns) : parameters.map(({ key }) => columnOf(key)),
   );
   const records = report.flatMap(suiteRecords);
   const others = records.flatMap(Object.keys).filter((column) => !LAST_COLUMNS.includes(column));
@@ -57,14 +53,9 @@ function suiteRecords(findings: Findings): readonly CsvRecord[] {
   const records = new Map<string, CsvRecord>();
   for (const row of findings.rows)
     for (const record of row.programs.flatMap((program) => recordsOf(findings, row, program))) {
-      const key = JSON.stringify([
-        row.parameters,
-        record["metric"],
-        record["program"],
-        record["baseline"],
-        record["function"],
-      ]);
-      if (!records.has(key) || record["metric"] === metricOf(row)) records.set(key, record);
+      const { metric, program, baseline, function: profiled } = record;
+      const key = JSON.stringify([row.parameters, metric, program, baseline, profiled]);
+      if (!records.has(key) || metric === metricOf(row)) records.set(key, record);
     }
   return [...records.values()];
 }
@@ -185,11 +176,6 @@ function figureRecord(
 }
 
 function estimateOf(samples: readonly number[]): CsvRecord {
-  const interval = intervalAround(samples);
-  return {
-    value: typical(samples),
-    ci_low: interval?.low,
-    ci_high: interval?.high,
-    rounds: samples.length,
-  };
+  const { low, high } = intervalAround(samples) ?? {};
+  return { value: typical(samples), ci_low: low, ci_high: high, rounds: samples.length };
 }

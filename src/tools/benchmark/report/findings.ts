@@ -155,10 +155,14 @@ export class Findings {
 
   /** The caveats about whole programs, which a chart must state too. */
   get programNotes(): readonly string[] {
-    const notes = this.rows
-      .flatMap(({ programs }) => programs.flatMap((each) => caveatsOf(this.presentation, each)))
-      .flatMap(({ isOfProgram, note }) => (isOfProgram ? `${note}.` : []));
-    return [...new Set(notes)];
+    return [
+      ...new Set(this.#caveats.flatMap(({ isOfProgram, note }) => (isOfProgram ? `${note}.` : []))),
+    ];
+  }
+
+  get #caveats(): readonly Caveat[] {
+    const programs = this.rows.flatMap((row) => row.programs);
+    return programs.flatMap((program) => caveatsOf(this.presentation, program));
   }
 
   /**
@@ -167,12 +171,8 @@ export class Findings {
   get notes(): readonly string[] {
     const notes = this.metrics.flatMap(({ title, label, axes, rows }, index) =>
       rows.flatMap((row) => {
-        const where = [
-          row.comparisons.length > 0 ? label : title,
-          settingText(row.parameters, axes),
-        ]
-          .filter(Boolean)
-          .join(", ");
+        const name = row.comparisons.length > 0 ? label : title;
+        const where = [name, settingText(row.parameters, axes)].filter(Boolean).join(", ");
         const reasons = row.programs.flatMap((program) => {
           // The table marks a figure without a ratio, so one note below explains them all.
           if (program.outcome.kind !== "cannot")
@@ -197,19 +197,12 @@ export class Findings {
         ];
       }),
     );
-    const caveats = this.rows.flatMap(({ programs }) =>
-      programs.flatMap((program) => caveatsOf(this.presentation, program)),
+    const hasOtherMessages = this.rows.some((row) => row.comparisons.some(winsWithOtherMessages));
+    const noRatio = this.#caveats.flatMap((each) =>
+      each.hasNoRatio ? `${capitalized(each.note)}.` : [],
     );
-    return [
-      ...new Set([
-        ...this.programNotes,
-        ...notes,
-        ...(this.rows.some((row) => row.comparisons.some(winsWithOtherMessages))
-          ? [OTHER_MESSAGES]
-          : []),
-        ...caveats.flatMap((caveat) => (caveat.hasNoRatio ? `${capitalized(caveat.note)}.` : [])),
-      ]),
-    ];
+    const last = hasOtherMessages ? [OTHER_MESSAGES, ...noRatio] : noRatio;
+    return [...new Set([...this.programNotes, ...notes, ...last])];
   }
 
   hasLine({ one, other }: Pair): boolean {

@@ -89,11 +89,8 @@ export function latexOf(table: Table): string {
     `${cells.map((cell, i) => ragged(i) + cellText(cell)).join(" & ")} ${end}`;
   const heading = (text = ""): readonly string[] => {
     const column = emsOf(text) < 0.9 * TEXT_EMS[size] ? "l" : paragraph(TEXT_EMS[size]);
-    return text === ""
-      ? []
-      : [
-          `\\multicolumn{${columns.length}}{@{}${column}@{}}{\\rule{0pt}{2.6ex}\\textit{${latexText(text)}}} \\\\`,
-        ];
+    const content = `\\rule{0pt}{2.6ex}\\textit{${latexText(text)}}`;
+    return text ? [`\\multicolumn{${columns.length}}{@{}${column}@{}}{${content}} \\\\`] : [];
   };
   const heightOf = (cells: readonly string[]): number =>
     Math.max(...cells.map((cell, i) => Math.ceil(emsOf(cell) / (widths[i] as number))));
@@ -114,18 +111,9 @@ export function latexOf(table: Table): string {
     `\\begin{tabular}{@{}${columns.join("")}@{}}`,
     ...heading(table.title),
   ];
+  const top = [...start, "\\hline", line(layout.head), "\\hline"];
   const tabulars = parts
-    .map((body) =>
-      [
-        ...start,
-        "\\hline",
-        line(layout.head),
-        "\\hline",
-        ...body,
-        "\\hline",
-        "\\end{tabular}}",
-      ].join("\n"),
-    )
+    .map((body) => [...top, ...body, "\\hline", "\\end{tabular}}"].join("\n"))
     .join(BETWEEN_TABLES);
   return [...definitionsFor(tabulars), tabulars].join("\n");
 }

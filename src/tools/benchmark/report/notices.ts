@@ -55,13 +55,10 @@ export function printingNotices(rows: readonly RowResult[]): readonly string[] {
 
 /** Returns the notices that a run has saved, followed by one about its environment variables. */
 export function noticesOf({ notices, variables = [] }: ResultSet): readonly string[] {
+  if (variables.length === 0) return notices;
   const [verb, noun] = variables.length === 1 ? ["was", "variable"] : ["were", "variables"];
-  return variables.length === 0
-    ? notices
-    : [
-        ...notices,
-        `The environment ${noun} ${listed(variables)} ${verb} set, which can change the speed of the programs.`,
-      ];
+  const names = `The environment ${noun} ${listed(variables)}`;
+  return [...notices, `${names} ${verb} set, which can change the speed of the programs.`];
 }
 
 function sharingInWords(measured: readonly Measured[], who: string): string | null {

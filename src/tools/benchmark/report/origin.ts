@@ -56,12 +56,8 @@ export function derivedSettings({ rows, metrics }: Findings): readonly string[] 
       const own = metric.rows.filter(valueOf);
       // A parameter matters if the others do not determine the value.
       const causes = metric.axes.filter((axis) => {
-        const rest = own.map(({ parameters }) =>
-          settingText(
-            parameters,
-            metric.axes.filter((each) => each !== axis),
-          ),
-        );
+        const others = metric.axes.filter((each) => each !== axis);
+        const rest = own.map(({ parameters }) => settingText(parameters, others));
         return new Set(own.map((row, i) => `${rest[i]} ${valueOf(row)}`)).size > new Set(rest).size;
       });
       const texts = own.map((row) =>

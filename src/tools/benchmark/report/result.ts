@@ -26,30 +26,23 @@ export function resultInWords(findings: Findings): string {
   return sentences.find(Boolean) || "Nothing was measured.";
 }
 
+/** The comparisons of two named programs, one for each setting. */
+type Tally = { readonly one: string; readonly other: string; readonly comparisons: Comparison[] };
+
 function comparisonsInWords(findings: Findings, { label, rows }: Metric): string {
-  const pairs = new Map<string, { one: string; other: string; comparisons: Comparison[] }>();
+  const pairs = new Map<string, Tally>();
   for (const row of rows)
-    for (const comparison of row.comparisons.filter(
-      (each) => each.ratio && findings.hasLine(each),
-    )) {
-      const [one = "", other = ""] = programsOf(row, comparison).map((each) =>
-        nameIn(findings, row, each),
-      );
-      const key = JSON.stringify([one, other]);
-      pairs.set(key, {
-        one,
-        other,
-        comparisons: [...(pairs.get(key)?.comparisons ?? []), comparison],
-      });
+    for (const comparison of row.comparisons) {
+      if (!comparison.ratio || !findings.hasLine(comparison)) continue;
+      const names = programsOf(row, comparison).map((each) => nameIn(findings, row, each));
+      const [[one = "", other = ""], key] = [names, JSON.stringify(names)];
+      const tally = pairs.get(key) ?? { one, other, comparisons: [] };
+      tally.comparisons.push(comparison);
+      pairs.set(key, tally);
     }
   if (pairs.size === 0) return "";
-  const clauses = [...pairs.values()]
-    .slice(0, MAX_PAIRS)
-    .map(({ one, other, comparisons }) =>
-      rows.length === 1
-        ? verdictInWords(rows[0] as RowResult, one, other, comparisons[0] as Comparison)
-        : tallyInWords(rows, one, other, comparisons),
-    );
+  const inWords = rows.length === 1 ? verdictInWords : tallyInWords;
+  const clauses = [...pairs.values()].slice(0, MAX_PAIRS).map((tally) => inWords(rows, tally));
   const rest = pairs.size - clauses.length;
   if (rest > 0) clauses.push(`the table has ${rest} more comparison${rest === 1 ? "" : "s"}`);
   const metric = label.replace(/^[A-Z](?=[a-z])/, (letter) => letter.toLowerCase());
@@ -70,13 +63,8 @@ function wordsFor(row: RowResult) {
   return { verb, quantity, ...comparatives(row) };
 }
 
-function verdictInWords(
-  row: RowResult,
-  one: string,
-  other: string,
-  comparison: Comparison,
-): string {
-  const { verdict, ratio } = comparison;
+function verdictInWords(rows: readonly RowResult[], { one, other, comparisons }: Tally): string {
+  const [row, { verdict, ratio }] = [rows[0] as RowResult, comparisons[0] as Comparison];
   if (verdict === "same") return `there was no difference between ${one} and ${other}`;
   if (verdict === "close") return `${one} and ${other} were close`;
   if (ratio === undefined || (verdict !== "better" && verdict !== "worse"))
@@ -86,12 +74,7 @@ function verdictInWords(
 }
 
 /** For example "A ran faster than B in 2 of 6 settings, and slower in 1". */
-function tallyInWords(
-  rows: readonly RowResult[],
-  one: string,
-  other: string,
-  comparisons: readonly Comparison[],
-): string {
+function tallyInWords(rows: readonly RowResult[], { one, other, comparisons }: Tally): string {
   const words = wordsFor(rows[0] as RowResult);
   const [first, second] = (["better", "worse"] as const)
     .map((kind) => ({

@@ -43,15 +43,12 @@ export function renderDecided({ suites }: ResultSet): string {
   const count = (verdict: Comparison["verdict"]) =>
     comparisons.filter((comparison) => comparison.verdict === verdict).length;
   const [noisy, different] = [count("noisy"), count("different work")];
-  const lacking = [
-    ...(noisy === 0 ? [] : [`${noisy} undecided (add --rounds; --full takes hours)`]),
-    ...(different === 0
-      ? []
-      : [`${different} not compared, because the programs did different work`]),
+  const parts = [
+    `${comparisons.length - noisy - different} of ${comparisons.length} comparisons decided`,
+    noisy > 0 && `${noisy} undecided (add --rounds; --full takes hours)`,
+    different > 0 && `${different} not compared, because the programs did different work`,
   ];
-  const decided = comparisons.length - noisy - different;
-  const of = `${decided} of ${comparisons.length} comparisons decided`;
-  return `${[of, ...lacking].join("; ")}.`;
+  return `${parts.filter(Boolean).join("; ")}.`;
 }
 
 /** One line for each failure. A failed build fails many measurements, so a reason of several lines is printed once. */
