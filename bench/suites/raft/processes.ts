@@ -31,8 +31,8 @@ export class ProcessesCluster implements Cluster {
   readonly settings: ClusterSettings;
   readonly #clients: Clients;
   #processes: ChildProcess[] = [];
-  /** Has one client once the cluster has started. */
-  readonly #connections: KvClient[] = [];
+  /** Set by `start`. */
+  #client!: KvClient;
 
   constructor(settings: ClusterSettings) {
     this.settings = settings;
@@ -50,20 +50,18 @@ export class ProcessesCluster implements Cluster {
       const command = ["--import", WITH_PARENT, COMMAND, "raft", "serve", ...args];
       return spawn(process.execPath, command, { stdio: ["pipe", "ignore", "ignore"] });
     });
-    this.#connections.push(
-      new KvClient({ nodes: addresses, timeoutMs: 30_000, maxOutstanding: 256 }),
-    );
+    this.#client = new KvClient({ nodes: addresses, timeoutMs: 30_000, maxOutstanding: 256 });
   }
 
   /** The client finds the leader by itself, so a successful request shows that there is one. */
   async leader(): Promise<number> {
-    await this.#connected().get("leader");
+    await this.#client.get("leader");
     return 1;
   }
 
   propose(command: Uint8Array): Promise<number> {
     const [low = 0, high = 0] = command;
-    return this.#connected().set(`client-${low + high * 256}`, command);
+    return this.#client.set(`client-${low + high * 256}`, command);
   }
 
   load(instruction: Instruction): Promise<Loaded> {
@@ -78,7 +76,7 @@ export class ProcessesCluster implements Cluster {
 
   /** Counts the applied commands from the keys: each holds the sequence number of its client's latest one. */
   async digests(): Promise<readonly Digest[]> {
-    const entries = await this.#connected().list("client-", { limit: 1_000 });
+    const entries = await this.#client.list("client-", { limit: 1_000 });
     const count = entries.reduce((sum, { value }) => sum + sequenceOf(value), 0);
     return [{ count, disorder: 0, sum: 0 }];
   }
@@ -92,15 +90,9 @@ export class ProcessesCluster implements Cluster {
   }
 
   async stop(): Promise<void> {
-    for (const client of this.#connections) client.close();
+    this.#client.close();
     for (const server of this.#processes) server.kill("SIGKILL");
     const running = this.#processes.filter(({ exitCode }) => exitCode === null);
     await Promise.all(running.map((server) => once(server, "exit")));
-  }
-
-  #connected(): KvClient {
-    const [client] = this.#connections;
-    if (client === undefined) throw new Error("the cluster has not started");
-    return client;
   }
 }

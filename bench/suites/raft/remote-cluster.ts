@@ -11,26 +11,24 @@ import {
   type TrafficWithBytes,
 } from "../../../src/tools/benchmark/raft/cluster.ts";
 import type { Instruction, Loaded } from "../../../src/tools/benchmark/raft/load.ts";
-import type { Exchange, Request } from "./remote-node.ts";
+import type { Exchange, Operations } from "./remote-node.ts";
 
 type StartNodes = (settings: ClusterSettings) => Promise<readonly Exchange[]>;
 
-class RemoteNode {
-  readonly id: number;
-  readonly #exchange: Exchange;
-
-  constructor(id: number, exchange: Exchange) {
-    this.id = id;
-    this.#exchange = exchange;
+function remoteNode(exchange: Exchange, index: number) {
+  const id = index + 1;
+  async function ask<Name extends keyof Operations>(
+    name: Name,
+    ...args: Parameters<Operations[Name]>
+  ): Promise<Awaited<ReturnType<Operations[Name]>>> {
+    const answer = await exchange({ ask: name, args });
+    if ("value" in answer) return answer.value as Awaited<ReturnType<Operations[Name]>>;
+    throw new (answer.lost ? LeaderLostError : Error)(`node ${id}: ${answer.error}`);
   }
-
-  async ask<T>(request: Request): Promise<T> {
-    const answer = await this.#exchange(request);
-    if ("value" in answer) return answer.value as T;
-    const message = `node ${this.id}: ${answer.error}`;
-    throw answer.lost ? new LeaderLostError(message) : new Error(message);
-  }
+  return { id, ask };
 }
+
+type RemoteNode = ReturnType<typeof remoteNode>;
 
 export class RemoteCluster implements Cluster {
   readonly settings: ClusterSettings;
@@ -44,15 +42,14 @@ export class RemoteCluster implements Cluster {
   }
 
   async start(): Promise<void> {
-    const exchanges = await this.#startNodes(this.settings);
-    this.#nodes = exchanges.map((exchange, i) => new RemoteNode(i + 1, exchange));
-    await this.#askAll({ ask: "start" });
+    this.#nodes = (await this.#startNodes(this.settings)).map(remoteNode);
+    await this.#askAll("start");
   }
 
   async leader(): Promise<number | null> {
     let latest = 0;
     for (const node of this.#nodes) {
-      const { role, term } = await node.ask<{ role: string; term: number }>({ ask: "status" });
+      const { role, term } = await node.ask("status");
       if (role !== "leader" || term < latest) continue;
       latest = term;
       this.#leader = node;
@@ -61,41 +58,38 @@ export class RemoteCluster implements Cluster {
   }
 
   propose(command: Uint8Array): Promise<number> {
-    return this.#leading().ask<number>({ ask: "propose", command });
+    return this.#leading().ask("propose", command);
   }
 
   load(instruction: Instruction): Promise<Loaded> {
-    return this.#leading().ask<Loaded>({ ask: "load", instruction });
+    return this.#leading().ask("load", instruction);
   }
 
   stopLeader(): void {
     const leader = this.#leading();
     this.#nodes = this.#nodes.filter((node) => node !== leader);
     this.#leader = null;
-    go(() => leader.ask({ ask: "stop" }));
+    go(() => leader.ask("stop"));
   }
 
   digests(): Promise<readonly Digest[]> {
-    return this.#askAll<Digest>({ ask: "digest" });
+    return this.#askAll("digest");
   }
 
   async startCountingBytes(): Promise<void> {
-    await this.#askAll({ ask: "count bytes" });
+    await this.#askAll("countBytes");
   }
 
   async traffic(): Promise<TrafficWithBytes> {
-    return (await this.#askAll<TrafficWithBytes>({ ask: "traffic" })).reduce(
-      addTraffic,
-      NO_TRAFFIC,
-    );
+    return (await this.#askAll("traffic")).reduce(addTraffic, NO_TRAFFIC);
   }
 
   async stop(): Promise<void> {
-    await this.#askAll({ ask: "stop" });
+    await this.#askAll("stop");
   }
 
-  #askAll<T>(request: Request): Promise<T[]> {
-    return Promise.all(this.#nodes.map((node) => node.ask<T>(request)));
+  #askAll<Name extends keyof Operations>(name: Name, ...args: Parameters<Operations[Name]>) {
+    return Promise.all(this.#nodes.map((node) => node.ask(name, ...args)));
   }
 
   #leading(): RemoteNode {

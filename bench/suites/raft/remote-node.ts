@@ -5,16 +5,19 @@
 
 import type { Transport } from "goroutine-kit/raft/transport";
 import { commandOf } from "../../../src/tools/benchmark/raft/applied-commands.ts";
-import type { ClusterSettings } from "../../../src/tools/benchmark/raft/cluster.ts";
-import { LeaderLostError, leaderLost } from "../../../src/tools/benchmark/raft/cluster.ts";
+import {
+  type ClusterSettings,
+  LeaderLostError,
+  leaderLost,
+} from "../../../src/tools/benchmark/raft/cluster.ts";
 import { Clients, type Instruction } from "../../../src/tools/benchmark/raft/load.ts";
 import { newMember } from "../../../src/tools/benchmark/raft/member.ts";
 import { JsonAppliedCommands, jsonCommandOf } from "./json-commands.ts";
 
-export type Request =
-  | { readonly ask: "start" | "status" | "digest" | "traffic" | "count bytes" | "stop" }
-  | { readonly ask: "propose"; readonly command: Uint8Array }
-  | { readonly ask: "load"; readonly instruction: Instruction };
+/** What a node can be asked to do. */
+export type Operations = Awaited<ReturnType<typeof operationsOf>>;
+
+export type Request = { readonly ask: keyof Operations; readonly args: readonly unknown[] };
 
 /** The result, or the error. */
 export type Answer =
@@ -24,50 +27,32 @@ export type Answer =
 /** Sends a request and waits for its answer. Only one request may be pending. */
 export type Exchange = (request: Request) => Promise<Answer>;
 
-export async function newRemoteNode(
-  settings: ClusterSettings,
-  id: number,
-  transport: Transport,
-): Promise<Exchange> {
+async function operationsOf(settings: ClusterSettings, id: number, transport: Transport) {
   const isJson = settings.allocation === "json";
   const encode = isJson
     ? jsonCommandOf
     : (client: number, sequence: number) => commandOf(client, sequence, settings.commandBytes);
-  const member = await newMember(
-    settings,
-    id,
-    transport,
-    isJson ? new JsonAppliedCommands(settings.clients) : undefined,
-  );
+  const stateMachine = isJson ? new JsonAppliedCommands(settings.clients) : undefined;
+  const member = await newMember(settings, id, transport, stateMachine);
   const { node, appliedCommands } = member;
   const clients = new Clients(settings.clients);
-  const carryOut = async (request: Request): Promise<unknown> => {
-    switch (request.ask) {
-      case "start":
-        return node.start();
-      case "status": {
-        const { role, term } = await node.status();
-        return { role, term };
-      }
-      case "propose":
-        return node.propose(request.command);
-      case "load":
-        return clients.run(request.instruction, (client, sequence) =>
-          node.propose(encode(client, sequence)),
-        );
-      case "digest":
-        return appliedCommands.digest;
-      case "traffic":
-        return member.transport.traffic;
-      case "count bytes":
-        member.transport.isCountingBytes = true;
-        return null;
-      case "stop":
-        return node.stop();
-    }
+  return {
+    start: async () => node.start(),
+    status: async () => node.status().then(({ role, term }) => ({ role, term })),
+    propose: async (command: Uint8Array) => node.propose(command),
+    load: (instruction: Instruction) =>
+      clients.run(instruction, (client, sequence) => node.propose(encode(client, sequence))),
+    digest: async () => appliedCommands.digest,
+    traffic: async () => member.transport.traffic,
+    countBytes: async () => void (member.transport.isCountingBytes = true),
+    stop: async () => node.stop(),
   };
-  return (request) =>
-    carryOut(request).then(
+}
+
+export async function newRemoteNode(...setup: Parameters<typeof operationsOf>): Promise<Exchange> {
+  const operations = await operationsOf(...setup);
+  return ({ ask, args }) =>
+    (operations[ask] as (...args: readonly unknown[]) => Promise<unknown>)(...args).then(
       (value) => ({ value: value ?? null }),
       (error: unknown) => ({
         error: String(error),
