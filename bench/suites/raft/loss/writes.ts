@@ -38,13 +38,33 @@ async function measure(
   appliedByNode: readonly AppliedCommands[],
 ): Promise<Result> {
   const { clients, writesEach, heartbeatMs, electionTimeoutMs } = conditions;
-  const network = new LossyNetwork(conditions);
+  const network = new MemoryNetwork({ ...reliableNetwork, minDelayMs: 1, maxDelayMs: 1 });
+  const sentByLink = new Uint32Array(conditions.nodes ** 2);
+  // Messages are counted and lost only while the clients write.
+  let [isLossy, messages, lost] = [false, 0, 0];
+  const loses = (from: number, to: number): boolean => {
+    const link = (from - 1) * conditions.nodes + to - 1;
+    const isLost = drawOf(conditions.seed, link, (sentByLink[link] as number)++) < conditions.loss;
+    messages++;
+    if (isLost) lost++;
+    return isLost;
+  };
+  const lossyEndpoint = (id: number): Transport => {
+    const endpoint = network.endpoint(id);
+    return {
+      open: (receiver) => endpoint.open(receiver),
+      close: () => endpoint.close(),
+      send(message) {
+        if (!(isLossy && loses(id, message.to))) endpoint.send(message);
+      },
+    };
+  };
   const nodes = appliedByNode.map((stateMachine, i) =>
     makeNode({
       id: i + 1,
       bootstrap: configurationOf(appliedByNode.map((_, at) => at + 1)),
       storage: new MemoryStorage(new MemoryDisk()),
-      transport: network.endpoint(i + 1),
+      transport: lossyEndpoint(i + 1),
       stateMachine,
       electionTimeoutMs,
       heartbeatMs,
@@ -56,7 +76,7 @@ async function measure(
   await Promise.all(nodes.map((node) => node.start()));
   await sleep(electionTimeoutMs + 4 * heartbeatMs);
 
-  network.isLossy = true;
+  isLossy = true;
   const beganMs = now();
   await Promise.all(
     Array.from({ length: clients }, async (_, client) => {
@@ -65,43 +85,7 @@ async function measure(
     }),
   );
   const elapsedMs = now() - beganMs;
-  network.isLossy = false;
-  await sleep(4 * heartbeatMs);
-  return { elapsedMs, messages: network.messages, lost: network.lost };
-}
-
-class LossyNetwork {
-  /** Messages are counted and lost only while this is true. */
   isLossy = false;
-  messages = 0;
-  lost = 0;
-  readonly #conditions: Conditions;
-  readonly #network = new MemoryNetwork({ ...reliableNetwork, minDelayMs: 1, maxDelayMs: 1 });
-  readonly #sentByLink: Uint32Array;
-
-  constructor(conditions: Conditions) {
-    this.#conditions = conditions;
-    this.#sentByLink = new Uint32Array(conditions.nodes ** 2);
-  }
-
-  endpoint(id: number): Transport {
-    const endpoint = this.#network.endpoint(id);
-    return {
-      open: (receiver) => endpoint.open(receiver),
-      close: () => endpoint.close(),
-      send: (message) => {
-        if (!this.#loses(id, message.to)) endpoint.send(message);
-      },
-    };
-  }
-
-  #loses(from: number, to: number): boolean {
-    if (!this.isLossy) return false;
-    const { nodes, seed, loss } = this.#conditions;
-    const link = (from - 1) * nodes + to - 1;
-    const isLost = drawOf(seed, link, (this.#sentByLink[link] as number)++) < loss;
-    this.messages++;
-    if (isLost) this.lost++;
-    return isLost;
-  }
+  await sleep(4 * heartbeatMs);
+  return { elapsedMs, messages, lost };
 }
