@@ -74,6 +74,14 @@ const ETCD: GoLibrary = {
   packageName: "golang-etcd-server-dev",
 };
 
+/** etcd itself, loaded with its own client. */
+const ETCD_SERVER = {
+  ...ETCD,
+  tag: "etcdserver",
+  title: "etcd",
+  folder: "go.etcd.io/etcd/clientv3",
+};
+
 const HASHICORP: GoLibrary = {
   tag: "hashicorp",
   title: "hashicorp's raft",
@@ -84,6 +92,8 @@ const HASHICORP: GoLibrary = {
 const DEBIAN_GOPATH = "/usr/share/gocode";
 
 const found: Record<string, string> = {};
+/** The versions of the tools that take part. */
+export const versions = (): Record<string, string> => found;
 const binaries = new Map<GoLibrary, Toolchain | Unavailable>();
 
 function goStart(go: GoLibrary, env: Command["env"]): Command | Unavailable {
@@ -112,14 +122,6 @@ function library(go: GoLibrary, threads: number): ProgramEntry {
     start: () => goStart(go, { GOMAXPROCS: `${threads}` }),
   };
 }
-
-/** etcd itself, loaded with its own client. */
-const ETCD_SERVER: GoLibrary = {
-  tag: "etcdserver",
-  title: "etcd",
-  folder: "go.etcd.io/etcd/clientv3",
-  packageName: "golang-etcd-server-dev",
-};
 
 const etcdServer: ProgramEntry = {
   name: "etcd-server",
@@ -204,7 +206,8 @@ export async function buildLibraries(
 async function build(go: GoLibrary, signal: AbortSignal): Promise<Toolchain | Unavailable> {
   if (go === ETCD_SERVER && !onPath("etcd"))
     return { kind: "not installed", what: "etcd", debian: "etcd-server" };
-  const path = goPaths().find((base) => existsSync(join(base, "src", go.folder)));
+  const own = (process.env.GOPATH ?? "").split(delimiter).filter(Boolean);
+  const path = [...own, DEBIAN_GOPATH].find((base) => existsSync(join(base, "src", go.folder)));
   if (path === undefined) return { kind: "not installed", what: go.title, debian: go.packageName };
   const folder = fileURLToPath(new URL("go", import.meta.url));
   const binary = await buildGo(folder, `raft-${go.tag}`, signal, {
@@ -223,15 +226,4 @@ async function versionOf(go: GoLibrary, path: string): Promise<string | undefine
   if (path === DEBIAN_GOPATH)
     return (await outputOf("dpkg-query", ["--show", go.packageName]))?.split("\t")[1];
   return outputOf("git", ["-C", join(path, "src", go.folder), "describe", "--tags", "--always"]);
-}
-
-/** The folders with Go packages: the user's and Debian's. */
-function goPaths(): readonly string[] {
-  const own = (process.env.GOPATH ?? "").split(delimiter).filter((path) => path !== "");
-  return [...own, DEBIAN_GOPATH];
-}
-
-/** The versions of the tools that take part. */
-export function versions(): Record<string, string> {
-  return found;
 }

@@ -26,20 +26,17 @@ import { oneSample } from "../../../src/tools/benchmark/work.ts";
 import { BENCH_DIST } from "../../build.ts";
 import { withOlderKeys } from "../../harness/compat/older-suite.ts";
 import { nodeStart } from "../../harness/languages.ts";
+import { oneAtATime } from "../../harness/programs.ts";
 import { ON, PLACES, placeOf, refuse } from "./places.ts";
 import { IMPOSSIBLE, namedRows } from "./plan.ts";
 import { preparePrograms, startOf, versions } from "./program-list.ts";
 import { LOAD_RECORDS } from "./rows.ts";
 import { DEPLOYED } from "./two-rafts.ts";
 
-const rafts = fullRafts((program) =>
-  nodeStart(
-    program,
-    "raft/child.js",
-    ["--substrate", program.name.replace(/^\w+-/, "")],
-    [process.execPath],
-  ),
-);
+const rafts = fullRafts((program) => {
+  const args = ["--substrate", program.name.replace(/^\w+-/, "")];
+  return nodeStart(program, "raft/child.js", args, [process.execPath]);
+});
 
 const common = {
   name: rafts.name,
@@ -109,23 +106,16 @@ export function loadSuite(rates: readonly number[]): Suite {
 }
 
 function measure(runLength: RunLength, wanted: readonly RowPlan[]): MeasureRound {
-  const round = measureClusters(wanted, {
-    runLength,
-    scratch: BENCH_DIST,
-    startOf,
-  });
+  const round = measureClusters(wanted, { runLength, scratch: BENCH_DIST, startOf });
   return async (row, programs, ...rest) => {
     const reason = IMPOSSIBLE.get(row.name);
     if (reason !== undefined) return programs.map(() => ({ kind: "cannot", reason }));
     if (configIn(row).measure !== "stable") return round(row, programs, ...rest);
-    const outcomes: Outcome[] = [];
-    for (const program of programs)
-      outcomes.push(
-        await largestStable((nodes) =>
-          round({ ...row, config: { ...row.config, nodes } }, [program], ...rest),
-        ),
-      );
-    return outcomes;
+    return oneAtATime((_row, program) =>
+      largestStable((nodes) =>
+        round({ ...row, config: { ...row.config, nodes } }, [program], ...rest),
+      ),
+    )(row, programs, ...rest);
   };
 }
 
