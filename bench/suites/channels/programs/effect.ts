@@ -4,41 +4,15 @@
  */
 
 import { Effect, Fiber, Queue, Semaphore } from "effect";
-import type { ParkProgram, Program } from "../../../harness/program.ts";
 import { allStarted } from "../../../harness/started.ts";
-import type { EndlessProgram, ProgramSet, Search, Senders } from "../program-set.ts";
+import type { ProgramSet, Search } from "../program-set.ts";
 import { CONTENDERS } from "../workload.ts";
-
-const pingPong: Program = (size) =>
-  Effect.gen(function* () {
-    const ping = yield* Queue.bounded<number>(0);
-    const pong = yield* Queue.bounded<number>(0);
-    const echo = Effect.gen(function* () {
-      for (let i = 0; i < size; i++) yield* Queue.offer(pong, (yield* Queue.take(ping)) + 1);
-    });
-    yield* Effect.forkChild(echo);
-    let sum = 0;
-    for (let i = 0; i < size; i++) {
-      yield* Queue.offer(ping, i);
-      sum += yield* Queue.take(pong);
-    }
-    return sum;
-  }).pipe(Effect.runPromise);
 
 function sendEvery(queue: Queue.Queue<number>, first: number, step: number, end: number) {
   return Effect.gen(function* () {
     for (let i = first; i < end; i += step) yield* Queue.offer(queue, i);
   });
 }
-
-const stream = (size: number, capacity: number): Promise<number> =>
-  Effect.gen(function* () {
-    const numbers = yield* Queue.bounded<number>(capacity);
-    yield* Effect.forkChild(sendEvery(numbers, 0, 1, size));
-    let sum = 0;
-    for (let i = 0; i < size; i++) sum += yield* Queue.take(numbers);
-    return sum;
-  }).pipe(Effect.runPromise);
 
 const oneSenderEach = (queues: readonly Queue.Queue<number>[], size: number) =>
   Effect.forEach(
@@ -55,31 +29,6 @@ const oneSenderInTurn = (queues: readonly Queue.Queue<number>[], size: number) =
       }
     }),
   );
-
-const selecting = (size: number, width: number, senders: Senders): Promise<number> =>
-  Effect.gen(function* () {
-    const queues: Queue.Queue<number>[] = [];
-    for (let i = 0; i < width; i++) queues.push(yield* Queue.bounded<number>(0));
-    yield* (senders === "each" ? oneSenderEach : oneSenderInTurn)(queues, size);
-    const select = Effect.raceAllFirst(queues.map((queue) => Queue.take(queue)));
-    let sum = 0;
-    for (let i = 0; i < size; i++) sum += yield* select;
-    return sum;
-  }).pipe(Effect.runPromise);
-
-const spawn: Program = (size) =>
-  Effect.gen(function* () {
-    let sum = 0;
-    const fibers: Fiber.Fiber<void>[] = [];
-    for (let i = 0; i < size; i++) {
-      const add = Effect.sync(() => {
-        sum += i;
-      });
-      fibers.push(yield* Effect.forkChild(add));
-    }
-    yield* Fiber.awaitAll(fibers);
-    return sum;
-  }).pipe(Effect.runPromise);
 
 function count(out: Queue.Queue<number>, search: Search) {
   return Effect.gen(function* () {
@@ -101,102 +50,142 @@ function filter(
   });
 }
 
-// The filters are detached, so the run does not include ending them.
-const sieve: Program = (size) =>
-  Effect.gen(function* () {
-    const search: Search = { ended: false };
-    let numbers = yield* Queue.bounded<number>(0);
-    yield* Effect.forkDetach(count(numbers, search));
-    let sum = 0;
-    for (let i = 0; i < size; i++) {
-      const prime = yield* Queue.take(numbers);
-      sum += prime;
-      const passed = yield* Queue.bounded<number>(0);
-      yield* Effect.forkDetach(filter(numbers, passed, prime, search));
-      numbers = passed;
-    }
-    search.ended = true;
-    return sum;
-  }).pipe(Effect.runPromise);
-
-const mutexUncontended: Program = (size) =>
-  Effect.gen(function* () {
-    const mutex = yield* Semaphore.make(1);
-    let counter = 0;
-    const addOne = mutex.withPermit(
-      Effect.sync(() => {
-        counter++;
-      }),
-    );
-    for (let i = 0; i < size; i++) yield* addOne;
-    return counter;
-  }).pipe(Effect.runPromise);
-
-const mutexContended: Program = (size) =>
-  Effect.gen(function* () {
-    const mutex = yield* Semaphore.make(1);
-    let counter = 0;
-    const addOne = mutex.withPermit(
-      Effect.gen(function* () {
-        const read = counter;
-        yield* Effect.yieldNow;
-        counter = read + 1;
-      }),
-    );
-    const contender = Effect.gen(function* () {
-      for (let i = 0; i < size / CONTENDERS; i++) yield* addOne;
-    });
-    const contenders: Fiber.Fiber<void>[] = [];
-    for (let i = 0; i < CONTENDERS; i++) contenders.push(yield* Effect.forkChild(contender));
-    yield* Fiber.awaitAll(contenders);
-    return counter;
-  }).pipe(Effect.runPromise);
-
-const park: ParkProgram = async (size) => {
-  const numbers = await Effect.runPromise(Queue.bounded<number>(0));
-  let started = 0;
-  let sum = 0;
-  const wait = Effect.gen(function* () {
-    started++;
-    // Not `sum += yield*`, which would read the sum before waiting.
-    const received = yield* Queue.take(numbers);
-    sum += received;
-  });
-  const fibers: Fiber.Fiber<void>[] = [];
-  for (let i = 0; i < size; i++) fibers.push(Effect.runFork(wait));
-  await allStarted(() => started, size);
-  return () =>
+export const programSet: ProgramSet = {
+  pingPong: (size) =>
     Effect.gen(function* () {
-      yield* sendEvery(numbers, 0, 1, size);
+      const ping = yield* Queue.bounded<number>(0);
+      const pong = yield* Queue.bounded<number>(0);
+      const echo = Effect.gen(function* () {
+        for (let i = 0; i < size; i++) yield* Queue.offer(pong, (yield* Queue.take(ping)) + 1);
+      });
+      yield* Effect.forkChild(echo);
+      let sum = 0;
+      for (let i = 0; i < size; i++) {
+        yield* Queue.offer(ping, i);
+        sum += yield* Queue.take(pong);
+      }
+      return sum;
+    }).pipe(Effect.runPromise),
+
+  stream: (size, capacity) =>
+    Effect.gen(function* () {
+      const numbers = yield* Queue.bounded<number>(capacity);
+      yield* Effect.forkChild(sendEvery(numbers, 0, 1, size));
+      let sum = 0;
+      for (let i = 0; i < size; i++) sum += yield* Queue.take(numbers);
+      return sum;
+    }).pipe(Effect.runPromise),
+
+  selecting: (size, width, senders) =>
+    Effect.gen(function* () {
+      const queues: Queue.Queue<number>[] = [];
+      for (let i = 0; i < width; i++) queues.push(yield* Queue.bounded<number>(0));
+      yield* (senders === "each" ? oneSenderEach : oneSenderInTurn)(queues, size);
+      const select = Effect.raceAllFirst(queues.map((queue) => Queue.take(queue)));
+      let sum = 0;
+      for (let i = 0; i < size; i++) sum += yield* select;
+      return sum;
+    }).pipe(Effect.runPromise),
+
+  spawn: (size) =>
+    Effect.gen(function* () {
+      let sum = 0;
+      const fibers: Fiber.Fiber<void>[] = [];
+      for (let i = 0; i < size; i++) {
+        const add = Effect.sync(() => {
+          sum += i;
+        });
+        fibers.push(yield* Effect.forkChild(add));
+      }
       yield* Fiber.awaitAll(fibers);
       return sum;
-    }).pipe(Effect.runPromise);
-};
+    }).pipe(Effect.runPromise),
 
-const pingPongUntil: EndlessProgram = (stop) =>
-  Effect.gen(function* () {
-    const ping = yield* Queue.bounded<number>(0);
-    const pong = yield* Queue.bounded<number>(0);
-    const echo = Effect.gen(function* () {
-      for (;;) yield* Queue.offer(pong, (yield* Queue.take(ping)) + 1);
+  // The filters are detached, so the run does not include ending them.
+  sieve: (size) =>
+    Effect.gen(function* () {
+      const search: Search = { ended: false };
+      let numbers = yield* Queue.bounded<number>(0);
+      yield* Effect.forkDetach(count(numbers, search));
+      let sum = 0;
+      for (let i = 0; i < size; i++) {
+        const prime = yield* Queue.take(numbers);
+        sum += prime;
+        const passed = yield* Queue.bounded<number>(0);
+        yield* Effect.forkDetach(filter(numbers, passed, prime, search));
+        numbers = passed;
+      }
+      search.ended = true;
+      return sum;
+    }).pipe(Effect.runPromise),
+
+  mutexUncontended: (size) =>
+    Effect.gen(function* () {
+      const mutex = yield* Semaphore.make(1);
+      let counter = 0;
+      const addOne = mutex.withPermit(
+        Effect.sync(() => {
+          counter++;
+        }),
+      );
+      for (let i = 0; i < size; i++) yield* addOne;
+      return counter;
+    }).pipe(Effect.runPromise),
+
+  mutexContended: (size) =>
+    Effect.gen(function* () {
+      const mutex = yield* Semaphore.make(1);
+      let counter = 0;
+      const addOne = mutex.withPermit(
+        Effect.gen(function* () {
+          const read = counter;
+          yield* Effect.yieldNow;
+          counter = read + 1;
+        }),
+      );
+      const contender = Effect.gen(function* () {
+        for (let i = 0; i < size / CONTENDERS; i++) yield* addOne;
+      });
+      const contenders: Fiber.Fiber<void>[] = [];
+      for (let i = 0; i < CONTENDERS; i++) contenders.push(yield* Effect.forkChild(contender));
+      yield* Fiber.awaitAll(contenders);
+      return counter;
+    }).pipe(Effect.runPromise),
+
+  park: async (size) => {
+    const numbers = await Effect.runPromise(Queue.bounded<number>(0));
+    let started = 0;
+    let sum = 0;
+    const wait = Effect.gen(function* () {
+      started++;
+      // Not `sum += yield*`, which would read the sum before waiting.
+      const received = yield* Queue.take(numbers);
+      sum += received;
     });
-    yield* Effect.forkChild(echo);
-    let wrong = 0;
-    for (let i = 0; !stop(); i++) {
-      yield* Queue.offer(ping, i);
-      if ((yield* Queue.take(pong)) !== i + 1) wrong++;
-    }
-    return wrong;
-  }).pipe(Effect.runPromise);
+    const fibers: Fiber.Fiber<void>[] = [];
+    for (let i = 0; i < size; i++) fibers.push(Effect.runFork(wait));
+    await allStarted(() => started, size);
+    return () =>
+      Effect.gen(function* () {
+        yield* sendEvery(numbers, 0, 1, size);
+        yield* Fiber.awaitAll(fibers);
+        return sum;
+      }).pipe(Effect.runPromise);
+  },
 
-export const programSet: ProgramSet = {
-  pingPong,
-  stream,
-  selecting,
-  spawn,
-  sieve,
-  mutexUncontended,
-  mutexContended,
-  park,
-  pingPongUntil,
+  pingPongUntil: (stop) =>
+    Effect.gen(function* () {
+      const ping = yield* Queue.bounded<number>(0);
+      const pong = yield* Queue.bounded<number>(0);
+      const echo = Effect.gen(function* () {
+        for (;;) yield* Queue.offer(pong, (yield* Queue.take(ping)) + 1);
+      });
+      yield* Effect.forkChild(echo);
+      let wrong = 0;
+      for (let i = 0; !stop(); i++) {
+        yield* Queue.offer(ping, i);
+        if ((yield* Queue.take(pong)) !== i + 1) wrong++;
+      }
+      return wrong;
+    }).pipe(Effect.runPromise),
 };

@@ -1,7 +1,6 @@
 /** js-csp 1.0, trying `offer` and `poll` before a goroutine yields. */
 
 import csp, { type Channel } from "js-csp";
-import type { Program } from "../../../harness/program.ts";
 import { lacking, type ProgramSet, type Search } from "../program-set.ts";
 import { type Goroutine, run } from "./js-csp.ts";
 
@@ -10,41 +9,6 @@ function poll(channel: Channel<number>): number | undefined {
   const value = csp.poll(channel);
   return value === csp.NO_VALUE ? undefined : value;
 }
-
-const pingPong: Program = (size) =>
-  run(function* () {
-    const ping = csp.chan<number>();
-    const pong = csp.chan<number>();
-    csp.go(function* (): Goroutine<void> {
-      for (let i = 0; i < size; i++) {
-        const value: number = poll(ping) ?? (yield csp.take(ping));
-        if (!csp.offer(pong, value + 1)) yield csp.put(pong, value + 1);
-      }
-    });
-    let sum = 0;
-    for (let i = 0; i < size; i++) {
-      if (!csp.offer(ping, i)) yield csp.put(ping, i);
-      const value: number = poll(pong) ?? (yield csp.take(pong));
-      sum += value;
-    }
-    return sum;
-  });
-
-const stream = (size: number, capacity: number): Promise<number> =>
-  run(function* () {
-    const numbers = csp.chan<number>(capacity);
-    csp.go(function* (): Goroutine<void> {
-      for (let i = 0; i < size; i++) {
-        if (!csp.offer(numbers, i)) yield csp.put(numbers, i);
-      }
-    });
-    let sum = 0;
-    for (let i = 0; i < size; i++) {
-      const value: number = poll(numbers) ?? (yield csp.take(numbers));
-      sum += value;
-    }
-    return sum;
-  });
 
 function* count(out: Channel<number>, search: Search): Goroutine<void> {
   for (let n = 2; !search.ended; n++) {
@@ -64,26 +28,58 @@ function* filter(
   }
 }
 
-const sieve: Program = (size) =>
-  run(function* () {
-    const search: Search = { ended: false };
-    let numbers = csp.chan<number>();
-    csp.go(count, [numbers, search]);
-    let sum = 0;
-    for (let i = 0; i < size; i++) {
-      const prime: number = poll(numbers) ?? (yield csp.take(numbers));
-      sum += prime;
-      const passed = csp.chan<number>();
-      csp.go(filter, [numbers, passed, prime, search]);
-      numbers = passed;
-    }
-    search.ended = true;
-    return sum;
-  });
-
 export const programSet: ProgramSet = {
   ...lacking("has no program that tries first"),
-  pingPong,
-  stream,
-  sieve,
+
+  pingPong: (size) =>
+    run(function* () {
+      const ping = csp.chan<number>();
+      const pong = csp.chan<number>();
+      csp.go(function* (): Goroutine<void> {
+        for (let i = 0; i < size; i++) {
+          const value: number = poll(ping) ?? (yield csp.take(ping));
+          if (!csp.offer(pong, value + 1)) yield csp.put(pong, value + 1);
+        }
+      });
+      let sum = 0;
+      for (let i = 0; i < size; i++) {
+        if (!csp.offer(ping, i)) yield csp.put(ping, i);
+        const value: number = poll(pong) ?? (yield csp.take(pong));
+        sum += value;
+      }
+      return sum;
+    }),
+
+  stream: (size, capacity) =>
+    run(function* () {
+      const numbers = csp.chan<number>(capacity);
+      csp.go(function* (): Goroutine<void> {
+        for (let i = 0; i < size; i++) {
+          if (!csp.offer(numbers, i)) yield csp.put(numbers, i);
+        }
+      });
+      let sum = 0;
+      for (let i = 0; i < size; i++) {
+        const value: number = poll(numbers) ?? (yield csp.take(numbers));
+        sum += value;
+      }
+      return sum;
+    }),
+
+  sieve: (size) =>
+    run(function* () {
+      const search: Search = { ended: false };
+      let numbers = csp.chan<number>();
+      csp.go(count, [numbers, search]);
+      let sum = 0;
+      for (let i = 0; i < size; i++) {
+        const prime: number = poll(numbers) ?? (yield csp.take(numbers));
+        sum += prime;
+        const passed = csp.chan<number>();
+        csp.go(filter, [numbers, passed, prime, search]);
+        numbers = passed;
+      }
+      search.ended = true;
+      return sum;
+    }),
 };

@@ -4,9 +4,9 @@
  */
 
 import csp, { type AltResult, type Channel, type Instruction } from "js-csp";
-import { cannot, type ParkProgram, type Program } from "../../../harness/program.ts";
+import { cannot } from "../../../harness/program.ts";
 import { allStarted } from "../../../harness/started.ts";
-import type { EndlessProgram, ProgramSet, Search, Senders } from "../program-set.ts";
+import type { ProgramSet, Search } from "../program-set.ts";
 
 export type Goroutine<Result> = Generator<Instruction, Result, never>;
 
@@ -21,18 +21,6 @@ export function run(start: () => Goroutine<number>): Promise<number> {
     });
   });
 }
-
-const selecting = (size: number, width: number, senders: Senders): Promise<number> =>
-  run(function* () {
-    const channels = Array.from({ length: width }, () => csp.chan<number>());
-    (senders === "each" ? oneSenderEach : oneSenderInTurn)(channels, size);
-    let sum = 0;
-    for (let i = 0; i < size; i++) {
-      const result: AltResult<number> = yield csp.alts(channels);
-      sum += result.value;
-    }
-    return sum;
-  });
 
 function oneSenderEach(channels: readonly Channel<number>[], size: number): void {
   for (const [first, channel] of channels.entries()) {
@@ -67,68 +55,6 @@ function spawn(size: number): Promise<number> {
   });
 }
 
-const park: ParkProgram = async (size) => {
-  const channels: Channel<number>[] = [];
-  let started = 0;
-  let sum = 0;
-  let woken = 0;
-  let channel = csp.chan<number>();
-  for (let i = 0; i < size; i++) {
-    if (i % MAX_QUEUE_SIZE === 0) channel = csp.chan();
-    channels.push(channel);
-    csp.go(
-      function* (parkedOn: Channel<number>): Goroutine<void> {
-        started++;
-        const value: number = yield csp.take(parkedOn);
-        sum += value;
-        woken++;
-      },
-      [channel],
-    );
-  }
-  await allStarted(() => started, size);
-  return async () => {
-    csp.go(function* (): Goroutine<void> {
-      for (const [i, parkedOn] of channels.entries()) yield csp.put(parkedOn, i);
-    });
-    await allStarted(() => woken, size);
-    return sum;
-  };
-};
-
-const pingPong: Program = (size) =>
-  run(function* () {
-    const ping = csp.chan<number>();
-    const pong = csp.chan<number>();
-    csp.go(function* (): Goroutine<void> {
-      for (let i = 0; i < size; i++) {
-        const value: number = yield csp.take(ping);
-        yield csp.put(pong, value + 1);
-      }
-    });
-    let sum = 0;
-    for (let i = 0; i < size; i++) {
-      yield csp.put(ping, i);
-      const value: number = yield csp.take(pong);
-      sum += value;
-    }
-    return sum;
-  });
-
-const stream = (size: number, capacity: number): Promise<number> =>
-  run(function* () {
-    const numbers = csp.chan<number>(capacity);
-    csp.go(function* (): Goroutine<void> {
-      for (let i = 0; i < size; i++) yield csp.put(numbers, i);
-    });
-    let sum = 0;
-    for (let i = 0; i < size; i++) {
-      const value: number = yield csp.take(numbers);
-      sum += value;
-    }
-    return sum;
-  });
-
 function* count(out: Channel<number>, search: Search): Goroutine<void> {
   for (let n = 2; !search.ended; n++) yield csp.put(out, n);
 }
@@ -145,50 +71,117 @@ function* filter(
   }
 }
 
-const sieve: Program = (size) =>
-  run(function* () {
-    const search: Search = { ended: false };
-    let numbers = csp.chan<number>();
-    csp.go(count, [numbers, search]);
-    let sum = 0;
-    for (let i = 0; i < size; i++) {
-      const prime: number = yield csp.take(numbers);
-      sum += prime;
-      const passed = csp.chan<number>();
-      csp.go(filter, [numbers, passed, prime, search]);
-      numbers = passed;
-    }
-    search.ended = true;
-    return sum;
-  });
-
-const pingPongUntil: EndlessProgram = (stop) =>
-  run(function* () {
-    const ping = csp.chan<number>();
-    const pong = csp.chan<number>();
-    csp.go(function* (): Goroutine<void> {
-      for (;;) {
-        const value: number = yield csp.take(ping);
-        yield csp.put(pong, value + 1);
-      }
-    });
-    let wrong = 0;
-    for (let i = 0; !stop(); i++) {
-      yield csp.put(ping, i);
-      const value: number = yield csp.take(pong);
-      if (value !== i + 1) wrong++;
-    }
-    return wrong;
-  });
-
 export const programSet: ProgramSet = {
-  pingPong,
-  stream,
-  selecting,
+  pingPong: (size) =>
+    run(function* () {
+      const ping = csp.chan<number>();
+      const pong = csp.chan<number>();
+      csp.go(function* (): Goroutine<void> {
+        for (let i = 0; i < size; i++) {
+          const value: number = yield csp.take(ping);
+          yield csp.put(pong, value + 1);
+        }
+      });
+      let sum = 0;
+      for (let i = 0; i < size; i++) {
+        yield csp.put(ping, i);
+        const value: number = yield csp.take(pong);
+        sum += value;
+      }
+      return sum;
+    }),
+
+  stream: (size, capacity) =>
+    run(function* () {
+      const numbers = csp.chan<number>(capacity);
+      csp.go(function* (): Goroutine<void> {
+        for (let i = 0; i < size; i++) yield csp.put(numbers, i);
+      });
+      let sum = 0;
+      for (let i = 0; i < size; i++) {
+        const value: number = yield csp.take(numbers);
+        sum += value;
+      }
+      return sum;
+    }),
+
+  selecting: (size, width, senders) =>
+    run(function* () {
+      const channels = Array.from({ length: width }, () => csp.chan<number>());
+      (senders === "each" ? oneSenderEach : oneSenderInTurn)(channels, size);
+      let sum = 0;
+      for (let i = 0; i < size; i++) {
+        const result: AltResult<number> = yield csp.alts(channels);
+        sum += result.value;
+      }
+      return sum;
+    }),
   spawn,
-  sieve,
+
+  sieve: (size) =>
+    run(function* () {
+      const search: Search = { ended: false };
+      let numbers = csp.chan<number>();
+      csp.go(count, [numbers, search]);
+      let sum = 0;
+      for (let i = 0; i < size; i++) {
+        const prime: number = yield csp.take(numbers);
+        sum += prime;
+        const passed = csp.chan<number>();
+        csp.go(filter, [numbers, passed, prime, search]);
+        numbers = passed;
+      }
+      search.ended = true;
+      return sum;
+    }),
   mutexUncontended: cannot("js-csp has no mutex"),
   mutexContended: cannot("js-csp has no mutex"),
-  park,
-  pingPongUntil,
+
+  park: async (size) => {
+    const channels: Channel<number>[] = [];
+    let started = 0;
+    let sum = 0;
+    let woken = 0;
+    let channel = csp.chan<number>();
+    for (let i = 0; i < size; i++) {
+      if (i % MAX_QUEUE_SIZE === 0) channel = csp.chan();
+      channels.push(channel);
+      csp.go(
+        function* (parkedOn: Channel<number>): Goroutine<void> {
+          started++;
+          const value: number = yield csp.take(parkedOn);
+          sum += value;
+          woken++;
+        },
+        [channel],
+      );
+    }
+    await allStarted(() => started, size);
+    return async () => {
+      csp.go(function* (): Goroutine<void> {
+        for (const [i, parkedOn] of channels.entries()) yield csp.put(parkedOn, i);
+      });
+      await allStarted(() => woken, size);
+      return sum;
+    };
+  },
+
+  pingPongUntil: (stop) =>
+    run(function* () {
+      const ping = csp.chan<number>();
+      const pong = csp.chan<number>();
+      csp.go(function* (): Goroutine<void> {
+        for (;;) {
+          const value: number = yield csp.take(ping);
+          yield csp.put(pong, value + 1);
+        }
+      });
+      let wrong = 0;
+      for (let i = 0; !stop(); i++) {
+        yield csp.put(ping, i);
+        const value: number = yield csp.take(pong);
+        if (value !== i + 1) wrong++;
+      }
+      return wrong;
+    }),
 };

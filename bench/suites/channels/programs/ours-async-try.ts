@@ -4,49 +4,11 @@
  */
 
 import { type Chan, chan, Gosched, go, Mutex, select, trySelect, WaitGroup } from "goroutine-kit";
-import type { Program } from "../../../harness/program.ts";
 import { open } from "../open.ts";
-import {
-  type EndlessProgram,
-  lacking,
-  type ProgramSet,
-  type Search,
-  type Senders,
-} from "../program-set.ts";
+import { lacking, type ProgramSet, type Search } from "../program-set.ts";
 import { CASES, type Channels } from "../select-cases.ts";
 import { CONTENDERS } from "../workload.ts";
 import { run } from "./ours-async.ts";
-
-const pingPong: Program = (size) =>
-  run(async () => {
-    const ping = chan<number>();
-    const pong = chan<number>();
-    go(async () => {
-      for (let i = 0; i < size; i++) {
-        const reply = open(ping.tryRecv() ?? (await ping.recv())) + 1;
-        if (!pong.trySend(reply)) await pong.send(reply);
-      }
-    });
-    let sum = 0;
-    for (let i = 0; i < size; i++) {
-      if (!ping.trySend(i)) await ping.send(i);
-      sum += open(pong.tryRecv() ?? (await pong.recv()));
-    }
-    return sum;
-  });
-
-const stream = (size: number, capacity: number): Promise<number> =>
-  run(async () => {
-    const numbers = chan<number>(capacity);
-    go(async () => {
-      for (let i = 0; i < size; i++) {
-        if (!numbers.trySend(i)) await numbers.send(i);
-      }
-    });
-    let sum = 0;
-    for (let i = 0; i < size; i++) sum += open(numbers.tryRecv() ?? (await numbers.recv()));
-    return sum;
-  });
 
 function oneSenderEach(channels: Channels, size: number): void {
   for (const [first, channel] of channels.entries()) {
@@ -69,19 +31,6 @@ function oneSenderInTurn(channels: Channels, size: number): void {
   });
 }
 
-const selecting = (size: number, width: 2 | 16, senders: Senders): Promise<number> =>
-  run(async () => {
-    const channels = Array.from({ length: width }, () => chan<number>());
-    (senders === "each" ? oneSenderEach : oneSenderInTurn)(channels, size);
-    const cases = CASES[width](channels);
-    let sum = 0;
-    for (let i = 0; i < size; i++) {
-      const { value } = trySelect(cases) ?? (await select(cases));
-      sum += open(value);
-    }
-    return sum;
-  });
-
 async function count(out: Chan<number>, search: Search): Promise<void> {
   for (let n = 2; !search.ended; n++) {
     if (!out.trySend(n)) await out.send(n);
@@ -100,84 +49,121 @@ async function filter(
   }
 }
 
-const sieve: Program = (size) =>
-  run(async () => {
-    const search: Search = { ended: false };
-    let numbers = chan<number>();
-    go(count, numbers, search);
-    let sum = 0;
-    for (let i = 0; i < size; i++) {
-      const prime = open(numbers.tryRecv() ?? (await numbers.recv()));
-      sum += prime;
-      const passed = chan<number>();
-      go(filter, numbers, passed, prime, search);
-      numbers = passed;
-    }
-    search.ended = true;
-    return sum;
-  });
-
-const mutexUncontended: Program = (size) =>
-  run(async () => {
-    const mutex = new Mutex();
-    let counter = 0;
-    for (let i = 0; i < size; i++) {
-      if (!mutex.tryLock()) await mutex.lock();
-      counter++;
-      mutex.unlock();
-    }
-    return counter;
-  });
-
-const mutexContended: Program = (size) =>
-  run(async () => {
-    const all = new WaitGroup();
-    const mutex = new Mutex();
-    let counter = 0;
-    for (let c = 0; c < CONTENDERS; c++) {
-      all.add(1);
-      go(async () => {
-        for (let i = 0; i < size / CONTENDERS; i++) {
-          if (!mutex.tryLock()) await mutex.lock();
-          const read = counter;
-          await Gosched();
-          counter = read + 1;
-          mutex.unlock();
-        }
-        all.done();
-      });
-    }
-    await all.wait();
-    return counter;
-  });
-
-const pingPongUntil: EndlessProgram = (stop) =>
-  run(async () => {
-    const ping = chan<number>();
-    const pong = chan<number>();
-    go(async () => {
-      for (;;) {
-        const n = ping.tryRecv() ?? (await ping.recv());
-        if (n === undefined) return;
-        if (!pong.trySend(n + 1)) await pong.send(n + 1);
-      }
-    });
-    let wrong = 0;
-    for (let i = 0; !stop(); i++) {
-      if (!ping.trySend(i)) await ping.send(i);
-      if (open(pong.tryRecv() ?? (await pong.recv())) !== i + 1) wrong++;
-    }
-    ping.close();
-    return wrong;
-  });
-
 export const programSet: ProgramSet = {
   ...lacking("starting, parking and waking have no try operation"),
-  pingPong,
-  stream,
-  selecting,
-  sieve,
-  mutexUncontended,
-  mutexContended,
-  pingPongUntil,
+
+  pingPong: (size) =>
+    run(async () => {
+      const ping = chan<number>();
+      const pong = chan<number>();
+      go(async () => {
+        for (let i = 0; i < size; i++) {
+          const reply = open(ping.tryRecv() ?? (await ping.recv())) + 1;
+          if (!pong.trySend(reply)) await pong.send(reply);
+        }
+      });
+      let sum = 0;
+      for (let i = 0; i < size; i++) {
+        if (!ping.trySend(i)) await ping.send(i);
+        sum += open(pong.tryRecv() ?? (await pong.recv()));
+      }
+      return sum;
+    }),
+
+  stream: (size, capacity) =>
+    run(async () => {
+      const numbers = chan<number>(capacity);
+      go(async () => {
+        for (let i = 0; i < size; i++) {
+          if (!numbers.trySend(i)) await numbers.send(i);
+        }
+      });
+      let sum = 0;
+      for (let i = 0; i < size; i++) sum += open(numbers.tryRecv() ?? (await numbers.recv()));
+      return sum;
+    }),
+
+  selecting: (size, width, senders) =>
+    run(async () => {
+      const channels = Array.from({ length: width }, () => chan<number>());
+      (senders === "each" ? oneSenderEach : oneSenderInTurn)(channels, size);
+      const cases = CASES[width](channels);
+      let sum = 0;
+      for (let i = 0; i < size; i++) {
+        const { value } = trySelect(cases) ?? (await select(cases));
+        sum += open(value);
+      }
+      return sum;
+    }),
+
+  sieve: (size) =>
+    run(async () => {
+      const search: Search = { ended: false };
+      let numbers = chan<number>();
+      go(count, numbers, search);
+      let sum = 0;
+      for (let i = 0; i < size; i++) {
+        const prime = open(numbers.tryRecv() ?? (await numbers.recv()));
+        sum += prime;
+        const passed = chan<number>();
+        go(filter, numbers, passed, prime, search);
+        numbers = passed;
+      }
+      search.ended = true;
+      return sum;
+    }),
+
+  mutexUncontended: (size) =>
+    run(async () => {
+      const mutex = new Mutex();
+      let counter = 0;
+      for (let i = 0; i < size; i++) {
+        if (!mutex.tryLock()) await mutex.lock();
+        counter++;
+        mutex.unlock();
+      }
+      return counter;
+    }),
+
+  mutexContended: (size) =>
+    run(async () => {
+      const all = new WaitGroup();
+      const mutex = new Mutex();
+      let counter = 0;
+      for (let c = 0; c < CONTENDERS; c++) {
+        all.add(1);
+        go(async () => {
+          for (let i = 0; i < size / CONTENDERS; i++) {
+            if (!mutex.tryLock()) await mutex.lock();
+            const read = counter;
+            await Gosched();
+            counter = read + 1;
+            mutex.unlock();
+          }
+          all.done();
+        });
+      }
+      await all.wait();
+      return counter;
+    }),
+
+  pingPongUntil: (stop) =>
+    run(async () => {
+      const ping = chan<number>();
+      const pong = chan<number>();
+      go(async () => {
+        for (;;) {
+          const n = ping.tryRecv() ?? (await ping.recv());
+          if (n === undefined) return;
+          if (!pong.trySend(n + 1)) await pong.send(n + 1);
+        }
+      });
+      let wrong = 0;
+      for (let i = 0; !stop(); i++) {
+        if (!ping.trySend(i)) await ping.send(i);
+        if (open(pong.tryRecv() ?? (await pong.recv())) !== i + 1) wrong++;
+      }
+      ping.close();
+      return wrong;
+    }),
 };

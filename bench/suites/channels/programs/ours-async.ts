@@ -1,12 +1,11 @@
 /** goroutine-kit's async goroutines, with plain `await ch.send(v)` and `await ch.recv()`. */
 
 import { type Cancel, type Chan, chan, Gosched, go, Mutex, select, WaitGroup } from "goroutine-kit";
-import type { ParkProgram, Program } from "../../../harness/program.ts";
 import { allStarted } from "../../../harness/started.ts";
 import { withContext } from "../context.ts";
 import { mixedUse } from "../mixed-use.ts";
 import { open } from "../open.ts";
-import type { EndlessProgram, ProgramSet, Search, Senders } from "../program-set.ts";
+import type { ProgramSet, Search } from "../program-set.ts";
 import { CASES, type Channels } from "../select-cases.ts";
 import { CONTENDERS } from "../workload.ts";
 
@@ -18,21 +17,6 @@ export function run(program: () => Promise<number>): Promise<number> {
     });
   });
 }
-
-const pingPong: Program = (size) =>
-  run(async () => {
-    const ping = chan<number>();
-    const pong = chan<number>();
-    go(async () => {
-      for (let i = 0; i < size; i++) await pong.send(open(await ping.recv()) + 1);
-    });
-    let sum = 0;
-    for (let i = 0; i < size; i++) {
-      await ping.send(i);
-      sum += open(await pong.recv());
-    }
-    return sum;
-  });
 
 function pingPongUnder(cancel: Cancel, size: number): Promise<number> {
   return run(async () => {
@@ -50,33 +34,6 @@ function pingPongUnder(cancel: Cancel, size: number): Promise<number> {
   });
 }
 
-const request: Program = (size) =>
-  run(async () => {
-    const requests = chan<{ n: number; reply: Chan<number> }>();
-    go(async () => {
-      for await (const { n, reply } of requests) await reply.send(n + 1);
-    });
-    let sum = 0;
-    for (let n = 0; n < size; n++) {
-      const reply = chan<number>(1);
-      await requests.send({ n, reply });
-      sum += open(await reply.recv());
-    }
-    requests.close();
-    return sum;
-  });
-
-const stream = (size: number, capacity: number): Promise<number> =>
-  run(async () => {
-    const numbers = chan<number>(capacity);
-    go(async () => {
-      for (let i = 0; i < size; i++) await numbers.send(i);
-    });
-    let sum = 0;
-    for (let i = 0; i < size; i++) sum += open(await numbers.recv());
-    return sum;
-  });
-
 function oneSenderEach(channels: Channels, size: number): void {
   for (const [first, channel] of channels.entries()) {
     go(async () => {
@@ -92,19 +49,6 @@ function oneSenderInTurn(channels: Channels, size: number): void {
     }
   });
 }
-
-const selecting = (size: number, width: 2 | 16, senders: Senders): Promise<number> =>
-  run(async () => {
-    const channels = Array.from({ length: width }, () => chan<number>());
-    (senders === "each" ? oneSenderEach : oneSenderInTurn)(channels, size);
-    const cases = CASES[width](channels);
-    let sum = 0;
-    for (let i = 0; i < size; i++) {
-      const { value } = await select(cases);
-      sum += open(value);
-    }
-    return sum;
-  });
 
 /** The server builds its cases in every iteration. The buffers always have room, so `trySend` cannot fail. */
 const forSelect = (size: number, width: 2 | 15): Promise<number> =>
@@ -162,106 +106,151 @@ async function filter(
   }
 }
 
-const sieve: Program = (size) =>
-  run(async () => {
-    const search: Search = { ended: false };
-    let numbers = chan<number>();
-    go(count, numbers, search);
-    let sum = 0;
-    for (let i = 0; i < size; i++) {
-      const prime = open(await numbers.recv());
-      sum += prime;
-      const passed = chan<number>();
-      go(filter, numbers, passed, prime, search);
-      numbers = passed;
-    }
-    search.ended = true;
-    return sum;
-  });
-
-const mutexUncontended: Program = (size) =>
-  run(async () => {
-    const mutex = new Mutex();
-    let counter = 0;
-    for (let i = 0; i < size; i++) {
-      await mutex.lock();
-      counter++;
-      mutex.unlock();
-    }
-    return counter;
-  });
-
-const mutexContended: Program = (size) =>
-  run(async () => {
-    const all = new WaitGroup();
-    const mutex = new Mutex();
-    let counter = 0;
-    for (let c = 0; c < CONTENDERS; c++) {
-      all.add(1);
-      go(async () => {
-        for (let i = 0; i < size / CONTENDERS; i++) {
-          await mutex.lock();
-          const read = counter;
-          await Gosched();
-          counter = read + 1;
-          mutex.unlock();
-        }
-        all.done();
-      });
-    }
-    await all.wait();
-    return counter;
-  });
-
-const park: ParkProgram = async (size) => {
-  const numbers = chan<number>();
-  let started = 0;
-  let woken = 0;
-  let sum = 0;
-  const receive = async () => {
-    started++;
-    const received = open(await numbers.recv());
-    sum += received;
-    woken++;
-  };
-  for (let i = 0; i < size; i++) go(receive);
-  await allStarted(() => started, size);
-  return async () => {
-    for (let i = 0; i < size; i++) await numbers.send(i);
-    await allStarted(() => woken, size);
-    return sum;
-  };
-};
-
-const pingPongUntil: EndlessProgram = (stop) =>
-  run(async () => {
-    const ping = chan<number>();
-    const pong = chan<number>();
-    go(async () => {
-      for await (const n of ping) await pong.send(n + 1);
-    });
-    let wrong = 0;
-    for (let i = 0; !stop(); i++) {
-      await ping.send(i);
-      if (open(await pong.recv()) !== i + 1) wrong++;
-    }
-    ping.close();
-    return wrong;
-  });
-
 export const programSet: ProgramSet = {
-  pingPong,
-  stream,
-  selecting,
+  pingPong: (size) =>
+    run(async () => {
+      const ping = chan<number>();
+      const pong = chan<number>();
+      go(async () => {
+        for (let i = 0; i < size; i++) await pong.send(open(await ping.recv()) + 1);
+      });
+      let sum = 0;
+      for (let i = 0; i < size; i++) {
+        await ping.send(i);
+        sum += open(await pong.recv());
+      }
+      return sum;
+    }),
+
+  stream: (size, capacity) =>
+    run(async () => {
+      const numbers = chan<number>(capacity);
+      go(async () => {
+        for (let i = 0; i < size; i++) await numbers.send(i);
+      });
+      let sum = 0;
+      for (let i = 0; i < size; i++) sum += open(await numbers.recv());
+      return sum;
+    }),
+
+  selecting: (size, width, senders) =>
+    run(async () => {
+      const channels = Array.from({ length: width }, () => chan<number>());
+      (senders === "each" ? oneSenderEach : oneSenderInTurn)(channels, size);
+      const cases = CASES[width](channels);
+      let sum = 0;
+      for (let i = 0; i < size; i++) {
+        const { value } = await select(cases);
+        sum += open(value);
+      }
+      return sum;
+    }),
   spawn,
-  sieve,
-  mutexUncontended,
-  mutexContended,
-  park,
-  pingPongUntil,
+
+  sieve: (size) =>
+    run(async () => {
+      const search: Search = { ended: false };
+      let numbers = chan<number>();
+      go(count, numbers, search);
+      let sum = 0;
+      for (let i = 0; i < size; i++) {
+        const prime = open(await numbers.recv());
+        sum += prime;
+        const passed = chan<number>();
+        go(filter, numbers, passed, prime, search);
+        numbers = passed;
+      }
+      search.ended = true;
+      return sum;
+    }),
+
+  mutexUncontended: (size) =>
+    run(async () => {
+      const mutex = new Mutex();
+      let counter = 0;
+      for (let i = 0; i < size; i++) {
+        await mutex.lock();
+        counter++;
+        mutex.unlock();
+      }
+      return counter;
+    }),
+
+  mutexContended: (size) =>
+    run(async () => {
+      const all = new WaitGroup();
+      const mutex = new Mutex();
+      let counter = 0;
+      for (let c = 0; c < CONTENDERS; c++) {
+        all.add(1);
+        go(async () => {
+          for (let i = 0; i < size / CONTENDERS; i++) {
+            await mutex.lock();
+            const read = counter;
+            await Gosched();
+            counter = read + 1;
+            mutex.unlock();
+          }
+          all.done();
+        });
+      }
+      await all.wait();
+      return counter;
+    }),
+
+  park: async (size) => {
+    const numbers = chan<number>();
+    let started = 0;
+    let woken = 0;
+    let sum = 0;
+    const receive = async () => {
+      started++;
+      const received = open(await numbers.recv());
+      sum += received;
+      woken++;
+    };
+    for (let i = 0; i < size; i++) go(receive);
+    await allStarted(() => started, size);
+    return async () => {
+      for (let i = 0; i < size; i++) await numbers.send(i);
+      await allStarted(() => woken, size);
+      return sum;
+    };
+  },
+
+  pingPongUntil: (stop) =>
+    run(async () => {
+      const ping = chan<number>();
+      const pong = chan<number>();
+      go(async () => {
+        for await (const n of ping) await pong.send(n + 1);
+      });
+      let wrong = 0;
+      for (let i = 0; !stop(); i++) {
+        await ping.send(i);
+        if (open(await pong.recv()) !== i + 1) wrong++;
+      }
+      ping.close();
+      return wrong;
+    }),
   pingPongWithContext: (size) => withContext((ctx) => pingPongUnder(ctx, size)),
   pingPongWithSignal: (size) => pingPongUnder(new AbortController().signal, size),
-  request,
+
+  request: (size) =>
+    run(async () => {
+      const requests = chan<{ n: number; reply: Chan<number> }>();
+      go(async () => {
+        for await (const { n, reply } of requests) await reply.send(n + 1);
+      });
+      let sum = 0;
+      for (let n = 0; n < size; n++) {
+        const reply = chan<number>(1);
+        await requests.send({ n, reply });
+        sum += open(await reply.recv());
+      }
+      requests.close();
+      return sum;
+    }),
   forSelect: (size, width) => mixedUse().then(() => forSelect(size, width)),
   spawnInGroups: spawn,
 };

@@ -5,49 +5,11 @@
 
 import { type Chan, chan, go, Mutex, trySelect, WaitGroup } from "goroutine-kit";
 import { Gosched, lock, recv, select, send, wait } from "goroutine-kit/gen";
-import type { Program } from "../../../harness/program.ts";
 import { open } from "../open.ts";
-import {
-  type EndlessProgram,
-  lacking,
-  type ProgramSet,
-  type Search,
-  type Senders,
-} from "../program-set.ts";
+import { lacking, type ProgramSet, type Search } from "../program-set.ts";
 import { CASES, type Channels } from "../select-cases.ts";
 import { CONTENDERS } from "../workload.ts";
 import { type Goroutine, run } from "./ours-generator.ts";
-
-const pingPong: Program = (size) =>
-  run(function* (done) {
-    const ping = chan<number>();
-    const pong = chan<number>();
-    go(function* () {
-      for (let i = 0; i < size; i++) {
-        const reply = open(ping.tryRecv() ?? (yield* recv(ping))) + 1;
-        if (!pong.trySend(reply)) yield* send(pong, reply);
-      }
-    });
-    let sum = 0;
-    for (let i = 0; i < size; i++) {
-      if (!ping.trySend(i)) yield* send(ping, i);
-      sum += open(pong.tryRecv() ?? (yield* recv(pong)));
-    }
-    done(sum);
-  });
-
-const stream = (size: number, capacity: number): Promise<number> =>
-  run(function* (done) {
-    const numbers = chan<number>(capacity);
-    go(function* () {
-      for (let i = 0; i < size; i++) {
-        if (!numbers.trySend(i)) yield* send(numbers, i);
-      }
-    });
-    let sum = 0;
-    for (let i = 0; i < size; i++) sum += open(numbers.tryRecv() ?? (yield* recv(numbers)));
-    done(sum);
-  });
 
 function oneSenderEach(channels: Channels, size: number): void {
   for (const [first, channel] of channels.entries()) {
@@ -70,19 +32,6 @@ function oneSenderInTurn(channels: Channels, size: number): void {
   });
 }
 
-const selecting = (size: number, width: 2 | 16, senders: Senders): Promise<number> =>
-  run(function* (done) {
-    const channels = Array.from({ length: width }, () => chan<number>());
-    (senders === "each" ? oneSenderEach : oneSenderInTurn)(channels, size);
-    const cases = CASES[width](channels);
-    let sum = 0;
-    for (let i = 0; i < size; i++) {
-      const { value } = trySelect(cases) ?? (yield* select(cases));
-      sum += open(value);
-    }
-    done(sum);
-  });
-
 function* count(out: Chan<number>, search: Search): Goroutine<void> {
   for (let n = 2; !search.ended; n++) {
     if (!out.trySend(n)) yield* send(out, n);
@@ -101,84 +50,121 @@ function* filter(
   }
 }
 
-const sieve: Program = (size) =>
-  run(function* (done) {
-    const search: Search = { ended: false };
-    let numbers = chan<number>();
-    go(count, numbers, search);
-    let sum = 0;
-    for (let i = 0; i < size; i++) {
-      const prime = open(numbers.tryRecv() ?? (yield* recv(numbers)));
-      sum += prime;
-      const passed = chan<number>();
-      go(filter, numbers, passed, prime, search);
-      numbers = passed;
-    }
-    search.ended = true;
-    done(sum);
-  });
-
-const mutexUncontended: Program = (size) =>
-  run(function* (done) {
-    const mutex = new Mutex();
-    let counter = 0;
-    for (let i = 0; i < size; i++) {
-      if (!mutex.tryLock()) yield* lock(mutex);
-      counter++;
-      mutex.unlock();
-    }
-    done(counter);
-  });
-
-const mutexContended: Program = (size) =>
-  run(function* (done) {
-    const all = new WaitGroup();
-    const mutex = new Mutex();
-    let counter = 0;
-    for (let c = 0; c < CONTENDERS; c++) {
-      all.add(1);
-      go(function* () {
-        for (let i = 0; i < size / CONTENDERS; i++) {
-          if (!mutex.tryLock()) yield* lock(mutex);
-          const read = counter;
-          yield* Gosched();
-          counter = read + 1;
-          mutex.unlock();
-        }
-        all.done();
-      });
-    }
-    yield* wait(all);
-    done(counter);
-  });
-
-const pingPongUntil: EndlessProgram = (stop) =>
-  run(function* (done) {
-    const ping = chan<number>();
-    const pong = chan<number>();
-    go(function* () {
-      for (;;) {
-        const n = ping.tryRecv() ?? (yield* recv(ping));
-        if (n === undefined) return;
-        if (!pong.trySend(n + 1)) yield* send(pong, n + 1);
-      }
-    });
-    let wrong = 0;
-    for (let i = 0; !stop(); i++) {
-      if (!ping.trySend(i)) yield* send(ping, i);
-      if (open(pong.tryRecv() ?? (yield* recv(pong))) !== i + 1) wrong++;
-    }
-    ping.close();
-    done(wrong);
-  });
-
 export const programSet: ProgramSet = {
   ...lacking("starting, parking and waking have no try operation"),
-  pingPong,
-  stream,
-  selecting,
-  sieve,
-  mutexUncontended,
-  mutexContended,
-  pingPongUntil,
+
+  pingPong: (size) =>
+    run(function* (done) {
+      const ping = chan<number>();
+      const pong = chan<number>();
+      go(function* () {
+        for (let i = 0; i < size; i++) {
+          const reply = open(ping.tryRecv() ?? (yield* recv(ping))) + 1;
+          if (!pong.trySend(reply)) yield* send(pong, reply);
+        }
+      });
+      let sum = 0;
+      for (let i = 0; i < size; i++) {
+        if (!ping.trySend(i)) yield* send(ping, i);
+        sum += open(pong.tryRecv() ?? (yield* recv(pong)));
+      }
+      done(sum);
+    }),
+
+  stream: (size, capacity) =>
+    run(function* (done) {
+      const numbers = chan<number>(capacity);
+      go(function* () {
+        for (let i = 0; i < size; i++) {
+          if (!numbers.trySend(i)) yield* send(numbers, i);
+        }
+      });
+      let sum = 0;
+      for (let i = 0; i < size; i++) sum += open(numbers.tryRecv() ?? (yield* recv(numbers)));
+      done(sum);
+    }),
+
+  selecting: (size, width, senders) =>
+    run(function* (done) {
+      const channels = Array.from({ length: width }, () => chan<number>());
+      (senders === "each" ? oneSenderEach : oneSenderInTurn)(channels, size);
+      const cases = CASES[width](channels);
+      let sum = 0;
+      for (let i = 0; i < size; i++) {
+        const { value } = trySelect(cases) ?? (yield* select(cases));
+        sum += open(value);
+      }
+      done(sum);
+    }),
+
+  sieve: (size) =>
+    run(function* (done) {
+      const search: Search = { ended: false };
+      let numbers = chan<number>();
+      go(count, numbers, search);
+      let sum = 0;
+      for (let i = 0; i < size; i++) {
+        const prime = open(numbers.tryRecv() ?? (yield* recv(numbers)));
+        sum += prime;
+        const passed = chan<number>();
+        go(filter, numbers, passed, prime, search);
+        numbers = passed;
+      }
+      search.ended = true;
+      done(sum);
+    }),
+
+  mutexUncontended: (size) =>
+    run(function* (done) {
+      const mutex = new Mutex();
+      let counter = 0;
+      for (let i = 0; i < size; i++) {
+        if (!mutex.tryLock()) yield* lock(mutex);
+        counter++;
+        mutex.unlock();
+      }
+      done(counter);
+    }),
+
+  mutexContended: (size) =>
+    run(function* (done) {
+      const all = new WaitGroup();
+      const mutex = new Mutex();
+      let counter = 0;
+      for (let c = 0; c < CONTENDERS; c++) {
+        all.add(1);
+        go(function* () {
+          for (let i = 0; i < size / CONTENDERS; i++) {
+            if (!mutex.tryLock()) yield* lock(mutex);
+            const read = counter;
+            yield* Gosched();
+            counter = read + 1;
+            mutex.unlock();
+          }
+          all.done();
+        });
+      }
+      yield* wait(all);
+      done(counter);
+    }),
+
+  pingPongUntil: (stop) =>
+    run(function* (done) {
+      const ping = chan<number>();
+      const pong = chan<number>();
+      go(function* () {
+        for (;;) {
+          const n = ping.tryRecv() ?? (yield* recv(ping));
+          if (n === undefined) return;
+          if (!pong.trySend(n + 1)) yield* send(pong, n + 1);
+        }
+      });
+      let wrong = 0;
+      for (let i = 0; !stop(); i++) {
+        if (!ping.trySend(i)) yield* send(ping, i);
+        if (open(pong.tryRecv() ?? (yield* recv(pong))) !== i + 1) wrong++;
+      }
+      ping.close();
+      done(wrong);
+    }),
 };

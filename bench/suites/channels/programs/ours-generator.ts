@@ -2,12 +2,11 @@
 
 import { type Cancel, type Chan, chan, go, Mutex, type Parked, WaitGroup } from "goroutine-kit";
 import { Gosched, lock, recv, select, send, wait } from "goroutine-kit/gen";
-import type { ParkProgram, Program } from "../../../harness/program.ts";
 import { allStarted } from "../../../harness/started.ts";
 import { withContext } from "../context.ts";
 import { mixedUse } from "../mixed-use.ts";
 import { open } from "../open.ts";
-import type { EndlessProgram, ProgramSet, Search, Senders } from "../program-set.ts";
+import type { ProgramSet, Search } from "../program-set.ts";
 import { CASES, type Channels } from "../select-cases.ts";
 import { CONTENDERS } from "../workload.ts";
 
@@ -22,21 +21,6 @@ export function run(program: (done: (answer: number) => void) => Goroutine<void>
     go(program, resolve);
   });
 }
-
-const pingPong: Program = (size) =>
-  run(function* (done) {
-    const ping = chan<number>();
-    const pong = chan<number>();
-    go(function* () {
-      for (let i = 0; i < size; i++) yield* send(pong, open(yield* recv(ping)) + 1);
-    });
-    let sum = 0;
-    for (let i = 0; i < size; i++) {
-      yield* send(ping, i);
-      sum += open(yield* recv(pong));
-    }
-    done(sum);
-  });
 
 function pingPongUnder(cancel: Cancel, size: number): Promise<number> {
   return run(function* (done) {
@@ -54,34 +38,6 @@ function pingPongUnder(cancel: Cancel, size: number): Promise<number> {
   });
 }
 
-const request: Program = (size) =>
-  run(function* (done) {
-    const requests = chan<{ n: number; reply: Chan<number> }>();
-    go(function* () {
-      for (let next = yield* recv(requests); next !== undefined; next = yield* recv(requests))
-        yield* send(next.reply, next.n + 1);
-    });
-    let sum = 0;
-    for (let n = 0; n < size; n++) {
-      const reply = chan<number>(1);
-      yield* send(requests, { n, reply });
-      sum += open(yield* recv(reply));
-    }
-    requests.close();
-    done(sum);
-  });
-
-const stream = (size: number, capacity: number): Promise<number> =>
-  run(function* (done) {
-    const numbers = chan<number>(capacity);
-    go(function* () {
-      for (let i = 0; i < size; i++) yield* send(numbers, i);
-    });
-    let sum = 0;
-    for (let i = 0; i < size; i++) sum += open(yield* recv(numbers));
-    done(sum);
-  });
-
 function oneSenderEach(channels: Channels, size: number): void {
   for (const [first, channel] of channels.entries()) {
     go(function* () {
@@ -97,19 +53,6 @@ function oneSenderInTurn(channels: Channels, size: number): void {
     }
   });
 }
-
-const selecting = (size: number, width: 2 | 16, senders: Senders): Promise<number> =>
-  run(function* (done) {
-    const channels = Array.from({ length: width }, () => chan<number>());
-    (senders === "each" ? oneSenderEach : oneSenderInTurn)(channels, size);
-    const cases = CASES[width](channels);
-    let sum = 0;
-    for (let i = 0; i < size; i++) {
-      const { value } = yield* select(cases);
-      sum += open(value);
-    }
-    done(sum);
-  });
 
 /** The server builds its cases in every iteration. The buffers always have room, so `trySend` cannot fail. */
 const forSelect = (size: number, width: 2 | 15): Promise<number> =>
@@ -168,110 +111,156 @@ function* filter(
   }
 }
 
-const sieve: Program = (size) =>
-  run(function* (done) {
-    const search: Search = { ended: false };
-    let numbers = chan<number>();
-    go(count, numbers, search);
-    let sum = 0;
-    for (let i = 0; i < size; i++) {
-      const prime = open(yield* recv(numbers));
-      sum += prime;
-      const passed = chan<number>();
-      go(filter, numbers, passed, prime, search);
-      numbers = passed;
-    }
-    search.ended = true;
-    done(sum);
-  });
-
-const mutexUncontended: Program = (size) =>
-  run(function* (done) {
-    const mutex = new Mutex();
-    let counter = 0;
-    for (let i = 0; i < size; i++) {
-      yield* lock(mutex);
-      counter++;
-      mutex.unlock();
-    }
-    done(counter);
-  });
-
-const mutexContended: Program = (size) =>
-  run(function* (done) {
-    const all = new WaitGroup();
-    const mutex = new Mutex();
-    let counter = 0;
-    for (let c = 0; c < CONTENDERS; c++) {
-      all.add(1);
-      go(function* () {
-        for (let i = 0; i < size / CONTENDERS; i++) {
-          yield* lock(mutex);
-          const read = counter;
-          yield* Gosched();
-          counter = read + 1;
-          mutex.unlock();
-        }
-        all.done();
-      });
-    }
-    yield* wait(all);
-    done(counter);
-  });
-
-const park: ParkProgram = async (size) => {
-  const numbers = chan<number>();
-  let started = 0;
-  let woken = 0;
-  let sum = 0;
-  function* receive(): Goroutine<void> {
-    started++;
-    const received = open(yield* recv(numbers));
-    sum += received;
-    woken++;
-  }
-  for (let i = 0; i < size; i++) go(receive);
-  await allStarted(() => started, size);
-  return async () => {
-    go(function* () {
-      for (let i = 0; i < size; i++) yield* send(numbers, i);
-    });
-    await allStarted(() => woken, size);
-    return sum;
-  };
-};
-
-const pingPongUntil: EndlessProgram = (stop) =>
-  run(function* (done) {
-    const ping = chan<number>();
-    const pong = chan<number>();
-    go(function* () {
-      for (let n = yield* recv(ping); n !== undefined; n = yield* recv(ping)) {
-        yield* send(pong, n + 1);
-      }
-    });
-    let wrong = 0;
-    for (let i = 0; !stop(); i++) {
-      yield* send(ping, i);
-      if (open(yield* recv(pong)) !== i + 1) wrong++;
-    }
-    ping.close();
-    done(wrong);
-  });
-
 export const programSet: ProgramSet = {
-  pingPong,
-  stream,
-  selecting,
+  pingPong: (size) =>
+    run(function* (done) {
+      const ping = chan<number>();
+      const pong = chan<number>();
+      go(function* () {
+        for (let i = 0; i < size; i++) yield* send(pong, open(yield* recv(ping)) + 1);
+      });
+      let sum = 0;
+      for (let i = 0; i < size; i++) {
+        yield* send(ping, i);
+        sum += open(yield* recv(pong));
+      }
+      done(sum);
+    }),
+
+  stream: (size, capacity) =>
+    run(function* (done) {
+      const numbers = chan<number>(capacity);
+      go(function* () {
+        for (let i = 0; i < size; i++) yield* send(numbers, i);
+      });
+      let sum = 0;
+      for (let i = 0; i < size; i++) sum += open(yield* recv(numbers));
+      done(sum);
+    }),
+
+  selecting: (size, width, senders) =>
+    run(function* (done) {
+      const channels = Array.from({ length: width }, () => chan<number>());
+      (senders === "each" ? oneSenderEach : oneSenderInTurn)(channels, size);
+      const cases = CASES[width](channels);
+      let sum = 0;
+      for (let i = 0; i < size; i++) {
+        const { value } = yield* select(cases);
+        sum += open(value);
+      }
+      done(sum);
+    }),
   spawn,
-  sieve,
-  mutexUncontended,
-  mutexContended,
-  park,
-  pingPongUntil,
+
+  sieve: (size) =>
+    run(function* (done) {
+      const search: Search = { ended: false };
+      let numbers = chan<number>();
+      go(count, numbers, search);
+      let sum = 0;
+      for (let i = 0; i < size; i++) {
+        const prime = open(yield* recv(numbers));
+        sum += prime;
+        const passed = chan<number>();
+        go(filter, numbers, passed, prime, search);
+        numbers = passed;
+      }
+      search.ended = true;
+      done(sum);
+    }),
+
+  mutexUncontended: (size) =>
+    run(function* (done) {
+      const mutex = new Mutex();
+      let counter = 0;
+      for (let i = 0; i < size; i++) {
+        yield* lock(mutex);
+        counter++;
+        mutex.unlock();
+      }
+      done(counter);
+    }),
+
+  mutexContended: (size) =>
+    run(function* (done) {
+      const all = new WaitGroup();
+      const mutex = new Mutex();
+      let counter = 0;
+      for (let c = 0; c < CONTENDERS; c++) {
+        all.add(1);
+        go(function* () {
+          for (let i = 0; i < size / CONTENDERS; i++) {
+            yield* lock(mutex);
+            const read = counter;
+            yield* Gosched();
+            counter = read + 1;
+            mutex.unlock();
+          }
+          all.done();
+        });
+      }
+      yield* wait(all);
+      done(counter);
+    }),
+
+  park: async (size) => {
+    const numbers = chan<number>();
+    let started = 0;
+    let woken = 0;
+    let sum = 0;
+    function* receive(): Goroutine<void> {
+      started++;
+      const received = open(yield* recv(numbers));
+      sum += received;
+      woken++;
+    }
+    for (let i = 0; i < size; i++) go(receive);
+    await allStarted(() => started, size);
+    return async () => {
+      go(function* () {
+        for (let i = 0; i < size; i++) yield* send(numbers, i);
+      });
+      await allStarted(() => woken, size);
+      return sum;
+    };
+  },
+
+  pingPongUntil: (stop) =>
+    run(function* (done) {
+      const ping = chan<number>();
+      const pong = chan<number>();
+      go(function* () {
+        for (let n = yield* recv(ping); n !== undefined; n = yield* recv(ping)) {
+          yield* send(pong, n + 1);
+        }
+      });
+      let wrong = 0;
+      for (let i = 0; !stop(); i++) {
+        yield* send(ping, i);
+        if (open(yield* recv(pong)) !== i + 1) wrong++;
+      }
+      ping.close();
+      done(wrong);
+    }),
   pingPongWithContext: (size) => withContext((ctx) => pingPongUnder(ctx, size)),
   pingPongWithSignal: (size) => pingPongUnder(new AbortController().signal, size),
-  request,
+
+  request: (size) =>
+    run(function* (done) {
+      const requests = chan<{ n: number; reply: Chan<number> }>();
+      go(function* () {
+        for (let next = yield* recv(requests); next !== undefined; next = yield* recv(requests))
+          yield* send(next.reply, next.n + 1);
+      });
+      let sum = 0;
+      for (let n = 0; n < size; n++) {
+        const reply = chan<number>(1);
+        yield* send(requests, { n, reply });
+        sum += open(yield* recv(reply));
+      }
+      requests.close();
+      done(sum);
+    }),
   forSelect: (size, width) => mixedUse().then(() => forSelect(size, width)),
   spawnInGroups: spawn,
 };
