@@ -49,9 +49,6 @@ export interface Measurement {
 
 export type ClockNs = () => number;
 
-/** Resolves when this process may measure because the compared processes are idle. */
-export type NextSlice = () => Promise<unknown>;
-
 /** The durations of a measurement. Go and Python warm up for less time. */
 export interface PhaseLengths {
   /** Long enough that the clock and the start of a run are negligible. */
@@ -124,7 +121,8 @@ export async function measureOnce(
 export interface Clocks {
   readonly clock: ClockNs;
   readonly processorClock: ClockNs;
-  readonly nextSlice: NextSlice;
+  /** Resolves when this process may measure because the compared processes are idle. */
+  readonly nextSlice: () => Promise<unknown>;
 }
 
 /** The clocks of this process. */
@@ -166,13 +164,13 @@ export async function measureSpeed(
 ): Promise<Measurement> {
   const run = (size: number) => timed(program, size, clock);
   const isFixed = workload.size.kind !== "calibrated";
-  const first = isFixed ? firstSize : await calibrate(run, firstSize, phases);
+  const first = isFixed ? firstSize : await calibrate(run, firstSize, phases.runNs);
   await warmUp(async () => {
     const { runs, elapsedNs } = await batchOf(run, first, phases.warmNs / (STEADY_PARTS + 1));
     return elapsedNs / runs;
   });
   // A warm program may need a larger size.
-  const size = isFixed ? firstSize : await calibrate(run, first, phases);
+  const size = isFixed ? firstSize : await calibrate(run, first, phases.runNs);
   const batches: number[] = [];
   let answer: number | undefined;
   let runs = 0;
@@ -194,13 +192,13 @@ export async function measureSpeed(
 const SLOW_RUN_NS = 500e6;
 
 /** Like `measureSpeed`, but a program whose smallest run is slow gets one run to warm up, and one that is measured. */
-export async function measureAnySpeed(
-  program: Program,
-  workload: Measured,
-  size: number,
-  phases: PhaseLengths,
-  clocks: Clocks,
-): Promise<Measurement> {
+export const measureAnySpeed: typeof measureSpeed = async (
+  program,
+  workload,
+  size,
+  phases,
+  clocks,
+) => {
   const { clock, processorClock, nextSlice } = clocks;
   const operations = workload.operations(size);
   const first = await timed(program, size, clock);
@@ -214,16 +212,13 @@ export async function measureAnySpeed(
     if (second.value * operations >= SLOW_RUN_NS) return { ...second, processorValue };
   }
   return measureSpeed(program, workload, size, phases, clocks);
-}
+};
 
+type Batch = Run & { readonly runs: number };
 type RunOnce = (size: number) => Promise<Run>;
 
 /** Repeats the program for at least `lengthNs`. */
-async function batchOf(
-  run: RunOnce,
-  size: number,
-  lengthNs: number,
-): Promise<Run & { readonly runs: number }> {
+async function batchOf(run: RunOnce, size: number, lengthNs: number): Promise<Batch> {
   const { answer, ...first } = await run(size);
   let { elapsedNs } = first;
   let runs = 1;
@@ -245,11 +240,7 @@ const TRIES = 3;
 const IMPOSSIBLE_SIZE = 1e9;
 
 /** Increases the size, at most tenfold per step, until the fastest of several runs is long enough. */
-async function calibrate(
-  run: RunOnce,
-  firstSize: number,
-  { runNs }: PhaseLengths,
-): Promise<number> {
+async function calibrate(run: RunOnce, firstSize: number, runNs: number): Promise<number> {
   let size = firstSize;
   for (;;) {
     let { elapsedNs } = await run(size);

@@ -16,7 +16,7 @@ await runChild(WORKLOADS, async (programSet: ProgramSet, name, size, runLength) 
   await HERE.nextSlice();
   if (workload.kind === "latency") {
     if ("cannot" in pingPongUntil) return pingPongUntil;
-    return measureLatency(name, pingPongUntil, size, () => performance.now());
+    return measureLatency(name, pingPongUntil, size);
   }
   if ("cannot" in park) return park;
   if (name === "memory") return measureMemory(park, size);

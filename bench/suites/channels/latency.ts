@@ -16,23 +16,21 @@ import type { WorkloadName } from "./workload.ts";
 const ROUND_TRIPS_PER_CLOCK_READ = 256;
 const TIMER_MS = 1;
 
-/** Milliseconds, monotonic. */
-export type ClockMs = () => number;
+const clock = (): number => performance.now();
 
 /** Runs the ping-pong for `durationMs` and returns the 99th percentile of the latencies. */
 export async function measureLatency(
   name: WorkloadName,
   pingPongUntil: EndlessProgram,
   durationMs: number,
-  clock: ClockMs,
 ): Promise<Measurement> {
-  const watch = name === "timer-latency" ? watchTimers(clock) : watchStats(clock);
+  const endWatch = name === "timer-latency" ? watchTimers() : watchStats();
   const deadline = clock() + durationMs;
   let rounds = 0;
   const answer = await pingPongUntil(
     () => ++rounds % ROUND_TRIPS_PER_CLOCK_READ === 0 && clock() >= deadline,
   );
-  const sample = watch.end();
+  const sample = endWatch();
   return {
     size: durationMs,
     answer,
@@ -41,12 +39,10 @@ export async function measureLatency(
   };
 }
 
-interface Watch {
-  /** Stops watching. Returns all waits in milliseconds, including the unfinished one. */
-  end(): number[];
-}
+/** Stops watching. Returns all waits in milliseconds, including the unfinished one. */
+type EndWatch = () => number[];
 
-function watchTimers(clock: ClockMs): Watch {
+function watchTimers(): EndWatch {
   const lateMs: number[] = [];
   let armed = clock();
   const fire = () => {
@@ -55,15 +51,13 @@ function watchTimers(clock: ClockMs): Watch {
     timer = setTimeout(fire, TIMER_MS);
   };
   let timer = setTimeout(fire, TIMER_MS);
-  return {
-    end() {
-      clearTimeout(timer);
-      return [...lateMs, Math.max(0, clock() - armed - TIMER_MS)];
-    },
+  return () => {
+    clearTimeout(timer);
+    return [...lateMs, Math.max(0, clock() - armed - TIMER_MS)];
   };
 }
 
-function watchStats(clock: ClockMs): Watch {
+function watchStats(): EndWatch {
   const tookMs: number[] = [];
   let ended = false;
   let asked = clock();
@@ -78,10 +72,8 @@ function watchStats(clock: ClockMs): Watch {
     ask();
   };
   ask();
-  return {
-    end() {
-      ended = true;
-      return [...tookMs, clock() - asked];
-    },
+  return () => {
+    ended = true;
+    return [...tookMs, clock() - asked];
   };
 }

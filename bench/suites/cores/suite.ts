@@ -31,10 +31,7 @@ interface Job {
 }
 
 /** The jobs of a program. The long one takes 100 ms or more on one core, so that waking a second core hardly counts. */
-interface Jobs {
-  readonly short: Job;
-  readonly long: Job;
-}
+type Jobs = Readonly<Record<"short" | "long", Job>>;
 
 function jobsOf(runtime: string): Jobs {
   if (runtime.endsWith("python"))

@@ -29,19 +29,11 @@ export const microSuite: Suite = withOlderKeys({
   canProfile: () => true,
   prepare: (_rows, signal, tree) => buildPrograms(signal, tree),
   plan: () => ROWS.map((row, i) => (i === 0 ? row : { ...row, sameAs: ROWS[0] as RowPlan })),
-  measure: (runLength, rows) => (row, programs, signal, lane) =>
-    measureValues(
-      programs.map((program) =>
-        onOneCore(
-          nodeStart(program, "micro/child.js", [
-            runLength,
-            ...withSharedRows(row, rows).map(({ name }) => name),
-          ]),
-          lane,
-        ),
-      ),
-      signal,
-    ),
+  measure: (runLength, rows) => (row, programs, signal, lane) => {
+    const args = [runLength, ...withSharedRows(row, rows).map(({ name }) => name)];
+    const starts = programs.map((each) => onOneCore(nodeStart(each, "micro/child.js", args), lane));
+    return measureValues(starts, signal);
+  },
   roundMs: (row, rows, runLength) =>
     row.programs.length * withSharedRows(row, rows).length * (runLength === "quick" ? 20 : 500),
 });

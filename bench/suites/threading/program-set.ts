@@ -7,16 +7,9 @@
 import { chan, Mutex } from "goroutine-kit";
 import { Condition, Lock, Queue, Thread } from "goroutine-kit/threading";
 import type { ParkProgram, Program } from "../../harness/program.ts";
-import { sumBelow } from "../../harness/size.ts";
+import { oneEach, sumBelow } from "../../harness/size.ts";
 import { allStarted } from "../../harness/started.ts";
 import type { WorkloadName } from "./workload.ts";
-
-/** An operation that is repeated `size` times. */
-export interface Operation {
-  readonly program: Program;
-  /** The right answer for this size. */
-  expected(size: number): number;
-}
 
 async function lockRepeatedly(size: number): Promise<number> {
   const lock = new Lock();
@@ -82,16 +75,17 @@ async function conditionRepeatedly(size: number): Promise<number> {
   return number;
 }
 
+/** Operations that are repeated `size` times. */
 export const OPERATIONS = {
-  lock: { program: lockRepeatedly, expected: (size: number) => size },
-  mutex: { program: mutexRepeatedly, expected: (size: number) => size },
+  lock: { program: lockRepeatedly, expected: oneEach },
+  mutex: { program: mutexRepeatedly, expected: oneEach },
   queue: { program: queueRepeatedly, expected: sumBelow },
   channel: { program: chanRepeatedly, expected: sumBelow },
-  condition: { program: conditionRepeatedly, expected: (size: number) => size },
-} as const satisfies Readonly<Record<string, Operation>>;
+  condition: { program: conditionRepeatedly, expected: oneEach },
+};
 
 /** The operations of one API (goroutines or threads), by workload. */
-export type ProgramSet = Readonly<Partial<Record<WorkloadName, Operation>>>;
+export type ProgramSet = Readonly<Partial<Record<WorkloadName, { readonly program: Program }>>>;
 
 /** Starts and joins `count` threads that each add their number to a sum. */
 export const startAndJoin: Program = async (count) => {
