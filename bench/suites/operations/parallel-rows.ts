@@ -14,12 +14,8 @@ function rowsOf(group: string, programs: ProgramSet): [string, Row][] {
     if ("cannot" in program) return [];
     const size = workload.size.kind === "fixed" ? workload.size.brief : SIZE;
     const operations = workload.unit === "ns" ? size : null;
-    const row = timed(program, {
-      size,
-      operations,
-      expected: workload.expected(size),
-      clockMs: () => performance.now(),
-    });
+    const expected = workload.expected(size);
+    const row = timed(program, { size, operations, expected, clockMs: () => performance.now() });
     return [[`parallel/${group}/${name}`, { ...row, repeats: name !== "start" }]];
   });
 }

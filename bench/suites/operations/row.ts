@@ -5,6 +5,7 @@ import {
   BRIEF_PHASES,
   collector,
   HERE,
+  type Measurement,
   measureMemory,
   measureWake,
 } from "../../harness/measure.ts";
@@ -63,29 +64,26 @@ export function summing(program: Program, size: number = SIZE): Row {
   return timed(program, { size, operations: size, expected: sumBelow(size) });
 }
 
-/** The time to wake one of `count` parked goroutines or threads. */
-export function waking(park: ParkProgram, count: number): Row {
+/** A row that is measured once, with `count` parked goroutines or threads. */
+function parked(unit: Row["unit"], count: number, measure: () => Promise<Measurement>): Row {
   return {
-    unit: "ns",
+    unit,
     repeats: false,
     async measure() {
-      const { answer, value } = await measureWake(park, count, "enough", HERE.clock, BRIEF_PHASES);
+      const { answer, value } = await measure();
       check(answer, sumBelow(count));
       return value;
     },
   };
 }
 
-/** The heap of one of `count` parked goroutines or threads. Resident memory varies too much to show a change of 5 %. */
+/** The time to wake one of them. */
+export function waking(park: ParkProgram, count: number): Row {
+  return parked("ns", count, () => measureWake(park, count, "enough", HERE.clock, BRIEF_PHASES));
+}
+
+/** The heap of one of them. Resident memory varies too much to show a change of 5 %. */
 export function heap(park: ParkProgram, count: number): Row {
-  return {
-    unit: "B",
-    repeats: false,
-    async measure() {
-      const heapBytes = (): number => process.memoryUsage().heapUsed;
-      const { answer, value } = await measureMemory(park, count, collector(), heapBytes);
-      check(answer, sumBelow(count));
-      return value;
-    },
-  };
+  const heapBytes = (): number => process.memoryUsage().heapUsed;
+  return parked("B", count, () => measureMemory(park, count, collector(), heapBytes));
 }

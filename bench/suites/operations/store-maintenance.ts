@@ -111,13 +111,8 @@ export async function* measureMaintenance(
     for (const maintenance of ["backups", "lists", "gets", "watches", "new member"] as const)
       yield await timeMaintenance(maintenance, () => {
         const [node, http] = [server.transport.address.port, server.httpAddress?.port ?? 0];
-        audience.send({
-          maintenance,
-          load,
-          node,
-          http,
-          folder: join(folder, "2"),
-        } satisfies Instruction);
+        const instruction = { maintenance, load, node, http, folder: join(folder, "2") };
+        audience.send(instruction satisfies Instruction);
         return answer();
       });
     await server.stop();

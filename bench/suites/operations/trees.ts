@@ -39,18 +39,15 @@ export async function buildTree(tree: Tree, signal: AbortSignal): Promise<void> 
       external: ["goroutine-kit", "p-map"],
       ...options,
     });
+  const from = (file: string): BuildOptions => ({ entryPoints: [join(import.meta.dirname, file)] });
+  const parallel = serving("PARALLEL_ROWS", "parallel-rows.ts");
   await Promise.all([
     bundle(PROGRAMS.import, serving("ROWS", "rows.ts")),
     bundle(PROGRAMS.require, { ...serving("ROWS", "rows.ts"), format: "cjs" }),
-    bundle(PROGRAMS.parallel, {
-      ...serving("PARALLEL_ROWS", "parallel-rows.ts"),
-      plugins: [bodiesApart],
-    }),
-    bundle("store-audience.mjs", { entryPoints: [join(import.meta.dirname, "store-audience.ts")] }),
-    ...SUITES_WITH_BODIES.map((suite) =>
-      bundle(`${suite}-bodies.mjs`, {
-        entryPoints: [join(import.meta.dirname, `../${suite}/bodies/ours.ts`)],
-      }),
+    bundle(PROGRAMS.parallel, { ...parallel, plugins: [bodiesApart] }),
+    bundle("store-audience.mjs", from("store-audience.ts")),
+    ...SUITES_WITH_BODIES.map((name) =>
+      bundle(`${name}-bodies.mjs`, from(`../${name}/bodies/ours.ts`)),
     ),
   ]);
 }
