@@ -10,6 +10,7 @@ import { rowChart } from "./rows.ts";
 
 /** In a ranking, a bar is cut off at this multiple of the median, since it would reduce the others to slivers. */
 const MAX_OF_MEDIAN = 6;
+const BREAK = { stroke: colour("paper"), strokeWidth: 16, strokeDasharray: "3 3" };
 
 /** Draws the programs from the best to the worst. */
 export function rankedBarsChart(name: string, title: string, row: RowResult): Chart | undefined {
@@ -47,21 +48,11 @@ export function barsChart(
   if (bars.length < 2) return undefined;
   const description = `${title}: ${bars.map(({ label, value }) => `${label} ${value}`).join(", ")}.`;
   const reading = `${better === "higher" ? "Longer" : "Shorter"} is ${isSpeed(unit) ? "faster" : "smaller"}`;
+  const gap = { y: "label", x1: 0.85 * longest, x2: longest };
   const marks = [
     Plot.ruleY(bars, { y: "label", stroke: colour("line") }),
     Plot.ruleY(bars, { y: "label", x1: 0, x2: "mean", stroke: "colour", strokeWidth: 14 }),
-    ...bars
-      .filter(({ isCut }) => isCut)
-      .map((bar) =>
-        Plot.ruleY([bar], {
-          y: "label",
-          x1: 0.85 * longest,
-          x2: longest,
-          stroke: colour("paper"),
-          strokeWidth: 16,
-          strokeDasharray: "3 3",
-        }),
-      ),
+    ...bars.flatMap((bar) => (bar.isCut ? Plot.ruleY([bar], { ...gap, ...BREAK }) : [])),
     Plot.ruleX([0], { stroke: colour("faint") }),
   ];
   const drawn = drawTwice(description, (width) =>

@@ -22,56 +22,35 @@ export function distributionsChart(name: string, row: RowResult): Chart | undefi
     // Every language reports these quantiles (LATENCY_SHARES in harness/measure.ts).
     const at = (share: number) =>
       Math.max(SHORTEST, distribution.find((each) => each.share === share)?.value ?? Number.NaN);
-    return [
-      {
-        label: program.title,
-        value: amount(at(0.5), row.unit),
-        colour: colourOf(program),
-        p5: at(0.05),
-        p25: at(0.25),
-        p50: at(0.5),
-        p75: at(0.75),
-        p95: at(0.95),
-        p99: at(0.99),
-      },
+    const [p5, p25, p50, p75, p95, p99] = [
+      at(0.05),
+      at(0.25),
+      at(0.5),
+      at(0.75),
+      at(0.95),
+      at(0.99),
     ];
+    const [label, value] = [program.title, amount(p50, row.unit)];
+    return { label, value, colour: colourOf(program), p5, p25, p50, p75, p95, p99 };
   });
   if (boxes.length < 2) return undefined;
   boxes.sort((a, b) => a.p99 - b.p99);
   const description = `${row.title}, median and 99th percentile: ${boxes
     .map(({ label, p50, p99 }) => `${label} ${amount(p50, row.unit)} and ${amount(p99, row.unit)}`)
     .join(", ")}.`;
+  const [least, most] = [
+    Math.min(...boxes.map(({ p5 }) => p5)),
+    Math.max(...boxes.map(({ p99 }) => p99)),
+  ];
+  const tickFormat = (value: number): string => amount(value, row.unit);
+  const line = { y: "label", stroke: "colour" };
   const plot: Plot.PlotOptions = {
-    x: {
-      ...powers(Math.min(...boxes.map(({ p5 }) => p5)), Math.max(...boxes.map(({ p99 }) => p99))),
-      grid: true,
-      label: null,
-      tickFormat: (value: number) => amount(value, row.unit),
-    },
+    x: { ...powers(least, most), grid: true, label: null, tickFormat },
     marks: [
-      Plot.ruleY(boxes, {
-        y: "label",
-        x1: "p5",
-        x2: "p95",
-        stroke: "colour",
-        strokeWidth: 1.5,
-      }),
-      Plot.ruleY(boxes, {
-        y: "label",
-        x1: "p25",
-        x2: "p75",
-        stroke: "colour",
-        strokeWidth: 7,
-        strokeOpacity: 0.45,
-      }),
+      Plot.ruleY(boxes, { ...line, x1: "p5", x2: "p95", strokeWidth: 1.5 }),
+      Plot.ruleY(boxes, { ...line, x1: "p25", x2: "p75", strokeWidth: 7, strokeOpacity: 0.45 }),
       Plot.dot(boxes, { y: "label", x: "p50", fill: "colour", r: 3.5 }),
-      Plot.tickX(boxes, {
-        y: "label",
-        x: "p99",
-        stroke: "colour",
-        strokeWidth: 2,
-        inset: 7,
-      }),
+      Plot.tickX(boxes, { ...line, x: "p99", strokeWidth: 2, inset: 7 }),
     ],
   };
   const drawn = drawTwice(description, (width) => rowChart(boxes, width, "Left is faster", plot));

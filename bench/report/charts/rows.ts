@@ -50,7 +50,9 @@ export function rowChart(
   const rowPx = 12 + LINE_PX * Math.max(...names.map(({ length }) => length));
   const lines = typeof reading === "string" ? 1 : reading.sides[1].split("\n").length;
   const marginBottom = (x.axis === null ? 24 : 44) + LINE_PX * (lines - 1);
-  const side = { y: keyOf, lineHeight: 1.15 } as const;
+  const side = { y: keyOf, lineHeight: 1.15, fill: colour("ink") } as const;
+  const left = { ...side, frameAnchor: "left" } as const;
+  const heading = { ...left, text: "label", textAnchor: "start", fontWeight: 600 } as const;
   const below = { frameAnchor: "bottom", dy: marginBottom - 5, fill: colour("faint") } as const;
   return {
     height: marginBottom + 4 + rowPx * rows.length,
@@ -63,12 +65,10 @@ export function rowChart(
     marks: [
       ...marks,
       Plot.text(rows, {
-        ...side,
+        ...left,
         text: (_, i) => names[i]?.join("\n"),
-        frameAnchor: "left",
         textAnchor: "end",
         dx: 4 - GAP_PX,
-        fill: colour("ink"),
       }),
       Plot.text(rows, {
         ...side,
@@ -76,21 +76,10 @@ export function rowChart(
         frameAnchor: "right",
         textAnchor: "start",
         dx: GAP_PX - 4,
-        fill: colour("ink"),
       }),
       ...rows
         .filter(({ isHeading }) => isHeading)
-        .map((row) =>
-          Plot.text([row], {
-            ...side,
-            text: "label",
-            frameAnchor: "left",
-            textAnchor: "start",
-            dx: 4 - marginLeft,
-            fontWeight: 600,
-            fill: colour("ink"),
-          }),
-        ),
+        .map((row) => Plot.text([row], { ...heading, dx: 4 - marginLeft })),
       typeof reading === "string"
         ? Plot.text([printable(reading)], below)
         : reading.sides.map((text, i) =>

@@ -60,19 +60,13 @@ export function sweepChart(chart: LineChart): Chart | undefined {
   });
   const description = `${title}, by ${x.label}: ${described.join("; ")}.`;
   const points = lines.flatMap((line) => line.points);
-  const [across, up] = [
-    horizontalScale(x, [...new Set(points.map((point) => point.x))]),
-    scaleOf(isCumulative ? [{ y: 0 }, { y: 1 }] : points),
-  ];
+  const across = horizontalScale(x, [...new Set(points.map((point) => point.x))]);
+  const up = scaleOf(isCumulative ? [{ y: 0 }, { y: 1 }] : points);
   const labelOf = ({ label }: ChartAxis, { type }: Scale): string =>
     type === "log" ? `${label}, log scale` : label;
+  const heading = `${title} (${labelOf(y, up)})`;
   const drawn = drawTwice(description, (width) => {
-    const { marginTop, marks } = headingOf(
-      `${title} (${labelOf(y, up)})`,
-      lines,
-      width,
-      !isCumulative,
-    );
+    const { marginTop, marks } = headingOf(heading, lines, width, !isCumulative);
     return {
       height: marginTop + 240,
       marginTop,
@@ -93,15 +87,12 @@ export function sweepChart(chart: LineChart): Chart | undefined {
         }),
         ...marks,
         ...lines.flatMap((line, i) => {
-          if (isCumulative)
-            return Plot.line(line.points, { x: "x", y: "y", curve: "step-after", ...line.style });
+          const path = { x: "x", y: "y", ...line.style };
+          if (isCumulative) return Plot.line(line.points, { ...path, curve: "step-after" });
           // Nothing lies between two categories, so their points stand side by side without a line.
           if (across.type === "point")
             return pointMarks(line, up, 10 * (i - (lines.length - 1) / 2));
-          return [
-            Plot.line(line.points, { x: "x", y: "y", ...line.style }),
-            ...pointMarks(line, up, 0),
-          ];
+          return [Plot.line(line.points, path), ...pointMarks(line, up, 0)];
         }),
       ],
     };
@@ -169,10 +160,8 @@ function headingOf(
   const text = (label: string, row: number, x: number) =>
     Plot.text([label], { ...place(row, x), lineAnchor: "middle", fill: colour("ink") });
   const entries = keys.flatMap(({ style, marker }, i) => {
-    const [row, x] = [
-      heading.length + entryRows * Math.floor(i / columns),
-      20 + entryPx * (i % columns),
-    ];
+    const row = heading.length + entryRows * Math.floor(i / columns);
+    const x = 20 + entryPx * (i % columns);
     return [
       style && Plot.dot([0], { ...place(row, x), ...style, symbol: dashOf(15) }),
       hasMarkers ? Plot.dot([0], { ...place(row, x), ...marker }) : null,
@@ -238,40 +227,23 @@ function spacedTicks(
 }
 
 function scaleOf(points: readonly Omit<Series["points"][number], "x">[]): Scale {
-  const [least, most] = [
-    Math.min(...points.map(({ y }) => y)),
-    Math.max(...points.map(({ y }) => y)),
-  ];
-  const top =
-    Math.max(0, Math.min(MAX_REACH * most, Math.max(...points.map(({ y, high = y }) => high)))) ||
-    1;
+  const figures = points.map(({ y }) => y);
+  const [least, most] = [Math.min(...figures), Math.max(...figures)];
+  const highest = Math.max(...points.map(({ y, high = y }) => high));
+  const top = Math.max(0, Math.min(MAX_REACH * most, highest)) || 1;
   const range = (first: number, last: number): number[] =>
     Array.from({ length: last - first + 1 }, (_, i) => first + i);
-  const over = (type: Scale["type"], ticks: number[]): Scale => ({
-    type,
-    domain: [ticks[0] ?? 0, ticks.at(-1) ?? 1],
-    ticks,
-  });
   if (least > 0 && most > LINEAR_SPAN * least) {
     const bottom = Math.max(least / MAX_REACH, Math.min(...points.map(({ y, low = y }) => low)));
     // A figure just beyond a power of ten does not get a decade of its own.
-    const { ticks, domain } = over(
-      "log",
-      range(Math.floor(Math.log10(bottom * 1.1)), Math.ceil(Math.log10(top / 1.1))).map(
-        (power) => 10 ** power,
-      ),
-    );
-    return {
-      type: "log",
-      ticks,
-      domain: [Math.min(bottom, Number(domain[0])), Math.max(top, Number(domain[1]))],
-    };
+    const powers = range(Math.floor(Math.log10(bottom * 1.1)), Math.ceil(Math.log10(top / 1.1)));
+    const ticks = powers.map((power) => 10 ** power);
+    return { type: "log", ticks, domain: [Math.min(bottom, ...ticks), Math.max(top, ...ticks)] };
   }
   const span = top - Math.min(0, least);
   const decade = 10 ** Math.floor(Math.log10(span / 6));
   const step = decade * ([1, 2, 5].find((factor) => 6 * factor * decade >= span) ?? 10);
-  return over(
-    "linear",
-    range(Math.min(0, Math.floor(least / step)), Math.ceil(top / step)).map((i) => i * step),
-  );
+  const steps = range(Math.min(0, Math.floor(least / step)), Math.ceil(top / step));
+  const ticks = steps.map((i) => i * step);
+  return { type: "linear", ticks, domain: [ticks[0] ?? 0, ticks.at(-1) ?? 1] };
 }
