@@ -17,12 +17,8 @@ export function headlinesOf(run: Run): readonly string[] {
 }
 
 function channelsInWords({ suites }: Run): string {
-  const findings = (
-    [
-      ["go-1", "Go"],
-      ["ts-chan-unsafe", "ts-chan"],
-    ] as const
-  ).flatMap(([other, title]) => {
+  const rivals = Object.entries({ "go-1": "Go", "ts-chan-unsafe": "ts-chan" });
+  const findings = rivals.flatMap(([other, title]) => {
     const comparison = decided(suites, "channels/ping-pong", "ours-async", other);
     return comparison === undefined ? [] : `${relation(comparison.ratio)} ${title}`;
   });

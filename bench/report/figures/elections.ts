@@ -18,6 +18,8 @@ export const FIGURES = {
 const NO_PRE_VOTE =
   "The Raft paper's version has no pre-vote. Our pre-vote also breaks ties by node id.";
 
+type Group = readonly [name: string, rows: readonly RowResult[]];
+
 const COLOURS = ["ink", "threads", "python", "leader", "keyword", "go"] as const;
 
 /** Returns a table for each timing: the paper's medians beside ours. */
@@ -39,11 +41,7 @@ export function electionTables(rows: readonly RowResult[]): readonly Table[] {
       title: `Downtime in ms: ${timing}`,
       head: ["election", "timeout", "paper's median", "median", "p90", "no leader", "unstable"],
       rows: (own[0] as RowResult).programs.flatMap(({ name }) =>
-        own.flatMap((row) =>
-          row.programs
-            .filter((program) => program.name === name)
-            .map((program) => cellsOf(row, program)),
-        ),
+        own.flatMap((row) => programsNamed(row, name).map((program) => cellsOf(row, program))),
       ),
       folds: [[0]],
       note: notes.filter(Boolean).join(" "),
@@ -106,9 +104,7 @@ export function electionCharts(rows: readonly RowResult[]): readonly LineChart[]
             label: `${rangeOf(row)} ms`,
             // Counted from the end, so that 150-300 ms has the same colour in both of the paper's panels.
             colour: COLOURS.at((at - ranges.length) % COLOURS.length) ?? "ink",
-            points: row.programs
-              .filter((program) => program.name === name)
-              .flatMap((program) => curveOf(row, program)),
+            points: programsNamed(row, name).flatMap((program) => curveOf(row, program)),
           })),
         }),
       ),
@@ -117,9 +113,7 @@ export function electionCharts(rows: readonly RowResult[]): readonly LineChart[]
 }
 
 /** Divides many ranges as the paper does: one panel varies the randomness, and the other the minimum timeout. */
-function panelsOf(
-  rows: readonly RowResult[],
-): readonly (readonly [string, readonly RowResult[]])[] {
+function panelsOf(rows: readonly RowResult[]): readonly Group[] {
   const sorted = rows.toSorted((a, b) => endsOf(a).max - endsOf(b).max);
   if (rows.length <= COLOURS.length) return [["downtime", sorted]];
   const doubling = sorted.filter((row) => endsOf(row).max === 2 * endsOf(row).min);
@@ -142,9 +136,7 @@ function curveOf(row: RowResult, program: ProgramResult): Series["points"] {
   return [{ x: points[0]?.x ?? endsOf(row).min, y: 0 }, ...points, ...rest];
 }
 
-function byTiming(
-  rows: readonly RowResult[],
-): readonly (readonly [string, readonly RowResult[]])[] {
+function byTiming(rows: readonly RowResult[]): readonly Group[] {
   const timingOf = ({ parameters: { delayMs, syncMs, trials } = {} }: RowResult): string =>
     `${delayMs} ms per message, ${syncMs} ms per disk write, ${trials === 1 ? "1 trial" : `up to ${trials} trials`}`;
   return [...new Set(rows.map(timingOf))].map((timing) => [
@@ -152,6 +144,9 @@ function byTiming(
     rows.filter((row) => timingOf(row) === timing),
   ]);
 }
+
+const programsNamed = (row: RowResult, name: string): readonly ProgramResult[] =>
+  row.programs.filter((program) => program.name === name);
 
 function rangeOf({ parameters }: RowResult): string {
   return String(parameters?.["timeout"]);

@@ -6,29 +6,19 @@
  */
 
 import { comparisonBetween, rowIn } from "../../../src/tools/benchmark/report/comparisons.ts";
-import type { Comparison, Run, SuiteResult } from "../../../src/tools/benchmark/results.ts";
+import type { Run, SuiteResult } from "../../../src/tools/benchmark/results.ts";
 import type { Ratio } from "../../../src/tools/benchmark/statistics.ts";
 import { ratiosByClients } from "../figures/clients.ts";
 import { type Case, relation, speedsInWords } from "./phrasing.ts";
 
 type Suites = readonly SuiteResult[];
 
-/** A comparison that has a winner, or that shows there is none. */
-type Decided = Comparison & { readonly ratio: Ratio };
-
 export const SMALL_RAFT = "small-raft/commit-throughput";
 
-/** Returns the comparison of two programs of `suite/row`, as seen from the first, if it is decided. */
-export function decided(
-  suites: Suites,
-  id: string,
-  one: string,
-  other: string,
-): Decided | undefined {
-  const comparison = comparisonBetween(rowIn(suites, id), one, other);
-  return comparison?.ratio === undefined || comparison.verdict === "noisy"
-    ? undefined
-    : (comparison as Decided);
+/** Like `ratioIn`, but only if the comparison has a winner or shows that there is none. */
+export function decided(suites: Suites, id: string, one: string, other: string) {
+  const { ratio, verdict } = comparisonBetween(rowIn(suites, id), one, other) ?? {};
+  return ratio === undefined || verdict === "noisy" ? undefined : { ratio, verdict };
 }
 
 /** Returns the paired ratio of two programs of `suite/row`, as seen from the first. */
@@ -121,12 +111,8 @@ export function coresInWords({ suites }: Pick<Run, "suites">): string {
 
 /** Compares the two full Rafts at the usual 256 clients, and at the fewest and the most that were measured. */
 export function fullRaftsInBrief(run: Run): string {
-  const ratio = ratioIn(
-    run.suites,
-    "raft/commit-throughput",
-    "csp-event-loop",
-    "threads-event-loop",
-  );
+  const pair = ["csp-event-loop", "threads-event-loop"] as const;
+  const ratio = ratioIn(run.suites, "raft/commit-throughput", ...pair);
   if (ratio === undefined) return "";
   const points = ratiosByClients(run);
   const ends = points
