@@ -40,34 +40,22 @@ export function withProfiles(session: Session, runLength: RunLength, out: string
       try {
         mkdirSync(folder, { recursive: true });
         // Each runs alone, or most of its profile would be the wait for its next slice.
-        const [outcome] = await suite.measure(runLength, [row])(
-          row,
-          [{ ...program, profileTo: file }],
-          signal,
-          0,
-        );
+        const measure = suite.measure(runLength, [row]);
+        const [outcome] = await measure(row, [{ ...program, profileTo: file }], signal, 0);
         if (outcome?.kind === "failed") throw new Error(outcome.reason);
-        found.set(program.name, {
-          file,
-          functions: selfTimes(JSON.parse(readFileSync(file, "utf8"))),
-        });
+        const functions = selfTimes(JSON.parse(readFileSync(file, "utf8")));
+        found.set(program.name, { file, functions });
       } catch (error) {
         // A failed profile is only reported, so that the results of the timed rounds are kept.
         if (!signal.aborted)
           found.set(program.name, { file, functions: [], failure: (error as Error).message });
       }
     }
-    const hot = new Set(
-      [...found.values()].flatMap(({ functions }) =>
-        functions.slice(0, HOTTEST).map(({ name }) => name),
-      ),
-    );
-    return new Map(
-      [...found].map(([program, own]) => [
-        program,
-        { ...own, functions: own.functions.filter(({ name }) => hot.has(name)) },
-      ]),
-    );
+    const hottest = [...found.values()].flatMap(({ functions }) => functions.slice(0, HOTTEST));
+    const hot = new Set(hottest.map(({ name }) => name));
+    for (const [program, own] of found)
+      found.set(program, { ...own, functions: own.functions.filter(({ name }) => hot.has(name)) });
+    return found;
   };
   return { ...session, time: undefined, suite: { ...suite, profile } };
 }
@@ -75,20 +63,13 @@ export function withProfiles(session: Session, runLength: RunLength, out: string
 /** Returns each function's share of the samples in which the thread was not idle, the largest first. */
 export function selfTimes({ nodes }: Pick<Profiler.Profile, "nodes">): Profile["functions"] {
   const hits = new Map<string, number>();
-  for (const {
-    callFrame: { functionName, url },
-    hitCount = 0,
-  } of nodes) {
+  for (const { callFrame, hitCount = 0 } of nodes) {
+    const { functionName, url } = callFrame;
     if (functionName === "(idle)" || hitCount === 0) continue;
     // The label keeps the file's folder, to tell csp/node.js from threads/node.js. A bundled small Raft gets no file
     // in its label, so that the same function in two such programs shares a line of the table.
-    const file = url.endsWith(".bundle.mjs")
-      ? ""
-      : url
-          .split("/")
-          .slice(-2)
-          .join("/")
-          .replace(/\.[cm]?js$/, "");
+    const path = url.endsWith(".bundle.mjs") ? [] : url.split("/").slice(-2);
+    const file = path.join("/").replace(/\.[cm]?js$/, "");
     const name = `${functionName || "(anonymous)"}${file && ` (${file})`}`;
     hits.set(name, (hits.get(name) ?? 0) + hitCount);
   }

@@ -16,7 +16,12 @@ import type {
   RowResult,
   SuiteResult,
 } from "../../src/tools/benchmark/results.ts";
-import { baselineName, type RowPlan, type Setting } from "../../src/tools/benchmark/row.ts";
+import {
+  baselineName,
+  type Outcome,
+  type RowPlan,
+  type Setting,
+} from "../../src/tools/benchmark/row.ts";
 import type { Suite } from "../../src/tools/benchmark/suite.ts";
 import { UsageError } from "../../src/tools/cli/command-line.ts";
 import type { Session } from "../../src/tools/cli/compare/session.ts";
@@ -175,18 +180,10 @@ function compared(suite: Suite, row: RowResult, before: RowResult | undefined): 
     const { outcome, title = program.title } = earlier ?? {};
     const named = isOwnFile(program) ? { ...program, title, shortTitle: title } : program;
     const { summary: _summary, isUneven: _isUneven, ...plan } = asBaseline(suite, named, SAVED_RUN);
-    const missing = {
-      kind: "cannot",
-      reason: "the saved run has no matching measurement",
-    } as const;
+    const reason = "the saved run has no matching measurement";
+    const own: Outcome = outcome?.kind === "measured" ? outcome : { kind: "cannot", reason };
     // The baseline is summarized on its own, since the two runs may have different numbers of rounds.
-    return comparedRow(
-      {
-        ...row,
-        programs: [{ ...plan, outcome: outcome?.kind === "measured" ? outcome : missing }],
-      },
-      [],
-    ).programs;
+    return comparedRow({ ...row, programs: [{ ...plan, outcome: own }] }, []).programs;
   });
   const programs = [...row.programs, ...baselines];
   const { comparisons } = comparedRow(

@@ -87,11 +87,8 @@ export function smallRaftBuilds(sources: typeof PROGRAMS = PROGRAMS): Builds {
     const name = nameOf(program);
     const { file, driver = "load" } = sources[name] as ProgramSource;
     const source = resolve(folder, SMALL_RAFT, file);
-    if (!existsSync(source))
-      return {
-        kind: "cannot",
-        reason: `${commit?.slice(0, 8) ?? "the working tree"} has no ${file}`,
-      };
+    const version = commit?.slice(0, 8) ?? "the working tree";
+    if (!existsSync(source)) return { kind: "cannot", reason: `${version} has no ${file}` };
     if (extensionOf(file) === ".go") {
       const own = driver === "load" ? undefined : new URL(`${driver}.go`, import.meta.url);
       const options = { driver: own, program: source, signal };
@@ -125,11 +122,9 @@ export function smallRaftBuilds(sources: typeof PROGRAMS = PROGRAMS): Builds {
       if (tree === undefined)
         for (const path of [SMALL_RAFT, HOME, "bench/harness"])
           cpSync(join(ROOT, path), join(scratch.create(), path), { recursive: true });
+      const where = tree ?? { folder: scratch.folder, commit: null };
       for (const [key, program] of new Map(programs.map((each) => [keyOf(each, tree), each])))
-        built.set(
-          key,
-          await build(program, tree ?? { folder: scratch.folder, commit: null }, signal),
-        );
+        built.set(key, await build(program, where, signal));
     },
     startOf(program, flags) {
       const found = built.get(keyOf(program, program.tree)) as Toolchain | Outcome;
@@ -164,17 +159,8 @@ function startOf(
     GOMAXPROCS: hasManyCores ? "2" : "1",
     PYTHON_GIL: name.startsWith("free") ? "0" : "1",
   };
-  const start = withFlags(
-    {
-      command: [
-        ...command,
-        ...args,
-        ...(isAbsolute(file) && extensionOf(file) === ".py" ? ["--file", file] : []),
-      ],
-      env,
-    },
-    flags,
-  );
+  const own = isAbsolute(file) && extensionOf(file) === ".py" ? ["--file", file] : [];
+  const start = withFlags({ command: [...command, ...args, ...own], env }, flags);
   // A program that runs only the Raft rules gets as many commands as the other programs of its language, so that
   // their logs are equally long.
   const share = extensionOf(file) === ".go" && name !== "go-os-threads" ? 1 : SLOW_SHARE;

@@ -52,20 +52,11 @@ export async function ownRafts(
     const isUnique = files.filter((file) => basename(file.path) === basename(path)).length === 1;
     const [title, source] = [isUnique ? basename(path) : typed, readFileSync(path)];
     const example = exampleFor(path, style);
-    const program: ProgramPlan = {
-      ...example,
-      name: i === 0 ? "yours" : `yours${i + 1}`,
-      title,
-      shortTitle: title,
-    };
+    const name = i === 0 ? "yours" : `yours${i + 1}`;
+    const program: ProgramPlan = { ...example, name, title, shortTitle: title };
     // The commit does not identify a file outside the repository.
-    return {
-      path,
-      typed,
-      program,
-      example,
-      version: `sha256:${createHash("sha256").update(source).digest("hex")}`,
-    };
+    const version = `sha256:${createHash("sha256").update(source).digest("hex")}`;
+    return { path, typed, program, example, version };
   });
   const { program: first, example } = own[0] as (typeof own)[number];
   const rafts = smallRafts(languages);
@@ -99,12 +90,10 @@ export async function ownRafts(
       if ("kind" in start || !isOwnFile(program) || program.side === "ours" || config.delayMs > 0)
         return start;
       const queuedAfter = queued.get(program.name);
-      return queuedAfter
-        ? { ...start, command: [...start.command, "--queued"], queuedAfter }
-        : {
-            ...start,
-            fallBack: (reason) => queued.set(program.name, queued.get(program.name) ?? reason),
-          };
+      if (queuedAfter) return { ...start, command: [...start.command, "--queued"], queuedAfter };
+      const fallBack = (reason: string) =>
+        queued.set(program.name, queued.get(program.name) ?? reason);
+      return { ...start, fallBack };
     },
     title: `your ${first.title} beside ${isPlain ? `${SMALL_RAFT}/${PROGRAMS[example.name]?.file} (${styleName} style)` : listed(others.map(({ title }) => title))}`,
     // CPU time alone would flatter a Raft that waits.

@@ -28,16 +28,9 @@ export function sourceOf(style: Style, root: string = ROOT): string {
 }
 
 export function compileCluster(source: string): ClusterClass {
-  return linkCluster(translate(source));
-}
-
-/** Returns the program as CommonJS. esbuild is loaded only here, since a measured process needs none. */
-function translate(source: string): string {
+  // esbuild is loaded only here, since a measured process needs none.
   const { transformSync } = createRequire(import.meta.url)("esbuild") as typeof import("esbuild");
-  return transformSync(source, { loader: "ts", format: "cjs", target: "es2022" }).code;
-}
-
-function linkCluster(code: string): ClusterClass {
+  const { code } = transformSync(source, { loader: "ts", format: "cjs", target: "es2022" });
   const module = { exports: {} as { Cluster: ClusterClass } };
   const link = (name: string) => ({ ...MODULES[name], main() {} });
   compileFunction(code, ["module", "require"])(module, link);
