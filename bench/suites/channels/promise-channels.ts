@@ -5,8 +5,7 @@
  * A process loads only one library, so each call of its functions has one target and V8 inlines it.
  */
 
-import { type Cannot, cannot } from "../../harness/program.ts";
-import { allStarted } from "../../harness/started.ts";
+import { allStarted, type Cannot, cannot } from "../../harness/program.ts";
 import { type ProgramSet, type Search, type Senders } from "./program-set.ts";
 
 export interface PromiseChannels<Channel, Received> {

@@ -16,6 +16,7 @@ import {
 } from "goroutine-kit";
 import type { Program } from "../../harness/program.ts";
 import { sumBelow } from "../../harness/size.ts";
+import { same, sumOf } from "../everyday/program-set.ts";
 import { type Rows, SIZE, summing, timed } from "./row.ts";
 
 /** Imports a module at its first use, so that the other rows also run with a commit that lacks it. */
@@ -28,13 +29,6 @@ const pipeline = lazy(() => import("goroutine-kit/pipeline"));
 const testing = lazy(() => import("goroutine-kit/testing"));
 const pMap = lazy(() => import("p-map"));
 const numbers = Array.from({ length: SIZE }, (_, i) => i);
-const same = async (n: number): Promise<number> => n;
-
-async function sumOf(values: AsyncIterable<number>): Promise<number> {
-  let sum = 0;
-  for await (const n of values) sum += n;
-  return sum;
-}
 
 /** As people write it: new cases for each select, and a context that can end it. */
 const selectUnderContext: Program = async (size) => {

@@ -6,9 +6,8 @@
 
 import { chan, Mutex } from "goroutine-kit";
 import { Condition, Lock, Queue, Thread } from "goroutine-kit/threading";
-import type { ParkProgram, Program } from "../../harness/program.ts";
+import { allStarted, type ParkProgram, type Program } from "../../harness/program.ts";
 import { oneEach, sumBelow } from "../../harness/size.ts";
-import { allStarted } from "../../harness/started.ts";
 import type { WorkloadName } from "./workload.ts";
 
 async function lockRepeatedly(size: number): Promise<number> {

@@ -4,7 +4,7 @@
  */
 
 import { Effect, Fiber, Queue, Semaphore } from "effect";
-import { allStarted } from "../../../harness/started.ts";
+import { allStarted } from "../../../harness/program.ts";
 import type { ProgramSet, Search } from "../program-set.ts";
 import { CONTENDERS } from "../workload.ts";
 

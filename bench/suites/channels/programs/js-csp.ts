@@ -4,8 +4,7 @@
  */
 
 import csp, { type AltResult, type Channel, type Instruction } from "js-csp";
-import { cannot } from "../../../harness/program.ts";
-import { allStarted } from "../../../harness/started.ts";
+import { allStarted, cannot } from "../../../harness/program.ts";
 import type { ProgramSet, Search } from "../program-set.ts";
 
 export type Goroutine<Result> = Generator<Instruction, Result, never>;

@@ -1,7 +1,7 @@
 /** goroutine-kit's async goroutines, with plain `await ch.send(v)` and `await ch.recv()`. */
 
 import { type Cancel, type Chan, chan, Gosched, go, Mutex, select, WaitGroup } from "goroutine-kit";
-import { allStarted } from "../../../harness/started.ts";
+import { allStarted } from "../../../harness/program.ts";
 import { withContext } from "../context.ts";
 import { mixedUse } from "../mixed-use.ts";
 import { open } from "../open.ts";

@@ -2,7 +2,7 @@
 
 import { type Cancel, type Chan, chan, go, Mutex, type Parked, WaitGroup } from "goroutine-kit";
 import { Gosched, lock, recv, select, send, wait } from "goroutine-kit/gen";
-import { allStarted } from "../../../harness/started.ts";
+import { allStarted } from "../../../harness/program.ts";
 import { withContext } from "../context.ts";
 import { mixedUse } from "../mixed-use.ts";
 import { open } from "../open.ts";
