@@ -43,8 +43,9 @@ export interface Shape {
 }
 
 export const MAX_BYTES: number = 2e9;
-const LIMITS_MS = { launch: 30_000, startUp: 6_000, election: 2_500, commit: 2_000 };
+const LAUNCH_MS = 30_000;
 const HEARTBEATS_MS = 2_000;
+const LIMITS_MS = { "start-up": 6_000, election: 2_500, heartbeats: 4_000, commit: 2_000 };
 /** The longest election timeout. A node that misses its leader campaigns within this time. */
 const QUIET_MS = 300;
 
@@ -57,9 +58,8 @@ export async function runTrial(driver: Driver, { clusters, nodes }: Shape): Prom
 
   /** Polls until `isDone`, and returns the figures of that time. */
   async function phase(
-    name: FailedPhase,
+    name: keyof typeof LIMITS_MS,
     instruction: Instruction,
-    limitMs: number,
     isDone: (elapsedMs: number) => boolean,
   ): Promise<Trial> {
     const first = now;
@@ -80,23 +80,18 @@ export async function runTrial(driver: Driver, { clusters, nodes }: Shape): Prom
       if (now.threadsRefused) return ended("thread cap");
       if (forbidsElections && campaignedMs > first.ms) return ended(name);
       if (counts !== undefined && isDone(now.ms - first.ms)) return ended();
-      if (now.ms - first.ms > limitMs) return ended(name);
+      if (now.ms - first.ms > LIMITS_MS[name]) return ended(name);
     }
   }
 
-  const startUp = await phase("start-up", "start", LIMITS_MS.startUp, () => now.started === total);
+  const startUp = await phase("start-up", "start", () => now.started === total);
   if (startUp.failedPhase) return startUp;
   const isElected = (): boolean => now.led === total && now.ms - campaignedMs >= QUIET_MS;
-  const election = await phase("election", "report", LIMITS_MS.election, isElected);
+  const election = await phase("election", "report", isElected);
   if (election.failedPhase) return election;
-  const heartbeats = await phase(
-    "heartbeats",
-    "report",
-    2 * HEARTBEATS_MS,
-    (ms) => ms >= HEARTBEATS_MS,
-  );
+  const heartbeats = await phase("heartbeats", "report", (ms) => ms >= HEARTBEATS_MS);
   if (heartbeats.failedPhase) return heartbeats;
-  const commit = await phase("commit", "propose", LIMITS_MS.commit, () => now.applied === nodes);
+  const commit = await phase("commit", "propose", () => now.applied === nodes);
   return commit.failedPhase ? commit : heartbeats;
 }
 
@@ -105,7 +100,6 @@ async function firstSample(driver: Driver): Promise<Sample> {
     const { counts, ...usage } = await driver.poll("report");
     if (counts !== undefined) return { ...counts, ...usage };
     firstMs ??= usage.ms;
-    if (usage.ms - firstMs > LIMITS_MS.launch)
-      throw new Error(`did not start within ${LIMITS_MS.launch} ms`);
+    if (usage.ms - firstMs > LAUNCH_MS) throw new Error(`did not start within ${LAUNCH_MS} ms`);
   }
 }

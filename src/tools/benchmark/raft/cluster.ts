@@ -30,7 +30,7 @@ export interface ClusterSettings {
   readonly allocation?: Allocation;
   /** The time that a message takes, on an event loop. */
   readonly delayMs: number;
-  /** The probability that a message is lost. Set only for a FaultyCluster, whose clients retry. */
+  /** The probability that a message is lost. If set, even to 0, a FaultyCluster measures leader changes too. */
   readonly loss?: number;
   readonly electionTimeoutMs: number;
   /** The seed of the election timeouts and the snapshot interval. Clusters with the same seed draw the same ones. */

@@ -2,23 +2,16 @@
 
 import type { Pair, ProgramPlan, RowPlan } from "../row.ts";
 import { type Allocation, COMMAND_BYTES } from "./applied-commands.ts";
-import type { Batching, StorageKind } from "./cluster.ts";
+import type { ClusterSettings } from "./cluster.ts";
 
 /** The measurement of a row, for all its programs. */
-export interface ClusterConfig {
+export interface ClusterConfig
+  extends Pick<ClusterSettings, "storage" | "nodes" | "clients" | "batching" | "delayMs" | "loss"> {
   readonly measure: "commits" | "failover" | "memory" | "heap" | "stable";
-  readonly storage: StorageKind;
-  readonly nodes: number;
-  readonly clients: number;
-  readonly batching: Batching;
   readonly commandBytes: number;
   readonly allocation: Allocation;
   /** The settings of the garbage collectors. */
   readonly collectors: "default" | "tuned";
-  /** The time that a message takes. */
-  readonly delayMs: number;
-  /** The probability that a message is lost. If set, even to 0, leader changes are measured too (faulty.ts). */
-  readonly loss?: number;
   /** The shortest election timeout. By default, it is derived from the load and the delay (round.ts). */
   readonly electionTimeoutMs?: number;
   /** The commands per second of an open-loop load. By default, the loop is closed. */
@@ -72,29 +65,24 @@ export function throughput(
   return { ...words, operation, unit: "1/s", better: "higher", clock, config };
 }
 
+const TIME = { unit: "ms", better: "lower" } as const;
+
 export function latency(differs: Partial<ClusterConfig> = {}): RowSpec {
   const operation = "median time from proposing a command to its result, with a single client";
+  const config = { ...USUAL, ...differs, clients: 1 };
   return {
     name: "commit-latency",
     title: "commit latency, one client",
     operation,
-    unit: "ms",
-    better: "lower",
-    config: { ...USUAL, ...differs, clients: 1 },
+    ...TIME,
+    config,
   };
 }
 
 export function failover(note: string, differs: Partial<ClusterConfig> = {}): RowSpec {
   const operation = "time from stopping the leader until another node commits a command";
-  return {
-    name: "failover",
-    title: "failover",
-    operation,
-    unit: "ms",
-    better: "lower",
-    note,
-    config: { ...USUAL, ...differs, measure: "failover", clients: 1 },
-  };
+  const config = { ...USUAL, ...differs, measure: "failover", clients: 1 } as const;
+  return { name: "failover", title: "failover", operation, ...TIME, note, config };
 }
 
 /** Returns a row for these programs. It keeps only the pairs whose two programs are both among them. */
