@@ -18,7 +18,7 @@ import { filesIn, hashInputs, isCurrent, writeStamp } from "../../scripts/build/
 import { git } from "../../src/tools/benchmark/results.ts";
 import type { Tree } from "../../src/tools/benchmark/row.ts";
 import { ROOT } from "../../src/tools/root.ts";
-import { buildPackage, compileError, copySources, SMALL_RAFT } from "./tree.ts";
+import { buildPackage, copySources, SMALL_RAFT, throwCompileError } from "./tree.ts";
 
 /** A part of a build, with its paths in the clone and in the built folder. */
 interface Part {
@@ -92,11 +92,8 @@ async function compilePrograms(into: string, signal: AbortSignal | undefined): P
   const tsc = fileURLToPath(new URL("bin/tsc", import.meta.resolve("typescript/package.json")));
   // Nothing is type-checked, and the imports must not draw in the library's sources.
   const args = [tsc, "-p", "bench", "--outDir", into, "--noResolve", "--lib", "es5"];
-  await promisify(execFile)(process.execPath, args, { cwd: ROOT, signal }).catch(
-    (error: unknown) => {
-      throw compileError(null, error);
-    },
-  );
+  const compiling = promisify(execFile)(process.execPath, args, { cwd: ROOT, signal });
+  await compiling.catch(throwCompileError(null));
   await forwardEntryPoints(into);
 }
 

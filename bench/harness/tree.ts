@@ -1,6 +1,6 @@
 /** The sources of the working tree or of a commit, copied for a build. Invariant: the repository is only read. */
 
-import { exec, execFile, execFileSync } from "node:child_process";
+import { type ExecException, exec, execFile, execFileSync } from "node:child_process";
 import { cpSync, existsSync, mkdirSync, readdirSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
@@ -42,12 +42,8 @@ export function copySources({ folder, commit }: Tree, paths: readonly string[]):
 
 /** Builds the package as it is published, with the tree's own build script. */
 export async function buildPackage(tree: Tree, signal?: AbortSignal): Promise<void> {
-  copySources(
-    tree,
-    tree.commit === null
-      ? readdirSync(ROOT).filter((name) => /^(src|scripts|examples|dist|.*\.json)$/.test(name))
-      : [],
-  );
+  const isInput = (name: string): boolean => /^(src|scripts|examples|dist|.*\.json)$/.test(name);
+  copySources(tree, tree.commit === null ? readdirSync(ROOT).filter(isInput) : []);
   try {
     symlinkSync(join(ROOT, "node_modules"), join(tree.folder, "node_modules"), "junction");
   } catch (error) {
@@ -57,26 +53,17 @@ export async function buildPackage(tree: Tree, signal?: AbortSignal): Promise<vo
   const options = { cwd: tree.folder, signal };
   // The first flag also skips the type check. A build script that predates a flag ignores it.
   const flags = ["--if-changed", "--no-examples"];
-  try {
-    if (tree.commit === null)
-      await promisify(execFile)(
-        process.execPath,
-        ["--import", "tsx", "scripts/build.ts", ...flags],
-        options,
-      );
-    else await promisify(exec)(`npm run --silent build -- ${flags.join(" ")}`, options);
-  } catch (error) {
-    throw compileError(tree.commit, error);
-  }
+  const args = ["--import", "tsx", "scripts/build.ts", ...flags];
+  const building =
+    tree.commit === null
+      ? promisify(execFile)(process.execPath, args, options)
+      : promisify(exec)(`npm run --silent build -- ${flags.join(" ")}`, options);
+  await building.catch(throwCompileError(tree.commit));
 }
 
-/** Returns an error with the output of a build command that has failed. */
-export function compileError(commit: string | null, cause: unknown): Error {
-  const {
-    stdout = "",
-    stderr = "",
-    message,
-  } = cause as Error & { stdout?: string; stderr?: string };
+/** Returns a handler that throws an error with the output of a build command that has failed. */
+export const throwCompileError = (commit: string | null) => (cause: ExecException) => {
+  const { stdout = "", stderr = "", message } = cause;
   const what = commit === null ? "the working tree" : `commit ${commit.slice(0, 8)}`;
-  return new Error(`${what} does not compile:\n${(stdout + stderr).trim() || message}`, { cause });
-}
+  throw new Error(`${what} does not compile:\n${(stdout + stderr).trim() || message}`, { cause });
+};

@@ -96,12 +96,6 @@ const runAll: RunAll = async (count, client) => {
   for (const thread of threads) await thread.join();
 };
 
-async function timeMs(work: () => Promise<unknown>): Promise<number> {
-  const begun = performance.now();
-  await work();
-  return performance.now() - begun;
-}
-
 async function measureCommits(): Promise<object[]> {
   const propose = (client: number, sequence: number): Promise<number> =>
     cluster.update(`${client} ${sequence}`);
@@ -125,7 +119,9 @@ async function measureCommits(): Promise<object[]> {
 
 async function measureFailover(leader: number, electMs: number): Promise<object> {
   await cluster.stop(leader);
-  const failoverMs = await timeMs(() => cluster.update("last"));
+  const stoppedMs = performance.now();
+  await cluster.update("last");
+  const failoverMs = performance.now() - stoppedMs;
   applied[leader] = [];
   lastIndexes[leader] = 0;
   cluster.start(leader);
