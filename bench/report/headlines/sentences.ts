@@ -6,17 +6,41 @@
  */
 
 import { comparisonBetween, rowIn } from "../../../src/tools/benchmark/report/comparisons.ts";
+import { listed, times } from "../../../src/tools/benchmark/report/words.ts";
 import type { Run, SuiteResult } from "../../../src/tools/benchmark/results.ts";
 import type { Ratio } from "../../../src/tools/benchmark/statistics.ts";
+import { verdictOf } from "../../../src/tools/benchmark/verdicts.ts";
 import { ratiosByClients } from "../figures/clients.ts";
-import { type Case, relation, speedsInWords } from "./phrasing.ts";
 
 type Suites = readonly SuiteResult[];
+
+/** Returns the words between the verb and the other program. */
+function relation(ratio: Ratio): string {
+  return `${times(ratio.mean)} the speed of`;
+}
+
+/** A ratio, and a phrase such as "in Go" that says where it was measured. */
+interface Case {
+  readonly where: string;
+  readonly ratio: Ratio;
+}
+
+/**
+ * For example "channels run at 0.80x the speed of a lock in Go, 0.90x in TypeScript and 0.95x in Python (undecided)."
+ * Empty if there are no cases.
+ */
+function speedsInWords(subject: string, other: string, cases: readonly Case[]): string {
+  const speeds = cases.map(({ ratio, where }, i) => {
+    const speed = i === 0 ? `${relation(ratio)} ${other}` : times(ratio.mean);
+    return `${speed} ${where}${verdictOf(ratio) === "noisy" ? " (undecided)" : ""}`;
+  });
+  return speeds.length === 0 ? "" : `${subject} at ${listed(speeds)}.`;
+}
 
 export const SMALL_RAFT = "small-raft/commit-throughput";
 
 /** Like `ratioIn`, but only if the comparison has a winner or shows that there is none. */
-export function decided(suites: Suites, id: string, one: string, other: string) {
+function decided(suites: Suites, id: string, one: string, other: string) {
   const { ratio, verdict } = comparisonBetween(rowIn(suites, id), one, other) ?? {};
   return ratio === undefined || verdict === "noisy" ? undefined : { ratio, verdict };
 }
@@ -69,7 +93,7 @@ export function stylesInWords({ suites }: Run): string {
   const cases = styles.map(({ language, ratio }) => ({ where: `in ${language}`, ratio }));
   const cause = causeOf(suites);
   const start = cause === "unknown" ? "With" : `${CAUSES[cause]}: with`;
-  return `${start} 16 clients, ${speedsInWords(["channels", "run"], "a lock", cases)}`;
+  return `${start} 16 clients, ${speedsInWords("channels run", "a lock", cases)}`;
 }
 
 /**
@@ -105,7 +129,7 @@ export function coresInWords({ suites }: Pick<Run, "suites">): string {
     const ratio = ratioIn(suites, "cores/computation", `${name}-2`, name);
     return ratio === undefined ? [] : { where: `in ${title}`, ratio };
   });
-  const speeds = speedsInWords(["two cores", "run"], "one", gains);
+  const speeds = speedsInWords("two cores run", "one", gains);
   return speeds && `Counting primes, ${speeds}`;
 }
 
@@ -119,9 +143,18 @@ export function fullRaftsInBrief(run: Run): string {
     .filter(({ at }, i) => at !== 256 && (i === 0 || i === points.length - 1))
     .map(caseOf);
   const cases = [caseOf({ at: 256, ratio }), ...ends];
-  return `On this machine, ${speedsInWords(["the Raft with goroutines", "runs"], "the one with threads", cases)}`;
+  return `On this machine, ${speedsInWords("the Raft with goroutines runs", "the one with threads", cases)}`;
 }
 
 function caseOf({ at, ratio }: { at: number; ratio: Ratio }): Case {
   return { where: `with ${at.toLocaleString("en")} client${at === 1 ? "" : "s"}`, ratio };
+}
+
+export function channelsInWords({ suites }: Run): string {
+  const rivals = Object.entries({ "go-1": "Go", "ts-chan-unsafe": "ts-chan" });
+  const findings = rivals.flatMap(([other, title]) => {
+    const comparison = decided(suites, "channels/ping-pong", "ours-async", other);
+    return comparison === undefined ? [] : `${relation(comparison.ratio)} ${title}`;
+  });
+  return findings.length === 0 ? "" : `Async ping-pong runs at ${findings.join(" and ")}.`;
 }
