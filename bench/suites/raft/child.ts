@@ -11,12 +11,8 @@ import { keepsLeader } from "./stable.ts";
 
 /** Returns a constructor for clusters on this deployment, and loads no code of the other deployments. */
 async function clusterOn(deployment: Deployment): Promise<NewCluster> {
-  if (deployment === "event-loop") {
-    const { EventLoopCluster } = await import("../../../src/tools/benchmark/raft/event-loop.ts");
-    const { FaultyCluster } = await import("../../../src/tools/benchmark/raft/faulty.ts");
-    return (settings) =>
-      new (settings.loss === undefined ? EventLoopCluster : FaultyCluster)(settings);
-  }
+  if (deployment === "event-loop")
+    return (await import("../../../src/tools/benchmark/raft/faulty.ts")).newLoopCluster;
   if (deployment === "processes") {
     const { ProcessesCluster } = await import("./processes.ts");
     return (settings) => new ProcessesCluster(settings);

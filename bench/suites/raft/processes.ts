@@ -17,7 +17,6 @@ import {
 import {
   type Cluster,
   type ClusterSettings,
-  NO_TRAFFIC,
   type TrafficWithBytes,
 } from "../../../src/tools/benchmark/raft/cluster.ts";
 import { Clients, type Instruction, type Loaded } from "../../../src/tools/benchmark/raft/load.ts";
@@ -86,7 +85,7 @@ export class ProcessesCluster implements Cluster {
   }
 
   async traffic(): Promise<TrafficWithBytes> {
-    return NO_TRAFFIC;
+    return { messages: 0, bytes: 0 };
   }
 
   async stop(): Promise<void> {

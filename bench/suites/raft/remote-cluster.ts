@@ -3,12 +3,11 @@
 import { go } from "goroutine-kit";
 import type { Digest } from "../../../src/tools/benchmark/raft/applied-commands.ts";
 import {
-  addTraffic,
   type Cluster,
   type ClusterSettings,
   LeaderLostError,
-  NO_TRAFFIC,
   type TrafficWithBytes,
+  totalTraffic,
 } from "../../../src/tools/benchmark/raft/cluster.ts";
 import type { Instruction, Loaded } from "../../../src/tools/benchmark/raft/load.ts";
 import type { Exchange, Operations } from "./remote-node.ts";
@@ -81,7 +80,7 @@ export class RemoteCluster implements Cluster {
   }
 
   async traffic(): Promise<TrafficWithBytes> {
-    return (await this.#askAll("traffic")).reduce(addTraffic, NO_TRAFFIC);
+    return totalTraffic(await this.#askAll("traffic"));
   }
 
   async stop(): Promise<void> {

@@ -5,6 +5,7 @@
 
 import { setTimeout as sleep } from "node:timers/promises";
 import { NotLeaderError, NotRunningError, OutcomeUnknownError } from "../../../raft/node/index.ts";
+import { sum } from "../statistics.ts";
 import type { Allocation, Digest } from "./applied-commands.ts";
 import type { Instruction, Loadable, Loaded, Traffic } from "./load.ts";
 
@@ -62,10 +63,9 @@ export const UNBATCHED = {
 /** Traffic with its size over TCP, which counts only after `startCountingBytes`. */
 export type TrafficWithBytes = Traffic & { readonly bytes: number };
 
-export const NO_TRAFFIC: TrafficWithBytes = { messages: 0, bytes: 0 };
-
-export function addTraffic(one: TrafficWithBytes, other: TrafficWithBytes): TrafficWithBytes {
-  return { messages: one.messages + other.messages, bytes: one.bytes + other.bytes };
+export function totalTraffic(nodes: readonly TrafficWithBytes[]): TrafficWithBytes {
+  const total = (key: "messages" | "bytes"): number => sum(nodes.map((node) => node[key]));
+  return { messages: total("messages"), bytes: total("bytes") };
 }
 
 export interface Cluster extends Loadable {

@@ -3,11 +3,10 @@
 import { MemoryNetwork, type Transport } from "../../../raft/transport/index.ts";
 import { commandOf, type Digest } from "./applied-commands.ts";
 import {
-  addTraffic,
   type Cluster,
   type ClusterSettings,
-  NO_TRAFFIC,
   type TrafficWithBytes,
+  totalTraffic,
 } from "./cluster.ts";
 import { Clients, type Instruction, type Loaded } from "./load.ts";
 import { type Member, newMember } from "./member.ts";
@@ -88,7 +87,7 @@ export class EventLoopCluster implements Cluster {
   }
 
   async traffic(): Promise<TrafficWithBytes> {
-    return this.#members.map(({ transport }) => transport.traffic).reduce(addTraffic, NO_TRAFFIC);
+    return totalTraffic(this.#members.map(({ transport }) => transport.traffic));
   }
 
   async stop(): Promise<void> {

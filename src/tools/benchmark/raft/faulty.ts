@@ -13,6 +13,7 @@ import type { Transport } from "../../../raft/transport/index.ts";
 import { commandOf, type Digest } from "./applied-commands.ts";
 import {
   awaitLeader,
+  type ClusterSettings,
   LeaderLostError,
   leaderLost,
   TIMEOUT_MS,
@@ -136,6 +137,11 @@ export class FaultyCluster extends EventLoopCluster {
     this.setDelay(areOn ? this.settings.delayMs : 0);
     this.#sent = areOn ? new Uint32Array(this.settings.nodes ** 2) : null;
   }
+}
+
+/** Returns a cluster on one event loop, which is faulty if the settings have a `loss`. */
+export function newLoopCluster(settings: ClusterSettings): EventLoopCluster {
+  return new (settings.loss === undefined ? EventLoopCluster : FaultyCluster)(settings);
 }
 
 /** Returns a pseudorandom number from 0 to 1 that depends only on its arguments. */
