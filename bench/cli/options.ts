@@ -94,18 +94,15 @@ function hintOnPeers(suite: Suite, rows: readonly RowPlan[], peers?: string): re
   if (peers === undefined || rows.some((row) => row.programs.some(({ side }) => side === "ours")))
     return [];
   const planned = suite.plan("full", "all").flatMap((row) => row.programs);
-  const partners = rows.flatMap(({ pairs, programs }) =>
-    pairs
-      .map(({ one, other }) => [one, other])
-      .filter((names) => programs.some(({ name }) => names.includes(name)))
-      .flat(),
-  );
-  const ours = new Set(
-    partners.filter((name) => planned.some((each) => each.name === name && each.side === "ours")),
-  );
-  return ours.size === 0
-    ? []
-    : [`To compare with goroutine-kit, use --peers ${[peers, ...ours].join()}`];
+  const isOurs = (name: string) =>
+    planned.some((each) => each.name === name && each.side === "ours");
+  const ours = rows
+    .flatMap(({ pairs, programs }) =>
+      pairs.filter(({ one, other }) => programs.some(({ name }) => name === one || name === other)),
+    )
+    .flatMap(({ one, other }) => [one, other].filter(isOurs));
+  const advice = `To compare with goroutine-kit, use --peers ${[peers, ...new Set(ours)].join()}`;
+  return ours.length === 0 ? [] : [advice];
 }
 
 /** True for a run of the two Rafts whose options select no setting, program, baseline or profile. */

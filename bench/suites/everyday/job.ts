@@ -11,13 +11,9 @@ export function keyOf({ password, iterations }: Job): string {
   return pbkdf2Sync(password, "salt", iterations, 32, "sha256").toString("hex");
 }
 
-export interface User {
-  readonly id: number;
-  readonly name: string;
-  readonly active: boolean;
-}
+export type User = ReturnType<typeof userOf>;
 
 /** A small object. */
-export function userOf(id: number): User {
+export function userOf(id: number) {
   return { id, name: "user", active: true };
 }

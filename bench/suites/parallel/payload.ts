@@ -9,14 +9,6 @@ export const PAYLOADS = ["int", "bytes-64", "bytes-1024", "object", "mixed"] as 
 
 export type Payload = (typeof PAYLOADS)[number];
 
-/** A typical object: a few fields of different types. */
-export interface SmallObject {
-  readonly id: number;
-  readonly name: string;
-  readonly active: boolean;
-  readonly scores: readonly number[];
-}
-
 /** One kind of payload. */
 export interface Kind<T> {
   make(i: number): T;
@@ -39,7 +31,8 @@ function bytes(length: number): Kind<Uint8Array> {
 
 const int: Kind<number> = { make: (i) => i, checksumOf: (value) => value };
 
-const object: Kind<SmallObject> = {
+/** A typical object: a few fields of different types. */
+const object: Kind<{ id: number; name: string; active: boolean; scores: number[] }> = {
   make: (i) => ({ id: i, name: "goroutine", active: true, scores: [i, 1] }),
   checksumOf: ({ id, name, active, scores }) =>
     active ? id + name.length + (scores[0] as number) + (scores[1] as number) : Number.NaN,

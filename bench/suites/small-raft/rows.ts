@@ -72,18 +72,10 @@ const SPREAD: readonly ProgramPlan[] = [
   { ...python, name: "free-python", title: "free-threaded Python" },
 ];
 
-const commits = throughput(
-  { name: "commit-throughput", title: "commits, 16 clients" },
-  { clients: 16 },
-);
-
-const spread = throughput(
-  { name: "two-cores", title: "commits, 16 clients, by cores" },
-  { clients: 16 },
-);
+const sixteen = (name: string, title: string) => throughput({ name, title }, { clients: 16 });
 
 const twoCores = rowOf(
-  { ...spread, clock: "wall" },
+  { ...sixteen("two-cores", "commits, 16 clients, by cores"), clock: "wall" },
   SPREAD.flatMap((program): ProgramPlan[] => [
     { ...program, title: `${program.title} on one core` },
     {
@@ -114,6 +106,7 @@ const NO_WINNER =
 
 function rowsOf(variants: VariantSet): readonly SmallRow[] {
   const programs = variants === "main" ? CELLS : [...CELLS, ...OTHER_THREADS];
+  const commits = sixteen("commit-throughput", "commits, 16 clients");
   const first = rowOf(commits, variants === "main" ? programs : [...programs, ...RULES], PAIRS);
   return [
     { ...first, start: { ms: 52_000, rounds: 16 }, published: { rounds: 6 } },

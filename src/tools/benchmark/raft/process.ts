@@ -28,14 +28,7 @@ export type NewCluster = (settings: ClusterSettings) => Cluster;
 /** Measurements by their name in `--measure`. */
 type Measures = Readonly<Record<string, (newCluster: () => Cluster) => Promise<object>>>;
 
-interface Task {
-  readonly measure: string;
-  readonly deployment: Deployment;
-  readonly settings: ClusterSettings;
-  readonly alone: LoadAlone;
-}
-
-export function readFlags(args: readonly string[]): Task {
+export function readFlags(args: readonly string[]) {
   const { values } = parseArgs({
     args: [...args],
     options: {
