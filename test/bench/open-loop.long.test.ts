@@ -48,7 +48,7 @@ describe("an open-loop load", () => {
       },
     );
     expect(screen).toMatch(/400 µs +2 µs +0.83x.*threads win/);
-    expect(screen).toMatch(/2.5 ms +1.7 ms +\(0.83 to 0.83\) +within floor/);
+    expect(screen).toMatch(/2.5 ms +1.7 ms +0.83x \(0.83 to 0.83\) +within floor/);
     expect(parseCsv(toCsv([findings])).at(-1)).toMatchObject({
       metric: "latency-p99-floor",
       value: "1.7",

@@ -38,7 +38,7 @@ describe("the first sentence", () => {
   it.each([
     [[0.5], "a.ts ran faster than b.ts, at 2.0x the speed."],
     [[1.25], "a.ts ran slower than b.ts, at 0.80x the speed."],
-    [[1], "there was no difference between a.ts and b.ts."],
+    [[1], "a.ts and b.ts were close."],
     [[0.5, 1.5], "the run does not decide between a.ts and b.ts."],
   ])("states the verdict on times of %j", async (yours, words) => {
     const { findings } = await syntheticRun(await ownFiles(["a.ts", "b.ts"]), costing({ yours }));
