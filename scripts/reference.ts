@@ -68,18 +68,24 @@ async function publish({ from, only }: Values<typeof OPTIONS>, output: Output): 
     .map(({ file: _file, ...run }): ResultSet => run);
   let published = readPublished();
   const needed = names?.filter((name) => name.includes("/")) ?? rowsIn(REFERENCE);
-  // The reference run may predate some of the rows.
+  // Up to 0.14.0, a published file had a count of pooled `runs`. It may predate some of the rows.
+  const isPooled = (run: ResultSet): boolean => "runs" in run;
   const isNew = ({ startedAt }: ResultSet): boolean => startedAt !== published.startedAt;
-  const objections = new Set(runs.filter(isNew).flatMap((run) => objectionsTo(run, needed)));
+  const objections = new Set(
+    runs.filter(isNew).flatMap((run) => objectionsTo(run, isPooled(run) ? [] : needed)),
+  );
   if (objections.size > 0) {
     output.err(`Nothing was published: ${[...objections].join("; ")}.\n`);
     return 1;
   }
-  for (const run of runs.filter(isNew)) {
-    published = publishedWith(published, run, only === undefined);
+  for (const run of runs) {
+    if (published.history.some(({ startedAt }) => startedAt === run.startedAt))
+      output.out(`The run of ${run.startedAt} is among the published ones already.\n`);
+    published = publishedWith(published, run, only === undefined && !isPooled(run));
     for (const notice of run.notices) output.err(`Warning: ${notice}\n`);
     for (const what of uninstalledIn(run)) output.err(`Warning: ${what} was not installed.\n`);
-    if (isNew(run)) output.out("The run is not complete, so it changes only the ranges.\n");
+    if (isNew(run))
+      output.out("The absolute figures stay, since they need a newer, complete run.\n");
   }
   await writePages(published);
   output.out(`Wrote ${PUBLISHED_RUNS}, ${REFERENCE_RUN}, and the figures in README.md and docs.\n`);

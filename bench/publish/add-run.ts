@@ -1,8 +1,9 @@
 /** Adds a run to the published ones. Invariant: a run leaves only because of its age, never because of its result. */
 
 import { caveatOf } from "../../src/tools/benchmark/raft/metrics.ts";
+import { rowIn, rowsOfSuite } from "../../src/tools/benchmark/report/comparisons.ts";
 import { caveatsOf, withSoundComparisons } from "../../src/tools/benchmark/report/findings.ts";
-import type { ResultSet, RowResult } from "../../src/tools/benchmark/results.ts";
+import type { ResultSet, RowResult, SuiteResult } from "../../src/tools/benchmark/results.ts";
 import { MIN_ROUNDS } from "../../src/tools/benchmark/rounds.ts";
 import { plainName } from "../../src/tools/benchmark/row.ts";
 import { isExact, publicationOf } from "../report/published-rows.ts";
@@ -17,10 +18,26 @@ function rowsOf({ suites }: ResultSet): readonly (readonly [id: string, row: Row
   );
 }
 
-/** Adds a run to the ranges. If it has all rows and programs, it also becomes the reference run. */
+/**
+ * Adds a run to the ranges. If it is newer than the reference run and has all rows and programs, it replaces that run.
+ * Otherwise it only lends it the rows that are new, so that they can be shown.
+ */
 export function publishedWith(before: Published, run: ResultSet, hasAllRows: boolean): Published {
-  const isComplete = hasAllRows && uninstalledIn(run).length === 0;
-  return { ...(isComplete ? run : before), history: withRun(before.history, run) };
+  const history = withRun(before.history, run);
+  if (hasAllRows && uninstalledIn(run).length === 0 && run.startedAt > before.startedAt)
+    return { ...run, history };
+  const added = rowsOf(run).filter(([id]) => publicationOf(id) && !rowIn(before.suites, id));
+  const isKnown = ({ name }: SuiteResult): boolean => before.suites.some((to) => to.name === name);
+  const suites = [...before.suites, ...run.suites.filter((each) => !isKnown(each))].map(
+    (suite) => ({
+      ...suite,
+      rows: [
+        ...rowsOfSuite(before.suites, suite.name),
+        ...added.flatMap(([id, row]) => (id.startsWith(`${suite.name}/`) ? row : [])),
+      ],
+    }),
+  );
+  return { ...before, suites: suites.filter(({ rows }) => rows.length > 0), history };
 }
 
 /** Returns the history with `run`, which changes nothing if it is there already. */
@@ -33,7 +50,7 @@ export function withRun(history: readonly PublishedRun[], run: ResultSet): reado
   return all.flatMap((each, at) => {
     const later = (id: string): number => all.slice(at + 1).filter((to) => id in to.figures).length;
     const kept = Object.entries(each.figures).filter(
-      ([id]) => publicationOf(id) && later(id) < (isExact(id) ? 1 : KEPT_RUNS),
+      ([id]) => publicationOf(id) && !isExact(id) && later(id) < KEPT_RUNS,
     );
     return kept.length > 0 ? { ...each, figures: Object.fromEntries(kept) } : [];
   });

@@ -50,8 +50,8 @@ export function figuresOver({ history }: Published, id: string, name: string): r
 export interface Range extends Ratio {
   /** "noisy" means that the runs disagree. */
   readonly verdict: Verdict;
-  /** Set if the ratio depends only on the code, so that its range needs no printing. */
-  readonly isExact: boolean;
+  /** Set if the ratio depends only on the code. It is then that of the reference run, and has no margin. */
+  readonly isExact?: true;
 }
 
 /** Returns the factor by which `one` is better than `other`; undefined if the reference run does not compare them. */
@@ -64,13 +64,17 @@ export function rangeOf(
   const saved = rowIn(suites, id);
   const row = saved && withSoundComparisons({ caveatOf }, saved);
   const comparison = comparisonBetween(row, one, other);
+  if (row === undefined || comparison?.ratio === undefined) return undefined;
+  const rival = rivalIn(row, comparison);
+  if (isExact(id))
+    return { ...comparison.ratio, verdict: verdictOf(comparison.ratio, rival), isExact: true };
   const pairs = history
     .map(({ figures }) => [figures[id]?.[one], figures[id]?.[other]])
     .filter((pair) => !pair.includes(undefined));
   const ratios = pairs.flatMap(([a, b]) =>
-    a && b ? (row?.better === "higher" ? a / b : b / a) : [],
+    a && b ? (row.better === "higher" ? a / b : b / a) : [],
   );
-  if (row === undefined || comparison?.ratio === undefined || ratios.length === 0) return undefined;
+  if (ratios.length === 0) return undefined;
   const [least, most] = [Math.min(...ratios), Math.max(...ratios)];
   // With the smallest lead as its mean, a ratio has a winner only if every run has the same one.
   const canWin = ratios.length === pairs.length && !comparison.isWithinFloor;
@@ -81,8 +85,7 @@ export function rangeOf(
     low: least / MARGIN,
     high: most * MARGIN,
     rounds,
-    verdict: verdictOf({ mean: lead, low: least, high: most, rounds }, rivalIn(row, comparison)),
-    isExact: isExact(id),
+    verdict: verdictOf({ mean: lead, low: least, high: most, rounds }, rival),
   };
 }
 

@@ -116,11 +116,32 @@ describe("adding a run", () => {
     expect(withRun(history, run)).toEqual(history);
   });
 
-  it("keeps only the latest size of a bundle, and no unpublished row", async () => {
-    const sized = (at: number) =>
-      runOn(at, { "weight/bundle-go": { ours: [at] }, "a/b": { ours: [1] } });
-    const history = withRun(withRun([], await sized(1)), await sized(2));
-    expect(history.map(({ figures }) => figures)).toEqual([{ "weight/bundle-go": { ours: 2 } }]);
+  it("keeps no size of a bundle, and no unpublished row", async () => {
+    const found = { "weight/bundle-go": { ours: [1] }, "a/b": { ours: [1] } };
+    expect(withRun([], await runOn(0, found))).toEqual([]);
+  });
+
+  it("shows a new row at once, and leaves the figures of the others", async () => {
+    const first = await runOn(0, { [ROW]: { ours: [1] } });
+    const found = {
+      [ROW]: { ours: [2] },
+      "channels/spawn": { ours: [3] },
+      "threading/queue": { ours: [4] },
+      "a/b": { ours: [5] },
+    };
+    const { suites } = publishedWith({ ...first, history: [] }, await runOn(1, found), false);
+    expect(suites.map(({ rows }) => rows.map((row) => row.programs[0]?.summary?.mean))).toEqual([
+      [1, 3],
+      [4],
+    ]);
+  });
+
+  it("never replaces the reference run with an older one", async () => {
+    const [older, newer] = [
+      await runOn(0, { [ROW]: { ours: [1] } }),
+      await runOn(1, { [ROW]: { ours: [2] } }),
+    ];
+    expect(publishedWith({ ...newer, history: [] }, older, true)).toMatchObject(newer);
   });
 
   it("keeps no figure of a saturated cluster", () => {
