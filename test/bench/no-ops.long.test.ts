@@ -26,12 +26,11 @@ describe.each([
     noOp: "n.append(noOp)",
     reapply: "n.cluster.apply(n.id, n.commitIndex, n.log[n.commitIndex].command)",
     election: "n.becomeFollower(); n.becomeCandidate()",
-    start: async (program: string) => [
-      await buildGoDriver(
-        folderWith({ "go.work": `go 1.19\nuse ${JSON.stringify(join(ROOT, "bench"))}\n` }),
-        { program },
-      ),
-    ],
+    async start(program: string) {
+      const work = `go 1.19\nuse ${JSON.stringify(join(ROOT, "bench"))}\n`;
+      const folder = folderWith({ "go.work": work });
+      return [await buildGoDriver(folder, { program, workspace: join(folder, "go.work") })];
+    },
   },
   {
     file: "raft.py",
