@@ -65,6 +65,7 @@ export function pairTable(results: Published, lines: readonly Line[], columns: C
     const programs = programsOf(row, { one: pair[0], other: pair[1] });
     const [caveat] = programs.flatMap((each) => (each ? caveatsOf({ caveatOf }, each) : []));
     const floor = floorOf(programs);
+    const wasUnfit = results.history.some(({ figures }) => figures[id]?.[pair[0]] === null);
     return [
       hasOneClock ? capitalized(text) : withClock(capitalized(text), row),
       ...pair
@@ -73,7 +74,7 @@ export function pairTable(results: Published, lines: readonly Line[], columns: C
       floor > 0 ? unbroken(amount(floor, row.unit, 2)) : "",
       range
         ? `${rangeText(row, range)}${isSpeed(row.unit) ? "" : " the size"}`
-        : (caveat?.status ?? ""),
+        : (caveat?.status ?? (wasUnfit ? "often not comparable" : "")),
     ];
   });
   const ratio = rows.every((row) => row && isSpeed(row.unit)) ? "Speed ratio" : "Ratio";

@@ -54,7 +54,7 @@ export interface Range extends Ratio {
   readonly isExact?: true;
 }
 
-/** Returns the factor by which `one` is better than `other`; undefined if the reference run does not compare them. */
+/** Returns the factor by which `one` is better than `other`; undefined unless the reference run and most others compare them. */
 export function rangeOf(
   { suites, history }: Published,
   id: string,
@@ -74,7 +74,7 @@ export function rangeOf(
   const ratios = pairs.flatMap(([a, b]) =>
     a && b ? (row.better === "higher" ? a / b : b / a) : [],
   );
-  if (ratios.length === 0) return undefined;
+  if (2 * ratios.length <= pairs.length) return undefined;
   const [least, most] = [Math.min(...ratios), Math.max(...ratios)];
   // With the smallest lead as its mean, a ratio has a winner only if every run has the same one.
   const canWin = ratios.length === pairs.length && !comparison.isWithinFloor;

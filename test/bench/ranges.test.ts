@@ -58,8 +58,9 @@ describe("a range", async () => {
     expect(rangeWith(rival, ...speeds)?.verdict).toBe(verdict);
   });
 
-  it("is missing if no run can be compared", () => {
+  it("is missing unless most runs can be compared", () => {
     expect([rangeWith("go-1"), rangeWith("go-1", null)]).toEqual([undefined, undefined]);
+    expect(rangeWith("go-1", 3, null)).toBeUndefined();
   });
 
   it("is the inverse from the other side, and so treats wins and losses alike", () => {
