@@ -1,13 +1,13 @@
-// Each finding of the paper, beside the condition under which the reference run and the sources bear it out.
+// Each finding of the paper, beside the condition under which every published run and the sources bear it out.
 // If new data fails a line, rewrite the sentence in site/paper/paper.md and its condition together.
 
-import { expect, it } from "vitest";
 import { medianLimit } from "../../../bench/report/figures/scale.ts";
 import { readReferenceRun } from "../../../bench/report/reference-run.ts";
 import { gatherPageData } from "../../../site/page-data.ts";
 import { filePairs } from "../../../site/paper/code.ts";
-import { Facts } from "../../../site/paper/facts.ts";
+import { Facts, ROWS } from "../../../site/paper/facts.ts";
 import { PAPER_SOURCE } from "../../../site/paper/paper.ts";
+import { checkClaims, type FigureOf } from "../../bench/claims.ts";
 
 const pageData = await gatherPageData(readReferenceRun());
 const facts = new Facts(pageData);
@@ -21,72 +21,79 @@ const LANGUAGES: readonly Pair[] = [["go", "python-queue"], LOCKS];
 const ETCD: Pair = ["csp", "etcd-raft"];
 const [LESS, MORE, ANY] = [0.97, 1.03, Number.POSITIVE_INFINITY];
 
-const value = (row: string, program: string) => facts.value(row, program);
-const times = (row: string, pair: Pair) => facts.times(row, ...pair);
-const each = (row: string, pairs: readonly Pair[]) => pairs.map((pair) => times(row, pair));
-const extra = (row: string, pair: Pair) => facts.extraNs(row, ...pair);
-const gap = (row: string) => Math.abs(1 - times(row, TS));
+/** Returns functions that read one run. Code metrics are the same in all of them. */
+function readersOf(figure: FigureOf) {
+  const value = (row: string, program: string) =>
+    row in ROWS ? figure(ROWS[row] ?? "", program) : facts.value(row, program);
+  const times = (row: string, [one, other]: Pair) => value(row, one) / value(row, other);
+  return {
+    value,
+    times,
+    each: (row: string, pairs: readonly Pair[]) => pairs.map((pair) => times(row, pair)),
+    extra: (row: string, [one, other]: Pair) => 1e9 / value(row, one) - 1e9 / value(row, other),
+    gap: (row: string) => Math.abs(1 - times(row, TS)),
+  };
+}
+
+// Only the reference run has the details of a search.
 const messages = (program: string) =>
   medianLimit(facts.program("clusters", program))?.messages ?? Number.NaN;
 const matches = (file: string, pattern: RegExp) =>
   pageData.source(file).match(pattern)?.length ?? 0;
 const largestShare = (side: "go" | "threads", all: string) =>
-  Math.max(...filePairs(pageData).map((file) => file[side].cognitive)) / value("complexity", all);
+  Math.max(...filePairs(pageData).map((file) => file[side].cognitive)) /
+  facts.value("complexity", all);
 
 // biome-ignore format: one finding on each line
-const FINDINGS: readonly (readonly [quote: string, values: number | number[], min: number, max: number])[] = [
-  ["the language has far more effect on its throughput", each("small", STYLES), 0.6, 1.6],
-  ["Go is several times as fast as Python in either style", each("small", LANGUAGES), 3, 12],
-  ["TypeScript lies between them", each("small", [["go", "csp"], ["csp", "python-queue"], ["go-mutex", "threads"], ["threads", "python"]]), MORE, ANY],
-  ["Go is faster at both parts", times("small", ["go-rules", "python-rules"]), 2, ANY],
-  ["concurrency accounts for most of Python's extra time", 1 - extra("small", ["go-rules", "python-rules"]) / extra("small", LOCKS), 0.5, 1],
-  ["much of Go's lead is gone", times("small", ["go-os-threads", "go-mutex"]), 0, 0.5],
-  ["Python recovers only a small part of the gap", (times("small", ["python-asyncio", "python-queue"]) - 1) / (times("small", ["go", "python-queue"]) - 1), -0.1, 0.15],
-  ["the lock is faster in each language", each("small", STYLES), 0.75, LESS],
-  ["Channels add a few microseconds to each commit", STYLES.map((pair) => extra("small", pair)), 1_000, 4_000],
-  ["In all three languages it waited longer with channels", each("small-latency", STYLES), MORE, ANY],
-  ["only in Go is the difference large", each("small-latency", STYLES.slice(1)), 1, 1.2],
-  ["Part of Go's extra wait is the handoff", value("select-2", "go-1") / 1e6 / (value("small-latency", "go") - value("small-latency", "go-mutex")), 0.1, 1],
-  ["with goroutines pays a similar price", [times("unbatched", TS), times("full-1", TS)], 0, 0.93],
-  ["Batching closes most of the gap", gap("full-256") / gap("unbatched"), 0, 0.5],
-  ["the cost should fade as the batches fill, and it does", gap("full-256") / gap("full-1"), 0, 0.6],
-  ["look at the runtime and at batching before", TS.map((name) => facts.gain("full-256", "unbatched", name)), 3, ANY],
-  ["the two also stay close [under other conditions]", [times("disk", TS), times("full-1ms", TS), times("51-nodes", TS), times("workers", ["csp-worker-threads", "threads-worker-threads"])], 0.85, 1.15],
-  ["small enough for another processor to reverse it", each("small", STYLES.slice(1)), 0.9, 1],
-  ["in the same class as etcd's", [times("full-256", ETCD), times("tuned-gc", ETCD)], 0.6, 1.6],
-  ["with 1, 16 and 256 clients", ["full-1", "full-16", "full-256"].map((row) => times(row, ETCD)), 0.8, 1.2],
-  ["etcd pulls well ahead when clients allocate", times("allocating", ETCD) / times("full-256", ETCD), 0, 0.8],
-  ["it needs far less memory", times("memory", ETCD), 3, ANY],
-  ["all six programs come close to that limit", STYLES.flat().map((name) => value("small-5ms", name)), 1_200, 1_600],
-  ["both the style and the language almost stop mattering", each("small-5ms", [...STYLES, ...LANGUAGES]), 0.8, 1.25],
-  ["A network hides most of Go's lead", LANGUAGES.map((pair) => times("small-1ms", pair) / times("small", pair)), 0, 0.5],
-  ["A second core does little for the small Raft", times("two-cores", ["go-2", "go"]), 0, 1.25],
-  ["Python's lock version slows down", times("two-cores", ["python-2", "python"]), 0, LESS],
-  ["without the GIL gains nothing", times("two-cores", ["free-python-2", "free-python"]), 0, 1],
-  ["The second core does help with work that divides", each("primes", [["go", "go-2"], ["workers", "workers-2"]]), 1.1, 2.1],
-  ["Go holds several times as many small clusters", each("clusters", LANGUAGES), 3, 12],
-  ["the languages come out in the same order", each("clusters", [["go", "csp"], ["csp", "python-queue"], ["go-mutex", "threads"], ["threads", "python"]]), MORE, ANY],
-  ["every program keeps more than half of the core busy", STYLES.flat().map((name) => medianLimit(facts.program("clusters", name))?.coreShare ?? 0), 0.5, ANY],
-  ["it sends fewer messages per node", messages("go") / messages("go-mutex"), 0, 0.9],
-  ["with channels the two tie", times("nodes", ["go", "python-queue"]), LESS, MORE],
-  ["count for little once the nodes have to wait", ["deployed", "deployed-latency"].map((row) => times(row, ["csp-tcp", "threads-tcp"])), 0.93, 1.07],
-  ["Go holds more nodes with a lock", times("nodes", LOCKS), MORE, ANY],
-  ["the length of a program by less than a tenth", each("tokens", [GO, TS, ["full-csp", "full-threads"]]), 0.9, 1.1],
-  ["about a tenth of each node's code", ["full-csp", "full-threads"].map((name) => 1 / (1 + times("lines", ["shared", name]))), 0.08, 0.13],
-  ["the thread version spreads them more evenly", largestShare("threads", "full-threads") / largestShare("go", "full-csp"), 0, 0.7],
-  ["the goroutines' lower total", times("complexity", ["full-csp", "full-threads"]), 0, LESS],
-  ["about equally long? Roughly", times("tokens", LOCKS), 1, 1.2],
-  ["more lines than Python, but only", times("lines", LOCKS) / times("tokens", LOCKS), MORE, ANY],
-  ["Its complexity score is slightly higher", times("complexity", LOCKS), MORE, 1.15],
-  ["grows to fifteen cases", matches("src/raft/csp/owner.ts", /^ +\w+: .*\b(recv|send)\(/gm), 15, 15],
-  ["starts eight threads", matches("src/raft/threads/node.ts", /^ +this\.#startThread\(.*,$/gm), 8, 8],
-  ["seven conditions", matches("src/raft/threads/monitor.ts", /new Condition/g), 7, 7],
-];
-
-it.each(FINDINGS)("“%s”", (quote, values, min, max) => {
-  expect(pageData.source(PAPER_SOURCE).includes(quote), "the paper says so").toBe(true);
-  for (const found of [values].flat()) {
-    expect(found).toBeGreaterThanOrEqual(min);
-    expect(found).toBeLessThanOrEqual(max);
-  }
+checkClaims(pageData.source(PAPER_SOURCE), (figure) => {
+  const { value, times, each, extra, gap } = readersOf(figure);
+  return [
+    ["the language has far more effect on its throughput", each("small", STYLES), 0.6, 1.6],
+    ["Go is several times as fast as Python in either style", each("small", LANGUAGES), 3, 12],
+    ["TypeScript lies between them", each("small", [["go", "csp"], ["csp", "python-queue"], ["go-mutex", "threads"], ["threads", "python"]]), MORE, ANY],
+    ["Go is faster at both parts", times("small", ["go-rules", "python-rules"]), 2, ANY],
+    ["concurrency accounts for most of Python's extra time", 1 - extra("small", ["go-rules", "python-rules"]) / extra("small", LOCKS), 0.5, 1],
+    ["much of Go's lead is gone", times("small", ["go-os-threads", "go-mutex"]), 0, 0.5],
+    ["Python recovers only a small part of the gap", (times("small", ["python-asyncio", "python-queue"]) - 1) / (times("small", ["go", "python-queue"]) - 1), -0.1, 0.15],
+    ["the lock is faster in each language", each("small", STYLES), 0.75, LESS],
+    ["Channels add at most a few microseconds to each commit", STYLES.map((pair) => extra("small", pair)), 0, 4_000],
+    ["In all three languages it waited longer with channels", each("small-latency", STYLES), MORE, ANY],
+    ["grows by far the most in Go", each("small-latency", STYLES.slice(1)).map((ratio) => (ratio - 1) / (times("small-latency", GO) - 1)), 0, 0.5],
+    ["Part of Go's extra wait is the handoff", value("select-2", "go-1") / 1e6 / (value("small-latency", "go") - value("small-latency", "go-mutex")), 0.1, 1],
+    ["with goroutines pays a similar price", [times("unbatched", TS), times("full-1", TS)], 0, 0.93],
+    ["Batching closes most of the gap", gap("full-256") / gap("unbatched"), 0, 0.5],
+    ["the cost should fade as the batches fill, and it does", gap("full-256") / gap("full-1"), 0, 0.6],
+    ["look at the runtime and at batching before", TS.map((name) => value("full-256", name) / value("unbatched", name)), 3, ANY],
+    ["the two also stay close [under other conditions]", [times("disk", TS), times("full-1ms", TS), times("51-nodes", TS), times("workers", ["csp-worker-threads", "threads-worker-threads"])], 0.85, 1.15],
+    ["in TypeScript and Python the margin is small", each("small", STYLES.slice(1)), 0.85, 1],
+    ["in the same class as etcd's", [times("full-256", ETCD), times("tuned-gc", ETCD)], 0.6, 1.6],
+    ["within 30% of its throughput", ["full-1", "full-16", "full-256"].map((row) => times(row, ETCD)), 1 / 1.3, 1.3],
+    ["etcd pulls well ahead when clients allocate", times("allocating", ETCD) / times("full-256", ETCD), 0, 0.8],
+    ["it needs far less memory", times("memory", ETCD), 3, ANY],
+    ["all six programs come close to that limit", STYLES.flat().map((name) => value("small-5ms", name)), 1_200, 1_600],
+    ["both the style and the language almost stop mattering", each("small-5ms", [...STYLES, ...LANGUAGES]), 0.8, 1.25],
+    ["only a few percent faster", each("small-5ms", LANGUAGES), 1, 1.08],
+    ["A network hides most of Go's lead", LANGUAGES.map((pair) => times("small-1ms", pair) / times("small", pair)), 0, 0.5],
+    ["A second core does little for the small Raft", times("two-cores", ["go-2", "go"]), 0, 1.25],
+    ["Python's lock version slows down", times("two-cores", ["python-2", "python"]), 0, LESS],
+    ["In most runs, so does a build of Python without the GIL", times("two-cores", ["free-python-2", "free-python"]), 0, MORE],
+    ["The second core does help with work that divides", each("primes", [["go", "go-2"], ["workers", "workers-2"]]), 1.3, ANY],
+    ["Go holds several times as many small clusters", each("clusters", LANGUAGES), 2.4, 12],
+    ["the languages come out in the same order", each("clusters", [["go", "csp"], ["csp", "python-queue"], ["go-mutex", "threads"], ["threads", "python"]]), MORE, ANY],
+    ["every program keeps more than half of the core busy", STYLES.flat().map((name) => medianLimit(facts.program("clusters", name))?.coreShare ?? 0), 0.5, ANY],
+    ["it sends fewer messages per node", messages("go") / messages("go-mutex"), 0, 0.9],
+    ["with channels either can be ahead", times("nodes", ["go", "python-queue"]), 1 / 1.5, 1.5],
+    ["count for little once the nodes have to wait", ["deployed", "deployed-latency"].map((row) => times(row, ["csp-tcp", "threads-tcp"])), 0.93, 1.07],
+    ["Go holds more nodes with a lock", times("nodes", LOCKS), MORE, ANY],
+    ["the length of a program by less than a tenth", each("tokens", [GO, TS, ["full-csp", "full-threads"]]), 0.9, 1.1],
+    ["about a tenth of each node's code", ["full-csp", "full-threads"].map((name) => 1 / (1 + times("lines", ["shared", name]))), 0.08, 0.13],
+    ["the thread version spreads them more evenly", largestShare("threads", "full-threads") / largestShare("go", "full-csp"), 0, 0.7],
+    ["the goroutines' lower total", times("complexity", ["full-csp", "full-threads"]), 0, LESS],
+    ["about equally long? Roughly", times("tokens", LOCKS), 1, 1.2],
+    ["more lines than Python, but only", times("lines", LOCKS) / times("tokens", LOCKS), MORE, ANY],
+    ["Its complexity score is slightly higher", times("complexity", LOCKS), MORE, 1.15],
+    ["grows to fifteen cases", matches("src/raft/csp/owner.ts", /^ +\w+: .*\b(recv|send)\(/gm), 15, 15],
+    ["starts eight threads", matches("src/raft/threads/node.ts", /^ +this\.#startThread\(.*,$/gm), 8, 8],
+    ["seven conditions", matches("src/raft/threads/monitor.ts", /new Condition/g), 7, 7],
+  ];
 });

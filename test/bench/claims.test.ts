@@ -1,0 +1,118 @@
+// The hand-written sentences of the results, each with the bounds that every published run must keep.
+// If a new run fails a line, rewrite the sentence and its bounds together. Never drop the run.
+
+import { join } from "node:path";
+import { describe } from "vitest";
+import { readReferenceRun } from "../../bench/report/reference-run.ts";
+import { rowIn } from "../../src/tools/benchmark/report/comparisons.ts";
+import { ROOT, readText } from "../../src/tools/root.ts";
+import { type Claim, checkClaims, type FigureOf } from "./claims.ts";
+
+const ANY = Number.POSITIVE_INFINITY;
+const FULL = "raft/commit-throughput";
+const SMALL = "small-raft/commit-throughput";
+const RAFTS = ["csp", "threads"];
+const LOADS = [10_000, 50_000, 200_000];
+
+/** Returns the first program's figure divided by the second's, in each of the rows. */
+type Over = (one: string, other: string, ...rows: string[]) => number[];
+
+function page(
+  path: string,
+  claims: (over: Over, figure: FigureOf, node: number) => readonly Claim[],
+) {
+  describe(path, () => {
+    checkClaims(readText(join(ROOT, path)), (figure, node) =>
+      claims(
+        (one, other, ...rows) => rows.map((row) => figure(row, one) / figure(row, other)),
+        figure,
+        node,
+      ),
+    );
+  });
+}
+
+/** Leaves out the runs on an older Node, for a claim that the page limits in that way. */
+const from24 = (node: number, values: number[]) =>
+  values.map((each) => (node >= 24 ? each : Number.NaN));
+
+const { suites } = readReferenceRun();
+/** The size of a bundle is the same in every run. */
+const sizeOver = (row: string) => {
+  const [ours, other] = rowIn(suites, `weight/${row}`)?.programs ?? [];
+  return Number(ours?.summary?.mean) / Number(other?.summary?.mean);
+};
+
+// biome-ignore format: one claim on each line
+page("docs/results.md", (over, figure) => [
+  ["within 10% of each other in every run", [...over("csp", "threads", FULL), ...over("csp-worker-threads", "threads-worker-threads", `${FULL}-workers`), ...over("csp-tcp", "threads-tcp", `${FULL}-deployed`)], 1 / 1.1, 1.1],
+  ["a lone client waits about a third longer", over("csp", "threads", "raft/commit-latency"), 1.2, 1.5],
+  ["which is a few microseconds", figure("raft/commit-latency", "csp") - figure("raft/commit-latency", "threads"), 0.001, 0.008],
+  ["Over TCP and disk that difference disappears", over("csp-tcp", "threads-tcp", "raft/commit-latency-deployed"), 1 / 1.1, 1.1],
+  ["much slower than on one event loop", RAFTS.map((name) => figure(FULL, name) / figure(`${FULL}-workers`, `${name}-worker-threads`)), 1.5, ANY],
+  ["stay within about a tenth of each other", over("csp", "threads", ...["4096-clients", "7-nodes", "15-nodes", "51-nodes", "256-clients-delayed"].map((name) => `raft/throughput-${name}`), ...["128-bytes", "disk", "tuned-gc"].map((name) => `${FULL}-${name}`)), 0.88, 1.12],
+  ["a quarter to a half longer", over("threads", "csp", `${FULL}-unbatched`), 1.2, 1.55],
+  ["costs both Rafts most of their throughput", RAFTS.flatMap((name) => [`${FULL}-unbatched`, `${FULL}-disk`, "raft/throughput-256-clients-delayed"].map((row) => figure(row, name) / figure(FULL, name))), 0, 0.5],
+  ["both Rafts slow down", RAFTS.map((name) => figure("raft/throughput-4096-clients", name) / figure(FULL, name)), 0, 0.97],
+  ["the threads have the lower median latency", over("csp", "threads", ...LOADS.map((rate) => `load/commit-latency@rate=${rate}`)), 1, ANY],
+  ["neither Raft wins at the p99", over("csp", "threads", ...LOADS.map((rate) => `load/commit-latency-p99@rate=${rate}`)), 0.5, 2],
+  ["well under a millisecond", RAFTS.flatMap((name) => LOADS.map((rate) => figure(`load/commit-latency@rate=${rate}`, name))), 0, 0.5],
+  ["the p99 is a millisecond or more", RAFTS.flatMap((name) => LOADS.map((rate) => figure(`load/commit-latency-p99@rate=${rate}`, name))), 0.95, ANY],
+]);
+
+// biome-ignore format: one claim on each line
+page("docs/results-other-rafts.md", (over, figure) => [
+  ["within 30% of each other in every run", over("csp", "etcd-raft", FULL, ...["few", "128-bytes", "tuned-gc"].map((name) => `${FULL}-${name}`), ...["1-clients", "4096-clients", "4096-clients-tuned-gc"].map((name) => `raft/throughput-${name}`)), 1 / 1.3, 1.3],
+  ["a lone client waits longer for ours", over("csp", "etcd-raft", "raft/commit-latency"), 1.03, ANY],
+  ["up to twice as much CPU time", over("etcd-raft", "csp", `${FULL}-128-bytes-plain`), 1.3, 2.1],
+  ["about ten times as much memory", over("csp", "etcd-raft", "raft/peak-memory"), 8, 12],
+  ["up to a quarter longer for a write", over("etcd-server", "csp-processes", `${FULL}-processes-1`), 0.97, 1.25],
+  ["etcd takes two to three times as long", over("csp-processes", "etcd-server", `${FULL}-processes-16`, `${FULL}-processes-256`), 1.8, 3.2],
+  ["our downtime is close to the published one", Object.entries({ "150-175": 141, "150-200": 147, "150-300": 171 }).map(([timeout, ms]) => figure(`elections/downtime@timeout=${timeout}`, "no-pre-vote") / ms), 0.95, 1.05],
+  ["vary by only 5 ms or less", Object.entries({ "150-151": 1_199, "150-155": 287 }).map(([timeout, ms]) => figure(`elections/downtime@timeout=${timeout}`, "no-pre-vote") / ms), 2, ANY],
+]);
+
+// biome-ignore format: one claim on each line
+page("docs/results-languages.md", (over) => [
+  ["A lock is faster than channels in all three languages", [...over("go", "go-mutex", "small-raft/commit-latency"), ...over("csp", "threads", "small-raft/commit-latency"), ...over("python-queue", "python", "small-raft/commit-latency")], 1.02, ANY],
+  ["about a quarter more CPU time in Go", over("go-mutex", "go", SMALL), 1.15, 1.35],
+  ["up to 15% more in TypeScript and Python", [...over("threads", "csp", SMALL), ...over("python", "python-queue", SMALL)], 1.02, 1.15],
+  ["Python needs five to eight times as much CPU time", [...over("go", "python-queue", SMALL), ...over("go-mutex", "python", SMALL)], 4.5, 8.5],
+  ["TypeScript less than twice as much", [...over("go", "csp", SMALL), ...over("go-mutex", "threads", SMALL)], 1, 2],
+  ["most of Go's lead disappears", over("go-mutex", "python", `${SMALL}-delay-1ms`, `${SMALL}-delay-5ms`), 0.9, 2],
+  ["It loses most of its speed", over("go-os-threads", "go-mutex", SMALL), 0, 0.5],
+  ["Python gains far less", over("python-asyncio", "python-queue", SMALL), 1, 1.7],
+  ["does little for the small Raft in Go", over("go-2", "go", "small-raft/two-cores"), 0.9, 1.2],
+  ["slows it down in Python", over("python-2", "python", "small-raft/two-cores"), 0, 0.97],
+  ["A second core does speed up counting primes", ["go", "free-python", "workers"].flatMap((name) => over(name, `${name}-2`, "cores/computation")), 1.3, 2.2],
+  ["except on a single event loop or under the GIL", ["event-loop", "python"].flatMap((name) => over(name, `${name}-2`, "cores/computation")), 0.8, 1.2],
+  ["TypeScript holds about as many nodes as Go, or more", [...over("csp", "go", "scale/one-cluster"), ...over("threads", "go-mutex", "scale/one-cluster")], 0.8, ANY],
+  ["Python keeps up with a queue", over("python-queue", "go", "scale/one-cluster"), 0.7, ANY],
+  ["but not with a lock", over("python", "go-mutex", "scale/one-cluster"), 0, 0.6],
+  ["Go holds several times as many as Python", [...over("go", "python-queue", "scale/many-clusters"), ...over("go-mutex", "python", "scale/many-clusters")], 2.4, 12],
+]);
+
+// biome-ignore format: one claim on each line
+page("docs/results-library.md", (over, _figure, node) => [
+  ["keep pace with Go in ping-pong and in a for-select loop", over("ours-async", "go-1", "channels/ping-pong", "channels/for-select-2", "channels/for-select-15"), 1 / 1.3, 1.3],
+  ["about three times as long in a buffered stream", over("ours-async", "go-1", "channels/stream-128"), 2.3, 4],
+  ["avoid that cost", over("ours-async", "ours-generator", "channels/stream-128"), 1.5, ANY],
+  ["about half the memory", over("ours-generator", "ours-async", "channels/memory"), 0.4, 0.6],
+  ["They take longer to start", over("ours-generator", "ours-async", "channels/spawn", "channels/spawn-100"), 1.05, ANY],
+  ["fastest among the JavaScript libraries", ["ts-chan-unsafe", "thi-ng-csp", "medium"].flatMap((name) => over(name, "ours-async", "channels/select-2")), 1.2, ANY],
+  ["Go takes three to four times as long to start many goroutines", over("go-1", "ours-async", "channels/spawn"), 2.8, 4.4],
+  ["Most of that gap closes", over("go-1", "ours-async", "channels/spawn-100"), 0, 1.6],
+  ["our concurrency limit is faster than p-limit", over("p-limit", "ours", "everyday/limit"), 1.1, ANY],
+  ["we take up to twice as long", [...over("ours", "p-map", "everyday/map-small", "everyday/map-source"), ...from24(node, over("ours", "p-retry", "everyday/retry", "everyday/retry-context"))], 1.03, 2.1],
+  ["we take several times as long", [...over("ours", "p-map", "everyday/map-signals"), ...from24(node, over("ours", "p-retry", "everyday/retry-signals"))], 2.5, 10],
+  ["A batch of long jobs takes about as long", over("ours-pool", "piscina-pool", "everyday/jobs-long"), 1 / 1.15, 1.15],
+  ["piscina is faster for occasional calls and for buffers", [...over("ours-sparse", "piscina-sparse", "everyday/sparse-calls", "everyday/sparse-calls-warm"), ...over("ours-worker", "piscina-worker", "everyday/echo-bytes", "everyday/echo-transfer")], 1.03, ANY],
+  ["for small calls in quick succession, for records and for text", over("piscina-worker", "ours-worker", "everyday/small-calls", "everyday/echo-records", "everyday/echo-text", "everyday/echo-ascii"), 1.2, ANY],
+  ["faster than a `MessagePort`", over("message-port", "ours-async", "parallel/stream-128-object"), 1.2, ANY],
+  ["far more slowly than Go", over("ours-async", "go-free", "parallel/stream-128-object"), 3, ANY],
+  ["a lower median latency than `MessagePort`s", over("csp-ports", "csp-worker-threads", "raft/ports-latency"), 1.2, ANY],
+  ["but a higher p99", over("csp-worker-threads", "csp-ports", "raft/ports-p99"), 1.03, ANY],
+  ["about as fast as our goroutines", over("ours-thread", "ours-async", "threading/queue"), 1 / 1.15, 1.15],
+  ["start much faster than Python's", over("python", "ours-thread", "threading/start"), 3, ANY],
+  ["Our bundles are the largest", ["bundle-select", "bundle-go", "bundle-generators", "bundle-limit", "bundle-map", "download-worker"].map(sizeOver), 1, ANY],
+]);
