@@ -25,8 +25,16 @@ import {
 } from "../../src/tools/benchmark/row.ts";
 import { addSavedNames } from "../../src/tools/benchmark/saved-names.ts";
 import type { Suite } from "../../src/tools/benchmark/suite.ts";
-import { buildPrograms } from "../build.ts";
-import { builtFile, NODE, nodeStart, Toolchains } from "./languages.ts";
+import {
+  builtFile,
+  type Languages,
+  languageNotices,
+  languageVersions,
+  NO_LANGUAGES,
+  NODE,
+  nodeStart,
+  prepareLanguages,
+} from "./languages.ts";
 import { measureBy, type Programs } from "./programs.ts";
 import { operationOf, type Workload } from "./size.ts";
 
@@ -86,12 +94,12 @@ export function programSuite<Name extends string>(spec: ProgramSuite<Name>): Sui
   const { workloads, programList } = spec;
   const takesPart = (program: string, name: Name): boolean =>
     spec.takesPart?.(program, name) ?? workloads[name].programs?.includes(program) ?? true;
-  const toolchains = new Toolchains();
+  let languages: Languages = NO_LANGUAGES;
   const entryOf = ({ name }: ProgramPlan): ProgramEntry<Name> =>
     programList.find(({ program }) => program.name === name) as ProgramEntry<Name>;
   const programs: Programs = {
     workloads,
-    startOf: (program) => startOf(spec.name, program, entryOf(program).runtime, toolchains),
+    startOf: (program) => startOf(spec.name, program, entryOf(program).runtime, languages),
     takesPart,
     limitOf: (program, name: Name) => entryOf(program).limits?.[name],
   };
@@ -128,8 +136,7 @@ export function programSuite<Name extends string>(spec: ProgramSuite<Name>): Sui
       const needed = programList.flatMap(({ program, runtime }) =>
         running.includes(program.name) ? runtime.kind : [],
       );
-      await buildPrograms(signal, tree);
-      await toolchains.prepare(spec.name, needed, signal);
+      languages = await prepareLanguages(spec.name, signal, tree, needed);
     },
     plan(runLength, variants, settings) {
       const isIn = (program: string, name: Name): boolean =>
@@ -156,8 +163,8 @@ export function programSuite<Name extends string>(spec: ProgramSuite<Name>): Sui
         return (row.parameters ? measureBy(only, runLength) : usual)({ ...row, name }, ...rest);
       };
     },
-    ...toolchains.reports,
-    versions: () => ({ ...toolchains.reports.versions(), ...packageVersions(programList) }),
+    notices: () => languageNotices(languages),
+    versions: () => ({ ...languageVersions(languages), ...packageVersions(programList) }),
   };
 }
 
@@ -189,7 +196,7 @@ function startOf(
   suite: string,
   program: ProgramPlan,
   runtime: Runtime,
-  toolchains: Toolchains,
+  languages: Languages,
 ): Command | Unavailable {
   if (runtime.kind === "node") {
     const preload = runtime.preload && builtFile(program, `${suite}/${runtime.preload}`);
@@ -197,7 +204,7 @@ function startOf(
     const args = ["--module", `./programs/${program.name}.js`];
     return nodeStart(program, `${suite}/child.js`, args, node);
   }
-  const toolchain = toolchains[runtime.kind];
+  const toolchain = languages[runtime.kind];
   if ("kind" in toolchain) return toolchain;
   const env = runtime.kind === "go" ? { GOMAXPROCS: `${runtime.maxProcs}` } : {};
   return { command: [...toolchain.command, ...(runtime.flags ?? [])], env };

@@ -28,7 +28,12 @@ import {
   Scratch,
   type Toolchain,
 } from "../../build.ts";
-import { nodeStart, Toolchains } from "../../harness/languages.ts";
+import {
+  languageNotices,
+  languageVersions,
+  NO_LANGUAGES,
+  nodeStart,
+} from "../../harness/languages.ts";
 import { SMALL_RAFT } from "../../harness/tree.ts";
 import { bundleRaft } from "./bundle.ts";
 import { buildGoDriver, buildInWorkspace } from "./go.ts";
@@ -75,7 +80,7 @@ type Builds = Required<
 export function smallRaftBuilds(sources: typeof PROGRAMS = PROGRAMS): Builds {
   const scratch = new Scratch();
   const built = new Map<string, Toolchain | Outcome>();
-  const toolchains = new Toolchains();
+  const languages = { ...NO_LANGUAGES };
   const nameOf = ({ name }: ProgramPlan): string => name.replace(/-2$/, "");
   const keyOf = (program: ProgramPlan, tree: Tree | undefined): string =>
     `${nameOf(program)} ${tree?.folder}`;
@@ -96,15 +101,16 @@ export function smallRaftBuilds(sources: typeof PROGRAMS = PROGRAMS): Builds {
         (isAbsolute(file) ? buildInWorkspace : buildGoDriver)(join(folder, "go", name), options),
       );
       // A program that does not compile must not hide the version that built the others.
-      if ("kind" in toolchains.go) toolchains.go = go;
+      if ("kind" in languages.go) languages.go = go;
       return go;
     }
     if (extensionOf(file) === ".py") {
-      const isFree = name === "free-python";
-      const python = await (isFree ? findFreePython : findPython)(
-        join(folder, HOME, `${driver}.py`),
-      );
-      toolchains[isFree ? name : "python"] = python;
+      const [language, find] =
+        name === "free-python"
+          ? (["freePython", findFreePython] as const)
+          : (["python", findPython] as const);
+      const python = await find(join(folder, HOME, `${driver}.py`));
+      languages[language] = python;
       if ("kind" in python || !isAbsolute(file)) return python;
       return compilePython(python, file, signal).then(() => python, failureOf);
     }
@@ -140,7 +146,8 @@ export function smallRaftBuilds(sources: typeof PROGRAMS = PROGRAMS): Builds {
     sources: [SMALL_RAFT],
     hasBaseline: () => true,
     close: scratch.remove,
-    ...toolchains.reports,
+    versions: () => languageVersions(languages),
+    notices: () => languageNotices(languages),
   };
 }
 
