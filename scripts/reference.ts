@@ -84,8 +84,7 @@ async function publish({ from, only }: Values<typeof OPTIONS>, output: Output): 
     published = publishedWith(published, run, only === undefined && !isPooled(run));
     for (const notice of run.notices) output.err(`Warning: ${notice}\n`);
     for (const what of uninstalledIn(run)) output.err(`Warning: ${what} was not installed.\n`);
-    if (isNew(run))
-      output.out("The absolute figures stay, since they need a newer, complete run.\n");
+    if (isNew(run)) output.out("The absolute times stay, since they need a newer, complete run.\n");
   }
   await writePages(published);
   output.out(`Wrote ${PUBLISHED_RUNS}, ${REFERENCE_RUN}, and the figures in README.md and docs.\n`);

@@ -20,19 +20,23 @@ function rowsOf({ suites }: ResultSet): readonly (readonly [id: string, row: Row
 
 /**
  * Adds a run to the ranges. If it is newer than the reference run and has all rows and programs, it replaces that run.
- * Otherwise it only lends it the rows that are new, so that they can be shown.
+ * Otherwise it only lends it the rows that are new, and any newer size of a bundle, which has no range.
  */
 export function publishedWith(before: Published, run: ResultSet, hasAllRows: boolean): Published {
   const history = withRun(before.history, run);
-  if (hasAllRows && uninstalledIn(run).length === 0 && run.startedAt > before.startedAt)
-    return { ...run, history };
+  const isNewer = run.startedAt > before.startedAt;
+  if (hasAllRows && isNewer && uninstalledIn(run).length === 0) return { ...run, history };
+  const resized = (id: string): RowResult | undefined =>
+    isNewer && isExact(id) ? rowIn(run.suites, id) : undefined;
   const added = rowsOf(run).filter(([id]) => publicationOf(id) && !rowIn(before.suites, id));
   const isKnown = ({ name }: SuiteResult): boolean => before.suites.some((to) => to.name === name);
   const suites = [...before.suites, ...run.suites.filter((each) => !isKnown(each))].map(
     (suite) => ({
       ...suite,
       rows: [
-        ...rowsOfSuite(before.suites, suite.name),
+        ...rowsOfSuite(before.suites, suite.name).map(
+          (row) => resized(`${suite.name}/${row.name}`) ?? row,
+        ),
         ...added.flatMap(([id, row]) => (id.startsWith(`${suite.name}/`) ? row : [])),
       ],
     }),

@@ -65,7 +65,9 @@ export function pairTable(results: Published, lines: readonly Line[], columns: C
     const programs = programsOf(row, { one: pair[0], other: pair[1] });
     const [caveat] = programs.flatMap((each) => (each ? caveatsOf({ caveatOf }, each) : []));
     const floor = floorOf(programs);
-    const wasUnfit = results.history.some(({ figures }) => figures[id]?.[pair[0]] === null);
+    const wasUnfit = results.history.some(({ figures }) =>
+      pair.some((name) => figures[id]?.[name] === null),
+    );
     return [
       hasOneClock ? capitalized(text) : withClock(capitalized(text), row),
       ...pair

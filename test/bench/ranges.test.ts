@@ -5,6 +5,7 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { REFERENCE } from "../../bench/presets.ts";
 import { historyText, objectionsTo, publishedWith, withRun } from "../../bench/publish/add-run.ts";
+import { pairTable } from "../../bench/publish/tables.ts";
 import { LIBRARIES } from "../../bench/report/libraries.ts";
 import { isExact, MAIN_LINES } from "../../bench/report/published-rows.ts";
 import {
@@ -61,6 +62,12 @@ describe("a range", async () => {
   it("is missing unless most runs can be compared", () => {
     expect([rangeWith("go-1"), rangeWith("go-1", null)]).toEqual([undefined, undefined]);
     expect(rangeWith("go-1", 3, null)).toBeUndefined();
+  });
+
+  it("gives way to a remark in a table if the second program often could not be compared", () => {
+    const line = ["Ping-pong", ROW, "ours-async", "go-1"] as const;
+    const table = pairTable(publishedWith("go-1", [3, null]), [line], { one: "A", other: "B" });
+    expect(table).toContain("often not comparable");
   });
 
   it("is the inverse from the other side, and so treats wins and losses alike", () => {
@@ -135,6 +142,17 @@ describe("adding a run", () => {
       [1, 3],
       [4],
     ]);
+  });
+
+  it("takes the size of a bundle from a newer run, even if that has no other row", async () => {
+    const sized = (at: number) => runOn(at, { "weight/bundle-go": { ours: [10 + at] } });
+    const before = { ...(await sized(1)), history: [] };
+    const sizesAfter = async (at: number) =>
+      publishedWith(before, await sized(at), false).suites[0]?.rows.map(
+        (row) => row.programs[0]?.summary?.mean,
+      );
+    expect(await sizesAfter(2)).toEqual([expect.closeTo(12)]);
+    expect(await sizesAfter(0)).toEqual([expect.closeTo(11)]);
   });
 
   it("never replaces the reference run with an older one", async () => {
