@@ -77,7 +77,7 @@ export function besideOf(
 }
 
 /** Returns a program's searches, from the smallest limit to the largest. */
-export function limitsOf(program: ProgramResult | undefined): readonly Limit[] {
+function limitsOf(program: ProgramResult | undefined): readonly Limit[] {
   if (program?.outcome.kind !== "measured") return [];
   const { samples, beside = [] } = program.outcome;
   const limitOf = (held: number, round: number): Limit => {

@@ -32,7 +32,7 @@ function winsWithOtherMessages(comparison: Comparison): boolean {
   return winnerOf(comparison) !== undefined && unequalWorkIn(comparison).includes(MESSAGES);
 }
 
-export function winnerOf({ verdict, one, other }: Comparison): string | undefined {
+function winnerOf({ verdict, one, other }: Comparison): string | undefined {
   return verdict === "better" ? one : verdict === "worse" ? other : undefined;
 }
 
