@@ -101,8 +101,8 @@ describe("the paper's charts", async () => {
     {
       "channels/ping-pong": { "ours-generator": [1, 2, 3], "go-1": [100, 200, 300] },
       "channels/timer-latency": { "ours-generator": [1, 2, 3], "go-1": [1, 2, 3] },
-      "raft/Commits by clients-3-nodes": { "csp-event-loop": [1, 2, 3], "threads-event-loop": [2] },
-      "raft/Commits by clients-5-nodes": { "csp-event-loop": [1, 2, 3], "threads-event-loop": [2] },
+      "raft/commit-throughput-few": { "csp-event-loop": [1, 2, 3], "threads-event-loop": [2] },
+      "raft/commit-throughput": { "csp-event-loop": [1, 2, 3], "threads-event-loop": [2] },
       "cores/computation": { go: [2], "go-2": [1] },
     },
     { measured: { distribution } },
