@@ -78,7 +78,8 @@ export class Call {
     const { worker } = this;
     const isComputing = this.hasArrived && this.mark(jobs.MAY_GO_ON) === 0;
     this.controller.abort();
-    if (this.isStream) await until(() => this.hasEnded || this.worker?.hasExited !== false);
+    // A stream ends after its worker, which may have claimed the call without having begun it.
+    if (this.isStream) await until(() => this.hasEnded || this.worker?.hasExited === true);
     await promptly(() => this.hasEnded, `call ${this.number} outlasts its cancellation`);
     if (worker === undefined || this.mayBeAbandoned || "value" in Object(this.outcome)) return;
     // A worker may finish the operation that it is in, but must not begin another.
