@@ -46,7 +46,7 @@ import { reportSheet, wholeStyle } from "./style.ts";
 const DOTS = "A dot is a speed ratio, and its bar is the confidence interval.";
 
 const RANGES =
-  "A published range covers our latest runs, on several machines and versions of Node, and is widened by 5% on each side.";
+  "A published range covers our latest three to ten runs, and is widened by 5% on each side.";
 
 /** Without this, a reader of a plain run would take its finding to be about OS threads. */
 const ABOUT_THREADS = paragraph(

@@ -44,7 +44,7 @@ export interface FullExploration {
   readonly outcomes: ReadonlyMap<string, ScheduleOccurrences>;
 }
 
-/** How often a result of `exploreAll` occurred, and how to replay it. */
+/** One result of `exploreAll`, with its count and a way to replay it. */
 export interface ScheduleOccurrences {
   /** The number of schedules that gave it, at least 1. */
   readonly count: number;

@@ -40,7 +40,7 @@ export interface Exploration {
   readonly elapsedMs: number;
 }
 
-/** How often a result of `explore` occurred, and how to replay it. */
+/** One result of `explore`, with its count and a way to replay it. */
 export interface Occurrences {
   /** How many of your seeds gave this result; 1 if only the added runs did. */
   readonly count: number;
