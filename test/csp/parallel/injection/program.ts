@@ -11,6 +11,7 @@ import { allocateAhead, buffersInUse, bytesInUse, freeNames, watchBuffers } from
 import { Probe, replaceAtomics, setProbe, type Trial } from "./probe.ts";
 import { Run } from "./run.ts";
 import { type Scenario, scenarios } from "./scenarios.ts";
+import { timersFired } from "./timers.ts";
 import { workers } from "./workers.ts";
 
 /** Much longer than any trial takes. */
@@ -78,7 +79,12 @@ for (const trial of JSON.parse(readFileSync(process.argv[2] as string, "utf8")) 
   const mostLost = await play(probe);
   await checkNothingKeepsProcessAlive();
   // Where a loss is allowed, more collections would not change the verdict.
-  const after = await settledUse(before, mostLost > 0 ? 2 : COLLECTIONS);
+  let after = await settledUse(before, mostLost > 0 ? 2 : COLLECTIONS);
+  if (mostLost === 0 && after.bytes > before.bytes) {
+    // The timer that polls an ending worker refers to that worker's channels until it fires, even after the exit.
+    await timersFired();
+    after = await settledUse(before, COLLECTIONS);
+  }
   const [lost, kept] = [after.bytes - before.bytes, after.buffers - before.buffers];
   assert(lost <= (mostLost > 0 ? MOST_LOST_BYTES : 0), `${lost} bytes of shared memory are lost`);
   assert(kept <= mostLost, `${kept} transferred buffers are never freed`);

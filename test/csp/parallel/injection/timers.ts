@@ -5,7 +5,16 @@ import timers from "node:timers";
 
 const LONG_MS = 500;
 const { setTimeout } = timers;
+let lastDueMs = 0;
 
-Reflect.set(timers, "setTimeout", (fire: () => void, ms = 0) =>
-  ms < LONG_MS ? setTimeout(fire, ms) : undefined,
-);
+Reflect.set(timers, "setTimeout", (fire: () => void, ms = 0) => {
+  if (ms >= LONG_MS) return undefined;
+  lastDueMs = Math.max(lastDueMs, performance.now() + ms);
+  return setTimeout(fire, ms);
+});
+
+/** Waits for the short timers that have been set so far. Node rounds their times to milliseconds. */
+export function timersFired(): Promise<void> {
+  const ms = Math.max(0, lastDueMs - performance.now()) + 2;
+  return new Promise((resolve) => setTimeout(resolve, ms));
+}
