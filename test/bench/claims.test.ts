@@ -2,11 +2,11 @@
 // If a new run fails a line, rewrite the sentence and its bounds together. Never drop the run.
 
 import { join } from "node:path";
-import { describe } from "vitest";
+import { describe, expect, it } from "vitest";
 import { readReferenceRun } from "../../bench/report/reference-run.ts";
 import { rowIn } from "../../src/tools/benchmark/report/comparisons.ts";
 import { ROOT, readText } from "../../src/tools/root.ts";
-import { type Claim, checkClaims, type FigureOf } from "./claims.ts";
+import { type Claim, checkClaims, type FigureOf, inEveryRun } from "./claims.ts";
 
 const ANY = Number.POSITIVE_INFINITY;
 const FULL = "raft/commit-throughput";
@@ -59,6 +59,13 @@ page("docs/results.md", (over, figure) => [
   ["well under a millisecond", RAFTS.flatMap((name) => LOADS.map((rate) => figure(`load/commit-latency@rate=${rate}`, name))), 0, 0.5],
   ["the p99 is a millisecond or more", RAFTS.flatMap((name) => LOADS.map((rate) => figure(`load/commit-latency-p99@rate=${rate}`, name))), 0.95, ANY],
 ]);
+
+it.each(LOADS)("each Raft has had the lower p99 at %i commands per second", (rate) => {
+  const row = `load/commit-latency-p99@rate=${rate}`;
+  const ratios = inEveryRun((figure) => figure(row, "csp") / figure(row, "threads"));
+  expect(Math.min(...ratios)).toBeLessThan(1);
+  expect(Math.max(...ratios)).toBeGreaterThan(1);
+});
 
 // biome-ignore format: one claim on each line
 page("docs/results-other-rafts.md", (over, figure) => [

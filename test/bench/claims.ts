@@ -17,6 +17,11 @@ function figuresIn({ figures }: PublishedRun): FigureOf {
     figures[row]?.[program] ?? figures[row]?.[`${program}-event-loop`] ?? Number.NaN;
 }
 
+/** Returns a value for each run that has the figures for it. */
+export function inEveryRun(of: (figure: FigureOf) => number): number[] {
+  return history.map((run) => of(figuresIn(run))).filter((each) => !Number.isNaN(each));
+}
+
 /** Adds a test for each claim. Some run must have each of its values, so that a misspelt name fails. */
 export function checkClaims(
   text: string,
