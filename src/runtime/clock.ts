@@ -8,6 +8,7 @@
  * - When a test replaces `setTimeout` with fake timers, these determine the time: a timer fires when its fake
  *   one does, and the clock has then advanced by the same amount, whether or not `performance` is faked too.
  * - Fake time counts only while its timers are installed. Removing them sets the clock back to the real time.
+ *   `steadyNow` is the exception.
  */
 
 import { fakeTimers, isolatesRequests, unfaked } from "./platform/host.ts";
@@ -42,11 +43,16 @@ const PlatformDate = /* @__PURE__ */ unfaked(globalThis, "Date");
 
 /** The time by which fake timers have advanced the clock beyond `performance.now()`, and the timers that did so. */
 let lead: { ms: number; readonly timers: unknown } | undefined;
+/** The sum of the leads of the fake timers that have been removed. */
+let pastLeadsMs = 0;
 /** The real time at which each fake `performance` was first read. It is whole, so that fake durations stay exact. */
 const startsMs: WeakMap<object, number> = /* @__PURE__ */ new WeakMap();
 
 function leadMs(): number {
-  if (lead !== undefined && lead.timers !== (fakeTimers() ?? areTimersFaked())) lead = undefined;
+  if (lead !== undefined && lead.timers !== (fakeTimers() ?? areTimersFaked())) {
+    pastLeadsMs += lead.ms;
+    lead = undefined;
+  }
   return lead?.ms ?? 0;
 }
 
@@ -61,7 +67,7 @@ export function currentLead(): { ms: number } | undefined {
 
 /** Like `platformMs`, but a fake clock starts at the real time. It ignores `swapClock`. */
 export function monotonicMs(): number {
-  if (!("clock" in performance)) return platformMs();
+  if (!isPerformanceFaked()) return platformMs();
   if (!startsMs.has(performance)) startsMs.set(performance, Math.ceil(realMs()));
   return platformMs() + (startsMs.get(performance) as number);
 }
@@ -78,6 +84,10 @@ function isFaked(current: object, platforms: object): boolean {
 
 function areTimersFaked(): boolean {
   return isFaked(globalThis.setTimeout, platformSetTimeout);
+}
+
+function isPerformanceFaked(): boolean {
+  return "clock" in performance;
 }
 
 function wallMs(): number {
@@ -117,6 +127,7 @@ export function skewMs(): number {
 
 class RealTimer implements ClockTimer {
   pending = true;
+  /** True if the platform's timer was set under fake timers or a fake clock, which may be gone by now. */
   #isFake = false;
   #dueMs: number;
   readonly #fire: () => void;
@@ -155,12 +166,12 @@ class RealTimer implements ClockTimer {
     remainingMs: number = Math.max(0, this.#dueMs - nowMs),
   ): ReturnType<typeof setTimeout> {
     const delayMs = Math.min(remainingMs, LONGEST_TIMEOUT_MS);
-    this.#isFake = areTimersFaked();
-    return setTimeout(() => this.#elapsed(nowMs + delayMs), Math.ceil(delayMs));
+    this.#isFake = areTimersFaked() || isPerformanceFaked();
+    return setTimeout(() => this.#elapsed(nowMs, nowMs + delayMs), Math.ceil(delayMs));
   }
 
   // Platform timers are rounded to whole milliseconds and can fire a fraction early.
-  #elapsed(untilMs: number): void {
+  #elapsed(fromMs: number, untilMs: number): void {
     // Fake timers cannot clear a real one, nor can a request clear another's.
     if (!this.pending) return;
     if (clock !== realClock) {
@@ -169,6 +180,8 @@ class RealTimer implements ClockTimer {
     }
     const own = currentLead();
     if (own !== undefined) own.ms += Math.max(0, untilMs - monotonicMs());
+    // Removing a fake `performance` has set the clock back. The delay has passed all the same, so only the rest is left.
+    else if (monotonicMs() < fromMs) this.#dueMs -= untilMs - monotonicMs();
     if (monotonicMs() < this.#dueMs) {
       this.#handle = this.#arm();
       return;
@@ -225,6 +238,16 @@ export function now(): number {
 /** Like `now`, but under fake timers it is their own time, which a test may expect. */
 export function visibleNow(): number {
   return readClock();
+}
+
+/**
+ * Like `visibleNow`, but it keeps the time of fake timers that have been removed, unless they faked `performance` too. A
+ * simulation or a fake `performance` shows only its own time.
+ */
+export function steadyNow(): number {
+  // This comes first, since it is the reading that notices a removal.
+  const ms = readClock();
+  return isClockSwapped || isPerformanceFaked() ? ms : ms + pastLeadsMs;
 }
 
 /** Milliseconds since the Unix epoch. */

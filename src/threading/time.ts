@@ -3,7 +3,7 @@
  */
 
 import { mustBe } from "../runtime/arguments.ts";
-import { visibleNow } from "../runtime/clock.ts";
+import { steadyNow } from "../runtime/clock.ts";
 import { setting } from "../runtime/describe.ts";
 import { warnOfAnyExtra, warnOfArgument, warnOfExtra } from "../runtime/options.ts";
 import { completed } from "../runtime/scheduler.ts";
@@ -44,7 +44,7 @@ export function sleep(durationMs: number): Promise<void> {
  * `time.monotonic`.
  */
 export function monotonic(): number {
-  return visibleNow();
+  return steadyNow();
 }
 
 /**

@@ -21,6 +21,8 @@ import {
   withTimeout,
 } from "../../../src/index.ts";
 import { MemoryNetwork, reliableNetwork } from "../../../src/raft/transport/memory.ts";
+import { simulate } from "../../../src/testing/index.ts";
+import { monotonic } from "../../../src/threading/index.ts";
 
 const HOUR_MS = 3_600_000;
 
@@ -331,6 +333,72 @@ describe("across a switch of clocks", () => {
     vi.unstubAllGlobals();
     await sleep(20);
     expect(fire).not.toHaveBeenCalled();
+  });
+});
+
+describe("monotonic", () => {
+  const partial = fakes.filter(({ name }) => name !== "all of vitest's");
+
+  function readAfter(ms: number, { install, advance, uninstall } = partial[0]!): number {
+    install();
+    afterFunc(ms, () => {});
+    advance(ms);
+    const reading = monotonic();
+    uninstall();
+    return reading;
+  }
+
+  it.each(partial)("does not go back between or after tests with $name", (fake) => {
+    const start = monotonic();
+    const first = readAfter(HOUR_MS, fake);
+    const second = readAfter(5000, fake);
+    expect(first - start).toBeGreaterThan(HOUR_MS - 1);
+    expect(second - first).toBeGreaterThan(4999);
+    expect(monotonic()).toBeGreaterThanOrEqual(second);
+  });
+
+  it("shows the time of a fake performance or a simulation, whatever ran before", async () => {
+    const simulated = async () => (await simulate(1, monotonic)).result;
+    const before = await simulated();
+    readAfter(HOUR_MS);
+    expect(readAfter(5000, fakes[1])).toBe(5000);
+    expect(await simulated()).toBe(before);
+  });
+});
+
+describe("after a test that has faked only the clocks", () => {
+  function advanceClocks(ms: number): void {
+    vi.useFakeTimers({ toFake: ["Date", "performance"] });
+    vi.advanceTimersByTime(ms);
+  }
+
+  afterEach(() => {
+    vi.useRealTimers();
+  });
+
+  it("a real ticker goes on", async () => {
+    using ticker = newTicker(5);
+    advanceClocks(HOUR_MS);
+    await ticker.c.recv();
+    vi.useRealTimers();
+    for (let i = 0; i < 3; i++) await expect(ticker.c.recv()).resolves.toBeTypeOf("number");
+  });
+
+  it("a sleep that began in it takes no longer than its duration", async () => {
+    advanceClocks(HOUR_MS);
+    const slept = sleep(5);
+    vi.useRealTimers();
+    await expect(slept).resolves.toBeUndefined();
+  });
+
+  it("a timer that was made in it does not fire early when it is reset", async () => {
+    advanceClocks(50);
+    using timer = newTimer(1);
+    vi.useRealTimers();
+    const startMs = performance.now();
+    timer.reset(100);
+    await timer.c.recv();
+    expect(performance.now() - startMs).toBeGreaterThanOrEqual(100);
   });
 });
 
