@@ -110,7 +110,8 @@ export interface RaftNode<Answer> {
   /**
    * Transfers the leadership to a voter, and waits until that is the leader (thesis 3.10). If `target` is
    * null, it is the live voter with the most complete log, preferably one that has answered the latest heartbeats; use
-   * this before stopping a leader. Works only on the leader.
+   * this before stopping a leader. A new leader first waits for a voter to answer, for up to an election timeout. Works
+   * only on the leader.
    *
    * @throws {NotLeaderError} if this node is not the leader. Nothing has changed.
    * @throws {TransferInProgressError} during a transfer to another node. Nothing has changed.

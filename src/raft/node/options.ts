@@ -76,8 +76,8 @@ export interface NodeOptions<Answer> {
    */
   readonly snapshotEveryBytes?: number | undefined;
   /**
-   * The maximum number of queued requests. Further callers wait. The queue of proposals has no limit; there, this only
-   * bounds the cancelled commands that the node keeps for a while. Default: 1,024.
+   * The maximum number of queued requests in the Raft with goroutines. Further callers wait. The queue of proposals has no
+   * limit in either Raft; there, this only bounds the cancelled commands that the node keeps for a while. Default: 1,024.
    */
   readonly maxQueuedRequests?: number | undefined;
   /** The maximum number of queued messages. Further messages are dropped. Default: 4,096. */

@@ -56,6 +56,7 @@ export {
   electionTimeout,
   hasLiveMajority,
   hasRecentLeader,
+  isSuccessorUnknown,
   transferLeadership,
 } from "./election/election.ts";
 export {

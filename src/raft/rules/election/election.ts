@@ -193,7 +193,7 @@ function candidacy(raft: Raft): { from: NodeId; lastIndex: number; lastTerm: num
  * @throws {NotLeaderError} if this node is not the leader.
  * @throws {TransferInProgressError} if a transfer to another node is in progress.
  * @throws {ConfigurationError} if `to` is this node or not a voter.
- * @throws {NoSuccessorError} if no other voter is alive.
+ * @throws {NoSuccessorError} if no other voter is known to be alive; see `isSuccessorUnknown`.
  */
 export function transferLeadership(raft: Raft, to: NodeId | null, nowMs: number): NodeId {
   const { id } = raft.options;
@@ -216,6 +216,16 @@ export function transferLeadership(raft: Raft, to: NodeId | null, nowMs: number)
   raft.transfer = { target, sinceMs: raft.nowMs };
   handOver(raft);
   return target;
+}
+
+/**
+ * Reports whether it is too early to choose a successor: no other voter has answered this new leader yet, but one still
+ * may. Their votes are no help, since they do not show whose log is complete.
+ */
+export function isSuccessorUnknown(raft: Raft): boolean {
+  if (raft.role !== "leader" || raft.transfer !== null) return false;
+  const others = currentConfiguration(raft).voters.filter((node) => node !== raft.options.id);
+  return others.some((node) => isHeard(raft, node)) && !others.some((node) => isLive(raft, node));
 }
 
 /**
