@@ -141,11 +141,17 @@ export class ExploreError extends Error {
   /** The shrunk schedule, for the option `switches` of `simulate`; undefined if the run was not shrunk. */
   readonly switches: string | undefined;
 
-  constructor(seed: number, passed: number, cause: unknown, explanation = "", switches?: string) {
-    super(
-      `explore: seed ${seed} failed, after ${passed} that passed\n${textOf(cause)}${explanation}`,
-      { cause },
-    );
+  constructor(
+    seed: number,
+    passed: number,
+    cause: unknown,
+    explanation = "",
+    switches?: string,
+    report: string = textOf(cause),
+  ) {
+    super(`explore: seed ${seed} failed, after ${passed} that passed\n${report}${explanation}`, {
+      cause,
+    });
     this.switches = switches;
     this.seed = seed;
     this.passed = passed;
@@ -160,13 +166,16 @@ export class ScheduleError extends Error {
   /** The number of schedules that passed before it. */
   readonly passed: number;
 
-  constructor(schedule: readonly number[], passed: number, cause: unknown, explanation = "") {
-    super(
-      `exploreAll: a schedule failed, after ${passed} that passed\n${textOf(cause)}${explanation}`,
-      {
-        cause,
-      },
-    );
+  constructor(
+    schedule: readonly number[],
+    passed: number,
+    cause: unknown,
+    explanation = "",
+    report: string = textOf(cause),
+  ) {
+    super(`exploreAll: a schedule failed, after ${passed} that passed\n${report}${explanation}`, {
+      cause,
+    });
     this.schedule = schedule;
     this.passed = passed;
   }

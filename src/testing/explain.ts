@@ -3,10 +3,12 @@
  *
  * Invariants:
  * - The steps and the line to paste are those of a run that has failed in the same way.
+ * - A report of goroutines is that of the same run as the steps, so a number means the same in both.
  * - The work is limited by numbers of runs and steps, never by time, so the explanation is the same each time.
  */
 
-import { NotRepeatableError, StepLimitError } from "./errors.ts";
+import { textOf } from "../runtime/panic.ts";
+import { LeakError, NotRepeatableError, SimulationError, StepLimitError } from "./errors.ts";
 import { type Options, optionsText } from "./options.ts";
 import { kindOf, summaryOf } from "./repeat.ts";
 import { type Attempt, attempt, type Program } from "./run.ts";
@@ -19,16 +21,26 @@ const LONGEST_RUN = 5000;
 const SHRINK_RUNS = 500;
 const SHRINK_STEPS = 100_000;
 const SHOWN_STEPS = 40;
+const CHANNEL_NUMBER = /(?<=\bchan )\d+(?= \(cap )/g;
 
 type Ended = Attempt<unknown>;
 
-/** Returns the end of an ExploreError's message, and the shrunk schedule if there is one. */
+interface Explanation {
+  /** The end of the message. */
+  readonly text: string;
+  /** Replaces the text of the failure, if that has a report of goroutines. */
+  readonly report?: string | undefined;
+  /** The shrunk schedule, if there is one. */
+  readonly switches?: string;
+}
+
+/** Explains the failure of a seed, with a line that replays it. */
 export async function explainSeed(
   seed: number,
   failed: Ended,
   fn: Program<unknown>,
   options: Options,
-): Promise<{ text: string; switches?: string }> {
+): Promise<Explanation> {
   const name = /^[\w$]+$/.test(fn.name) ? fn.name : "program";
   const paste = (switches?: string) =>
     `\n\nReplay: await simulate(${seed}, ${name}${optionsText(options, switches)});`;
@@ -37,7 +49,8 @@ export async function explainSeed(
   // livelock.
   const isLivelock = "error" in failed && failed.error instanceof StepLimitError;
   if (isLivelock || seeded(seed).order === "real") {
-    return { text: `${await explainSchedule(seeded(seed), failed, fn, options)}${paste()}` };
+    const { text, report } = await explainSchedule(seeded(seed), failed, fn, options);
+    return { text: `${text}${paste()}`, report };
   }
   const bounded = {
     ...options,
@@ -56,26 +69,62 @@ export async function explainSeed(
   });
   const switches = few.join(" ");
   const heading = `Steps, with ${few.length} of the seed's ${all.length} switches`;
-  const steps = await explainSchedule(following(seed, few), failed, fn, bounded, heading);
-  return { text: `${steps}${paste(switches)}`, switches };
+  const { text, report } = await explainSchedule(
+    following(seed, few),
+    failed,
+    fn,
+    bounded,
+    heading,
+  );
+  return { text: `${text}${paste(switches)}`, report, switches };
 }
 
-/** Replays a failed run, and returns its steps as the end of a message. */
+/** Replays a failed run, and lists its steps. */
 export async function explainSchedule(
   strategy: Strategy,
   failed: Ended,
   fn: Program<unknown>,
   options: Options,
   heading: string = headingOf(strategy),
-): Promise<string> {
-  if (failed.steps > LONGEST_RUN) return "";
+): Promise<Explanation> {
+  if (failed.steps > LONGEST_RUN) return { text: "" };
   const lines: string[] = [];
   const transcript = (line: string) => void lines.push(line);
   const again = await attempt({ ...strategy, explains: true }, fn, { ...options, transcript });
-  if (kindOf(again) !== kindOf(failed)) return notRepeated(again);
+  if (kindOf(again) !== kindOf(failed)) return { text: notRepeated(again) };
   const hidden = lines.length - SHOWN_STEPS;
   if (hidden > 0) lines.splice(0, hidden, `(the option transcript shows the first ${hidden} too)`);
-  return `\n\n${heading}:\n${lines.join("\n")}`;
+  const text = `\n\n${heading}:\n${withRoundedTimes(lines.join("\n"))}`;
+  const [original, report] = [reportOf(failed), reportOf(again)];
+  if (original === undefined || report === undefined) return { text };
+  const renumber = renumberingAs(original);
+  return { report: renumber(report), text: renumber(text) };
+}
+
+/** Returns the text of a failure that lists goroutines and their waits. */
+function reportOf(ended: Ended): string | undefined {
+  const error = "error" in ended && ended.error;
+  return error instanceof SimulationError || error instanceof LeakError ? textOf(error) : undefined;
+}
+
+function withRoundedTimes(text: string): string {
+  return text.replace(/\b\d[\d.]*(?:e-\d+)?(?= ms\b)/g, (ms) => `${Number(Number(ms).toFixed(3))}`);
+}
+
+/**
+ * Returns a function that renumbers channels in the order in which it meets them: first as in `original`, then upwards.
+ * A channel gets its number when it is first described, so a run that lists its steps has other numbers than the error's
+ * `cause`, which is often printed too.
+ */
+function renumberingAs(original: string): (text: string) => string {
+  const wanted = [...new Set(original.match(CHANNEL_NUMBER))];
+  let highest = wanted.reduce((most, each) => Math.max(most, Number(each)), 0);
+  const numbers = new Map<string, string>();
+  return (text) =>
+    text.replace(CHANNEL_NUMBER, (old) => {
+      if (!numbers.has(old)) numbers.set(old, wanted[numbers.size] ?? `${++highest}`);
+      return numbers.get(old) as string;
+    });
 }
 
 /**

@@ -182,8 +182,8 @@ class Explorer<T> {
     if ("error" in ended) {
       if (this.#firstSummary !== "") await checkBlame(FIRST_RUN, ended, this.#replayFirst);
       const strategy = Path.from(schedule).strategy();
-      const text = await explainSchedule(strategy, ended, this.#fn, this.#options);
-      throw new ScheduleError(schedule, this.schedules, ended.error, text);
+      const { text, report } = await explainSchedule(strategy, ended, this.#fn, this.#options);
+      throw new ScheduleError(schedule, this.schedules, ended.error, text, report);
     }
     if (this.#dropped.hasNewKind(ended))
       await this.#dropped.check("exploreAll: a schedule", ended, () => this.#replay(schedule));

@@ -115,8 +115,8 @@ async function trySeeds<T>(seeds: Seeds, fn: Program<T>, options: Options): Prom
     if ("error" in ended) {
       if (first !== undefined)
         await checkBlame(`explore: seed ${first.seed}`, ended, replay(first.seed));
-      const { text, switches } = await explainSeed(seed, ended, fn, options);
-      throw new ExploreError(seed, tried, ended.error, text, switches);
+      const { text, switches, report } = await explainSeed(seed, ended, fn, options);
+      throw new ExploreError(seed, tried, ended.error, text, switches, report);
     }
     if (dropped.hasNewKind(ended))
       await dropped.check(`explore: seed ${seed}`, ended, replay(seed));

@@ -5,8 +5,8 @@ import { mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSy
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { transformSync } from "esbuild";
-import { expect, it, onTestFinished } from "vitest";
-import { Gosched, sleep, WaitGroup } from "../../src/index.ts";
+import { describe, expect, it, onTestFinished } from "vitest";
+import { chan, Gosched, go, Mutex, sleep, WaitGroup } from "../../src/index.ts";
 import {
   type ExploreError,
   explore,
@@ -111,4 +111,88 @@ it("tells the user's files from its own under a path with spaces and parentheses
   );
   const message = execFileSync(process.execPath, [user], { encoding: "utf8" });
   expect(message).toContain(`a timeout of 5 ms fires, set at ${user}:2\n`);
+});
+
+describe.each([
+  ["explore", (fn: () => Promise<void>) => explore(100, fn, { leaks: "fail" })],
+  ["exploreAll", (fn: () => Promise<void>) => exploreAll(fn, { leaks: "fail" })],
+])("the error of %s", (_, run) => {
+  /** Checks that each goroutine of the report has the same wait as in its last step. */
+  function expectOneNumbering(message: string): void {
+    const reported = [...message.matchAll(/^(goroutine \d+) \[(.*)\]: (.*)$/gm)];
+    expect(reported).not.toEqual([]);
+    for (const [, goroutine, wait, name] of reported) {
+      const last = message
+        .split("\n")
+        .findLast((line) => line.includes(`  ${goroutine} (${name})`));
+      expect(last?.split("; waits: ")[1]).toBe(wait);
+    }
+  }
+
+  it.each(["deadlock", "leak"])("numbers the channels of a %s as its cause does", async (kind) => {
+    const { message, cause } = await failureOf(
+      run(async () => {
+        const [early, orders, drinks] = [chan(), chan(), chan()];
+        go(async function barista() {
+          await early.recv();
+          for (;;) await drinks.send(await orders.recv());
+        });
+        await early.send("open");
+        await orders.send("tea");
+        await drinks.recv();
+        if (kind === "deadlock") await drinks.recv();
+      }),
+    );
+    expectOneNumbering(message);
+    expect(message).toContain((cause as Error).message);
+    expect(new Set(message.match(/chan \d+/g)).size).toBe(3);
+  });
+
+  it("gives a lock one number, although channels have been numbered before it", async () => {
+    const { message } = await failureOf(
+      run(async () => {
+        const started = chan();
+        go(() => started.send("now"));
+        await started.recv();
+        const mutex = new Mutex();
+        await mutex.lock();
+        await mutex.lock();
+      }),
+    );
+    expectOneNumbering(message);
+  });
+});
+
+it("reports the goroutines of the shrunk run, whose steps it lists", async () => {
+  async function program() {
+    for (const cap of [1, 2, 3])
+      go(async function starter() {
+        await Gosched();
+        const never = chan(cap);
+        go(async function waiter() {
+          await never.recv();
+        });
+      });
+    await chan().recv();
+  }
+  for (let seed = 0; seed < 10; seed++) {
+    const { message } = await failureOf(explore([seed], program));
+    const reported = [...message.matchAll(/^(goroutine \d+) \[(.*)\]: waiter$/gm)];
+    expect(reported).toHaveLength(3);
+    for (const [, goroutine, wait] of reported) {
+      const step = message.split("\n").find((line) => line.includes(`${goroutine} (waiter)`));
+      expect(step?.split("; waits: ")[1]).toBe(wait);
+    }
+  }
+});
+
+it("rounds the times in the steps to microseconds", async () => {
+  const { message } = await failureOf(
+    explore(1, async () => {
+      for (const ms of [1e-7, 0.1, 0.2, 10 / 3]) await sleep(ms);
+      throw new Error("late by 0.12345 ms");
+    }),
+  );
+  const times = new Set(message.match(/\S+(?= ms)/g));
+  expect([...times].join(" ")).toBe("0.12345 0 0.1 0.2 0.3 3.333 3.633");
 });
