@@ -26,7 +26,7 @@ import { writeReport } from "../runtime/platform/output.ts";
 import { isMainThread } from "../runtime/threads.ts";
 import { enumerate, mainThread } from "./current.ts";
 import { NotCallableError, SystemExit } from "./errors.ts";
-import { runExitHooks } from "./exit.ts";
+import { closeExecutors, closeExecutorsIfIdle, isOfOpenExecutor } from "./exit.ts";
 import { mainActivity } from "./identity.ts";
 import { traceback } from "./traceback.ts";
 
@@ -37,6 +37,9 @@ const STATUS_FAILED = 1;
  * `process.exitCode`, the code of a SystemExit, or 1 if an error escaped `fn`, whose traceback goes to
  * standard error. If all remaining threads are deadlocked, a report goes to standard error, and the exit code
  * is 2. A program that listens for a signal keeps waiting, since the signal may still come.
+ *
+ * When `fn` has ended, the executors that have started a thread are shut down, and their calls still run. An executor that
+ * is first used later is shut down once all its calls and the other non-daemon threads have ended.
  *
  * In a browser there is no process to end and no way to detect a deadlock. A worker thread of this package
  * imports the program for its functions; there `main` does nothing, just as `__name__` would not be
@@ -73,11 +76,13 @@ async function runToTheEnd(fn: () => unknown): Promise<number> {
     failed = statusOf(error);
   }
   mainActivity.end();
-  runExitHooks();
+  closeExecutors();
   for (;;) {
-    const left = enumerate().find((thread) => !thread.daemon && thread !== mainThread());
-    if (left === undefined) return failed ?? exitStatus();
-    await left.join();
+    const left = enumerate().filter((thread) => !thread.daemon && thread !== mainThread());
+    if (left.length === 0) return failed ?? exitStatus();
+    // An executor that is first used only now stays open for as long as another thread might use it.
+    const next = left.find((thread) => !isOfOpenExecutor(thread));
+    await (next === undefined ? closeExecutorsIfIdle() : next.join());
   }
 }
 

@@ -44,6 +44,53 @@ describe("a program ends", () => {
     expect([status, stdout, stderr]).toEqual([0, "apple\npear\n", ""]);
   });
 
+  describe("after the calls of a pool that is first used when its main function has ended", () => {
+    const late = (body: string) =>
+      run(`
+        const [pool, other] = [new t.ThreadPoolExecutor(), new t.ThreadPoolExecutor()];
+        const later = (value) => t.sleep(1).then(() => value);
+        async function target() {
+          await t.mainThread().join();
+          await t.sleep(1);
+          ${body}
+        }
+        t.main(() => new t.Thread({ target }).start());
+      `);
+
+    it.each([
+      [
+        "one after another",
+        "for (const n of [1, 2]) console.log(await pool.submit(later, n).result());",
+      ],
+      [
+        "without waiting for them",
+        "for (const n of [1, 2]) pool.submit(() => later(n).then(console.log));",
+      ],
+      [
+        "by the calls of another pool",
+        `console.log(await pool.submit(later, 1).result());
+        other.submit(async () => pool.submit(console.log, await later(2)));`,
+      ],
+      [
+        "by a thread that a call has started",
+        `const last = new t.Thread({ target: async () => pool.submit(console.log, await later(2)) });
+        pool.submit(async () => (console.log(await later(1)), last.start()));`,
+      ],
+      [
+        "beside a daemon that sleeps",
+        `new t.Thread({ daemon: true, target: () => t.sleep(1e9) }).start();
+        for (const n of [1, 2]) pool.submit(console.log, n);`,
+      ],
+    ])("%s", (_how, body) => {
+      expect(late(body)).toMatchObject({ status: 0, stdout: "1\n2\n", stderr: "" });
+    });
+
+    it("or with a report if one of them is deadlocked", () => {
+      const { status, stderr } = late("pool.submit(() => new t.Event().wait());");
+      expect([status, stderr]).toEqual([2, expect.stringContaining("all threads are asleep")]);
+    });
+  });
+
   it("with process.exitCode", () => {
     expect(run("t.main(() => { process.exitCode = 7; });").status).toBe(7);
   });

@@ -23,6 +23,10 @@ describe("a process", () => {
     expect(await run("pool")).toEqual({ status: 0, stdout: "one\ntwo\nthree\n", stderr: "" });
   });
 
+  it("finishes the calls of an executor that is first used after main's function", async () => {
+    expect(await run("late-pool")).toEqual({ status: 0, stdout: "1\n4\n9\n", stderr: "" });
+  });
+
   it("stays alive without main while it awaits a shutdown or joins a daemon", async () => {
     expect(await run("no-main")).toEqual({ status: 0, stdout: "went on\n", stderr: "" });
   });

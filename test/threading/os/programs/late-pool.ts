@@ -1,0 +1,17 @@
+// A thread first uses an executor when the main function has ended, and nobody shuts it down.
+
+import { main, mainThread, sleep, Thread } from "goroutine-kit/threading";
+import { ProcessPoolExecutor, portable } from "goroutine-kit/threading/os";
+
+const printSquare = portable(import.meta.url, (n: number) => console.log(String(n * n)));
+
+main(() => {
+  const pool = new ProcessPoolExecutor({ maxWorkers: 1 });
+  async function target() {
+    await mainThread().join();
+    await sleep(1);
+    await pool.submit(printSquare, 1).result();
+    for (const n of [2, 3]) pool.submit(printSquare, n);
+  }
+  new Thread({ target }).start();
+});
