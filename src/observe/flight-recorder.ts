@@ -18,8 +18,8 @@ import {
   observe,
   type WaitInfo,
 } from "../runtime/diagnostics/observer.ts";
+import { textOf } from "../runtime/error-text.ts";
 import { liveCount } from "../runtime/live.ts";
-import { textOf } from "../runtime/panic.ts";
 import { asyncLocal, asyncLocalIsCheap } from "../runtime/platform/async-context.ts";
 import { onSignal } from "../runtime/platform/event-loop.ts";
 import { writeFile, writeReport } from "../runtime/platform/output.ts";

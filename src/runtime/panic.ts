@@ -9,6 +9,7 @@
 import { isCancellation } from "./cancellation/cancel-errors.ts";
 import { identityOf, panics } from "./diagnostics/diagnostics.ts";
 import { observed } from "./diagnostics/observer.ts";
+import { textOf, wrappedLines } from "./error-text.ts";
 import { throwUncaught } from "./platform/exit.ts";
 import type { AnyGoroutine } from "./waiter.ts";
 
@@ -23,26 +24,12 @@ export class PanicError extends Error {
 
   /** `note` is appended to the message; a simulation uses it to name its seed. */
   constructor(goroutine: AnyGoroutine, cause: unknown, note = "") {
-    const what = textOf(cause);
+    const what = `${textOf(cause)} [goroutine ${goroutine.id} (${goroutine.name})]`;
     const started = startStack(goroutine);
     const where = started === undefined ? "" : `\nstarted by\n${started}`;
     const advice = isCancellation(cause) ? CANCELLATION_ADVICE : "";
-    super(
-      `panic: ${what} [goroutine ${goroutine.id} (${goroutine.name})]${where}${note}${advice}`,
-      {
-        cause,
-      },
-    );
+    super(`panic: ${what}${wrappedLines(cause)}${where}${note}${advice}`, { cause });
     this.goroutine = goroutine.id;
-  }
-}
-
-/** The text of a thrown value, which can be anything, even an object that has no text. */
-export function textOf(thrown: unknown): string {
-  try {
-    return thrown instanceof Error ? `${thrown.name}: ${thrown.message}` : String(thrown);
-  } catch {
-    return "an object without a text";
   }
 }
 

@@ -11,7 +11,7 @@ import {
   dumpOf,
   type Snapshot,
 } from "../runtime/diagnostics/report.ts";
-import { textOf } from "../runtime/panic.ts";
+import { fullTextOf, textOf, wrappedLines } from "../runtime/error-text.ts";
 
 /** The source of a run's choices: a seed, or a schedule of `exploreAll`. */
 export type Origin = number | readonly number[];
@@ -94,7 +94,9 @@ export class UnhandledRejectionError extends SimulationError {
   override readonly name = "UnhandledRejectionError";
   constructor(origin: Origin, cause: unknown, dump: string, note?: string) {
     const why = note === undefined ? "" : ` (${note})`;
-    super(origin, `unhandled rejection: ${textOf(cause)}${why}`, dump, { cause });
+    super(origin, `unhandled rejection: ${textOf(cause)}${why}${wrappedLines(cause)}`, dump, {
+      cause,
+    });
   }
 }
 

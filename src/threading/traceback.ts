@@ -3,29 +3,36 @@
  * last line. The frames are in JavaScript's order, innermost first.
  */
 
-import { textOf } from "../runtime/panic.ts";
+import { isSuppressedError } from "../runtime/cancellation/cancel-errors.ts";
+import { textOf, wrappedLines } from "../runtime/error-text.ts";
 
-/** Returns the traceback of `error`, without a trailing newline. Causes come first, as in Python. */
+const CAUSED = "\n\nThe above exception was the direct cause of the following exception:\n\n";
+const DURING = "\n\nDuring handling of the above exception, another exception occurred:\n\n";
+
+/**
+ * Returns the traceback of `error`, without a trailing newline. As in Python, earlier errors come first: a cause, and
+ * both halves of a SuppressedError.
+ */
 export function traceback(error: unknown): string {
-  return causes(error)
-    .map(oneTraceback)
-    .join("\n\nThe above exception was the direct cause of the following exception:\n\n");
-}
-
-/** Returns the error and its causes, the root cause first. */
-function causes(error: unknown): unknown[] {
-  const chain: unknown[] = [];
-  let next = error;
-  while (next !== undefined && !chain.includes(next)) {
-    chain.push(next);
-    next = next instanceof Error ? next.cause : undefined;
+  const latestFirst: string[] = [];
+  const seen = new Set<unknown>();
+  const left: [error: unknown, link: string][] = [[error, ""]];
+  for (let next = left.pop(); next !== undefined; next = left.pop()) {
+    const [each, link] = next;
+    if (seen.has(each)) continue;
+    seen.add(each);
+    latestFirst.push(oneTraceback(each) + link);
+    if (each instanceof Error && each.cause !== undefined) left.push([each.cause, CAUSED]);
+    if (isSuppressedError(each)) left.push([each.suppressed, DURING], [each.error, CAUSED]);
   }
-  return chain.length === 0 ? [error] : chain.reverse();
+  return latestFirst.reverse().join("");
 }
 
 function oneTraceback(error: unknown): string {
-  if (!(error instanceof Error)) return `thrown: ${textOf(error)}`;
-  const last = error.message === "" ? error.name : `${error.name}: ${error.message}`;
+  if (!(error instanceof Error))
+    return `thrown: ${textOf(error)}${isSuppressedError(error) ? "" : wrappedLines(error)}`;
+  const own = error.message === "" ? error.name : textOf(error);
+  const last = "errors" in error ? own + wrappedLines(error) : own;
   const frames = framesOf(error);
   return frames === "" ? last : `Traceback (most recent call first):\n${frames}\n${last}`;
 }

@@ -27,7 +27,7 @@ const allowedIn: Readonly<Record<string, Allowed>> = {
     "src/runtime/describe.ts": "all",
     "src/runtime/fifo.ts": "all",
     "src/runtime/options.ts": "all",
-    "src/runtime/panic.ts": ["textOf"],
+    "src/runtime/error-text.ts": ["fullStackOf"],
     "src/runtime/random.ts": "all",
   },
 };

@@ -11,6 +11,7 @@
 import { endingOf, someCause } from "../../runtime/cancellation/cancel-errors.ts";
 import { ownCancelSignal } from "../../runtime/cancellation/cancel-signal.ts";
 import { sharedByCopies } from "../../runtime/copies.ts";
+import { warnIfJoined } from "../../runtime/diagnostics/hidden-failures.ts";
 import { warnOfArgument } from "../../runtime/options.ts";
 import { afterMicrotasks } from "../../runtime/platform/tasks.ts";
 import { Canceled, CanceledError } from "./canceled.ts";
@@ -105,12 +106,19 @@ export function restore(error: Error): void {
  *
  * A `CanceledError`, such as that of axios, counts like an `AbortError`. The RateDeadlineError of a rate limiter is
  * `DeadlineExceeded`.
+ *
+ * If a SuppressedError or an AggregateError joins the cancellation with a failure, the answer is still true, but a warning on
+ * standard error names the failure. Each text is printed once, and at most 100 in all.
  */
 export function errorIs(error: unknown, target: unknown): boolean {
   // The result of `ctx.err()` for a context that has not ended.
   if (target === undefined) return false;
-  if (target === Canceled) return someCause(error, (each) => endingOf(each) === "cancel");
-  if (target === DeadlineExceeded) return someCause(error, (each) => endingOf(each) === "deadline");
+  if (target === Canceled || target === DeadlineExceeded) {
+    const ending = target === Canceled ? "cancel" : "deadline";
+    const isFound = someCause(error, (each) => endingOf(each) === ending);
+    if (isFound) warnIfJoined(error, target as Error);
+    return isFound;
+  }
   if (someCause(error, (each) => each === target)) return true;
   if (typeof target === "function" || ownCancelSignal in Object(target))
     warnOfArgument(

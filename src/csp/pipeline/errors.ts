@@ -3,7 +3,7 @@
 import { mustBe, mustBeInteger } from "../../runtime/arguments.ts";
 import { describe, optionNames, setting } from "../../runtime/describe.ts";
 import { registerErrors } from "../../runtime/error-classes.ts";
-import { textOf } from "../../runtime/panic.ts";
+import { textOf } from "../../runtime/error-text.ts";
 
 /** A source is neither a channel nor iterable. */
 export class SourceError extends TypeError {

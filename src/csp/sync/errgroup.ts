@@ -21,6 +21,7 @@ import {
   rejectionIfAborted,
 } from "../../runtime/cancellation/cancel.ts";
 import { BRAND, type Brand, thisCopy } from "../../runtime/copies.ts";
+import { noteKnownFailure, warnOfDropped } from "../../runtime/diagnostics/hidden-failures.ts";
 import {
   type Failure,
   noteAmbiguousError,
@@ -28,7 +29,6 @@ import {
   noteWait,
   reviseHeading,
   suppress,
-  warnOfDropped,
   wasTaken,
 } from "../../runtime/diagnostics/unreported-errors.ts";
 import { nextWaitedOnId } from "../../runtime/diagnostics/wait-registry.ts";
@@ -199,7 +199,7 @@ export class Group<R = void> implements WaitedOn, AsyncDisposable {
    * so at the end of the block, however that is left. Call `wait` in the block to let them finish their work.
    *
    * A Group made with `new` has no context, so it only waits. If the block throws too, JavaScript joins both errors in
-   * a SuppressedError.
+   * a SuppressedError. To avoid that, start all the work with `go`, and let the block only wait for the group.
    *
    * @throws (as a rejection) the first error in the group that is not a cancellation, unless `wait` has thrown it. That
    * includes an error of a goroutine that cleans up after it was cancelled.
@@ -213,8 +213,9 @@ export class Group<R = void> implements WaitedOn, AsyncDisposable {
     const failure = this.#takeUnhandled();
     if (failure === null) return;
     this.#settleAmbiguous(failure.isCancellation);
-    if (!failure.isCancellation) throw failure.error;
-    this.#suppress(failure.error);
+    if (failure.isCancellation) return this.#suppress(failure.error);
+    if (this.#ctx !== null) noteKnownFailure(failure.error);
+    throw failure.error;
   }
 
   get [BRAND](): Brand {
@@ -336,7 +337,7 @@ export class Group<R = void> implements WaitedOn, AsyncDisposable {
   #settleAmbiguous(isDropped: boolean): void {
     if (this.#ambiguous === null) return;
     noteWait(this.#ambiguous);
-    if (isDropped) warnOfDropped(this.#ambiguous);
+    if (isDropped) warnOfDropped(this.#ambiguous.error);
     this.#ambiguous = null;
   }
 

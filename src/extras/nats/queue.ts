@@ -15,8 +15,8 @@ import { type JetStreamClient, type JetStreamManager, jetstream } from "@nats-io
 import type { NatsConnection } from "@nats-io/transport-node";
 import { expectMethods, requireOptions } from "../../runtime/argument-kinds.ts";
 import { type Cancel, signalOf } from "../../runtime/cancellation/cancel.ts";
+import { textOf } from "../../runtime/error-text.ts";
 import type { Known } from "../../runtime/options.ts";
-import { textOf } from "../../runtime/panic.ts";
 import { Backlog } from "./backlog.ts";
 import {
   bytes,

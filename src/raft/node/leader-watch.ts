@@ -6,8 +6,8 @@
  * - The call with `stopped` is the last one.
  */
 
+import { fullStackOf } from "../../runtime/error-text.ts";
 import { warnOnce } from "../../runtime/options.ts";
-import { textOf } from "../../runtime/panic.ts";
 import { type NodeId, type Raft, unreachableVoters } from "../rules/index.ts";
 
 /** A node's view of the leader, as passed to `onLeaderChange`. */
@@ -79,7 +79,7 @@ export class LeaderWatch {
       notify?.({ leader: null, isLeader: false, term: this.#raft.term, stopped: true });
     } catch (error) {
       warnOnce(
-        `Raft: onLeaderChange threw while its node stopped: ${error instanceof Error ? error.stack : textOf(error)}`,
+        `Raft: onLeaderChange threw while its node stopped: ${fullStackOf(error)}`,
         "GOROUTINE_KIT_LEADER_CHANGE_THREW",
       );
     }

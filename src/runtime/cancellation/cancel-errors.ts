@@ -22,7 +22,8 @@ export function someCause(error: unknown, test: (error: unknown) => boolean): bo
   return false;
 }
 
-function wrappedBy(error: unknown): unknown[] {
+/** Returns the errors that `error` wraps directly: its cause, and those that it joins. */
+export function wrappedBy(error: unknown): unknown[] {
   try {
     const { name, cause, errors, error: first, suppressed } = error as Record<string, unknown>;
     const parts = name === "SuppressedError" ? [first, suppressed] : errors;
@@ -42,6 +43,13 @@ function nameOf(error: unknown): unknown {
   }
 }
 
+/** Reports whether `error` joins the `error` of a cleanup with the one that it has `suppressed`. Node 20 has no such class. */
+export function isSuppressedError(
+  error: unknown,
+): error is { error: unknown; suppressed: unknown } {
+  return nameOf(error) === "SuppressedError";
+}
+
 function isDeadline(error: unknown): boolean {
   const name = nameOf(error);
   return (
@@ -58,9 +66,9 @@ export function endingOf(error: unknown): "cancel" | "deadline" | undefined {
   return someCause(error, isDeadline) ? "deadline" : "cancel";
 }
 
-/** Reports whether `error` is or wraps a cancellation or a deadline. */
+/** Reports whether `error` is or wraps a cancellation or a deadline, and joins no other error with it. */
 export function isCancellation(error: unknown): boolean {
-  return someCause(error, (each) => endingOf(each) !== undefined);
+  return consistsOf(error, (each) => endingOf(each) !== undefined);
 }
 
 /**
@@ -107,11 +115,7 @@ export type Verdict = "cancellation" | "doubtful" | "failure";
  */
 export function judge(error: unknown, reasons: readonly unknown[]): Verdict {
   if (reasons.includes(error)) return "cancellation";
-  const isDueToCancel = (part: unknown) =>
-    (part !== undefined && reasons.includes(part)) ||
-    hasCancelNameOrCode(part) ||
-    hasCancelMessage(part);
-  if (!consistsOf(error, isDueToCancel)) {
+  if (!isDueToCancel(error, reasons)) {
     // If the message does not mention a timeout, it may be the translation of a cancellation on request.
     const mayBeRequested = codeOf(error) === QUERY_CANCELED && !/timeout/.test(String(error));
     return mayBeRequested || containsCancellation(error) ? "doubtful" : "failure";
@@ -120,6 +124,15 @@ export function judge(error: unknown, reasons: readonly unknown[]): Verdict {
   const isTimeout = (part: unknown) => isDeadline(part) || codeOf(part) === "ECONNABORTED";
   const hasDeadline = (each: unknown) => someCause(each, isTimeout);
   return hasDeadline(error) && !reasons.some(hasDeadline) ? "doubtful" : "cancellation";
+}
+
+/** Reports whether every part of `error` can be explained by a cancellation or a timeout. `reasons` are as for `judge`. */
+export function isDueToCancel(error: unknown, reasons: readonly unknown[]): boolean {
+  const isReason = (part: unknown) => part !== undefined && reasons.includes(part);
+  return consistsOf(
+    error,
+    (part) => isReason(part) || hasCancelNameOrCode(part) || hasCancelMessage(part),
+  );
 }
 
 /**
@@ -149,10 +162,8 @@ function containsCancellation(error: unknown): boolean {
   const parts = new Set([error]);
   for (const part of parts) {
     // A SuppressedError joins the error of a cleanup with the original error, so both must contain a cancellation.
-    if (nameOf(part) === "SuppressedError") {
-      const { error: ofCleanUp, suppressed } = part as Record<string, unknown>;
-      parts.add(ofCleanUp).add(suppressed);
-    } else if (!someCause(part, hasCancelNameOrCode)) return false;
+    if (isSuppressedError(part)) parts.add(part.error).add(part.suppressed);
+    else if (!someCause(part, hasCancelNameOrCode)) return false;
   }
   return true;
 }

@@ -8,17 +8,16 @@
  * Invariants:
  * - An error is reported at most once, and never after `noteWait`.
  * - A report, on any thread, makes the exit status 1 if it would be 0. It never ends the process.
- * - A warning changes neither the exit status nor the result of a simulation.
  * - An error that a real run would report fails a simulation instead.
  */
 
-import { someCause } from "../cancellation/cancel-errors.ts";
-import { textOf } from "../panic.ts";
+import { fullStackOf } from "../error-text.ts";
 import { failLater, onExit, type Report, reportAtExitOfMain } from "../platform/exit.ts";
 import { type DiagnosticsChannel, diagnosticsChannel } from "../platform/host.ts";
 import { writeReport } from "../platform/output.ts";
 import { sched } from "../running.ts";
 import { isMainThread } from "../threads.ts";
+import { warnOfDropped } from "./hidden-failures.ts";
 import { observed } from "./observer.ts";
 
 /** A thrown value, which may be undefined. */
@@ -41,11 +40,9 @@ export function noteFailure(holder: object, failure: Failure, heading: string): 
   // Anything left behind by a simulation does not concern the program around it.
   if (sched.simulated || unreported.has(failure) || typeof FinalizationRegistry !== "function")
     return;
-  const { error } = failure;
-  // Format the stack now. Until it is read, an error keeps the objects on its call stack alive, so the holder could
+  // Format the stacks now. Until it is read, an error keeps the objects on its call stack alive, so the holder could
   // never be collected.
-  const stack = error instanceof Error ? error.stack : undefined;
-  const text = `${heading}:\n${stack ?? textOf(error)}`;
+  const text = `${heading}:\n${fullStackOf(failure.error)}`;
   const print = () => {
     writeReport(text);
     failLater();
@@ -71,27 +68,11 @@ function watch(holder: object, failure: Failure, pending: Report): void {
   holders.register(holder, failure, failure);
 }
 
-/** Limits the number of warnings. Their texts come from errors, so there may be any number of different ones. */
-const MOST_WARNINGS = 100;
-let warned: Set<string> | undefined;
-
-/** Warns, once for each text, of an error that was dropped as a cancellation, although it may be a failure. */
-export function warnOfDropped({ error }: Failure): void {
-  const parts: string[] = [];
-  someCause(error, (part) => parts.push(textOf(part)) === 5);
-  const text = `Warning: errgroup dropped this error as a cancellation, but it may be a failure:\n  ${parts.join("\n  ")}\nCatch it in its goroutine, or decide with the option isCancellation.`;
-  warned ??= new Set();
-  if (warned.size >= MOST_WARNINGS || warned.has(text)) return;
-  warned.add(text);
-  // Not by `process.emitWarning`, which prints nothing if the process exits at once, as it often does after a shutdown.
-  writeReport(text);
-}
-
 /** Like `noteFailure`, for an error that only deserves `warnOfDropped`. */
 export function noteAmbiguousError(holder: object, failure: Failure): void {
   if (sched.simulated || typeof FinalizationRegistry !== "function") return;
-  if (failure.error instanceof Error) void failure.error.stack; // see noteFailure
-  watch(holder, failure, { print: () => warnOfDropped(failure), withdraw() {} });
+  fullStackOf(failure.error); // see noteFailure
+  watch(holder, failure, { print: () => warnOfDropped(failure.error), withdraw() {} });
 }
 
 /** Records that somebody gets the error, so that it need not be reported. */

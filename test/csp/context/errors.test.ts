@@ -19,6 +19,7 @@ import {
   withCancel,
   withTimeout,
 } from "../../../src/index.ts";
+import { captureStderr } from "../../threading/capture-stderr.ts";
 
 const thrownBy = (promise: Promise<unknown>) => promise.catch((error: unknown) => error);
 const verdicts = (error: unknown) => [errorIs(error, Canceled), errorIs(error, DeadlineExceeded)];
@@ -60,6 +61,7 @@ describe("errorIs", () => {
     ["another error", new Error("context canceled"), [false, false]],
     ["null", null, [false, false]],
   ])("finds %s through any wrappers", (_name, error, expected) => {
+    captureStderr(); // some wrappers add a failure, of which errorIs warns
     fc.assert(
       fc.property(fc.array(fc.constantFrom(...wrappers)), (chain) => {
         const wrapped = chain.reduce((inner, wrap) => wrap(inner), error);

@@ -1,5 +1,6 @@
 /** The errors and reports for a pool worker that has died, or has failed an import. */
 
+import { fullTextOf } from "../../../runtime/error-text.ts";
 import { warnOnce } from "../../../runtime/options.ts";
 import { throwUncaught } from "../../../runtime/platform/exit.ts";
 import { writeReport } from "../../../runtime/platform/output.ts";
@@ -84,5 +85,5 @@ function reasonOf({ error, status }: HostEnd): string {
 }
 
 function describeError(error: unknown): string {
-  return error instanceof Error ? `${error.name}: ${error.message}` : standInFor(error);
+  return error instanceof Error ? fullTextOf(error) : standInFor(error);
 }

@@ -1,0 +1,56 @@
+/** The text of a thrown value in reports. A report must name the failure, however deeply other errors wrap it. */
+
+import { endingOf, someCause, wrappedBy } from "./cancellation/cancel-errors.ts";
+
+/** The text of a thrown value, which can be anything, even an object that has no text. */
+export function textOf(thrown: unknown): string {
+  try {
+    return thrown instanceof Error ? `${thrown.name}: ${thrown.message}` : String(thrown);
+  } catch {
+    return "an object without a text";
+  }
+}
+
+/** The stack of a thrown value, or its text if it has none. */
+function stackOf(thrown: unknown): string {
+  try {
+    return (thrown instanceof Error ? thrown.stack : undefined) ?? textOf(thrown);
+  } catch {
+    return textOf(thrown);
+  }
+}
+
+const MOST_LISTED = 8;
+
+/**
+ * Lists the errors that `error` wraps and does not already mention, each after a line break. If there are too many, it
+ * prefers the original failures to the errors around them and to cancellations.
+ */
+export function wrappedLines(error: unknown, format: (part: unknown) => string = textOf): string {
+  const byText = new Map<string, unknown>();
+  someCause(error, (part) => {
+    if (part !== error && !byText.has(textOf(part))) byText.set(textOf(part), part);
+    return false;
+  });
+  const parts = [...byText.values()];
+  const isFailure = (part: unknown) => wrappedBy(part).length === 0 && endingOf(part) === undefined;
+  const listed = [...new Set([...parts.filter(isFailure), ...parts])].slice(0, MOST_LISTED);
+  const known = format(error);
+  const lines = parts
+    .filter((part) => listed.includes(part))
+    .map(format)
+    .filter((text) => !known.includes(text))
+    .map((text) => `\n  wraps ${text}`);
+  const more = parts.length - listed.length;
+  return lines.join("") + (more > 0 ? `\n  and ${more} more` : "");
+}
+
+/** The text of a thrown value, followed by those of the errors that it wraps. */
+export function fullTextOf(thrown: unknown): string {
+  return textOf(thrown) + wrappedLines(thrown);
+}
+
+/** The stack of a thrown value, followed by those of the errors that it wraps. */
+export function fullStackOf(thrown: unknown): string {
+  return stackOf(thrown) + wrappedLines(thrown, stackOf);
+}
