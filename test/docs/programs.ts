@@ -24,7 +24,7 @@ export const STRICT: { readonly files: readonly string[] } = {
 export type Ended = ProgramResult;
 
 /** Matches a warning of this package, which no documented program may cause. */
-const OUR_WARNING: RegExp = /\[GOROUTINE_KIT_\w+\] Warning/;
+const OUR_WARNING: RegExp = /\[GOROUTINE_KIT_\w+\] Warning|^Warning: (errorIs|errgroup) /m;
 
 /** Runs Node in the root folder. Rejects if the package warns. */
 export async function runNode(
