@@ -11,7 +11,7 @@ import {
   dumpOf,
   type Snapshot,
 } from "../runtime/diagnostics/report.ts";
-import { fullTextOf, textOf, wrappedLines } from "../runtime/error-text.ts";
+import { textOf, wrappedLines } from "../runtime/error-text.ts";
 
 /** The source of a run's choices: a seed, or a schedule of `exploreAll`. */
 export type Origin = number | readonly number[];
