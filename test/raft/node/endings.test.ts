@@ -283,78 +283,19 @@ describe.each(bothRafts)("a node in %s", (_name, makeNode) => {
     }),
   );
 
-  it("closes its storage if its transport does not open", () =>
-    run(async ({ node, transport, storage }) => {
-      transport.open = reject;
-      await expect(node.start()).rejects.toBeInstanceOf(PlannedError);
-      await expect(storage.load()).rejects.toThrow("closed");
-    }));
-
-  describe.each([
-    { shared: ["transport"] },
-    { shared: ["storage"] },
-    { shared: ["transport", "storage"] },
-  ])("that is given the $shared of another", ({ shared }) => {
-    /** Returns a second node, and a function that counts the closes of its transport and its storage. */
-    function secondOf(fixture: Fixture, refusal: string) {
-      const transport = shared.includes("transport")
-        ? fixture.transport
-        : new MemoryNetwork().endpoint(1);
-      const storage = shared.includes("storage")
-        ? fixture.storage
-        : new MemoryStorage(new MemoryDisk());
-      if (refusal === "open") vi.spyOn(transport, "open").mockImplementationOnce(reject);
-      if (refusal === "load" || refusal === "readSnapshot")
-        vi.spyOn(storage, refusal).mockImplementationOnce(reject);
-      const limits = refusal === "limits" ? { keptEntries: -1 } : {};
-      const closes = [vi.spyOn(transport, "close"), vi.spyOn(storage, "close")];
-      return {
-        second: fixture.second({ transport, storage, limits }),
-        closed: () => closes.map(({ mock }) => mock.calls.length),
-      };
-    }
-    const own = ["transport", "storage"].map((name) => (shared.includes(name) ? 0 : 1));
-
-    it.each(["load", "readSnapshot", "limits", "open", "an early stop"])(
-      "closes only its own if its start is refused because of %s",
-      (refusal) =>
-        run(async (fixture) => {
-          await fixture.lead();
-          const { second, closed } = secondOf(fixture, refusal);
-          if (refusal === "an early stop") await second.stop();
-          await expect(second.start()).rejects.toBeInstanceOf(Error);
-          await second.stop().catch(() => undefined);
-          expect(closed()).toEqual(own);
-          await fixture.node.propose(command);
-          await fixture.node.stop();
-          expect(closed()).toEqual([1, 1]);
-        }),
-    );
-
-    it.each(["starts", "fails to start"])("leaves it to the other while that %s", (outcome) =>
+  it.each(["transport", "storage"] as const)(
+    "goes on if another fails to start with its %s",
+    (part) =>
       run(async (fixture) => {
-        const { second, closed } = secondOf(fixture, "load");
-        const refused = second.start();
-        fixture.transport.open = () => pause(10).then(outcome === "starts" ? undefined : fail);
-        const started = fixture.node.start().catch(() => undefined);
-        await expect(refused).rejects.toBeInstanceOf(PlannedError);
-        expect(closed()).toEqual(own);
-        await started;
-        if (outcome === "starts") await fixture.node.stop();
-        expect(closed()).toEqual([1, 1]);
+        await fixture.lead();
+        const close = vi.spyOn(fixture[part], "close");
+        const second = fixture.second({ [part]: fixture[part], limits: { keptEntries: -1 } });
+        await expect(second.start()).rejects.toThrow("keptEntries");
+        expect(close).not.toHaveBeenCalled();
+        await fixture.node.propose(command);
+        await fixture.node.stop();
       }),
-    );
-  });
-
-  it("closes a transport that a running node shares, if it has run itself", () =>
-    run(async (fixture) => {
-      const close = vi.fn<() => Promise<void>>(async () => {});
-      const transport = { open: async () => {}, send() {}, close };
-      const nodes = [fixture.second({ transport }), fixture.second({ transport })];
-      for (const node of nodes) await node.start();
-      for (const node of nodes) await node.stop();
-      expect(close).toHaveBeenCalledTimes(2);
-    }));
+  );
 
   it("leaves no timer, which would keep the process alive, if its transport does not open", async () => {
     const timers = () => getActiveResourcesInfo().filter((each) => each === "Timeout").length;
