@@ -1,13 +1,15 @@
 // A probe for each row of src/runtime/platform/README.md. Each runs in a process of its own, with its internal present or
 // hidden, and returns what a program sees. It imports the package only after it has hidden the internal.
 
+import { subscribe } from "node:diagnostics_channel";
 import { once } from "node:events";
 import { rmSync, stat } from "node:fs";
-import { createServer as createHttpServer, request } from "node:http";
+import { createServer as createHttpServer, Server as HttpServer, request } from "node:http";
 import Module, { createRequire } from "node:module";
 import { type AddressInfo, BlockList, connect, createServer, Socket } from "node:net";
 import { basename, join } from "node:path";
 import { finished } from "node:stream";
+import { text } from "node:stream/consumers";
 import { pathToFileURL } from "node:url";
 import { runInThisContext } from "node:vm";
 import { Worker } from "node:worker_threads";
@@ -237,6 +239,27 @@ export const probes: Readonly<Record<string, Probe>> = {
     },
     present: /^answered$/,
     hidden: /^ECONNRESET$/,
+  },
+  httpAllowHalfOpen: {
+    async run(isHidden) {
+      const unused = { get: () => false, set: ignore };
+      if (isHidden) Object.defineProperty(HttpServer.prototype, "httpAllowHalfOpen", unused);
+      const store = await import("../../../src/extras/kv/server/http-server.ts");
+      const halfClosed = new Promise((resolve) =>
+        subscribe("net.server.socket", (event) => Object(event).socket.once("end", resolve)),
+      );
+      // It refuses each change, but only once the client has closed its side.
+      const command = () => halfClosed.then(() => Promise.reject(new Error("refused")));
+      const service = { limits: { maxValueBytes: 1 }, hasStarted: true, command };
+      const access = { scheme: "http", token: undefined, hosts: new Set<string>() } as const;
+      const options = { access, tls: undefined, maxConnections: 1, refused: ignore };
+      const server = new store.HttpServer(service as never, options);
+      const { port } = await server.listen({ host: "127.0.0.1", port: 0 });
+      const change = "DELETE /kv/a HTTP/1.1\r\nhost: localhost\r\n\r\n";
+      return (await text(connect(port, "127.0.0.1").end(change))) || "no response";
+    },
+    present: /^HTTP\/1\.1 500 .*refused/s,
+    hidden: /^no response$/,
   },
   onerror: {
     async run(isHidden) {
