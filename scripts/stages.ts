@@ -11,7 +11,7 @@ import { suitesOf } from "../bench/suites.ts";
 import manifest from "../package.json" with { type: "json" };
 import { rowNames } from "../src/tools/benchmark/suite.ts";
 import { UnknownNameError, UsageError } from "../src/tools/cli/command-line.ts";
-import type { Part } from "../test/selection.ts";
+import { ON_NODE_24, type Part } from "../test/selection.ts";
 import { type Command, isCi, runCommand } from "./command.ts";
 import { notRun, type Outcome, runFiles, runPart } from "./vitest.ts";
 
@@ -122,6 +122,7 @@ const releaseStages: readonly Stage[] = [
 const stages: readonly Stage[] = [
   ...[...staticStages, ...quickStages, ...gateStages, ...releaseStages],
   { name: "api-page", run: each(["npm", "run", "docs:api", "--", "--check"]) },
+  { name: "node-24-tests", run: () => runFiles(ON_NODE_24.map(pathOf), reportOf("node-24")) },
   { name: "exhaustive-tests", run: testsOf("exhaustive") },
 ];
 

@@ -59,6 +59,18 @@ const NOT_IN_GATE: readonly string[] = [
   "test/docs/service-load.long.test.ts",
 ];
 
+/**
+ * The tests that `.ci/run` repeats on Node 24.16. Only there does a watched signal pose as a dependent
+ * (src/runtime/platform/dependent-signals.ts), and from Node 24 on, goroutines are tracked by default.
+ */
+export const ON_NODE_24: readonly string[] = [
+  "test/csp/context/listeners.isolated.test.ts",
+  "test/csp/pipeline/call-contexts.test.ts",
+  "test/csp/pipeline/finished-calls.test.ts",
+  "test/csp/pipeline/late-use.test.ts",
+  "test/runtime/tracking.isolated.test.ts",
+];
+
 /** Returns the position of the entry of GATE that selects a long test, or -1. */
 export function gatePositionOf(file: string): number {
   if (NOT_IN_GATE.includes(file)) return -1;
