@@ -18,6 +18,7 @@ export const releases: readonly string[] = [
   "ac250080",
   "b7bef4f8",
   "6957ca01",
+  "ec52e607",
 ];
 
 /** The corrected tests of each release, by the names that `npm run test:releases` prints. */

@@ -83,6 +83,8 @@ const withBackups = [
   "b7bef4f8/restored-data",
   "6957ca01/data",
   "6957ca01/restored-data",
+  "ec52e607/data",
+  "ec52e607/restored-data",
 ];
 
 it.each(["6f71040/data", "6f71040/marked-data", ...withBackups])(
