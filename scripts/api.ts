@@ -12,6 +12,7 @@ import {
   ExtractorLogLevel,
 } from "@microsoft/api-extractor";
 import { readArguments } from "../src/tools/cli/command-line.ts";
+import { HEADING } from "./api/signature-types.ts";
 import { entryPoints, gainedMembers, mergeNames, parseNames, readSurface } from "./api/surface.ts";
 import { mustRun } from "./command.ts";
 
@@ -54,6 +55,9 @@ await mustRun(["tsc", "-p", "tsconfig.build.json", "--emitDeclarationOnly", "--o
 
 const configs = entryPoints(root).map(configOf);
 const additionalEntryPoints = configs.map((config) => config.mainEntryPointFilePath);
+// The types that are exported only for the compiler would be repeated in most reports.
+for (const file of additionalEntryPoints)
+  writeFileSync(file, readFileSync(file, "utf8").split(HEADING)[0] ?? "");
 let compilerState: CompilerState | undefined;
 let isCurrent = true;
 for (const config of configs) {

@@ -12,3 +12,24 @@ export { acquire, doContext, doOnce, goInGroup, lock, rLock, wait } from "./csp/
 export { withLockOperation as withLock } from "./csp/sync/with-lock.ts";
 export { sleepOperation as sleep } from "./csp/time/sleep.ts";
 export type { Operation, Parked } from "./runtime/operation.ts";
+
+/** Types that these signatures mention. A project that emits declarations needs their names. */
+
+export type { OneShotCase, RecvCase, SendCase } from "./csp/case.ts";
+export type { Received, RecvChan, SendChan, Uninferred } from "./csp/chan-types.ts";
+export type { Context } from "./csp/context/context.ts";
+export type { Attempt, RetryOptions } from "./csp/pipeline/retry.ts";
+export type { CaseEvent, CaseList, Cases, SelectEvent } from "./csp/select.ts";
+export type { Guard, Permit } from "./csp/sync/guard.ts";
+export type {
+  Acquirable,
+  Doable,
+  DoableWithContext,
+  Joinable,
+  Lockable as AnyLock,
+  ReadLockable,
+  Waitable,
+} from "./csp/sync/operations.ts";
+export type { LockOptions } from "./csp/sync/with-lock.ts";
+export type { Cancel } from "./runtime/cancellation/cancel.ts";
+export type { ChannelIterator } from "./runtime/iterators.ts";

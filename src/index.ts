@@ -49,3 +49,8 @@ export {
   type Parked,
 } from "./runtime/operation.ts";
 export { PanicError } from "./runtime/panic.ts";
+
+/** Types that these signatures mention. A project that emits declarations needs their names. */
+
+export type { Uninferred } from "./csp/chan-types.ts";
+export type { GoroutineFunction } from "./runtime/runqueue.ts";

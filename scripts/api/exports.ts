@@ -1,9 +1,10 @@
 // Reads the exports of entry points with the compiler. It leaves out the internals that a release has exported, which
-// leaked.json lists as patterns of their full names.
+// leaked.json lists as patterns of their full names, and the types that are exported only for the compiler.
 
 import { join } from "node:path";
 import ts from "typescript-6";
 import leaked from "./leaked.json" with { type: "json" };
+import { isSignatureType } from "./signature-types.ts";
 import { entryPoints } from "./surface.ts";
 
 export interface Export {
@@ -30,6 +31,7 @@ export function readLibrary(root: string, names: readonly string[]): Library {
   const checker = program.getTypeChecker();
   const exportsOf = (module: ts.Symbol, entryPoint: string, prefix: string): Export[] =>
     checker.getExportsOfModule(module).flatMap((exported) => {
+      if (isSignatureType(exported)) return [];
       const name = prefix + exported.name;
       const isAlias = exported.flags & ts.SymbolFlags.Alias;
       const symbol = isAlias ? checker.getAliasedSymbol(exported) : exported;

@@ -1,7 +1,7 @@
 // The types in the signatures of the reference pages that have no entry of their own.
 
-/** The types that appear in signatures, but are not exported. Each page lists those that it uses. */
-export const UNEXPORTED_TYPES: Readonly<Record<string, string>> = {
+/** Their meanings by name. Each page lists those that it uses. */
+export const UNLISTED_TYPES: Readonly<Record<string, string>> = {
   Acquirable: "A `Semaphore`, or one that worker threads share.",
   GoroutineFunction: "A plain, async or generator function that `go` can start.",
   Lockable: "A `Mutex`, an `RWMutex` or its `rLocker()`, or a lock that worker threads share.",

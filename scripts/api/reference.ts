@@ -10,7 +10,7 @@ import { readText } from "../../src/tools/root.ts";
 import { commentOf } from "./comments.ts";
 import { declarationOf, Entries, headingOf, isDocumented, linkTo } from "./entries.ts";
 import { type Export, isDeprecated, isErrorClass, type Library, readLibrary } from "./exports.ts";
-import { UNEXPORTED_TYPES } from "./pages.ts";
+import { UNLISTED_TYPES } from "./pages.ts";
 import topics from "./topics.json" with { type: "json" };
 
 interface Chapter {
@@ -167,7 +167,7 @@ function typeRows(
   return names
     .filter((name) => !isKnown(name))
     .map((name) => {
-      const meaning = UNEXPORTED_TYPES[name];
+      const meaning = UNLISTED_TYPES[name];
       if (meaning !== undefined) return [`\`${name}\``, meaning];
       const core = library.exports.find(
         (each) => each.entryPoint === "goroutine-kit" && each.name === name,

@@ -4,12 +4,17 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import ts from "typescript-6";
+import { isSignatureType } from "./signature-types.ts";
 
 export interface Surface {
   /** The members of each export, by a key such as `goroutine-kit/sync Mutex`. Static members start with a dot. */
   readonly exports: ReadonlyMap<string, readonly string[]>;
   /** The members that a program must write if it implements an exported interface or object type. */
   readonly required: ReadonlyMap<string, readonly string[]>;
+  /** The keys of the types that are exported only for the compiler. Their members are not listed. */
+  readonly signatureTypes: ReadonlySet<string>;
+  /** Those of them whose name another entry point has for another type, or for a value. */
+  readonly ambiguous: readonly string[];
   /** Optional properties of `…Options` types that reject `undefined` under `exactOptionalPropertyTypes`. */
   readonly optionsRejectingUndefined: readonly string[];
 }
@@ -50,6 +55,9 @@ export function readSurface(root: string): Surface {
   const exports = new Map<string, readonly string[]>();
   const required = new Map<string, readonly string[]>();
   const optionsRejectingUndefined: string[] = [];
+  const signatureTypes = new Map<string, ts.Symbol>();
+  /** The targets of each exported name; null for a value. */
+  const meanings = new Map<string, Set<ts.Symbol | null>>();
 
   const membersOf = (type: ts.Type): ts.Symbol[] => type.getProperties().filter(isPublic);
   const visit = (module: ts.Symbol, prefix: string): void => {
@@ -58,6 +66,14 @@ export function readSurface(root: string): Surface {
       const symbol =
         exported.flags & ts.SymbolFlags.Alias ? checker.getAliasedSymbol(exported) : exported;
       if (symbol.flags & ts.SymbolFlags.Module) visit(symbol, `${key}.`);
+      const isTypeOnly = exported.declarations?.some(ts.isTypeOnlyImportOrExportDeclaration);
+      const meaning = symbol.flags & ts.SymbolFlags.Value && !isTypeOnly ? null : symbol;
+      meanings.set(exported.name, (meanings.get(exported.name) ?? new Set()).add(meaning));
+      if (isSignatureType(exported)) {
+        signatureTypes.set(key, exported);
+        exports.set(key, []);
+        continue;
+      }
       const members = membersOf(checker.getDeclaredTypeOfSymbol(symbol));
       const statics = membersOf(checker.getTypeOfSymbol(symbol));
       exports.set(key, [
@@ -86,7 +102,16 @@ export function readSurface(root: string): Surface {
     if (module === undefined) throw new Error(`${file}, the source of ${name}, is not a module`);
     visit(module, `${name} `);
   }
-  return { exports, required, optionsRejectingUndefined };
+  const ambiguous = [...signatureTypes]
+    .filter(([, { name }]) => meanings.get(name)?.size !== 1)
+    .map(([key]) => key);
+  return {
+    exports,
+    required,
+    signatureTypes: new Set(signatureTypes.keys()),
+    ambiguous,
+    optionsRejectingUndefined,
+  };
 }
 
 /** Reports whether the package declares this member, and a program can name it. */

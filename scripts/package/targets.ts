@@ -10,6 +10,7 @@ import { moduleOf } from "../../test/api/strict/table.ts";
 import { BROWSER_PATHS, type Browser, findBrowser, runInBrowser } from "../browser.ts";
 import type { Command } from "../command.ts";
 import { type Attempt, attempt, INSTALL, type Target } from "./attempts.ts";
+import { declarations } from "./declarations.ts";
 import { readme } from "./installers.ts";
 import { compilers, RESOLUTIONS } from "./module-modes.ts";
 import { readPage, serveFiles, startServer } from "./page.ts";
@@ -383,6 +384,7 @@ function typescript(name: string, version: string, tools?: readonly string[]): T
 export const targets: readonly Target[] = [
   node,
   weight,
+  declarations,
   git,
   readme,
   command,

@@ -39,6 +39,9 @@ function readJson(path) {
 
 /** @param {import("typedoc").Application} app */
 export function load(app) {
+  app.converter.on(Converter.EVENT_BEGIN, ({ programs }) => {
+    for (const program of programs) hideSignatureTypes(program.getTypeChecker());
+  });
   app.converter.on(Converter.EVENT_RESOLVE_BEGIN, ({ project }) => {
     const all = Object.values(project.reflections);
     for (const module of all.filter((each) => each.kindOf(ReflectionKind.Module))) {
@@ -82,6 +85,20 @@ export function load(app) {
       groupByTopic(project.getChildByName([name]), topics);
     nameCases(project, project.getChildByName(["goroutine-kit", "Cases"]));
   });
+}
+
+/**
+ * Hides the types that are exported only for the compiler; see scripts/api/signature-types.ts. Removing them afterwards
+ * would be too late, since typedoc documents a type in the first module that exports it.
+ */
+function hideSignatureTypes(checker) {
+  const { getExportsOfModule } = checker;
+  const isShown = ({ declarations: [first] = [] }) =>
+    !first
+      ?.getSourceFile()
+      .text.slice(0, first.end)
+      .includes("/** Types that these signatures mention.");
+  checker.getExportsOfModule = (module) => getExportsOfModule(module).filter(isShown);
 }
 
 /** Puts examples right below the description, instead of below all parameters and errors. */

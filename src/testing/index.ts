@@ -20,3 +20,8 @@ export { randomBelow, randomUnit } from "./random.ts";
 export type { Program, Run } from "./run.ts";
 export { allBlocked, external, preload, type Recording, record, simulate } from "./simulate.ts";
 export type { LineWriter } from "./transcript.ts";
+
+/** Types that these signatures mention. A project that emits declarations needs their names. */
+
+export type { GoroutineState, ParkedWait, Snapshot } from "../runtime/diagnostics/report.ts";
+export type { Parked } from "../runtime/operation.ts";

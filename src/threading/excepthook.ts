@@ -10,7 +10,7 @@ import { NotCallableError, SystemExit } from "./errors.ts";
 import { framesOf, traceback } from "./traceback.ts";
 
 /** The part of a Thread that a hook needs. Hooks get the Thread itself. */
-interface Named {
+export interface Named {
   readonly name: string;
   readonly ident: number | undefined;
 }

@@ -35,3 +35,7 @@ export { RLock } from "./rlock.ts";
 export { BoundedSemaphore, Semaphore } from "./semaphore.ts";
 export { Thread, type ThreadOptions } from "./thread.ts";
 export { monotonic, sleep, Timer } from "./time.ts";
+
+/** Types that these signatures mention. A project that emits declarations needs their names. */
+
+export type { Named } from "./excepthook.ts";

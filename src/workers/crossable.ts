@@ -103,7 +103,7 @@ type UncrossableArguments<A extends unknown[], More> = {
  * Names the parts of a signature that cannot cross. No function has this property, so the compiler reports
  * it.
  */
-interface CannotCross<Paths extends string> {
+export interface CannotCross<Paths extends string> {
   readonly "cannot cross to another thread": Paths;
 }
 

@@ -12,7 +12,7 @@ import {
 import { root } from "../repository/sources.ts";
 
 const promised = parseNames(readFileSync(new URL("names.txt", import.meta.url), "utf8"));
-const { exports, required, optionsRejectingUndefined } = readSurface(root);
+const { exports, required, ambiguous, optionsRejectingUndefined } = readSurface(root);
 
 describe("the public API", () => {
   it("has every name that it ever had", () => {
@@ -38,6 +38,11 @@ describe("the public API", () => {
     expect(gainedMembers(recorded, required)).toEqual([`${key}: warmUp`]);
     expect(required.get("goroutine-kit/streams ReadableOptions")).toEqual([]);
     expect(required.has("goroutine-kit/sync Mutex")).toBe(false);
+  });
+
+  // Otherwise, a program that re-exports two entry points with `export *` would stop compiling. Rename it with `as`.
+  it("exports no type for the compiler under a name that means something else in another entry point", () => {
+    expect(ambiguous).toEqual([]);
   });
 
   it("accepts undefined for every option, so that a caller can pass on one that may be missing", () => {

@@ -5,12 +5,13 @@ import { describe, expect, it } from "vitest";
 import { anchorOf } from "../../bench/report/document/document.ts";
 import { isLeaked } from "../../scripts/api/exports.ts";
 import { referencesOf } from "../../scripts/api/reference.ts";
-import { parseNames } from "../../scripts/api/surface.ts";
+import { parseNames, readSurface } from "../../scripts/api/surface.ts";
 import { REFERENCE_PAGES } from "../../site/api/pages.ts";
 import { ROOT, readText } from "../../src/tools/root.ts";
 
 const read = (name: string): string => readText(join(ROOT, `docs/${name}.md`));
 const names = parseNames(readText(join(ROOT, "test/api/names.txt")));
+const { signatureTypes } = readSurface(ROOT);
 
 function anchorsOf(page: string): string[] {
   return (read(page).match(/(?<=^#+ ).*/gm) ?? []).map(anchorOf);
@@ -54,7 +55,7 @@ describe("the reference pages", () => {
 describe.each(REFERENCE_PAGES)("docs/$name.md", ({ name: page, entryPoints }) => {
   it.each(entryPoints)("has every export of %s", (entryPoint) => {
     const exported = [...names.keys()]
-      .filter((key) => key.startsWith(`${entryPoint} `))
+      .filter((key) => key.startsWith(`${entryPoint} `) && !signatureTypes.has(key))
       .map((key) => key.slice(entryPoint.length + 1))
       .filter((name) => !isLeaked(entryPoint, name));
     const isListed = (name: string): boolean =>

@@ -28,3 +28,11 @@ export {
   SignalError,
 } from "./errors.ts";
 export { contextFromSignal } from "./parents.ts";
+
+/** Types that these signatures mention. A project that emits declarations needs their names. */
+
+export type { Cancel } from "../../runtime/cancellation/cancel.ts";
+export type { ChannelIterator } from "../../runtime/iterators.ts";
+export type { Parked } from "../../runtime/operation.ts";
+export type { Received, RecvChan } from "../chan-types.ts";
+export type { GoroutineBody } from "../go.ts";

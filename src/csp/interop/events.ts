@@ -186,3 +186,9 @@ const whenFull: Readonly<Record<Overflow, WhenFull>> = {
     feed.fail(new OverflowError(name, feed.channel.cap));
   },
 };
+
+/** Types that these signatures mention. A project that emits declarations needs their names. */
+
+export type { Cancel } from "../../runtime/cancellation/cancel.ts";
+export type { ChannelIterator } from "../../runtime/iterators.ts";
+export type { Received, RecvChan } from "../chan-types.ts";

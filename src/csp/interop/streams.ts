@@ -280,3 +280,9 @@ export function toWritableStream<T>(
     abort,
   });
 }
+
+/** Types that these signatures mention. A project that emits declarations needs their names. */
+
+export type { Cancel } from "../../runtime/cancellation/cancel.ts";
+export type { ChannelIterator } from "../../runtime/iterators.ts";
+export type { IfStrict, Received, RecvChan, SendChan, Uninferred } from "../chan-types.ts";

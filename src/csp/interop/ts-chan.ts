@@ -368,3 +368,11 @@ class ForeignSend<T> extends ForeignCase<void> {
     return () => this.#sender.removeSender(callback);
   }
 }
+
+/** Types that these signatures mention. A project that emits declarations needs their names. */
+
+export type { Cancel } from "../../runtime/cancellation/cancel.ts";
+export type { ChannelIterator } from "../../runtime/iterators.ts";
+export type { Parked } from "../../runtime/operation.ts";
+export type { RecvCase, SendCase } from "../case.ts";
+export type { Chan, IfStrict, Received } from "../chan-types.ts";

@@ -43,3 +43,22 @@ export { SharedOnce } from "./shared/once.ts";
 export { SharedRWMutex } from "./shared/rw-mutex.ts";
 export { SharedSemaphore } from "./shared/semaphore.ts";
 export { SharedWaitGroup } from "./shared/wait-group.ts";
+
+/** Types that these signatures mention. A project that emits declarations needs their names. */
+
+export type { Cancel } from "../../runtime/cancellation/cancel.ts";
+export type { ChannelIterator } from "../../runtime/iterators.ts";
+export type { Operation as GeneratorOperation, Parked } from "../../runtime/operation.ts";
+export type { SharedReceived } from "../../workers/channel/shared-channel.ts";
+export type { CannotCross, CheckedWith } from "../../workers/crossable.ts";
+export type { Received, RecvChan, SendChan } from "../chan-types.ts";
+export type { Context } from "../context/context.ts";
+export type { GoroutineBody } from "../go.ts";
+export type { Guard, Permit } from "../sync/guard.ts";
+export type { Checked } from "./crossable.ts";
+export type {
+  CheckedGenerator,
+  GeneratorFunctionOf,
+  IfGenerator,
+  InfersIterator,
+} from "./pool/streaming-types.ts";

@@ -15,3 +15,11 @@ export { AbortError, type Attempt, type RetryOptions, retry } from "./retry.ts";
 export type { Source } from "./source.ts";
 export type { Stream } from "./stream.ts";
 export { debounce, throttle } from "./throttle.ts";
+
+/** Types that these signatures mention. A project that emits declarations needs their names. */
+
+export type { Cancel } from "../../runtime/cancellation/cancel.ts";
+export type { ChannelIterator } from "../../runtime/iterators.ts";
+export type { Operation as GeneratorOperation, Parked } from "../../runtime/operation.ts";
+export type { Received, RecvChan } from "../chan-types.ts";
+export type { Context } from "../context/context.ts";

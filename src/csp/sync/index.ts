@@ -21,3 +21,13 @@ export { Semaphore } from "./semaphore.ts";
 export * as singleflight from "./singleflight.ts";
 export { WaitGroup } from "./wait-group.ts";
 export { type LockOptions, withLock } from "./with-lock.ts";
+
+/** Types that these signatures mention. A project that emits declarations needs their names. */
+
+export type { Cancel } from "../../runtime/cancellation/cancel.ts";
+export type { ChannelIterator } from "../../runtime/iterators.ts";
+export type { Operation as GeneratorOperation, Parked } from "../../runtime/operation.ts";
+export type { Received, RecvChan } from "../chan-types.ts";
+export type { Context } from "../context/context.ts";
+export type { GoroutineBody } from "../go.ts";
+export type { Acquirable, Lockable as AnyLock } from "./operations.ts";

@@ -6,3 +6,11 @@ export { now, since, until } from "./now.ts";
 export { sleep } from "./sleep.ts";
 export { newTicker, type Ticker, tick } from "./ticker.ts";
 export { after, newTimer, type Timer } from "./timer.ts";
+
+/** Types that these signatures mention. A project that emits declarations needs their names. */
+
+export type { Cancel } from "../../runtime/cancellation/cancel.ts";
+export type { ChannelIterator } from "../../runtime/iterators.ts";
+export type { Parked } from "../../runtime/operation.ts";
+export type { Received, RecvChan } from "../chan-types.ts";
+export type { GoroutineBody } from "../go.ts";

@@ -57,7 +57,7 @@ type Checked<Out> =
   | { readonly value: Out; readonly issues?: undefined }
   | { readonly issues: readonly Issue[] };
 
-interface Issue {
+export interface Issue {
   readonly message: string;
   readonly path?: readonly (PropertyKey | { readonly key: PropertyKey })[] | undefined;
 }

@@ -8,3 +8,11 @@ export * from "./errors.ts";
 export { type Lease, type LeaseBucketOptions, type LeaseOptions, NatsLeases } from "./lease.ts";
 export { NatsQueue, type QueueOptions, type QueueStatus, type SendOptions } from "./queue.ts";
 export type { Receiver, ReceiverOptions } from "./receiver.ts";
+
+/** Types that these signatures mention. A project that emits declarations needs their names. */
+
+export type { Received, RecvChan } from "../../csp/chan-types.ts";
+export type { Context } from "../../csp/context/context.ts";
+export type { Cancel } from "../../runtime/cancellation/cancel.ts";
+export type { ChannelIterator } from "../../runtime/iterators.ts";
+export type { Issue } from "./codec.ts";

@@ -2,3 +2,7 @@
 
 export { newGeneratorNode } from "./compat/old-names.ts";
 export { newNode } from "./node.ts";
+
+/** Types that these signatures mention. A project that emits declarations needs their names. */
+
+export type * from "../node/signature-types.ts";

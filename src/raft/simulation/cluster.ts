@@ -57,7 +57,7 @@ export interface Member {
 }
 
 /** A running node, from its start until it stops or crashes. */
-interface Life {
+export interface Life {
   readonly node: RaftNode<RegisterAnswer>;
   readonly transport: Transport;
   readonly machine: Machine;

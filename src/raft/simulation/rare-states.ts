@@ -19,13 +19,13 @@ import {
 } from "../rules/index.ts";
 
 /** A node after a turn, with a summary of its state before. */
-interface Turn {
+export interface Turn {
   readonly raft: Raft;
   readonly effects: Effects;
   readonly before: Summary;
 }
 
-interface Summary {
+export interface Summary {
   readonly role: Role;
   readonly term: number;
   readonly last: Entry | undefined;

@@ -8,3 +8,18 @@ export { MemoryDisk, MemoryStorage } from "./memory.ts";
 export { nodeDirectory } from "./node-directory.ts";
 export type { TornTail } from "./recovery.ts";
 export type { ClusterMemory, StateBytes, Storage, StoredSnapshot } from "./storage.ts";
+
+/** Types that these signatures mention. A project that emits declarations needs their names. */
+
+export type {
+  Chunk,
+  Configuration,
+  Entry,
+  EntryKind,
+  HardState,
+  NodeId,
+  Recovered,
+  Write,
+} from "../rules/index.ts";
+export type { SnapshotChunk, SnapshotDescription } from "../rules/messages.ts";
+export type { DiskFile } from "./directory.ts";

@@ -11,7 +11,7 @@ import { FrameReader, frameOf } from "./frames.ts";
 /**
  * The interface of sockets.ts's ByteStream. Importing that class would make every user of this file need Node's types.
  */
-interface Bytes {
+export interface Bytes {
   readonly remote: string;
   readonly bufferedBytes: number;
   handleWith(handler: { received(bytes: Uint8Array): void; closed(reason: string): void }): void;

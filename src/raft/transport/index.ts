@@ -16,3 +16,33 @@ export { type PeerStatus, TcpTransport } from "./tcp.ts";
 export type { TcpObserver, TcpOptions, TlsCertificates } from "./tcp-options.ts";
 export type { Receiver, Transport } from "./transport.ts";
 export { type Inbox, WorkerTransport } from "./worker.ts";
+
+/** Types that these signatures mention. A project that emits declarations needs their names. */
+
+export type { Cancel } from "../../runtime/cancellation/cancel.ts";
+export type { ChannelIterator } from "../../runtime/iterators.ts";
+export type { SharedChannel, SharedReceived } from "../../workers/channel/shared-channel.ts";
+export type { Configuration, Entry, EntryKind, MessageLimits, NodeId } from "../rules/index.ts";
+export type {
+  Append,
+  AppendAccepted,
+  AppendRejected,
+  Campaign,
+  ChunkAccepted,
+  ForwardingOffer,
+  Heartbeat,
+  HeartbeatReply,
+  Message,
+  PreVote,
+  PreVoteReply,
+  ReadReply,
+  ReadRequest,
+  Removed,
+  SnapshotChunk,
+  SnapshotDescription,
+  TimeoutNow,
+  Vote,
+  VoteReply,
+} from "../rules/messages.ts";
+export type { Bytes, FramedStream, ValueHandler } from "./framed-stream.ts";
+export type { Traffic } from "./peer-link.ts";

@@ -16,3 +16,15 @@ export { OsThread, type OsThreadOptions } from "./os-thread.ts";
 export { portable } from "./portable.ts";
 export { ProcessPoolExecutor, type ProcessPoolOptions } from "./process-pool-executor.ts";
 export * from "./shared-objects.ts";
+
+/** Types that these signatures mention. A project that emits declarations needs their names. */
+
+export type { CannotCross, CheckedWith } from "../../workers/crossable.ts";
+export type {
+  Iterables,
+  MapOptions as ExecutorMapOptions,
+  ShutdownOptions,
+} from "../futures/executor.ts";
+export type { Future as FutureInstance } from "../futures/future.ts";
+export type { Held } from "../lockable.ts";
+export type { ThreadOptions } from "../thread.ts";

@@ -36,7 +36,7 @@ export function changeBytes({ key, value }: Change): number {
 }
 
 /** The changes that a feed can catch up with; see `History`. */
-interface Past {
+export interface Past {
   readonly after: number;
   page(keys: Keys, after: number): { changes: Change[]; hasMore: boolean } | null;
 }
