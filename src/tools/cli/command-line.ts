@@ -9,6 +9,7 @@
  */
 
 import { existsSync, realpathSync } from "node:fs";
+import { resolve } from "node:path";
 import process from "node:process";
 import { pathToFileURL } from "node:url";
 import { type ParseArgsConfig, parseArgs } from "node:util";
@@ -188,6 +189,17 @@ function isYes(name: string, text: string | undefined): boolean {
 }
 
 /**
+ * Drops a leading `--`, which npm consumes but pnpm and Yarn pass on. It stays if it protects the name of a file that
+ * starts with a dash.
+ */
+export function withoutSeparator(args: readonly string[]): readonly string[] {
+  const [first, ...rest] = args;
+  const isFile = (arg: string): boolean =>
+    ["", process.env["INIT_CWD"] ?? ""].some((folder) => existsSync(resolve(folder, arg)));
+  return first === "--" && !rest.some((arg) => arg.startsWith("-") && isFile(arg)) ? rest : args;
+}
+
+/**
  * Reads the command line of this process, for a script that continues at its top level. Returns the result of `read`.
  * Ends the process after `--help`, or if the command line is invalid.
  */
@@ -200,7 +212,8 @@ export async function readArguments<const K extends Kinds, Result>(
     out: (text) => process.stdout.write(text),
     err: (text) => process.stderr.write(text),
   };
-  const status = await runCommand(command, process.argv.slice(2), output, (values, positionals) => {
+  const args = withoutSeparator(process.argv.slice(2));
+  const status = await runCommand(command, args, output, (values, positionals) => {
     results.push(read(values, positionals));
     return 0;
   });
@@ -219,7 +232,7 @@ export async function runIfMain(
     existsSync(program) &&
     url === pathToFileURL(realpathSync(program)).href
   )
-    process.exitCode = await run(args, terminalOf(process));
+    process.exitCode = await run(withoutSeparator(args), terminalOf(process));
 }
 
 /** Like `runIfMain`, but then ends the process, since a user's suite may have left a timer or a socket open. */

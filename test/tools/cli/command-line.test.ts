@@ -1,10 +1,16 @@
 // The rules that all commands share: exit statuses, and flags before the environment.
 
-import { expect, it } from "vitest";
-import { runCommand, UsageError, wholeNumber } from "../../../src/tools/cli/command-line.ts";
+import { expect, it, onTestFinished, vi } from "vitest";
+import {
+  runCommand,
+  UsageError,
+  wholeNumber,
+  withoutSeparator,
+} from "../../../src/tools/cli/command-line.ts";
 import { backup } from "../../../src/tools/cli/raft/backup.ts";
 import { serve } from "../../../src/tools/cli/raft/serve.ts";
 import { runCaptured } from "../../run-captured.ts";
+import { folderWith } from "../../temporary-folder.ts";
 
 const command = {
   name: "tool",
@@ -43,6 +49,15 @@ it("a mistake ends with 2 and the usage, a failure with 1, and a bug is thrown",
   expect(await run(bug, "--help")).toEqual({ status: 0, out: "usage: tool\n", err: "" });
   for (const arg of ["--other", "--file", "word"]) expect((await run(bug, arg)).status).toBe(2);
   await expect(run(bug)).rejects.toBe(bug);
+});
+
+it("a leading -- is dropped, unless a file needs it", () => {
+  vi.stubEnv("INIT_CWD", folderWith({ "-odd.ts": "" }));
+  onTestFinished(() => void vi.unstubAllEnvs());
+  expect(withoutSeparator(["--", "raft", "--quick"])).toEqual(["raft", "--quick"]);
+  expect(withoutSeparator(["--"])).toEqual([]);
+  for (const args of [[], ["--quick", "--", "a.ts"], ["--", "a.ts", "-odd.ts"]])
+    expect(withoutSeparator(args)).toEqual(args);
 });
 
 it("whole numbers are checked against their range", () => {
