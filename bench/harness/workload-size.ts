@@ -12,10 +12,11 @@ export function argumentOf(name: string, size: Size, runLength: RunLength): stri
   return `${name}${size.kind === "calibrated" ? ">=" : "="}${sizeFor(size, runLength)}`;
 }
 
-/** Parses the output of `argumentOf` for these workloads. */
+/** Parses the output of `argumentOf` for a table of workloads, or a list of their names. */
 export function readArgument(argument: string, workloads: object): { name: string; size: number } {
   const [, name = "", size] = /^([\w-]+)>?=(\d+)$/.exec(argument) ?? [];
-  if (Object.hasOwn(workloads, name)) return { name, size: Number(size) };
+  const names = Array.isArray(workloads) ? workloads : Object.keys(workloads);
+  if (names.includes(name)) return { name, size: Number(size) };
   throw new Error(`${argument} is not a known workload with a size`);
 }
 
