@@ -1,7 +1,7 @@
 // What surrounds a measurement: environment variables, a program's own output, signals and pauses.
 
 import { join } from "node:path";
-import { afterEach, describe, expect, it, vi } from "vitest";
+import { afterEach, beforeAll, describe, expect, it, vi } from "vitest";
 import { speedVariables } from "../../../src/tools/benchmark/processes/environment.ts";
 import { explainExit, runInterleaved } from "../../../src/tools/benchmark/processes/group.ts";
 import { runningMs } from "../../../src/tools/benchmark/processes/pauses.ts";
@@ -114,17 +114,39 @@ it.each([
 });
 
 describe("a pause", () => {
-  /** Until it is restored, the wall clock is an hour ahead of the last beat, as it is just after a laptop's sleep. */
-  function sleepAnHour() {
-    const { now } = Date;
-    return vi.spyOn(Date, "now").mockImplementation(() => now() + 3_600_000);
-  }
+  const { now } = Date;
+  /** Until it is restored, the wall clock is ahead of the last beat, as it is just after a laptop's sleep. */
+  const stepClock = (ms: number) => vi.spyOn(Date, "now").mockImplementation(() => now() + ms);
+  const sleepAnHour = () => stepClock(3_600_000);
 
-  it("repeats its round, and keeps the finished ones", async () => {
+  beforeAll(async () => {
     // The watching thread has started once the clock can stand still.
     const asleep = sleepAnHour();
-    await expect.poll(() => runningMs() === runningMs(), { timeout: 60_000 }).toBe(true);
+    await vi.waitUntil(() => runningMs() === runningMs(), { timeout: 60_000 });
     asleep.mockRestore();
+  }, 60_000);
+
+  it("is not a wall clock that is corrected by seconds", async () => {
+    let calls = 0;
+    const { notices } = await measuring(() => {
+      stepClock(5_000 * ++calls);
+      return oneSample(1);
+    });
+    expect([calls, notices.join()]).toEqual([3, expect.not.stringContaining("paused")]);
+  });
+
+  it("in every attempt keeps the last one, with a warning", async () => {
+    // The clock is ahead whenever an attempt ends, and right when the next one begins.
+    let steps = 0;
+    const { suites, notices } = await measuring(() => {
+      vi.spyOn(Date, "now").mockImplementationOnce(() => now() + 3_600_000);
+      return oneSample(++steps);
+    });
+    expect(suites[0]?.rows[0]?.programs[0]?.outcome).toMatchObject({ samples: [10, 20, 30] });
+    expect(notices.filter((text) => text.includes("The last one was kept"))).toHaveLength(1);
+  });
+
+  it("repeats its round, and keeps the finished ones", async () => {
     let calls = 0;
     const results = await measuring((own) => {
       if (++calls !== 2) return oneSample(calls);

@@ -11,18 +11,20 @@ import { Worker } from "node:worker_threads";
 const BEAT_MS = 100;
 /** A busy machine delays a beat by much less. */
 const PAUSE_MS = 1_000;
-
 /**
- * The slots of the shared state. Gaps are measured by the wall clock, since on Linux the monotonic clock stops during a
- * sleep. `LOST` is the monotonic time that the pauses took.
+ * On Linux the monotonic clock stops during a sleep, which only the wall clock shows. That clock needs a longer gap, since
+ * some machines, such as those with WSL, keep correcting it by several seconds.
  */
+const SLEEP_MS = 30_000;
+
+/** The slots of the shared state. `LOST` is the monotonic time that the pauses took. */
 const [WALL_BEAT, MONOTONIC_BEAT, PAUSES, LOST] = [0, 1, 2, 3];
 
 const HEART = `
 const state = require("node:worker_threads").workerData;
 const beat = () => {
   const [wallMs, ms] = [Date.now(), Number(process.hrtime.bigint()) / 1e6];
-  if (wallMs - state[${WALL_BEAT}] > ${PAUSE_MS}) {
+  if (ms - state[${MONOTONIC_BEAT}] > ${PAUSE_MS} || wallMs - state[${WALL_BEAT}] > ${SLEEP_MS}) {
     state[${PAUSES}]++;
     state[${LOST}] += ms - state[${MONOTONIC_BEAT}];
   }
@@ -37,7 +39,7 @@ let shared: Float64Array | undefined;
 function startHeart(): Float64Array {
   const state = new Float64Array(new SharedArrayBuffer(4 * Float64Array.BYTES_PER_ELEMENT));
   // No gap is counted before the first beat, or after the last.
-  const stop = (): void => void (state[WALL_BEAT] = Number.POSITIVE_INFINITY);
+  const stop = (): void => void state.fill(Number.POSITIVE_INFINITY, WALL_BEAT, PAUSES);
   stop();
   new Worker(HEART, { eval: true, workerData: state, execArgv: [], env: {} })
     .on("error", stop)
@@ -48,10 +50,11 @@ function startHeart(): Float64Array {
 /** Returns the number of pauses so far, and the monotonic time without them. */
 function observe(): { readonly pauses: number; readonly runningMs: number } {
   const [wallBeatMs = 0, beatMs = 0, pauses = 0, lostMs = 0] = (shared ??= startHeart());
+  const ms = Number(process.hrtime.bigint()) / 1e6;
   // Just after a pause, this thread may run before the next beat.
-  return Date.now() - wallBeatMs > PAUSE_MS
+  return ms - beatMs > PAUSE_MS || Date.now() - wallBeatMs > SLEEP_MS
     ? { pauses: pauses + 1, runningMs: beatMs - lostMs }
-    : { pauses, runningMs: Number(process.hrtime.bigint()) / 1e6 - lostMs };
+    : { pauses, runningMs: ms - lostMs };
 }
 
 /** A clock in milliseconds that stands still during a pause. */
@@ -83,19 +86,20 @@ const MAX_ATTEMPTS = 10;
 
 /**
  * Calls `attempt` until no pause interrupts it, or until the run is stopped, and returns its result. An interrupted attempt
- * runs to its end, since a suite may have tied more than one round's processes to the signal.
+ * runs to its end, since a suite may have tied more than one round's processes to the signal. The last attempt counts even if
+ * it was interrupted, and `onPause` is then called with false.
  */
 export async function withoutPause<T>(
   signal: AbortSignal,
   attempt: () => Promise<T>,
-  onRepeat?: () => void,
+  onPause?: (isRepeated: boolean) => void,
 ): Promise<T> {
-  for (let attempts = 0; attempts < MAX_ATTEMPTS; attempts++) {
+  for (let attempts = 1; ; attempts++) {
     const { pauses } = observe();
     const result = (async () => attempt())();
     await Promise.allSettled([result]);
     if (signal.aborted || observe().pauses <= pauses) return result;
-    onRepeat?.();
+    onPause?.(attempts < MAX_ATTEMPTS);
+    if (attempts === MAX_ATTEMPTS) return result;
   }
-  throw new Error(`the machine paused during each of ${MAX_ATTEMPTS} attempts at a round`);
 }

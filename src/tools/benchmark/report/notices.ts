@@ -36,7 +36,7 @@ export function machineNotices({ canPin }: Machine, rows: readonly RowResult[]):
     comparisons.some(({ verdict }) => verdict === "noisy"),
   );
   const notice = sharing
-    ? `The machine was busy during the run: ${sharing}. A quiet machine decides more comparisons.`
+    ? `The machine was busy during the run: ${sharing}. That can shift a ratio, and leaves more comparisons undecided.`
     : isUndecided && driftInWords(steady);
   return [...(canPin ? [] : [NOT_PINNED]), ...(notice ? [notice] : [])];
 }
