@@ -36,9 +36,10 @@ const ALL_OPTIONS = {
   ...OPTIONS,
 };
 
-/** Writes the page of a run. The chart library takes a while to load, so it is imported only when needed. */
-const draw: NonNullable<Session["draw"]> = async (report, file) =>
-  (await import("./report/run-page.ts")).writeRunPage(report, file);
+/** The chart library takes a while to load, so it is imported only when needed. */
+const loadPage = () => import("./report/run-page.ts");
+const draw: NonNullable<Session["draw"]> = async (...args) =>
+  (await loadPage()).writeRunPage(...args);
 
 /** Runs the command and returns its exit status. */
 export async function bench(args: readonly string[], output: Output): Promise<number> {
@@ -64,8 +65,13 @@ export async function bench(args: readonly string[], output: Output): Promise<nu
         `give one suite or file, or several .ts, .go and .py files, but not ${targets.join(" and ")}; a list has commas and no spaces`,
       );
     if (target && /\.json$/i.test(target))
-      return replay(savedReport(target, values), values, output, { draw, besidePublished });
+      return replay(savedReport(target, values), values, output, {
+        draw,
+        besidePublished,
+      });
     const session = await sessionOf(areRafts ? targets : target, values);
+    // Ctrl-C also ends the compiler that tsx has started, so the page must be loaded by then. A quick run has none.
+    if (!values.quick) await loadPage();
     return runSession(
       { ...session, draw, besidePublished, command: npmCommand("run bench", args) },
       { ...values, out: values.out ?? REPORT },

@@ -2,16 +2,21 @@
  * `npm start`: compares the programs on this machine, prints the results, and writes the report with its charts and
  * the paper. Exit status: 0, done; 1, a program failed; 2, invalid arguments; 130, interrupted, with the results so
  * far written.
+ *
+ * Invariant: every module is loaded before the measuring starts, because Ctrl-C also ends the compiler that tsx uses.
  */
 
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
+import { stop as stopEsbuild } from "esbuild";
 import { missingLanguages } from "../bench/harness/languages.ts";
 import { BUDGET_MS, LIMIT_MS, REFERENCE, rowsIn, START } from "../bench/presets.ts";
 import { stylesCaption, stylesTable } from "../bench/report/headlines/small-raft.ts";
 import { headlinesOf } from "../bench/report/headlines.ts";
 import { SUITES, suitesOf } from "../bench/suites.ts";
 import type { OutputFolder } from "../site/build/output-folder.ts";
+import { gatherPageData } from "../site/page-data.ts";
+import { reportFiles } from "../site/report.ts";
 import { reportFolder, reportPaths } from "../site/report-folder.ts";
 import { Display, type Output } from "../src/tools/benchmark/display.ts";
 import { columns } from "../src/tools/benchmark/report/blocks.ts";
@@ -133,9 +138,8 @@ async function writePaper(
   display: Display,
   output: Output,
 ): Promise<number> {
-  // Loaded only now, so that loading them does not delay the first result.
-  const { gatherPageData } = await import("../site/page-data.ts");
-  const { reportFiles } = await import("../site/report.ts");
+  // Ctrl-C also ends esbuild's process, which a suite may have started. Once it is stopped, a build starts a new one.
+  await stopEsbuild();
   const table = stylesTable(results);
   if (table.length > 0) {
     display.paragraph("== Language and style");
