@@ -6,7 +6,7 @@
 
 import { statSync } from "node:fs";
 import { join } from "node:path";
-import { shortTitle } from "../../src/tools/benchmark/report/words.ts";
+import { listed, shortTitle } from "../../src/tools/benchmark/report/words.ts";
 import { git } from "../../src/tools/benchmark/results.ts";
 import {
   baselineName,
@@ -20,7 +20,8 @@ import type { Suite } from "../../src/tools/benchmark/suite.ts";
 import { UsageError } from "../../src/tools/cli/command-line.ts";
 import type { Session } from "../../src/tools/cli/compare/session.ts";
 import { Scratch } from "../build.ts";
-import { hasPath, missingDependencies, SMALL_RAFT } from "../harness/tree.ts";
+import { hasOwnVersion } from "../harness/compile.ts";
+import { changedSince, hasPath, missingDependencies, SMALL_RAFT } from "../harness/tree.ts";
 
 /**
  * A comparison with a baseline is judged by a stricter rule, so it needs more rounds than usual. The failover row
@@ -90,7 +91,8 @@ export function withCommit(session: Session, ref: string, commit: string): Sessi
   const hash = commit.slice(0, 8);
   const isEdited = (path: string): boolean =>
     git("diff", "--quiet", commit, "--", path) === undefined;
-  const isSame = !["src", ...sources].some(isEdited);
+  const onPrograms = remarkOnPrograms(session.suite, commit);
+  const isSame = onPrograms.length === 0 && !["src", ...sources].some(isEdited);
   const hint = isEdited(SMALL_RAFT)
     ? ` The suite small-raft measures your edit in ${SMALL_RAFT}.`
     : "";
@@ -104,9 +106,24 @@ export function withCommit(session: Session, ref: string, commit: string): Sessi
       ...(isEdited("src")
         ? ["Both packages are built first, which adds to the estimated time."]
         : []),
+      ...onPrograms,
       ...(isSame ? [`The measured code is identical in both.${hint}`] : []),
     ],
   };
+}
+
+const NAMED_FILES = 3;
+
+/** Says whether an edit of the benchmark's own programs is measured; empty if there is none. */
+function remarkOnPrograms({ name, file }: Suite, commit: string): readonly string[] {
+  if (file !== undefined && hasOwnVersion(commit, file))
+    return [`Each version runs its own ${file}, with the modules that it imports.`];
+  const isOwn = (path: string): number => Number(path.startsWith(`bench/suites/${name}`));
+  const changed = changedSince(commit, ["bench/suites"]).toSorted((a, b) => isOwn(b) - isOwn(a));
+  if (changed.length === 0) return [];
+  const more = changed.length > NAMED_FILES ? [`${changed.length - NAMED_FILES} more`] : [];
+  const files = listed([...changed.slice(0, NAMED_FILES), ...more]);
+  return [`The changes to ${files} are not compared: both versions include them.`];
 }
 
 /** Returns a session that builds both versions, and tells the suite the tree of each program. */

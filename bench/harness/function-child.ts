@@ -1,17 +1,21 @@
-/** The measured process of a function suite: `node function-child.js SUITE PROGRAM --effort RUN_LENGTH`. */
+/** The process of one function: `node function-child.js MODULE PROGRAM SIZE --effort RUN_LENGTH`. With 0, it finds a size. */
 
 import { divertOutput, printResult } from "../../src/tools/benchmark/processes/slice.ts";
 import { type RunLength } from "../../src/tools/benchmark/row.ts";
 import type { Functions } from "./function-suite.ts";
 import { measureAnySpeed, measureTime } from "./measure.ts";
-import type { Program } from "./program.ts";
 import { oneEach, SIZE_STEP } from "./size.ts";
 
-const [suite, name, , runLength] = process.argv.slice(2) as [string, string, string, RunLength];
+type Args = [module: string, program: string, size: string, flag: string, runLength: RunLength];
+const [module, name, given, , runLength] = process.argv.slice(2) as Args;
 divertOutput();
-const { programs }: Functions = await import(`../suites/${suite}.js`);
-const program = programs[name] as Program;
-const workload = { size: { kind: "calibrated", quick: SIZE_STEP }, operations: oneEach } as const;
-const measured = await measureTime(program, workload, SIZE_STEP, runLength, measureAnySpeed);
-await printResult({ workload: "time", ...measured });
+const { programs, expected }: Functions = await import(module);
+const program = programs[name];
+if (program === undefined) throw new Error(`the suite has no function named ${name}`);
+const kind = given === "0" ? "calibrated" : "fixed";
+const workload = { size: { kind }, operations: oneEach } as const;
+const size = Number(given) || SIZE_STEP;
+const measured = await measureTime(program, workload, size, runLength, measureAnySpeed);
+// The parent knows only the working tree's answers.
+await printResult({ workload: "time", ...measured, expected: expected(measured.size) });
 process.exit(0);

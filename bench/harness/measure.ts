@@ -25,7 +25,7 @@ import { SIZE_STEP, type Size } from "./size.ts";
 
 /** The part of a workload needed to measure it. */
 interface Measured {
-  readonly size: Size;
+  readonly size: Pick<Size, "kind">;
   /** Its durations, where they differ from the usual ones. */
   readonly phases?: Partial<PhaseLengths> | undefined;
   /** The number of operations in a run of the given size. */
@@ -39,6 +39,8 @@ export const LATENCY_SHARES = [0.05, 0.25, 0.5, 0.75, 0.95, 0.99, 1] as const;
 export interface Measurement {
   readonly size: number;
   readonly answer: number;
+  /** The right answer, if it depends on the version of the suite. */
+  readonly expected?: number;
   /** In the workload's unit: nanoseconds per operation, bytes or milliseconds. */
   readonly value: number;
   /** The value of each batch; for latencies, the quantiles at LATENCY_SHARES. */

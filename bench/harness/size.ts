@@ -12,8 +12,8 @@ export const SIZE_STEP = 80;
 
 /** The size of a workload. */
 export type Size =
-  /** Each program finds the size at which a run is long enough. */
-  | { readonly kind: "calibrated"; readonly quick: number }
+  /** Each program finds the size at which a run is long enough. With the unit `of`, the results record it. */
+  | { readonly kind: "calibrated"; readonly quick: number; readonly of?: string }
   /** The same for all programs, since the cost of an operation depends on it. */
   | {
       readonly kind: "fixed";
@@ -63,7 +63,7 @@ export function operationOf({ operation, size }: Workload, runLength: RunLength)
 
 /** The amount of work that one sample stands for, by which programs are checked to have done the same. */
 export function workOfSize(size: Size, ran: number): readonly Figure[] {
-  return size.kind === "calibrated" ? ONE_OPERATION : [workOf(size.of, ran)];
+  return size.of === undefined ? ONE_OPERATION : [workOf(size.of, ran)];
 }
 
 /** Formats a size with separators: 100,000. */

@@ -14,6 +14,12 @@ export function hasPath(commit: string, path: string): boolean {
   return git("cat-file", "-e", `${commit}:./${path}`) !== undefined;
 }
 
+/** Returns the files within these paths that differ between a commit and the working tree, except for documentation. */
+export function changedSince(commit: string, paths: readonly string[]): readonly string[] {
+  const list = git("diff", "--name-only", "--relative", "-z", commit, "--", ...paths, ":!*.md");
+  return list?.split("\0").filter(Boolean) ?? [];
+}
+
 /** Returns the runtime dependencies of a commit that are not installed, as `name@version`. */
 export function missingDependencies(commit: string): readonly string[] {
   const { dependencies = {} } = JSON.parse(git("show", `${commit}:./package.json`) ?? "{}") as {

@@ -1,10 +1,11 @@
 // The recipes of CONTRIBUTING.md, followed in a copy of the clone.
 
-import { spawnSync } from "node:child_process";
+import { execFileSync, spawnSync } from "node:child_process";
 import { cpSync, readdirSync, symlinkSync, utimesSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import { BENCH_DIST } from "../../bench/build.ts";
+import type { Measured } from "../../src/tools/benchmark/row.ts";
 import { ROOT, readText } from "../../src/tools/root.ts";
 import { folderWith } from "../temporary-folder.ts";
 import { parseCsv } from "./synthetic-run.ts";
@@ -59,6 +60,78 @@ it("one file and one line add a suite, which checks its answers", { timeout: 240
     { program: "unbuffered", clock: "wall", status: "measured" },
     { program: "wrong", value: "" },
   ]);
+});
+
+it("functions get one size, and their committed version is the baseline", {
+  timeout: 240_000,
+}, () => {
+  const cwd = copyOfClone();
+  const write = (path: string, text: string) => writeFileSync(join(cwd, "bench", path), text);
+  const git = (...args: string[]) =>
+    execFileSync("git", ["-c", "user.name=test", "-c", "user.email=test@example.com", ...args], {
+      cwd,
+    });
+  /** The time of `pairs` is quadratic in its size. */
+  const writeSuite = (passes: number, names: string, offset: number) => {
+    write("suites/passes.ts", `export const PASSES = ${passes};`);
+    write(
+      "suites/pairs.ts",
+      `import { readFileSync } from "node:fs";
+      import { PASSES } from "./passes.ts";
+      export const title = readFileSync("bench/suites/title.txt", "utf8");
+      function pairs(size: number) {
+        let found = 0;
+        for (let pass = 0; pass < PASSES; pass++)
+          for (let a = 0; a < size; a++) for (let b = 0; b < size; b++) if (a === b) found++;
+        return found / PASSES + ${offset};
+      }
+      export const programs = { ${names} };
+      export const expected = (size: number) => size + ${offset};`,
+    );
+  };
+  write("suites/title.txt", "pairs");
+  write("suites.ts", readText("bench/suites.ts").replace("\n];", '"pairs",];'));
+  writeSuite(1, "pairs", 0);
+  git("init");
+  git("add", "src", "bench", "*.json", "scripts");
+  git("commit", "--message", "Add a suite");
+  writeSuite(9, "pairs, added: pairs", 1);
+  const { stdout, stderr, status } = bench(
+    cwd,
+    "pairs",
+    "--against",
+    "HEAD",
+    "--rounds",
+    "2",
+    "--json",
+  );
+  expect(status, stderr).toBe(0);
+  const outcomes = JSON.parse(stdout).suites[0].rows[0].subjects.map(
+    ({ outcome }: { outcome: Measured }) => outcome,
+  );
+  const [edited, committed, added, missing] = outcomes;
+  expect(missing).toMatchObject({
+    kind: "cannot",
+    reason: expect.stringContaining("no function named added"),
+  });
+  expect([committed.work, added.work]).toEqual([edited.work, edited.work]);
+  expect(stderr.replaceAll("\n", " ")).toMatch(
+    /runs its own bench\/suites\/pairs\.ts.* Every call had the size \d/,
+  );
+  // Another kind of suite has no committed version, and says so.
+  const other = bench(
+    cwd,
+    "channels/ping-pong",
+    "--against",
+    "HEAD",
+    "--quick",
+    "--peers",
+    "ours-async",
+  ).stdout;
+  expect(other.replaceAll("\n", " ")).toContain(
+    "The changes to bench/suites/pairs.ts and bench/suites/passes.ts are not compared",
+  );
+  expect(stderr + other).not.toContain("identical");
 });
 
 it("one record adds a row and publishes it, and an edit counts whatever its date", {

@@ -52,6 +52,8 @@ export interface Suite extends Presentation {
 
   /** The folders of the measured programs, which the commit of `--against` must have. */
   readonly sources?: readonly string[];
+  /** The file of a suite of functions, of which `--against` measures the committed version. */
+  readonly file?: string;
   /** Reports whether `--against` measures a second version of a program. Default: if it is ours. */
   readonly hasBaseline?: (program: ProgramPlan) => boolean;
   /** Reports whether `--profile` covers a row, whose programs must then honour `profileTo`, as `nodeStart` does. */

@@ -51,11 +51,13 @@ function headingOf(row: Row): string {
   return `${capitalized(row.title)}${size === "" ? "" : `, ${size}`} (${how.join(", ")})`;
 }
 
-/** The size of the work, if it is the same whole number in all rounds. */
+/** The size of the work, if it is the same whole number for all programs and rounds. */
 function sizeOf(row: Row): string {
-  const [figure] = measuredIn([row]).flatMap(({ work }) => work);
-  const [size = 0] = figure?.samples ?? [];
-  const isFixed = Number.isInteger(size) && size > 1 && new Set(figure?.samples).size === 1;
+  const figures = measuredIn([row]).flatMap(({ work }) => work);
+  const [figure] = figures;
+  const sizes = figures.flatMap(({ what, samples }) => (what === figure?.what ? samples : []));
+  const [size = 0] = sizes;
+  const isFixed = Number.isInteger(size) && size > 1 && new Set(sizes).size === 1;
   return figure === undefined || !isFixed ? "" : `${digits(size)} ${figure.what}`;
 }
 
