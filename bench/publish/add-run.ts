@@ -7,7 +7,8 @@ import type { ResultSet, RowResult, SuiteResult } from "../../src/tools/benchmar
 import { MIN_ROUNDS } from "../../src/tools/benchmark/rounds.ts";
 import { plainName } from "../../src/tools/benchmark/row.ts";
 import { isExact, publicationOf } from "../report/published-rows.ts";
-import type { Published, PublishedRun } from "../report/published-runs.ts";
+import { type Published, type PublishedRun, startsOf } from "../report/published-runs.ts";
+import { setupOf } from "../report/reference-run.ts";
 
 /** The runs that a row keeps. */
 export const KEPT_RUNS = 10;
@@ -21,6 +22,7 @@ function rowsOf({ suites }: ResultSet): readonly (readonly [id: string, row: Row
 /**
  * Adds a run to the ranges. If it is newer than the reference run and has all rows and programs, it replaces that run.
  * Otherwise it only lends it the rows that are new, and any newer size of a bundle, which has no range.
+ * A notice names the run of each new row, since its Node or machine may be another.
  */
 export function publishedWith(before: Published, run: ResultSet, hasAllRows: boolean): Published {
   const history = withRun(before.history, run);
@@ -29,6 +31,7 @@ export function publishedWith(before: Published, run: ResultSet, hasAllRows: boo
   const resized = (id: string): RowResult | undefined =>
     isNewer && isExact(id) ? rowIn(run.suites, id) : undefined;
   const added = rowsOf(run).filter(([id]) => publicationOf(id) && !rowIn(before.suites, id));
+  const notes = added.map(([id]) => `The row \`${id}\` is from another run, of ${setupOf(run)}.`);
   const isKnown = ({ name }: SuiteResult): boolean => before.suites.some((to) => to.name === name);
   const suites = [...before.suites, ...run.suites.filter((each) => !isKnown(each))].map(
     (suite) => ({
@@ -41,7 +44,8 @@ export function publishedWith(before: Published, run: ResultSet, hasAllRows: boo
       ],
     }),
   );
-  return { ...before, suites: suites.filter(({ rows }) => rows.length > 0), history };
+  const notices = [...before.notices, ...notes];
+  return { ...before, notices, suites: suites.filter(({ rows }) => rows.length > 0), history };
 }
 
 /** Returns the history with `run`, which changes nothing if it is there already. */
@@ -49,12 +53,14 @@ export function withRun(history: readonly PublishedRun[], run: ResultSet): reado
   const { startedAt, commit, machine, versions } = run;
   if (history.some((each) => each.startedAt === startedAt)) return history;
   const figures = Object.fromEntries(rowsOf(run).map(([id, row]) => [id, figuresOf(row)]));
-  const added = { startedAt, commit, cpu: machine.cpu, node: versions["Node"] ?? "", figures };
+  const { cpu, cores, platform } = machine;
+  const [release = "", node = ""] = [versions["goroutine-kit"], versions["Node"]];
+  const added = { startedAt, commit, release, cpu, cores, platform, node, figures };
   const all = [...history, added].sort((a, b) => Date.parse(a.startedAt) - Date.parse(b.startedAt));
   return all.flatMap((each, at) => {
-    const later = (id: string): number => all.slice(at + 1).filter((to) => id in to.figures).length;
+    const since = (id: string) => startsOf(all.slice(at).filter((to) => id in to.figures)).length;
     const kept = Object.entries(each.figures).filter(
-      ([id]) => publicationOf(id) && !isExact(id) && later(id) < KEPT_RUNS,
+      ([id]) => publicationOf(id) && !isExact(id) && since(id) <= KEPT_RUNS,
     );
     return kept.length > 0 ? { ...each, figures: Object.fromEntries(kept) } : [];
   });

@@ -4,9 +4,9 @@
  */
 
 import { rowIn } from "../../src/tools/benchmark/report/comparisons.ts";
-import { listed } from "../../src/tools/benchmark/report/words.ts";
 import type { Chart } from "../report/charts/draw.ts";
 import { ratiosChart } from "../report/charts/ratios.ts";
+import { runsInWords } from "../report/coverage.ts";
 import { MAIN_LINES } from "../report/published-rows.ts";
 import { type Published, rangeOf, rangeText } from "../report/published-runs.ts";
 
@@ -18,7 +18,7 @@ export const ANSWER =
 
 /** Our advice, in Markdown. */
 export const ADVICE =
-  "Use `select` if it waits for many kinds of event, and a lock if a change to shared state spans an `await`.";
+  "Use `select` if your code waits for many kinds of event, and a lock if a change to shared state spans an `await`.";
 
 /**
  * A node in each style, abridged from the small Raft. Apart from the comments, each line is one of that file's, without
@@ -69,16 +69,7 @@ export function raftsChart(results: Published): Chart {
 export function raftsCaption(results: Published): string {
   const ids = MAIN_LINES.map(([, , id]) => id);
   return (
-    `Each bar is the range of ${runsInWords(results, ids)}, widened by 5% on each side, and its dot is their median. ` +
+    `Each bar is the range of ${runsInWords(results.history, ids)}, and its dot is their median. ` +
     "The cluster has three nodes, and 256 clients when we measure throughput."
   );
-}
-
-/** For example "5 to 10 runs on Node 20, 24 and 26". */
-export function runsInWords({ history }: Published, ids: readonly string[]): string {
-  const runs = ids.map((id) => history.filter(({ figures }) => id in figures));
-  const counts = runs.map(({ length }) => length);
-  const ends = new Set([Math.min(...counts), Math.max(...counts)]);
-  const nodes = new Set(runs.flat().map(({ node }) => node.replace(/\..*/, "")));
-  return `${[...ends].join(" to ")} runs on Node ${listed([...nodes].sort())}`;
 }

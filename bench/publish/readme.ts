@@ -1,10 +1,11 @@
 /** The generated parts of the README. */
 
+import { runsInWords } from "../report/coverage.ts";
 import { LIBRARIES } from "../report/libraries.ts";
-import { isExact, type Line } from "../report/published-rows.ts";
+import { type Line } from "../report/published-rows.ts";
 import type { Published } from "../report/published-runs.ts";
 import { setupOf } from "../report/reference-run.ts";
-import { ADVICE, ANSWER, NODES, raftsCaption, raftsChart, runsInWords } from "./answer.ts";
+import { ADVICE, ANSWER, NODES, raftsCaption, raftsChart } from "./answer.ts";
 import { pairTable, type Sections, withCommands } from "./tables.ts";
 
 /** Markdown has no columns, so both listings go into one block. */
@@ -26,10 +27,11 @@ function figures(results: Published): string {
     ({ rival, label, id, pair }): Line => [`${label}, against ${rival}`, id, ...pair],
   );
   const table = pairTable(results, lines, { one: "goroutine-kit", other: "The other" });
-  const timed = LIBRARIES.map(({ id }) => id).filter((id) => !isExact(id));
+  const ids = LIBRARIES.map(({ id }) => id);
+  const notices = results.notices.filter((text) => ids.some((id) => text.includes(`\`${id}\``)));
   const note =
-    `A ratio above 1x means that we are faster. Its range covers ${runsInWords(results, timed)}, widened by 5%, and bold marks a lead of 20% in every run. ` +
-    `The other figures are from ${setupOf(results)}. To repeat the table on your machine, run:`;
+    `A speed ratio above 1x means that we are faster. Its range covers ${runsInWords(results.history, ids)}, and bold marks a lead of 20% in every run. ` +
+    `The other figures are from ${[`${setupOf(results)}.`, ...notices].join(" ")} To repeat the table on your machine, run:`;
   return withCommands(`${table}\n\n${note}`, ["libraries"]);
 }
 

@@ -8,6 +8,7 @@ import { plainName } from "../../src/tools/benchmark/row.ts";
 import { rankedBarsChart } from "../report/charts/bars.ts";
 import type { Chart } from "../report/charts/draw.ts";
 import { sweepChart } from "../report/charts/sweep.ts";
+import { coverageOf, runsInWords } from "../report/coverage.ts";
 import { electionCharts, medianTables } from "../report/figures/elections.ts";
 import { LANGUAGES } from "../report/headlines/sentences.ts";
 import { type Line, MAIN_LINES, tableLines } from "../report/published-rows.ts";
@@ -184,7 +185,9 @@ function offered(label: string, id: string): Sections[string] {
 
 /** Every page says where its figures come from. */
 function origin(results: Published): string {
-  return `The figures are from [one run](results.md#reference-run) of ${setupOf(results)}, on ${results.startedAt.slice(0, 10)}. Each ratio is [a range over several runs](results.md#how-to-read-the-tables).`;
+  const figures = `The figures are from [one run](results.md#reference-run) of ${setupOf(results)}, on ${results.startedAt.slice(0, 10)}.`;
+  const ranges = `Each ratio is [a range](results.md#how-to-read-the-tables) over ${runsInWords(results.history)}.`;
+  return [figures, ...results.notices, ranges].join(" ");
 }
 
 const RAFT_SECTIONS: Sections = {
@@ -196,6 +199,7 @@ const RAFT_SECTIONS: Sections = {
   conditions: table(RAFTS, between(GOROUTINES, THREADS, tableLines("raft", "conditions"))),
   load: offered("Median latency", "load/commit-latency"),
   "tail latency": offered("p99 latency", "load/commit-latency-p99"),
+  coverage: ({ history }) => coverageOf(history),
   "reference run": referenceRun,
 };
 

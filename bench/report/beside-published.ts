@@ -2,11 +2,13 @@
 
 import { comparisonBetween } from "../../src/tools/benchmark/report/comparisons.ts";
 import type { Findings } from "../../src/tools/benchmark/report/findings.ts";
-import type { Table } from "../../src/tools/benchmark/report/table.ts";
+import type { Cell, Table } from "../../src/tools/benchmark/report/table.ts";
 import { tablesOf } from "../../src/tools/benchmark/report/tables.ts";
-import { isSpeed, shownRatio, times } from "../../src/tools/benchmark/report/words.ts";
+import { isSpeed, listed, shownRatio, times } from "../../src/tools/benchmark/report/words.ts";
+import { packageVersion } from "../../src/tools/benchmark/results.ts";
 import type { Ratio } from "../../src/tools/benchmark/statistics.ts";
 import type { Line as Dot } from "./charts/ratios.ts";
+import { machinesOf, runsInWords } from "./coverage.ts";
 import { LIBRARIES } from "./libraries.ts";
 import { type Line, MAIN_LINES } from "./published-rows.ts";
 import { liesWithin, rangeOf, rangeText, readPublished } from "./published-runs.ts";
@@ -14,13 +16,18 @@ import { liesWithin, rangeOf, rangeText, readPublished } from "./published-runs.
 export interface BesidePublished {
   /** The run's main table, with a column for the published range. */
   readonly table: Table;
-  /** Says how many rows lie within their ranges. */
-  readonly tally: string;
+  /** Says how many rows lie within their ranges, and names the others. Empty for a run of another release. */
+  readonly tally: readonly string[];
+  /** Says which runs the ranges cover. */
+  readonly coverage: string;
   readonly dots: readonly Dot[];
 }
 
-/** Returns undefined for any other run. */
-export function besidePublished(findings: Findings): BesidePublished | undefined {
+/** Returns undefined for any other run. `linesOf` writes a ratio on one or two lines. */
+export function besidePublished(
+  findings: Findings,
+  linesOf: (ratio: Ratio) => readonly string[] = withMargin,
+): BesidePublished | undefined {
   const lines = publishedLinesOf(findings);
   if (lines.length === 0) return undefined;
   const published = readPublished();
@@ -28,28 +35,28 @@ export function besidePublished(findings: Findings): BesidePublished | undefined
     const row = findings.rows.find(({ name }) => id.endsWith(`/${name}`));
     const { ratio, verdict } = comparisonBetween(row, one, other) ?? {};
     const range = rangeOf(published, id, one, other);
-    return row && ratio && range ? { heading, label, row, ratio, verdict, range } : [];
+    return row && ratio && range ? { heading, label, id, row, ratio, verdict, range } : [];
   });
   const [main] = tablesOf(findings);
   if (main === undefined || compared.length === 0) return undefined;
   const at = main.head.length - 2;
-  const rows = main.rows.map((cells) => {
-    const { text } = cells[0] as { readonly text: string };
-    const row = findings.metrics.find(({ label }) => label === text)?.rows[0];
+  const rows = main.rows.flatMap((cells) => {
+    const [label, match = ""] = cells as [Exclude<Cell, string>, Cell?];
+    const row = findings.metrics.find((metric) => metric.label === label.text)?.rows[0];
     const ratio = row?.comparisons.find((pair) => findings.hasLine(pair))?.ratio;
     const range = compared.find((each) => each.row === row)?.range;
-    return cells.toSpliced(
-      at,
-      1,
-      row && ratio ? withMargin(shownRatio(row, ratio)) : "",
-      row && range ? rangeText(row, range).replace(/x to (.*)x/, "–$1") : "",
-    );
+    const [text = "", below] = row && ratio ? linesOf(shownRatio(row, ratio)) : [];
+    const ends = row && range ? rangeText(row, range).replace(/x to (.*)x/, "–$1") : "";
+    // The second line needs the headings of the first, but none of its text.
+    const blank = [{ ...label, text: "", short: "" }, match, ...new Array(at - 2).fill("")];
+    return [cells.toSpliced(at, 1, text, ends), ...(below ? [[...blank, below]] : [])];
   });
-  const within = compared.filter(({ row, ratio, range }) => liesWithin(row, ratio, range)).length;
-  const total = `${compared.length} row${compared.length === 1 ? "" : "s"}`;
+  const ids = compared.map(({ id }) => id);
+  const isCurrent = findings.results.versions["goroutine-kit"] === packageVersion("goroutine-kit");
   return {
     table: { ...main, head: main.head.toSpliced(at, 1, "ratio", "published"), rows },
-    tally: `${within} of ${total} ${within === 1 ? "lies" : "lie"} within the published ranges.`,
+    tally: isCurrent ? tallyOf(compared, machinesOf(published.history)) : [],
+    coverage: `A published range covers ${runsInWords(published.history, ids)}.`,
     dots: compared
       .filter(({ row }) => isSpeed(row.unit))
       .map(({ heading, label, ratio, verdict, range }) => ({
@@ -63,10 +70,31 @@ export function besidePublished(findings: Findings): BesidePublished | undefined
   };
 }
 
-/** For example "0.94x ±2%". A whole interval would leave no room for the range in 80 columns. */
-function withMargin({ mean, high }: Ratio): string {
+/** A larger margin misleads, since an interval reaches further above its ratio than below it. */
+const MAX_MARGIN = 25;
+
+/** For example "0.94x ±2%", or "4.0x" and "1.14–14" for the line below. One line would not fit into 80 columns. */
+function withMargin({ mean, low, high }: Ratio): readonly string[] {
   const percent = Math.ceil(100 * (high / mean - 1) - 1e-6);
-  return percent > 0 ? `${times(mean)} ±${percent}%` : times(mean);
+  if (percent > MAX_MARGIN)
+    return [times(mean), `${times(low)}–${times(high)}`.replaceAll("x", "")];
+  return [percent > 0 ? `${times(mean)} ±${percent}%` : times(mean)];
+}
+
+type Compared = Pick<Dot, "heading" | "label" | "ratio"> & { readonly range: Ratio };
+
+function tallyOf(compared: readonly Compared[], machines: string): readonly string[] {
+  const outside = compared.filter(({ ratio, range }) => !liesWithin(ratio, range));
+  const within = compared.length - outside.length;
+  const total = `${compared.length} row${compared.length === 1 ? "" : "s"}`;
+  const tally = `${within} of ${total} ${within === 1 ? "lies" : "lie"} within the published ranges.`;
+  const rule = "A row is outside only if its whole interval misses the range by more than 5%.";
+  const names = listed(outside.map(({ heading, label }) => `“${heading}: ${label}”`));
+  const why = `Our ranges come from ${machines}, so yours may differ.`;
+  if (outside.length > 0) return [tally, `${rule} That is true of ${names}. ${why}`];
+  const isInside = ({ ratio: { mean }, range }: Compared) =>
+    range.low <= mean && mean <= range.high;
+  return compared.every(isInside) ? [tally] : [tally, rule];
 }
 
 function publishedLinesOf({

@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { caveatOf } from "../../src/tools/benchmark/raft/metrics.ts";
 import { comparisonBetween, rivalIn, rowIn } from "../../src/tools/benchmark/report/comparisons.ts";
 import { withSoundComparisons } from "../../src/tools/benchmark/report/findings.ts";
-import { figure, shownRatio, times } from "../../src/tools/benchmark/report/words.ts";
+import { shownRatio, times } from "../../src/tools/benchmark/report/words.ts";
 import type { ResultSet, RowResult } from "../../src/tools/benchmark/results.ts";
 import { median, type Ratio } from "../../src/tools/benchmark/statistics.ts";
 import { type Verdict, verdictOf } from "../../src/tools/benchmark/verdicts.ts";
@@ -17,13 +17,17 @@ import { readReferenceRun } from "./reference-run.ts";
 
 export const PUBLISHED_RUNS = "site/published-runs.json";
 
-/** The factor by which a range is widened on each side. */
-const MARGIN = 1.05;
+/** The factor by which a new measurement may miss a range, and still count as within it. */
+const TOLERANCE = 1.05;
 
+/** Entries with the same start time are the passes of one run, and count as one. */
 export interface PublishedRun {
   readonly startedAt: string;
   readonly commit: string | null;
+  readonly release: string;
   readonly cpu: string;
+  readonly cores: number;
+  readonly platform: string;
   readonly node: string;
   /**
    * By `suite/row` and program; their quotients are the run's ratios. Null stands for a figure that cannot be compared,
@@ -37,6 +41,11 @@ export interface Published extends ResultSet {
   readonly history: readonly PublishedRun[];
 }
 
+/** Returns the start times of the runs among some entries. */
+export function startsOf(entries: readonly PublishedRun[]): readonly string[] {
+  return [...new Set(entries.map(({ startedAt }) => startedAt))];
+}
+
 export function readPublished(root: string = ROOT): Published {
   return { ...readReferenceRun(root), history: JSON.parse(readText(join(root, PUBLISHED_RUNS))) };
 }
@@ -46,11 +55,11 @@ export function figuresOver({ history }: Published, id: string, name: string): r
   return history.flatMap(({ figures }) => figures[id]?.[name] ?? []);
 }
 
-/** `mean` is the median of the runs, `low` and `high` are the widened ends, and `rounds` counts the runs. */
+/** `mean` is the median of the runs, `low` and `high` are the extremes that were measured, and `rounds` counts the runs. */
 export interface Range extends Ratio {
   /** "noisy" means that the runs disagree. */
   readonly verdict: Verdict;
-  /** Set if the ratio depends only on the code. It is then that of the reference run, and has no margin. */
+  /** Set if the ratio depends only on the code. It is then that of the reference run. */
   readonly isExact?: true;
 }
 
@@ -68,36 +77,34 @@ export function rangeOf(
   const rival = rivalIn(row, comparison);
   if (isExact(id))
     return { ...comparison.ratio, verdict: verdictOf(comparison.ratio, rival), isExact: true };
-  const pairs = history
-    .map(({ figures }) => [figures[id]?.[one], figures[id]?.[other]])
-    .filter((pair) => !pair.includes(undefined));
-  const ratios = pairs.flatMap(([a, b]) =>
-    a && b ? (row.better === "higher" ? a / b : b / a) : [],
+  const pairs = history.filter(({ figures }) =>
+    [one, other].every((name) => figures[id]?.[name] !== undefined),
   );
+  const ratiosIn = (entries: readonly PublishedRun[]): readonly number[] =>
+    entries.flatMap(({ figures }) => {
+      const [a, b] = [figures[id]?.[one], figures[id]?.[other]];
+      return a && b ? (row.better === "higher" ? a / b : b / a) : [];
+    });
+  const ratios = ratiosIn(pairs);
   if (2 * ratios.length <= pairs.length) return undefined;
   const [least, most] = [Math.min(...ratios), Math.max(...ratios)];
   // With the smallest lead as its mean, a ratio has a winner only if every run has the same one.
   const canWin = ratios.length === pairs.length && !comparison.isWithinFloor;
   const lead = canWin ? Math.min(Math.max(least, 1), most) : 1;
-  const rounds = ratios.length;
-  return {
-    mean: median(ratios),
-    low: least / MARGIN,
-    high: most * MARGIN,
-    rounds,
-    verdict: verdictOf({ mean: lead, low: least, high: most, rounds }, rival),
-  };
+  const medians = startsOf(pairs)
+    .map((time) => ratiosIn(pairs.filter(({ startedAt }) => startedAt === time)))
+    .flatMap((own) => (own.length > 0 ? median(own) : []));
+  const ends = { low: least, high: most, rounds: medians.length };
+  return { ...ends, mean: median(medians), verdict: verdictOf({ ...ends, mean: lead }, rival) };
 }
 
 /** For example "0.89x to 1.04x". Like any ratio, it compares sizes as they are, and times as speeds. */
 export function rangeText(row: Pick<RowResult, "unit" | "better">, range: Range): string {
   const { mean, low, high } = shownRatio(row, range);
-  return range.isExact ? times(mean) : `${times(low)} to ${times(high)}`;
+  return range.isExact ? times(mean) : [...new Set([times(low), times(high)])].join(" to ");
 }
 
-/** Compares the ratios as they are printed, so that a reader comes to the same answer. */
-export function liesWithin(row: RowResult, ratio: Ratio, range: Range): boolean {
-  const printed = (value: number): number => Number(figure(value));
-  const [{ mean }, { low, high }] = [shownRatio(row, ratio), shownRatio(row, range)];
-  return printed(low) <= printed(mean) && printed(mean) <= printed(high);
+/** False only if the whole interval misses the range by more than the tolerance. */
+export function liesWithin(interval: Ratio, range: Ratio): boolean {
+  return interval.high >= range.low / TOLERANCE && interval.low <= range.high * TOLERANCE;
 }

@@ -16,6 +16,7 @@ import {
   capitalized,
   clockInWords,
   isSpeed,
+  ratioText,
   slug,
   withClock,
 } from "../../src/tools/benchmark/report/words.ts";
@@ -44,9 +45,6 @@ import { framed, inlinedAssets } from "./document/page.ts";
 import { reportSheet, wholeStyle } from "./style.ts";
 
 const DOTS = "A dot is a speed ratio, and its bar is the confidence interval.";
-
-const RANGES =
-  "A published range covers our latest three to ten runs, and is widened by 5% on each side.";
 
 /** Without this, a reader of a plain run would take its finding to be about OS threads. */
 const ABOUT_THREADS = paragraph(
@@ -104,7 +102,7 @@ function suiteBlocks(findings: Findings, level: 2 | 3): readonly [Block, ...Bloc
     blocks.length === 0 ? [] : [heading(level, escaped(title)), ...blocks];
   const paragraphs = (texts: readonly string[]): readonly Block[] =>
     texts.filter(Boolean).map((text) => paragraph(escaped(text)));
-  const published = besidePublished(findings);
+  const published = besidePublished(findings, (ratio) => [ratioText(ratio)]);
   const sides = sideBySide?.sides;
   const metrics = findings.hasUsualReport && !published ? findings.metrics : [];
   const hasOneRatioChart = sideBySide !== undefined && swept.length === 0;
@@ -113,7 +111,10 @@ function suiteBlocks(findings: Findings, level: 2 | 3): readonly [Block, ...Bloc
     paragraph(escaped(resultInWords(findings))),
     ...section("Results", [
       ...(published
-        ? [groupedBlock(published.table), ...paragraphs([published.tally, RANGES])]
+        ? [
+            groupedBlock(published.table),
+            ...paragraphs([published.tally.join(" "), published.coverage]),
+          ]
         : []),
       ...tablesOf(findings, findings.hasUsualReport && !published).flatMap((each) => [
         tableBlock(each),

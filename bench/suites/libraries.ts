@@ -24,7 +24,7 @@ export const librariesSuite: Suite = {
   name: "libraries",
   title: "our library against its best-known alternatives",
   setting:
-    "A time is the CPU time of one operation, or its wall time if it waits for a worker. Unsafe mode is ts-chan's faster one.",
+    "A time is the CPU time of one operation, or its wall time if it waits for a worker. ts-chan calls its fastest mode “unsafe”.",
   rounds: 6,
   sideBySide: {
     sides: ["goroutine-kit", "the other"],
@@ -55,7 +55,7 @@ export const librariesSuite: Suite = {
     return {
       finding,
       method:
-        'A ratio is our speed or size relative to the other library, ± its 95% confidence interval. A winner needs a lead of 20%, and "close" means that the whole interval is within that.',
+        'A ratio is our speed or size relative to the other library. Its 95% confidence interval follows a ±, or stands below it. A winner needs a lead of 20%, and "close" means that the whole interval is within that.',
     };
   },
 };

@@ -20,7 +20,7 @@ const TWO_RUNS = notice(
 export function paperOf(pageData: PageData): Document {
   return {
     ...textOf({ published: new Facts(pageData) }),
-    byline: `Measured on ${origin(pageData.results)}.`,
+    byline: `Absolute figures measured on ${origin(pageData.results)}.`,
   };
 }
 

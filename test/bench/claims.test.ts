@@ -94,8 +94,8 @@ page("docs/results-languages.md", (over) => [
   ["A second core does speed up counting primes", ["go", "free-python", "workers"].flatMap((name) => over(name, `${name}-2`, "cores/computation")), 1.3, 2.2],
   ["except on a single event loop or under the GIL", ["event-loop", "python"].flatMap((name) => over(name, `${name}-2`, "cores/computation")), 0.8, 1.2],
   ["TypeScript holds about as many nodes as Go, or more", [...over("csp", "go", "scale/one-cluster"), ...over("threads", "go-mutex", "scale/one-cluster")], 0.8, ANY],
-  ["Python keeps up with a queue", over("python-queue", "go", "scale/one-cluster"), 0.7, ANY],
-  ["but not with a lock", over("python", "go-mutex", "scale/one-cluster"), 0, 0.6],
+  ["Python holds about as many in the channel style", over("python-queue", "go", "scale/one-cluster"), 0.7, ANY],
+  ["but far fewer with a lock", over("python", "go-mutex", "scale/one-cluster"), 0, 0.6],
   ["Go holds several times as many as Python", [...over("go", "python-queue", "scale/many-clusters"), ...over("go-mutex", "python", "scale/many-clusters")], 2.4, 12],
 ]);
 

@@ -5,6 +5,7 @@ import { afterEach, describe, expect, it, vi } from "vitest";
 import { Scratch } from "../../bench/build.ts";
 import { sessionOf } from "../../bench/cli/options.ts";
 import { raftsChart } from "../../bench/publish/answer.ts";
+import { besidePublished } from "../../bench/report/beside-published.ts";
 import { chartsOf } from "../../bench/report/document/document.ts";
 import { MAIN_LINES } from "../../bench/report/published-rows.ts";
 import { rangeOf, readPublished } from "../../bench/report/published-runs.ts";
@@ -15,6 +16,7 @@ import { measureSuites } from "../../src/tools/benchmark/measure-suites.ts";
 import { comparedRow, rowIn } from "../../src/tools/benchmark/report/comparisons.ts";
 import { coresInWords } from "../../src/tools/benchmark/report/cores.ts";
 import { toCsv } from "../../src/tools/benchmark/report/csv.ts";
+import { Findings } from "../../src/tools/benchmark/report/findings.ts";
 import { resultInWords } from "../../src/tools/benchmark/report/result.ts";
 import { renderTable } from "../../src/tools/benchmark/report/table.ts";
 import { tablesOf } from "../../src/tools/benchmark/report/tables.ts";
@@ -78,34 +80,59 @@ it("ends with its table, at most four lines of method and the finding", async ()
   expect(method).toMatch(/^A ratio is(?:.*\n){2,3}.*$/);
 });
 
-it.each([6, 5, 1, 0])(
-  "ends by saying that %i rows lie within the published ranges",
-  async (count) => {
-    // The others miss their ranges by 2%, alternately above and below.
-    const speeds = RANGES.map(({ low, mean, high }, i) =>
-      i < count ? mean : i % 2 ? 0.98 * low : 1.02 * high,
-    );
-    const { screen } = await syntheticRun(await sessionOf(undefined, {}), (row, program, round) => {
-      const speed = speeds[MAIN_LINES.findIndex(([, , id]) => id === `raft/${row.name}`)] ?? 1;
-      const cost = program.name.startsWith("csp") ? 1 / speed : 1;
-      return costing({ [program.name]: [cost] })(row, program, round);
+describe("its last lines", () => {
+  /** Returns them for a run in which the goroutines have these speeds, by row and round. */
+  async function endingWith(speeds: readonly (readonly number[])[]) {
+    const session = await sessionOf(undefined, { rounds: "6" });
+    const { screen } = await syntheticRun(session, (row, program, round) => {
+      const own = speeds[MAIN_LINES.findIndex(([, , id]) => id === `raft/${row.name}`)] ?? [1];
+      const costs = program.name.startsWith("csp") ? own.map((speed) => 1 / speed) : [1];
+      return costing({ [program.name]: costs })(row, program, round);
     });
-    expect(screen.trimEnd().split("\n").at(-1)).toBe(
-      `${count} of 6 rows ${count === 1 ? "lies" : "lie"} within the published ranges.`,
-    );
-  },
-);
+    return screen.trimEnd().split("\n\n").at(-1)?.replaceAll("\n", " ");
+  }
+  const RULE = "A row is outside only if its whole interval misses the range by more than 5%.";
+  const ALL_WITHIN = "6 of 6 rows lie within the published ranges.";
 
-it("fits a ratio's margin and its published range into 80 columns", async () => {
-  const costs = costing({ "csp-tcp": [0.5, 0.8], [GOROUTINES]: [0.2] });
-  const { screen, findings } = await syntheticRun(
-    await sessionOf(undefined, { rounds: "6" }),
-    costs,
-  );
-  const { mean = 0, high = 0 } =
-    rowIn([findings.suite], `raft/${TCP.rows[0]}`)?.comparisons[0]?.ratio ?? {};
-  const [, margin] = /1\.58x ±(\d\d)% +[\d.]+–[\d.]+ +goroutines win/.exec(screen) ?? [];
-  expect(Number(margin)).toBe(Math.ceil(100 * (high / mean - 1)));
+  it("are one sentence if every ratio is within its range", async () => {
+    expect(await endingWith(RANGES.map(({ mean }) => [mean]))).toBe(ALL_WITHIN);
+  });
+
+  it("tolerate a miss of 5%, and an interval that reaches the range", async () => {
+    const near = RANGES.map(({ low, high }, i) => [i % 2 ? low / 1.04 : 1.04 * high]);
+    const wide = RANGES.map(({ high }) => [high, 1.4 * high]);
+    for (const speeds of [near, wide])
+      expect(await endingWith(speeds)).toBe(`${ALL_WITHIN} ${RULE}`);
+  });
+
+  it("name the rows that are outside, and our machines", async () => {
+    const speeds = RANGES.map(({ low, mean, high }, i) => [
+      [low / 1.06, 1.06 * high][i - 4] ?? mean,
+    ]);
+    expect(await endingWith(speeds)).toBe(
+      `4 of 6 rows lie within the published ranges. ${RULE} That is true of “TCP and disk: Throughput” and ` +
+        "“TCP and disk: Latency, 1 client”. Our ranges come from Linux machines with two cores, so yours may differ.",
+    );
+  });
+
+  it("count no rows for a saved run of another release", async () => {
+    const { results, suite, presentation } = (await syntheticRun(await sessionOf(undefined, {})))
+      .findings;
+    const older = { ...results, versions: { "goroutine-kit": "0.14.0" } };
+    expect(besidePublished(new Findings(older, suite, presentation))?.tally).toEqual([]);
+  });
+});
+
+it("fits a margin, or both ends of a wide interval, into 80 columns", async () => {
+  const costs = costing({
+    "csp-tcp": [0.5, 0.6],
+    "csp-worker-threads": [0.1, 0.3],
+    [GOROUTINES]: [0.2],
+  });
+  const session = await sessionOf(undefined, { rounds: "6" });
+  const { screen } = await syntheticRun(session, costs);
+  expect(screen).toMatch(/1\.83x ±19% +[\d.]+–[\d.]+ +goroutines win/);
+  expect(screen).toMatch(/^Worker threads\n Throughput .* 5\.8x .*\n +2\.1–16\n Latency/m);
   expect(screen).not.toMatch(/.{81}/);
 });
 
@@ -197,6 +224,8 @@ it("shows each figure once on its page, with the published range beside it", asy
   const published = RANGES.map(({ low, high }) => `${low.toFixed(2)}–${high.toFixed(2)}`);
   const column = table?.head.indexOf("published") ?? -1;
   expect(table?.rows.map((row) => row[column]).filter(Boolean)).toEqual(published);
+  // The legend speaks of parentheses.
+  expect(table?.rows[1]?.[column - 1]).toBe("0.80x (0.80 to 0.80)");
   expect(others).toEqual([]);
   const drawn = chartsOf(page).map(({ svg }) => svg.replace(/<[^>]*>/g, " "));
   expect(drawn).toEqual([expect.not.stringMatching(/\dx|\/s|µs/)]);

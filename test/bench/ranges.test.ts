@@ -5,7 +5,10 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { REFERENCE } from "../../bench/presets.ts";
 import { historyText, objectionsTo, publishedWith, withRun } from "../../bench/publish/add-run.ts";
+import { README_SECTIONS } from "../../bench/publish/readme.ts";
+import { RESULTS_PAGES } from "../../bench/publish/results.ts";
 import { pairTable } from "../../bench/publish/tables.ts";
+import { coverageOf, runsInWords } from "../../bench/report/coverage.ts";
 import { LIBRARIES } from "../../bench/report/libraries.ts";
 import { isExact, MAIN_LINES } from "../../bench/report/published-rows.ts";
 import {
@@ -13,11 +16,13 @@ import {
   type PublishedRun,
   rangeOf,
   readPublished,
+  startsOf,
 } from "../../bench/report/published-runs.ts";
 import { ROOT, readText } from "../../src/tools/root.ts";
 import { type Outcomes, resultsOf } from "../tools/benchmark/results.ts";
 
 const ROW = "channels/ping-pong";
+const ORIGIN = { release: "1.0.0", cpu: "AMD EPYC", cores: 2, platform: "linux", node: "26.1.0" };
 const day = (at: number) => new Date(Date.UTC(2030, 0, 1 + at)).toISOString();
 const runOn = async (at: number, found: Outcomes) => ({
   ...(await resultsOf(found)),
@@ -34,16 +39,22 @@ describe("a range", async () => {
     history: speeds.map((speed, at) => ({
       startedAt: day(at),
       commit: null,
-      cpu: "",
-      node: "",
+      ...ORIGIN,
       figures: { [ROW]: { "ours-async": 1, [rival]: speed } },
     })),
   });
   const rangeWith = (rival: string, ...speeds: (number | null)[]) =>
     rangeOf(publishedWith(rival, speeds), ROW, "ours-async", rival);
 
-  it("spans all runs and 5% more on each side, around their median", () => {
-    expect(rangeWith("go-1", 2.1, 4, 3)).toMatchObject({ low: 2, mean: 3, high: 4.2, rounds: 3 });
+  it("spans all runs, around their median", () => {
+    expect(rangeWith("go-1", 2.1, 4, 3)).toMatchObject({ low: 2.1, mean: 3, high: 4, rounds: 3 });
+  });
+
+  it("counts the passes of one run once, but spans them all", () => {
+    const { history, ...rest } = publishedWith("go-1", [1, 2, 3, 5, 6]);
+    const pooled = history.map((run, at) => (at < 3 ? { ...run, startedAt: day(0) } : run));
+    const range = rangeOf({ ...rest, history: pooled }, ROW, "ours-async", "go-1");
+    expect(range).toMatchObject({ low: 1, mean: 5, high: 6, rounds: 3 });
   });
 
   it.each([
@@ -113,14 +124,49 @@ describe("adding a run", () => {
     expect(JSON.parse(historyText(history))).toEqual(history);
   });
 
+  it("counts the passes of one run once among those ten", async () => {
+    const [pass] = withRun([], await runOn(0, { [ROW]: { ours: [1] } })) as [PublishedRun];
+    let history: readonly PublishedRun[] = [pass, pass, pass];
+    const lengths = [];
+    for (let at = 1; at <= 10; at++) {
+      history = withRun(history, await runOn(at, { [ROW]: { ours: [1] } }));
+      lengths.push(history.length);
+    }
+    expect(lengths.slice(-2)).toEqual([12, 10]);
+  });
+
+  it("names the Node that measured a new row, until a complete run replaces it", async () => {
+    const before = readPublished();
+    const [id, later] = ["channels/select-2", new Date(Date.parse(before.startedAt) + 1)];
+    const suites = before.suites.map((suite) => ({
+      ...suite,
+      rows: suite.rows.filter(({ name }) => `${suite.name}/${name}` !== id),
+    }));
+    const { history: _history, ...reference } = before;
+    const versions = { ...before.versions, Node: "20.1.2" };
+    const run = { ...reference, startedAt: later.toISOString(), versions };
+    const after = publishedWith({ ...before, suites }, run, false);
+    const sections = [
+      README_SECTIONS["figures"],
+      RESULTS_PAGES["docs/results.md"]?.["reference run"],
+      RESULTS_PAGES["docs/results-library.md"]?.["origin"],
+    ];
+    for (const write of sections)
+      expect(write?.(after)).toMatch(/`channels\/select-2` is from .* Node 20\.1\.2/);
+    expect(publishedWith(after, run, true).notices).toEqual(reference.notices);
+  });
+
   it("records its origin, and changes nothing the second time", async () => {
     const run = {
       ...(await runOn(0, { [ROW]: { ours: [1] } })),
       commit: "abc",
-      versions: { Node: "24.1.0" },
+      versions: { Node: "24.1.0", "goroutine-kit": "1.2.3" },
     };
     const history = withRun([], run);
-    expect(history).toMatchObject([{ commit: "abc", node: "24.1.0", cpu: run.machine.cpu }]);
+    const { cpu, cores, platform } = run.machine;
+    expect(history).toMatchObject([
+      { commit: "abc", release: "1.2.3", node: "24.1.0", cpu, cores, platform },
+    ]);
     expect(withRun(history, run)).toEqual(history);
   });
 
@@ -202,6 +248,40 @@ describe("adding a run", () => {
   );
 });
 
+describe("what the ranges cover", () => {
+  const entry = (at: number, ids: string[], origin: Partial<PublishedRun> = {}) => ({
+    ...{ startedAt: day(at), commit: null, ...ORIGIN, ...origin },
+    figures: Object.fromEntries(ids.map((id) => [id, {}])),
+  });
+  const old = entry(0, ["a/x", "a/y", "b/x"], {
+    release: "0.9.0",
+    cpu: "Intel(R) Xeon(R) CPU @ 2GHz",
+  });
+  const history = [
+    old,
+    old,
+    old,
+    entry(1, ["a/x", "a/y", "b/x", "c/x"], { release: "0.10.0" }),
+    entry(2, ["b/x"], { release: "0.10.0", node: "20.3.0" }),
+  ];
+
+  it("claims a version of Node only for the rows that have it", () => {
+    expect(runsInWords(history)).toBe(
+      "1 to 3 runs of goroutine-kit 0.9.0 to 0.10.0 on Node 26 (some rows also on 20)",
+    );
+  });
+
+  it("is listed for each group of rows", () => {
+    expect(coverageOf(history).split("\n")).toEqual([
+      "The runs come from Linux machines with two cores:",
+      "",
+      "- **2 rows** of `a`: 2 runs of goroutine-kit 0.9.0 to 0.10.0 on Node 26, with an AMD EPYC and an Intel Xeon. Each row has 1 run of 0.10.0.",
+      "- **1 row** of `b`: 3 runs of goroutine-kit 0.9.0 to 0.10.0 on Node 20 and 26, with an AMD EPYC and an Intel Xeon. Each row has 2 runs of 0.10.0.",
+      "- **1 row** of `c`: 1 run of goroutine-kit 0.10.0 on Node 26, with an AMD EPYC.",
+    ]);
+  });
+});
+
 describe("the published runs", () => {
   const published = readPublished();
   const runsOf = (id: string) => published.history.filter(({ figures }) => id in figures);
@@ -222,7 +302,7 @@ describe("the published runs", () => {
   it("are at least five for every timed row of the README, on Node 20, 24 and 26", () => {
     const ids = [...MAIN_LINES.map(([, , id]) => id), ...LIBRARIES.map(({ id }) => id)];
     for (const id of ids.filter((each) => !isExact(each))) {
-      expect(runsOf(id).length, id).toBeGreaterThanOrEqual(5);
+      expect(startsOf(runsOf(id)).length, id).toBeGreaterThanOrEqual(5);
       const nodes = runsOf(id).map(({ node }) => Number.parseInt(node, 10));
       expect(nodes, id).toEqual(expect.arrayContaining([20, 24, 26]));
     }

@@ -103,7 +103,7 @@ function latency(title: string, wait: string): Workload {
 const DRAWN: Publication = { rounds: 4, tables: { charts: {} } };
 const AGAINST_GO: Publication = { rounds: 4, tables: { "against-go": {} } };
 const TS_CHAN = {
-  rival: "ts-chan in unsafe mode",
+  rival: "ts-chan in its fastest mode",
   pair: ["ours-async", "ts-chan-unsafe"],
 } as const;
 

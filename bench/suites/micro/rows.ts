@@ -7,7 +7,7 @@ function basic(label: string): RowRecord {
   return { published: { rounds: 4, tables: { basics: { label } } } };
 }
 
-const BLOCKED = basic("A request and its reply, in which both receives block");
+const BLOCKED = basic("A request and its reply, each sent with `trySend` to a waiting receiver");
 const SELECT = basic("`trySend`, then `select` with two cases");
 const LOCK = basic("Lock and unlock a free mutex");
 

@@ -147,7 +147,7 @@ function methodOf({ cores, canPin }: Machine): string {
       ? `The event loop had one core, and the other rows could use ${cores}.`
       : `Every program could use ${cores === 1 ? "one core" : `${cores} cores`}.`;
   return (
-    "A ratio is the goroutines' speed relative to the threads', ± its 95% confidence interval. " +
+    "A ratio is the goroutines' speed relative to the threads'. Its 95% confidence interval follows a ±, or stands below it. " +
     `A winner needs a lead of 10%, and "close" means within 20%. Throughput is commits per second. ${used}`
   );
 }

@@ -127,7 +127,7 @@ export async function measureSuites(
   const limit = limitMs === undefined ? new AbortController().signal : runningTimeout(limitMs);
   const signal = AbortSignal.any([request.signal, limit]);
   const measuring = measureAll(plan, { ...request, signal, machine }, listener, clock);
-  const { suites, stopped, repeats, disturbed } = await measuring.finally(() => listener.end?.());
+  const { suites, stopped, pauses } = await measuring.finally(() => listener.end?.());
   const { node, v8 } = process.versions;
   const versions: ResultSet["versions"] = Object.assign(
     { Node: node, V8: v8, "goroutine-kit": packageVersion("goroutine-kit") },
@@ -135,16 +135,15 @@ export async function measureSuites(
   );
   const variables = speedVariables(versions);
   const rows = suites.flatMap((suite) => suite.rows);
+  const repeats = pauses.filter(Boolean).length;
   const repeated = repeats === 1 ? "one round was" : `${repeats} rounds were`;
   const notices = [
     limit.aborted &&
       "The machine was too slow to finish in time. With --rounds 3, a run has no time limit.",
     stopped && keptRounds(stopped),
     repeats > 0 && `The run was paused, so ${repeated} repeated.`,
-    ...disturbed.map(
-      (title) =>
-        `Every attempt at a round of “${title}” was paused. The last one was kept, so its figures may be wrong.`,
-    ),
+    pauses.includes(false) &&
+      "Every attempt at a round was paused. The last one was kept, so the figures may be wrong.",
     rounds !== null &&
       rounds < MIN_ROUNDS &&
       `With fewer than ${MIN_ROUNDS} rounds, the figures are rough and most verdicts stay undecided.`,
@@ -179,28 +178,18 @@ function keptRounds(row: RowResult): string | undefined {
   return `Kept ${count} finished round${count === 1 ? "" : "s"} of the interrupted row (${row.title}).${warning}`;
 }
 
-interface Measurements {
-  readonly suites: readonly SuiteResult[];
-  /** The row during which the run was stopped. */
-  readonly stopped: RowResult | undefined;
-  /** The number of rounds that were repeated after a pause. */
-  readonly repeats: number;
-  /** The titles of the rows that kept a paused round. */
-  readonly disturbed: readonly string[];
-}
-
+/** `stopped` is the row during which the run was stopped. `pauses` says of each paused round whether it was repeated. */
 async function measureAll(
   plan: readonly SuitePlan[],
   request: SuitesRequest & { readonly machine: Machine },
   listener: Listener,
   clock: () => number,
-): Promise<Measurements> {
+): Promise<{ suites: SuiteResult[]; stopped: RowResult | undefined; pauses: boolean[] }> {
   const { runLength, signal, budgetMs } = request;
   const startedMs = clock();
   const allRows = plan.flatMap(({ rows }) => rows);
   const costs = plan.flatMap(({ rows }) => rows.map((row) => costOf(row, rows)));
-  let repeats = 0;
-  const disturbed = new Set<string>();
+  const pauses: boolean[] = [];
   const outcomesOf = (suite: Suite, row: RowPlan, measure: MeasureRound): Promise<Outcomes> => {
     const index = allRows.indexOf(row);
     const rounds = roundsFor(request, suite, row);
@@ -215,7 +204,7 @@ async function measureAll(
       withoutPause(
         outer,
         () => measure(plan, programs, outer, lane),
-        (isRepeated) => (isRepeated ? repeats++ : disturbed.add(row.title)),
+        (isRepeated) => pauses.push(isRepeated),
       );
     return measureRow(row, { rounds, timeMs, lanes, signal, onRound, clock }, whole);
   };
@@ -249,7 +238,7 @@ async function measureAll(
       rows: compared,
     });
   }
-  return { suites, stopped, repeats, disturbed: [...disturbed] };
+  return { suites, stopped, pauses };
 }
 
 async function profiled(

@@ -23,7 +23,7 @@ export interface Metric extends MetricStyle {
 }
 
 const SWEEP_CAVEAT =
-  "Settings are measured one after another, so a change in the machine's load can bend a curve, but hardly affects a ratio.";
+  "Settings are measured one after another, so a change in the machine's load can bend a curve, although it affects the ratios much less.";
 
 const OTHER_MESSAGES =
   "A winner may send more or fewer messages per commit, since batch sizes depend on timing; --csv has the counts.";

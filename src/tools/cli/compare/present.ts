@@ -23,10 +23,10 @@ import {
 export interface Outlets {
   /** Writes a page with charts next to the run's file, and returns its path. */
   readonly draw?: (report: readonly Findings[], runFile: string) => Promise<string>;
-  /** Returns the main table with the published ranges, and a closing line, if the run repeats published rows. */
+  /** Returns the main table with the published ranges, and the closing lines, if the run repeats published rows. */
   readonly besidePublished?: (
     findings: Findings,
-  ) => { readonly table: Table; readonly tally: string } | undefined;
+  ) => { readonly table: Table; readonly tally: readonly string[] } | undefined;
   /** Set to print the suite's targets at any run length, not only in a full run. */
   readonly hasTargets?: boolean;
   readonly output: Output;
@@ -141,7 +141,7 @@ function print(
   display.lines([...details, ...(hasBlocks ? [] : findings.notes)].filter(Boolean));
   // The answer comes last, where a reader looks first.
   if (hasFigures && sideBySide) display.paragraph(resultInWords(findings));
-  if (published) display.paragraph(published.tally);
+  if (published) display.lines(published.tally);
 }
 
 /** Returns the path relative to the directory in which the user typed the command if it is below that, else in full. */
