@@ -43,6 +43,13 @@ const mark = parallel(import.meta.url, (words) => {
   return words;
 });
 
+const announce = async (words, blob) => {
+  Atomics.store(words, 0, Number(await blob.text()));
+  Atomics.notify(words, 0);
+};
+const announcing = parallel(import.meta.url, (words, blob) => announce(words, blob));
+portable(import.meta.url, announce);
+
 const pass = parallel(import.meta.url, async (words) => void (await mark(words)));
 
 const paint = parallel(import.meta.url, (canvas) => {
@@ -169,6 +176,23 @@ if ("document" in globalThis) {
   checks["the canvas of a page moves to a worker"] = async () => {
     const canvas = globalThis.document.createElement("canvas").transferControlToOffscreen();
     equal((await paint(transfer(canvas, [canvas]))).width, 300);
+  };
+} else {
+  checks["a call with a shared buffer and a Blob runs while the main thread blocks"] = async () => {
+    const inThread = (...args) => {
+      const thread = new OsThread({ target: announce, args });
+      thread.start();
+      return thread.join();
+    };
+    await announcing.warmUp();
+    for (const call of [announcing, inThread]) {
+      const words = new Int32Array(new SharedArrayBuffer(4));
+      const ended = call(words, new Blob(["7"]));
+      Atomics.wait(words, 0, 0, 30_000);
+      equal(words[0], 7);
+      await ended;
+    }
+    await shutdown();
   };
 }
 

@@ -21,8 +21,9 @@ import { attempt } from "../sync/monitor.ts";
 import type { StartedThread } from "../threads/role.ts";
 import { isBlocked } from "../waiting/idle.ts";
 import type { CallChannels } from "./call-server.ts";
+import { Lender } from "./loans.ts";
 import { listen, Outbox, takeUnread } from "./mailbox.ts";
-import { MESSAGE_SLOTS, type Message } from "./message.ts";
+import { isAnswer, MESSAGE_SLOTS, type Message } from "./message.ts";
 import type { Tickets } from "./tickets.ts";
 
 /** The capacity of each channel: the number of calls that are sent ahead. */
@@ -45,6 +46,7 @@ export class CallThread {
   readonly handles: readonly object[];
   readonly #outbox: Outbox;
   readonly #thread: StartedThread;
+  readonly #lender: Lender | undefined;
   readonly #listener: CallThreadListener;
   #end: HostEnd | null = null;
   #isDrained = false;
@@ -62,9 +64,17 @@ export class CallThread {
     const answers = makeChannel(agent, CAPACITY, MESSAGE_SLOTS);
     this.#channels = { calls, answers, tickets: tickets?.memory };
     this.handles = [calls, answers].map((address) => agent.handles.hold({}, address));
-    this.#outbox = new Outbox(agent, calls, () => listener.hasRoom?.(), tickets);
+    this.#outbox = new Outbox(agent, calls, {
+      onRoom: () => listener.hasRoom?.(),
+      beforeSend: (message) => this.#lender?.lend(message),
+      tickets,
+    });
     this.#thread = start(this.#channels, (end) => this.#hasEnded(end));
-    const onMessage = (message: Message) => listener.onMessage(message);
+    this.#lender = this.#thread.loanPort && new Lender(agent.slots, this.#thread.loanPort);
+    const onMessage = (message: Message): void => {
+      if (isAnswer(message)) this.#lender?.ended(message.call);
+      listener.onMessage(message);
+    };
     listen(
       agent,
       answers,
@@ -83,6 +93,11 @@ export class CallThread {
 
   post(message: Message): void {
     this.#outbox.post(message);
+  }
+
+  /** Must be called once the ticket of a call has been revoked. */
+  takenBack(call: number): void {
+    this.#lender?.takenBack(call);
   }
 
   /** True if a goroutine has blocked the thread for long. */
@@ -131,5 +146,6 @@ export class CallThread {
       if (body !== null && ticket === 0) this.#agent.slots.discard(body, 0);
     this.close();
     this.#listener.ended(end);
+    this.#lender?.close(); // only now, since the listener takes back the calls that had not begun
   }
 }

@@ -84,6 +84,11 @@ export function isCall({ kind }: Message): boolean {
   return kind === RUN || kind === RUN_NO_RESULT || kind === RUN_DEDICATED;
 }
 
+/** Reports whether a message is the answer to such a request. */
+export function isAnswer({ kind }: Message): boolean {
+  return kind === RETURNED || kind === ENDED || kind === THREW;
+}
+
 /**
  * Writes a message to the two slots from `at`. The body comes first, so that it is freed like any other value if its channel
  * or its waiter is. But the body of a call with a ticket may still belong to the caller. Its type is negated, which makes

@@ -90,8 +90,8 @@ function withLifeLock(data: StartData): StartData {
   return { ...data, hasGate: true, lockPrefix: lockPrefix() };
 }
 
-function portsOf({ lifeline, port }: StartData): Port[] {
-  return [lifeline, port];
+function portsOf({ lifeline, port, loanPort }: StartData): Port[] {
+  return loanPort === undefined ? [lifeline, port] : [lifeline, port, loanPort];
 }
 
 /** The part of a Worker of browsers, Bun and Deno that is needed here. */

@@ -28,6 +28,8 @@ export interface StartData {
   readonly port: Port;
   /** A port that closes when this thread ends. */
   readonly lifeline: Port;
+  /** The port for the loans of calls/loans.ts. Only a child of the main thread has one, and not in a browser. */
+  readonly loanPort: Port | undefined;
   readonly argument: unknown;
   /** The `process.argv` of the main thread; undefined in a browser. */
   readonly argv: readonly string[] | undefined;

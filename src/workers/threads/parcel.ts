@@ -46,6 +46,7 @@ export function cloneParcel({ objects, transferList }: Parcel): Parcel {
     return { objects: moved, transferList: moved };
   }
   // Shared memory needs no clone, and WebKit's would be a copy that is no longer shared.
+  if (transferList.length === 0 && objects.every(isSharedMemory)) return { objects, transferList };
   const unshared = objects.map((object) => (isSharedMemory(object) ? null : object));
   const clone = structuredClone(
     { unshared, transferList },

@@ -19,8 +19,8 @@ import { enrol } from "../memory/heap.ts";
 import { markEnding, setParent } from "../memory/thread-records.ts";
 import { type Host, type HostEnd, type ResourceLimits, startHost } from "../platform/host.ts";
 import { urlOf } from "../platform/modules.ts";
-import { node, watchOtherEnd } from "../platform/node.ts";
-import { type StartData, startData } from "../platform/start-data.ts";
+import { canTakeMessages, node, watchOtherEnd } from "../platform/node.ts";
+import { type Port, type StartData, startData } from "../platform/start-data.ts";
 import { loaderOf, requiresWithTsx } from "../platform/typescript.ts";
 import { noteWaking } from "../waiting/parker.ts";
 import { currentAgent, currentTransfers } from "./current-agent.ts";
@@ -36,6 +36,8 @@ export interface StartedThread {
   readonly number: number;
   /** True if the host may let it run for seconds after its termination. */
   readonly stopsLate: boolean;
+  /** The other end of its `loanPort`, if it has one. */
+  readonly loanPort: Port | undefined;
   /** Ends the thread as soon as the host can. Resolves when it has ended. */
   terminate(): Promise<void>;
 }
@@ -98,6 +100,7 @@ export function role<A>(name: string, entry: string, run: (argument: A) => unkno
     const { port1: toThread, port2: port } = new MessageChannel();
     currentTransfers().connect(number, toThread);
     const { port1: line, port2: lifeline } = new MessageChannel();
+    const loans = canTakeMessages && initial === undefined ? new MessageChannel() : undefined;
     // Without `workersFrom`, the import of the stand-in fails, with the advice for bundles.
     const url = urlOf(entry) ?? "the bundled goroutine-kit";
     const data: StartData = {
@@ -109,6 +112,7 @@ export function role<A>(name: string, entry: string, run: (argument: A) => unkno
       requiresWithTsx: requiresWithTsx(),
       port,
       lifeline,
+      loanPort: loans?.port2,
       argument,
       argv: initial?.argv ?? node?.argv,
       failureFlag: sharedFailureFlag(),
@@ -117,7 +121,8 @@ export function role<A>(name: string, entry: string, run: (argument: A) => unkno
     };
     const start = (ended: (end: HostEnd) => void): Host =>
       startHost(data, threadName, ended, limits);
-    return supervise(data, watchOtherEnd(line), start, onEnd, onDeath);
+    const thread = supervise(data, watchOtherEnd(line), start, onEnd, onDeath);
+    return { ...thread, loanPort: loans?.port1 };
   };
 }
 
@@ -128,7 +133,7 @@ function supervise(
   start: (onEnd: (end: HostEnd) => void) => Host,
   onEnd: (end: HostEnd) => void,
   onDeath?: () => void,
-): StartedThread {
+): Omit<StartedThread, "loanPort"> {
   const { words } = currentAgent().heap;
   let host: Host;
   let ending: Ending | undefined;

@@ -214,6 +214,11 @@ export class Slots {
     return this.#transport.hasArrived(this.#senderOf(slots, at), slots[at + 3] as number);
   }
 
+  /** Identifies the transfer of a value that has one. */
+  transferIn(slots: Int32Array, at: number): [from: number, transfer: number] {
+    return [this.#senderOf(slots, at), slots[at + 3] as number];
+  }
+
   #senderOf(slots: Int32Array, at: number): number {
     const word = slots[at + 1] as number;
     return slots[at] === MOVED_VIEW ? word : (this.#heap.words[word + FROM] as number);
@@ -409,7 +414,8 @@ export class Slots {
   }
 }
 
-function hasTransfer(slots: Int32Array, at: number): boolean {
+/** Reports whether the value in the slot has a transfer. It does not read the value's block. */
+export function hasTransfer(slots: Int32Array, at: number): boolean {
   return slots[at] === MOVED_VIEW || (slots[at] === WITH_ATTACHMENTS && slots[at + 3] !== 0);
 }
 

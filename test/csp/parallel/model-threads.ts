@@ -96,6 +96,8 @@ export class ModelThread {
     return world.ending !== "stuck" && world.ending > 0;
   }
 
+  takenBack(): void {}
+
   post(posted: Message): void {
     this.#later(1, () => this.#take(posted));
   }

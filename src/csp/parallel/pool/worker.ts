@@ -245,6 +245,7 @@ export class PoolWorker {
   /** Takes a call back from the worker. Returns false if the worker has already begun it. */
   takeBack(call: Call): boolean {
     if (!this.tickets.revoke(call.ticket)) return false;
+    this.#thread.takenBack(call.number);
     this.release(call);
     return true;
   }

@@ -1,0 +1,104 @@
+/**
+ * Lets a call begin while the main thread computes, although its arguments have objects that only `postMessage` can copy,
+ * such as a SharedArrayBuffer or a Blob.
+ *
+ * A thread normally has to ask the main thread for such objects (threads/transfers.ts). But a call has a known receiver, so
+ * the main thread posts it a copy, the *loan*, just before the call. Objects that must be moved are never lent, since the
+ * call could not be taken back then. Browsers have no loans, because only their event loop can read a port.
+ *
+ * Invariants:
+ * - Loans have a port of their own, without a listener. So no host can fetch one ahead of time and hide it from its call.
+ * - The main thread keeps the original until the call has ended, so a thread that finds no loan can still ask for it.
+ * - A thread uses or drops a loan when it tries to claim the call's ticket. Nobody else can empty its port, so until then it
+ *   also holds the loans of calls that were taken back. The capacity of its channel of calls limits their number.
+ */
+
+import { attempt } from "../../runtime/platform/host.ts";
+import { takeMessage } from "../platform/node.ts";
+import type { Port } from "../platform/start-data.ts";
+import { currentTransfers } from "../threads/current-agent.ts";
+import { hasTransfer, type Slots } from "../wire/slots.ts";
+import { isCall, type Message } from "./message.ts";
+
+/** Carries a copy of a transfer. It is flat, which clones twice as fast. */
+type Loan = [id: number, from: number, transfer: number, ...objects: object[]];
+
+/** A call that is offered to the same thread again keeps its number, but gets a new ticket. */
+const idOf = ({ ticket, call }: Message): number => ticket || call;
+
+/** The main thread's loans to one thread. */
+export class Lender {
+  readonly #slots: Slots;
+  readonly #port: Port;
+  /** The transfers that were lent, by the numbers of their calls. */
+  readonly #lent: Map<number, readonly [from: number, transfer: number]> = new Map();
+
+  constructor(slots: Slots, port: Port) {
+    this.#slots = slots;
+    this.#port = port;
+  }
+
+  /** Posts the loan for a message that is about to be sent, if it is a call and can have one. */
+  lend(outgoing: Message): void {
+    const { call, body } = outgoing;
+    if (body === null || !hasTransfer(body, 0) || !isCall(outgoing)) return;
+    const [from, transfer] = this.#slots.transferIn(body, 0);
+    const objects = currentTransfers().copiesIn(from, transfer);
+    if (objects === null) return;
+    // If the platform refuses the objects, the thread asks for them, and gets the reason.
+    attempt(() => {
+      this.#port.postMessage([idOf(outgoing), from, transfer, ...objects] satisfies Loan);
+      this.#lent.set(call, [from, transfer]);
+    });
+  }
+
+  /** The call was taken back, so its original is still needed. */
+  takenBack(call: number): void {
+    this.#lent.delete(call);
+  }
+
+  /** The call has ended, so its original can be dropped. */
+  ended(call: number): void {
+    const lent = this.#lent.get(call);
+    if (lent === undefined) return;
+    this.#lent.delete(call);
+    currentTransfers().forget(...lent);
+  }
+
+  /** The thread has ended, and so have all its calls that were not taken back. */
+  close(): void {
+    for (const call of this.#lent.keys()) this.ended(call);
+    this.#port.close();
+  }
+}
+
+/** A thread's loans from the main thread. */
+export class Borrower {
+  readonly #port: Port;
+  /** The loans that were read in search of a later one. A call that waits for an import lets others overtake it. */
+  readonly #read: Map<number, Loan> = new Map();
+
+  constructor(port: Port) {
+    this.#port = port;
+  }
+
+  /** Makes the loan of a call arrive as its transfer, or drops it if the call was taken back. */
+  settle(call: Message, isClaimed: boolean): void {
+    if (call.body === null || !hasTransfer(call.body, 0)) return;
+    const loan = this.#take(idOf(call));
+    if (loan === undefined || !isClaimed) return;
+    const [, from, transfer, ...objects] = loan;
+    currentTransfers().supply(from, transfer, objects);
+  }
+
+  #take(id: number): Loan | undefined {
+    while (!this.#read.has(id)) {
+      const loan = takeMessage(this.#port)?.message as Loan | undefined;
+      if (loan === undefined) return undefined;
+      this.#read.set(loan[0], loan);
+    }
+    const loan = this.#read.get(id);
+    this.#read.delete(id);
+    return loan;
+  }
+}
