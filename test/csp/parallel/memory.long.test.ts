@@ -129,6 +129,7 @@ describe("when shared memory stays full", () => {
 
   it.each([
     ["its arguments", "arguments"],
+    ["its arguments, and it moves between workers", "moved"],
     ["its result", "result"],
     ["its error", "error"],
     ["its arguments, and a worker makes it", "nestedArguments"],

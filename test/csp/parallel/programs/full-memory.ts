@@ -95,6 +95,16 @@ const programs: Record<string, () => Promise<unknown>> = {
     fill();
     return outcomeOf(act(text));
   },
+  // An idle worker takes over each call that waits at another, again and again.
+  async moved() {
+    const { signal } = new AbortController();
+    await Promise.all([echoLength.warmUp(), echoLength.warmUp({ until: true })]);
+    fill();
+    const outcomes = [await outcomeOf(echoLength(text))];
+    outcomes.push(await outcomeOf(echoLength.until(signal, text)));
+    const many = Array.from({ length: 200 }, () => outcomeOf(echoLength(text)));
+    return [...new Set([...outcomes, ...(await Promise.all(many))])].join();
+  },
   async recovery() {
     await echoLength("");
     const spare = currentAgent().heap.allocate(2 ** 20);
