@@ -4,6 +4,10 @@ import { setImmediate as turn } from "node:timers/promises";
 import { expect, it } from "vitest";
 import { SharedRWMutex, SharedSemaphore } from "../../src/csp/parallel/index.ts";
 import { SharedQueue } from "../../src/threading/os/index.ts";
+import { listen, Outbox } from "../../src/workers/calls/mailbox.ts";
+import { MESSAGE_SLOTS, message, PING } from "../../src/workers/calls/message.ts";
+import { close } from "../../src/workers/channel/channel.ts";
+import { makeChannel } from "../../src/workers/channel/shared-channel.ts";
 import {
   Agent,
   currentAgent,
@@ -14,6 +18,7 @@ import {
 import { REFERENCES_WORD } from "../../src/workers/memory/object-head.ts";
 import { Segments } from "../../src/workers/memory/segments.ts";
 import { firstRecord } from "../../src/workers/memory/thread-records.ts";
+import { attempt } from "../../src/workers/sync/monitor.ts";
 import { isHeld, recoverFromDeath } from "../../src/workers/threads/recovery.ts";
 import { collectGarbage } from "../runtime/garbage.ts";
 
@@ -60,6 +65,20 @@ it.each([new SharedSemaphore(1), new SharedRWMutex()])(
     expect(growthPerThread((there) => handleOf(there, lock))).toBeLessThan(BLOCK_BYTES);
   },
 );
+
+it("frees the buffer of a closed queue of calls whose last message a dead thread had taken", () => {
+  const ignore = (): void => {};
+  const takeLast = (there: Agent): object => {
+    const calls = makeChannel(there, 64, MESSAGE_SLOTS);
+    const handle = there.handles.hold({}, calls);
+    new Outbox(there, calls).post(message(PING, 0, null));
+    attempt(there.thread, calls, close, 0);
+    // The thread never gets to the task in which it would handle the message.
+    listen(there, calls, ignore, ignore, ignore);
+    return handle;
+  };
+  expect(growthPerThread(takeLast)).toBeLessThan(BLOCK_BYTES);
+});
 
 it("frees the values that a dead thread was putting into a queue, or had been given", () => {
   const [full, empty] = [new SharedQueue<string>(1), new SharedQueue<string>()];

@@ -86,10 +86,6 @@ export class Probe {
     return this.trial.steps.filter((_, index) => this.words[REACHED + index] === 1);
   }
 
-  get isAnyBooting(): boolean {
-    return this.words.subarray(IS_BOOTING, IS_READY).includes(1);
-  }
-
   /** @param threadNumber the number by which the library knows this thread. */
   becomeWorker(worker: number, threadNumber: number): void {
     this.worker = worker;
@@ -155,11 +151,11 @@ export class Probe {
 
   #pause(): void {
     const { words } = this;
+    const isBooting = () => words.subarray(IS_BOOTING, IS_READY).includes(1);
     for (let [ms, quietMs] = [0, 0]; quietMs < QUIET_MS && ms < LONGEST_PAUSE_MS; ms += NAP_MS) {
       const before = atomics.load(words, PROGRESS);
       atomics.wait(words, NEVER_SET, 0, NAP_MS);
-      const isBusy =
-        atomics.load(words, PROGRESS) !== before || (isMainThread && this.isAnyBooting);
+      const isBusy = atomics.load(words, PROGRESS) !== before || (isMainThread && isBooting());
       quietMs = isBusy ? 0 : quietMs + NAP_MS;
     }
   }

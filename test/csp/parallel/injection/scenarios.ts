@@ -190,10 +190,6 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
       }
       await run.unlessBroken(() => stay.close());
       await until(() => endless.worker?.hasExited !== false);
-      // The next call may start a worker and yet run on the old one. If the shutdown met the new worker as it starts, that
-      // could leave the buffer of its queue behind, which is a documented limit.
-      await run.call(jobs.echo).ended;
-      await until(() => !run.probe.isAnyBooting);
     },
   },
 
