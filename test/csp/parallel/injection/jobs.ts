@@ -108,6 +108,16 @@ export const move = parallel(import.meta.url, function move(call: number, bytes:
   return end(call, call % 2 === 0 ? bytes : transfer(bytes, [bytes.buffer as ArrayBuffer]));
 });
 
+/** Returns the text in its shared buffer. */
+export const readShared = parallel(
+  import.meta.url,
+  function readShared(call: number, bytes: Uint8Array, computes: boolean) {
+    begin(call);
+    if (computes) compute(call);
+    return end(call, Buffer.from(bytes).toString());
+  },
+);
+
 export const stream = parallel(import.meta.url, async function* stream(call: number, text: string) {
   begin(call);
   for (;;) yield text;

@@ -1,4 +1,4 @@
-// Measures the use of shared memory to the byte, and counts transferred buffers, while the main thread is the only one.
+// Measures the use of shared memory to the byte, and counts transferred and shared buffers, while the main thread is the only one.
 
 import assert from "node:assert/strict";
 import { setImmediate as turn } from "node:timers/promises";
@@ -78,6 +78,21 @@ export function watchBuffers(): void {
 export function buffersInUse(): number {
   for (const buffer of buffers) if (!buffer.deref()?.byteLength) buffers.delete(buffer);
   return buffers.size;
+}
+
+const sharedBuffers = new Set<WeakRef<SharedArrayBuffer>>();
+
+/** Returns `text` in a SharedArrayBuffer of its own, which is counted until this thread has collected it. */
+export function sharedBytesOf(text: string): Uint8Array {
+  const bytes = new Uint8Array(new SharedArrayBuffer(text.length));
+  bytes.set(Buffer.from(text));
+  sharedBuffers.add(new WeakRef(bytes.buffer));
+  return bytes;
+}
+
+export function sharedBuffersInUse(): number {
+  for (const buffer of sharedBuffers) if (!buffer.deref()) sharedBuffers.delete(buffer);
+  return sharedBuffers.size;
 }
 
 /** Collects garbage, and returns the bytes in use. */

@@ -7,7 +7,14 @@ import assert from "node:assert/strict";
 import { readFileSync, writeSync } from "node:fs";
 import { setImmediate as turn } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
-import { allocateAhead, buffersInUse, bytesInUse, freeNames, watchBuffers } from "./memory.ts";
+import {
+  allocateAhead,
+  buffersInUse,
+  bytesInUse,
+  freeNames,
+  sharedBuffersInUse,
+  watchBuffers,
+} from "./memory.ts";
 import { Probe, replaceAtomics, setProbe, type Trial } from "./probe.ts";
 import { Run } from "./run.ts";
 import { type Scenario, scenarios } from "./scenarios.ts";
@@ -47,16 +54,21 @@ async function play(probe: Probe): Promise<number> {
 interface Use {
   readonly bytes: number;
   readonly buffers: number;
+  readonly sharedBuffers: number;
 }
 
 /** Returns the use of memory once it is within `limit`, or has not fallen in so many collections. */
 async function settledUse(limit: Use, patience: number): Promise<Use> {
   let last: Use | undefined;
   for (let unchanged = 0; ; ) {
-    const use = { bytes: await bytesInUse(), buffers: buffersInUse() };
+    const use = {
+      bytes: await bytesInUse(),
+      buffers: buffersInUse(),
+      sharedBuffers: sharedBuffersInUse(),
+    };
     unchanged = isDeepStrictEqual(use, last) ? unchanged + 1 : 0;
-    if (unchanged === patience || (use.bytes <= limit.bytes && use.buffers <= limit.buffers))
-      return use;
+    const isWithin = use.bytes <= limit.bytes && use.buffers <= limit.buffers;
+    if (unchanged === patience || (isWithin && use.sharedBuffers === 0)) return use;
     last = use;
   }
 }
@@ -73,7 +85,7 @@ process.on("exit", () => running && writeSync(2, `${running.describe()}\n`));
 replaceAtomics();
 await allocateAhead();
 watchBuffers();
-let before = await settledUse({ bytes: 0, buffers: 0 }, 2);
+let before = await settledUse({ bytes: 0, buffers: 0, sharedBuffers: 0 }, 2);
 for (const trial of JSON.parse(readFileSync(process.argv[2] as string, "utf8")) as Trial[]) {
   const probe = new Probe(trial);
   const mostLost = await play(probe);
@@ -88,6 +100,7 @@ for (const trial of JSON.parse(readFileSync(process.argv[2] as string, "utf8")) 
   const [lost, kept] = [after.bytes - before.bytes, after.buffers - before.buffers];
   assert(lost <= (mostLost > 0 ? MOST_LOST_BYTES : 0), `${lost} bytes of shared memory are lost`);
   assert(kept <= mostLost, `${kept} transferred buffers are never freed`);
+  assert(after.sharedBuffers === 0, `${after.sharedBuffers} shared buffers are never freed`);
   before = after;
   const steps = trial.fault ? probe.reachedSteps : probe.recordedSteps;
   console.log(JSON.stringify({ ...trial, steps }));

@@ -5,6 +5,7 @@ import assert from "node:assert/strict";
 import type { Call } from "./call.ts";
 import * as jobs from "./jobs.ts";
 import { background, recycleWorkers, sharedChan, transfer, withCancel } from "./library.ts";
+import { sharedBytesOf } from "./memory.ts";
 import type { Run } from "./run.ts";
 import { turns, until } from "./waiting.ts";
 
@@ -23,6 +24,13 @@ function produce(run: Run, argument?: jobs.Parcel): Call {
   return run.track(async (call, text, signal) => {
     const parcel = await jobs.produce.until(signal as AbortSignal, call, text, argument);
     return parcel.text;
+  });
+}
+
+function readShared(run: Run, computes = false): Call {
+  return run.track((call, text, signal) => {
+    const args = [call, sharedBytesOf(text), computes] as const;
+    return signal ? jobs.readShared.until(signal, ...args) : jobs.readShared(...args);
   });
 }
 
@@ -134,6 +142,28 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
           const back = await jobs.move(call, transfer(bytes, [bytes.buffer]));
           return new TextDecoder().decode(back.subarray(0, written));
         });
+    },
+  },
+
+  "shared buffers that move to another worker": {
+    kind: "plain",
+    processors: 2,
+    async play(run) {
+      const busy = readShared(run, true);
+      const others = [readShared(run), readShared(run), readShared(run)];
+      await Promise.all(others.map(({ result }) => result)).catch(() => {});
+      busy.goOn();
+    },
+  },
+
+  "shared buffers of cancelled calls": {
+    kind: "until",
+    async play(run) {
+      // The first call is on offer to a worker that is still starting.
+      const [offered, running] = [readShared(run), readShared(run, true), readShared(run)];
+      offered.cancel();
+      await running.arrival();
+      running.cancel();
     },
   },
 
