@@ -2,8 +2,8 @@
 
 import { GOMAXPROCS } from "goroutine-kit/parallel";
 import type { Program } from "../../harness/program.ts";
-import { identity, primes } from "./bodies/ours.ts";
-import { type Abilities, callsOf, primesBy, unevenBy } from "./program-set.ts";
+import { identity, primes, roots } from "./bodies/ours.ts";
+import { type Abilities, callsOf, primesBy, splitSumBy, unevenBy } from "./program-set.ts";
 
 /** Gives the pool as many workers as the other programs of a row have, whatever the number of cores. */
 export function workers(count: number): void {
@@ -25,6 +25,7 @@ const { call, calls } = callsOf(identity);
 export const common: Abilities = {
   cpu: (count) => on(count, primesBy(primes, count)),
   uneven: on(2, unevenBy(primes)),
+  splitSum: on(1, splitSumBy(roots)),
   call: on(1, call),
   calls: on(1, calls),
 };

@@ -1,7 +1,7 @@
 /** The programs of worker pools. */
 
 import { fileURLToPath } from "node:url";
-import { callsOf, primesBy, programSetOf, unevenBy } from "./program-set.ts";
+import { callsOf, primesBy, programSetOf, splitSumBy, unevenBy } from "./program-set.ts";
 import { BATCH } from "./workload.ts";
 
 /** The options common to all pools. */
@@ -39,6 +39,7 @@ export function poolPrograms(makePool: (options: PoolOptions) => Pool) {
     {
       cpu: (workers) => primesBy((limit, part) => pool(workers).run([limit, part]), workers),
       uneven: unevenBy((limit, part) => pool(2).run([limit, part])),
+      splitSum: splitSumBy((squares) => pool(1).run([squares])),
       ...callsOf((n) => pool(1).run([n])),
     },
     "a pool calls functions and has no channels",

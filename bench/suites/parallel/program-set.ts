@@ -6,6 +6,7 @@
  */
 
 import { type Cannot, cannot, type Program } from "../../harness/program.ts";
+import { sharedSquares, sumOfRoots } from "./roots.ts";
 import {
   type Abilities,
   BATCH,
@@ -83,6 +84,16 @@ export function unevenBy(count: (limit: number, part: number) => Promise<number>
       for (let i = 0; i < SHORT_CALLS; i++) calls.push(count(limit / 10, part));
     }
     return sumOf(await Promise.all(calls));
+  };
+}
+
+/** Gives a worker the first half of a shared array, and adds up the second half meanwhile. The first run fills the array. */
+export function splitSumBy(onWorker: (squares: Float64Array) => Promise<number>): Program {
+  let squares = sharedSquares(0);
+  return async (size) => {
+    if (squares.length !== size) squares = sharedSquares(size);
+    const firstHalf = onWorker(squares.subarray(0, size / 2));
+    return sumOfRoots(squares.subarray(size / 2)) + (await firstHalf);
   };
 }
 

@@ -23,6 +23,7 @@ export interface Abilities {
   readonly select?: (capacity: 0 | 32) => Program;
   readonly cpu?: (workers: number) => Program;
   readonly uneven?: Program;
+  readonly splitSum?: Program;
   readonly call?: Program;
   readonly calls?: Program;
 }
@@ -146,6 +147,15 @@ export const WORKLOADS = {
     unit: "ms",
     size: { kind: "fixed", full: 2_000_000, brief: 1_000_000, quick: 10_000, of: "numbers" },
     expected: (limit) => primesBelow(limit) + SHORT_CALLS * primesBelow(limit / 10),
+  }),
+  "split-sum": workload("sum of a shared array, half on a worker", {
+    programIn: ({ splitSum }) => splitSum,
+    isOfCalls: true,
+    programs: ["ours-async", "piscina"],
+    operation:
+      "a warm worker adds up the square roots in one half of a SharedArrayBuffer, and the main thread those in the other",
+    unit: "ms",
+    size: { kind: "fixed", full: 4_000_000, brief: 4_000_000, quick: 10_000, of: "numbers" },
   }),
   call: workload("call to a warm worker", {
     programIn: ({ call }) => call,

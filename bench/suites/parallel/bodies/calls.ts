@@ -1,8 +1,10 @@
 /** The function that the pools call on their workers. */
 
 import { countPrimes } from "../primes.ts";
+import { sumOfRoots } from "../roots.ts";
 
-/** Returns its argument or, given a part, the number of primes in it. */
-export default function answer([first = 0, part]: readonly number[]): number {
+/** Returns its argument, the number of primes in a part, or the sum of the roots in an array. */
+export default function answer([first, part]: readonly [number | Float64Array, number?]): number {
+  if (typeof first !== "number") return sumOfRoots(first);
   return part === undefined ? first : countPrimes(first, part);
 }

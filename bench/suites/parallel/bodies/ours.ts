@@ -4,6 +4,7 @@ import type { RecvChan, SendChan } from "goroutine-kit";
 import { parallel, type SharedChan } from "goroutine-kit/parallel";
 import { KINDS, type Payload } from "../payload.ts";
 import { countPrimes } from "../primes.ts";
+import { sumOfRoots } from "../roots.ts";
 import { BATCH, numbersFrom } from "../workload.ts";
 
 const module = import.meta.url;
@@ -14,6 +15,10 @@ export const identity = parallel(module, function identity(n: number): number {
 
 export const primes = parallel(module, function primes(limit: number, part: number): number {
   return countPrimes(limit, part);
+});
+
+export const roots = parallel(module, function roots(squares: Float64Array): number {
+  return sumOfRoots(squares);
 });
 
 export const echo = parallel(
