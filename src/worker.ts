@@ -116,6 +116,9 @@ function prepareProcess(
  * workersFrom(({ name }) => new Worker(new URL("./workers.js", import.meta.url), { type: "module", name }));
  * ```
  *
+ * `start` must return the real worker. A wrapper with only the two methods of {@link ProgramWorker} cannot report the
+ * worker's end.
+ *
  * Node has no global `Worker`; this package defines one while it calls `start`.
  */
 export function workersFrom(start: StartWorker): void {
