@@ -4,7 +4,7 @@
 // Each goroutine here follows its own random script, and nothing but the server's context leads to it.
 
 import fc from "fast-check";
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, vi } from "vitest";
 import { map, retry } from "../../../src/csp/pipeline/index.ts";
 import * as gen from "../../../src/gen.ts";
 import {
@@ -74,7 +74,7 @@ const finalWaits: Record<string, (ctx: Context) => Promise<unknown>> = {
 };
 
 const STEPS = 3;
-const CROWD = 12_000;
+const CROWD = 15_000;
 
 const oneOf = (table: object) => fc.constantFrom(...Object.keys(table));
 const scripts = fc.record({
@@ -82,11 +82,20 @@ const scripts = fc.record({
   earlier: fc.array(oneOf(earlierWaits), { minLength: STEPS, maxLength: STEPS }),
   // Without a final wait, the work finishes.
   final: fc.option(oneOf(finalWaits), { freq: 3 }),
+  // The calls around the work may wait for its final wait, return while that goes on, or return before it begins.
+  callsReturn: fc.constantFrom("after", "during", "before"),
 });
 type Script = typeof scripts extends fc.Arbitrary<infer S> ? S : never;
 
-/** What happens between two steps of the crowd. */
-const pauses = fc.record({ collections: fc.nat(2), otherRequests: fc.constantFrom(0, 2 * CROWD) });
+/**
+ * What happens during each of the earlier waits. A collection makes the runtime hold most waits weakly, and forget those that
+ * have ended. Other requests make the server's context look through its children.
+ */
+const schedules = [
+  { during: ["a collection", "requests", "nothing"], tags: [] },
+  { during: ["requests", "nothing", "a collection"], tags: ["slow-platform"] },
+  { during: ["a collection", "a collection", "requests"], tags: ["slow-platform"] },
+];
 
 function follow(script: Script, server: Context, work: Work): Promise<void> {
   const nested = script.derive.reduceRight<Work>(
@@ -96,56 +105,71 @@ function follow(script: Script, server: Context, work: Work): Promise<void> {
   return nested(server);
 }
 
-async function collect(times: number): Promise<void> {
-  for (let i = 0; i < times; i++) {
-    await collectGarbage();
-    await sleep(0); // the runtime hears of a collection in a later task
-  }
+// V8 also collects garbage on its own. To keep to the schedule, the runtime hears of that only in `collect`.
+const news: (() => void)[] = [];
+vi.stubGlobal(
+  "FinalizationRegistry",
+  class<T> extends FinalizationRegistry<T> {
+    constructor(cleanUp: (value: T) => void) {
+      super((value) => news.push(() => cleanUp(value)));
+    }
+  },
+);
+
+async function collect(): Promise<void> {
+  await collectGarbage();
+  await expect.poll(() => news.length, { interval: 1 }).toBeGreaterThan(0);
+  for (const tell of news.splice(0)) tell();
 }
 
-describe.each([
-  { round: 0, tags: [] },
-  { round: 1, tags: ["slow-platform"] },
-  { round: 2, tags: ["slow-platform"] },
-])("in crowd $round", ({ round, tags }) => {
+describe.each(schedules)("with $during.0, $during.1 and $during.2", ({ during, tags }) => {
   it("cancelling ends every wait, and finished work is freed", { tags }, async () => {
-    const seed = SEED + round;
     const [server, stop] = withCancel(background());
     const gates = Array.from({ length: STEPS }, () => chan<never>());
     const arrived = gates.map(() => 0);
     const waiting = new Set<Script>();
     const finished = new Map<Script, WeakRef<Context>>();
 
-    for (const script of fc.sample(scripts, { seed, numRuns: CROWD, unbiased: true })) {
-      go(follow, script, server, async (ctx) => {
+    async function finish(script: Script, ctx: Context): Promise<void> {
+      if (script.final === null) return void finished.set(script, new WeakRef(ctx));
+      waiting.add(script);
+      await finalWaits[script.final]!(ctx);
+      waiting.delete(script);
+    }
+
+    async function run(script: Script): Promise<void> {
+      const later = chan<Context>(1);
+      await follow(script, server, async (ctx) => {
         for (const [step, name] of script.earlier.entries()) {
           arrived[step]!++;
           await earlierWaits[name]!(ctx, gates[step]!);
         }
-        if (script.final === null) return void finished.set(script, new WeakRef(ctx));
-        waiting.add(script);
-        await finalWaits[script.final]!(ctx);
-        waiting.delete(script);
+        if (script.callsReturn === "after") await finish(script, ctx);
+        else if (script.callsReturn === "during") void finish(script, ctx);
+        else later.trySend(ctx);
       });
+      if (script.callsReturn === "before") await finish(script, (await later.recv())!);
     }
-    for (const [step, pause] of fc.sample(pauses, { seed, numRuns: STEPS }).entries()) {
+
+    for (const script of fc.sample(scripts, { seed: SEED, numRuns: CROWD, unbiased: true }))
+      go(run, script);
+    for (const [step, event] of during.entries()) {
       await expect.poll(() => arrived[step]).toBe(CROWD);
-      await collect(pause.collections);
+      if (event === "a collection") await collect();
+      if (event === "requests") for (let i = 0; i < 2 * CROWD; i++) withCancel(server);
       gates[step]!.close();
-      await sleep(0);
-      for (let i = 0; i < pause.otherRequests; i++) withCancel(server);
     }
     await expect.poll(() => waiting.size + finished.size).toBe(CROWD);
 
     const kept = async () => {
-      await collect(1);
+      await collect();
       return [...finished].filter(([, ref]) => ref.deref()).map(([script]) => script);
     };
     await expect.poll(async () => (await kept()).slice(0, 3)).toEqual([]);
-    await collect(2);
     const queues = occupiedQueues();
     expect(new Set(queues).size, "reports list each queue once").toBe(queues.length);
 
+    await collectGarbage();
     stop();
     await expect.poll(() => [...waiting].slice(0, 3)).toEqual([]);
   });
