@@ -57,7 +57,7 @@ const configs = entryPoints(root).map(configOf);
 const additionalEntryPoints = configs.map((config) => config.mainEntryPointFilePath);
 // The types that are exported only for the compiler would be repeated in most reports.
 for (const file of additionalEntryPoints)
-  writeFileSync(file, readFileSync(file, "utf8").split(HEADING)[0] ?? "");
+  writeFileSync(file, `${readFileSync(file, "utf8").split(HEADING)[0]}\nexport {};\n`);
 let compilerState: CompilerState | undefined;
 let isCurrent = true;
 for (const config of configs) {

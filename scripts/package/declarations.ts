@@ -1,8 +1,16 @@
 // A project that emits declarations, as every library does, can export any value that it gets from the package.
 
+import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { unnamedTypes } from "../api/unnamed-types.ts";
-import type { Target } from "./attempts.ts";
+import { attempt, type Target } from "./attempts.ts";
+
+/** Confirms that the compiler finds these names. It imports no other entry point, which could supply them. */
+const PROGRAM = `import { sharedChan } from "goroutine-kit/parallel";
+import { tick } from "goroutine-kit/time";
+export const nextJob = () => sharedChan<string>(8).recvOk();
+export const seconds = tick(1000);
+`;
 
 export const declarations: Target = {
   name: "declarations",
@@ -16,5 +24,11 @@ export const declarations: Target = {
       passed: lines.length === 0,
       output: lines.join("\n"),
     };
+    for (const file of ["exports.mts", "exports.cts"]) {
+      await writeFile(join(folder, file), PROGRAM);
+      const options = ["--declaration", "--strict", "--skipLibCheck", "--module", "nodenext"];
+      const tsc = ["node", "../node_modules/typescript/bin/tsc", ...options, file];
+      yield await attempt(`emitted for ${file}`, folder, tsc);
+    }
   },
 };
