@@ -25,9 +25,11 @@ type Whole =
   | ArrayBufferView
   | Port
   | Blob
-  | PlatformTransferable;
+  | Recognisable<WebTransferable | NodeTransferable>
+  | WebSerializable
+  | NodeSerializable;
 
-// The transferable classes are taken from the platform's own declarations, those of the DOM and those of Node. A project
+// The platform's classes are taken from the platform's own declarations, those of the DOM and those of Node. A project
 // may have either or both, so neither is referred to by name.
 type Global = typeof globalThis;
 
@@ -52,12 +54,38 @@ type NodeTransferable<Module = NodeModules> = Module extends {
 
 type ElementOf<List> = List extends readonly (infer Element)[] ? Element : never;
 
-/** Leaves out the classes that are declared without members, since every object would match them. */
-type PlatformTransferable<T = WebTransferable | NodeTransferable> = T extends unknown
-  ? object extends T
-    ? never
-    : T
+// No declaration says which classes structured clone copies, so these are listed. Subclasses are included, and a class
+// without methods, such as CryptoKey or SocketAddress, already passes as data.
+type WebSerializable =
+  | InstanceIn<Global, "BigInt" | "Boolean" | "Number" | "String">
+  | InstanceIn<Global extends { WebAssembly: infer Namespace } ? Namespace : never, "Memory">
+  | InstanceIn<Global, `DOM${"Matrix" | "Point" | "Rect"}ReadOnly` | "DOMQuad">
+  | InstanceIn<Global, `Encoded${"Audio" | "Video"}Chunk`>
+  | InstanceIn<Global, "FileList" | "FileSystemHandle" | "RTCCertificate">;
+
+type NodeSerializable =
+  | InstanceIn<NodeModules, "Blob" | "BlockList" | "KeyObject" | "X509Certificate">
+  | NodeHistogram;
+
+/** The histogram of `monitorEventLoopDelay` arrives without its methods `enable` and `disable`. */
+type NodeHistogram<Module = NodeModules> = Module extends {
+  monitorEventLoopDelay(): infer Interval;
+  createHistogram(): infer Recordable;
+}
+  ? Pick<Recordable, keyof Recordable & keyof Interval> & { enable?: never }
   : never;
+
+/** The instances of the classes with these names, as far as `Scope` declares them. */
+type InstanceIn<Scope, Name> = Scope extends unknown
+  ? InstanceOf<Scope[Name & keyof Scope]>
+  : never;
+
+type InstanceOf<Class> = Class extends { prototype: infer Instance }
+  ? Recognisable<Instance>
+  : never;
+
+/** Leaves out the classes that are declared without members, since every object would match them. */
+type Recognisable<T> = T extends unknown ? (object extends T ? never : T) : never;
 
 /** Types that never cross. */
 type Never =

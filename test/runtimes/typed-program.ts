@@ -79,6 +79,16 @@ has<ReadableStream<number>>()(toReadableStream(receiver));
 const count = parallel("#count", (text: string) => text.length);
 has<number>()(await count("a"));
 parallel("#read", (upload: ReadableStream<Uint8Array>) => upload.locked);
+// oxlint-disable-next-line typescript/ban-ts-comment -- only Node's types have this module
+// @ts-ignore
+type KeyObject = import("node:crypto").KeyObject;
+/** A class that the platform copies: `WebAssembly.Memory` with the types of a browser, and else Node's `KeyObject`. */
+type Copied = typeof globalThis extends { WebAssembly: { Memory: { prototype: infer Memory } } }
+  ? Memory
+  : KeyObject;
+parallel("#copy", (object: Copied) => [object]);
+// @ts-expect-error: a URL would lose its methods.
+parallel("#fetch", (url: URL) => url.href);
 // @ts-expect-error: a function cannot cross to another thread.
 parallel("#call", (f: () => void) => f());
 

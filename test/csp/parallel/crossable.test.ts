@@ -1,14 +1,23 @@
 // The types of `parallel`, which reject functions whose arguments or result cannot be sent to another thread. The
 // type checker fails if a line marked as an error has none.
 
+import type { Blob as NodeBlob, File as NodeFile } from "node:buffer";
+import type { Hash, KeyObject, webcrypto, X509Certificate } from "node:crypto";
 import type { FileHandle } from "node:fs/promises";
+import type { BlockList, SocketAddress } from "node:net";
+import type { Histogram, IntervalHistogram, RecordableHistogram } from "node:perf_hooks";
 import { afterAll, describe, expect, expectTypeOf, it } from "vitest";
 import type { SendChan } from "../../../src/csp/chan-types.ts";
 import type { Context } from "../../../src/csp/context/index.ts";
-import { parallel, shutdown } from "../../../src/csp/parallel/index.ts";
+import { type Checked, parallel, shutdown } from "../../../src/csp/parallel/index.ts";
 import { add, double } from "./functions.ts";
 
 afterAll(shutdown);
+
+/** The names of those types that are accepted as an argument and as a result. */
+type Accepted<Types> = {
+  [Name in keyof Types]: unknown extends Checked<[Types[Name]], Types[Name]> ? Name : never;
+}[keyof Types];
 
 describe("the type of a parallel function", () => {
   it("returns a promise of the result, for every kind of function", async () => {
@@ -41,6 +50,38 @@ describe("the type of a parallel function", () => {
     );
     expectTypeOf(takes).parameter(0).toEqualTypeOf<FileHandle>();
     expect(typeof takes).toBe("function");
+  });
+
+  it("accepts the objects that the platform copies", () => {
+    interface Copied {
+      key: KeyObject;
+      keysInObject: { readonly keys: KeyObject[]; readonly spare?: KeyObject };
+      certificate: X509Certificate;
+      cryptoKey: CryptoKey | webcrypto.CryptoKey;
+      webAssembly: WebAssembly.Memory | WebAssembly.Module;
+      blob: Blob | File | NodeBlob | NodeFile;
+      network: BlockList | SocketAddress;
+      histogram: Histogram | RecordableHistogram;
+      exception: DOMException;
+      geometry: DOMMatrix | DOMPoint | DOMQuad | DOMRect;
+      files: FileList | FileSystemDirectoryHandle | FileSystemFileHandle;
+      media: EncodedAudioChunk | EncodedVideoChunk | ImageData | RTCCertificate;
+    }
+    expectTypeOf<Accepted<Copied>>().toEqualTypeOf<keyof Copied>();
+  });
+
+  it("rejects the objects that the platform refuses, or that lose methods", () => {
+    interface Refused {
+      hash: Hash;
+      interval: IntervalHistogram;
+      url: URL;
+      headers: Headers;
+      table: WebAssembly.Table;
+      path: Path2D;
+      likeMemory: { grow(pages: number): number };
+      besideKey: { key: KeyObject; sign(): void };
+    }
+    expectTypeOf<Accepted<Refused>>().toBeNever();
   });
 
   it("rejects arguments and results that cannot be sent", () => {
