@@ -358,11 +358,9 @@ describe("monotonic", () => {
   });
 
   it("shows the time of a fake performance or a simulation, whatever ran before", async () => {
-    const simulated = async () => (await simulate(1, monotonic)).result;
-    const before = await simulated();
     readAfter(HOUR_MS);
     expect(readAfter(5000, fakes[1])).toBe(5000);
-    expect(await simulated()).toBe(before);
+    expect(await simulate(1, () => sleep(7).then(monotonic))).toBe(7);
   });
 });
 

@@ -16,7 +16,10 @@ import { bothRafts } from "../both-rafts.ts";
 
 const TIMEOUT_MS = 1000;
 const HEARTBEAT_MS = 100;
-const SEEDS = 12;
+
+async function underSeeds(program: () => Promise<void>): Promise<void> {
+  await explore(12, program);
+}
 
 describe.each(bothRafts)("a new leader of %s", (_name, newNode) => {
   /** Starts the nodes `up` of `size` voters, calls `act` in the first leader's `onLeaderChange`, and waits for its outcome. */
@@ -62,7 +65,7 @@ describe.each(bothRafts)("a new leader of %s", (_name, newNode) => {
     [3, [1, 2]],
     [5, [2, 4, 5]],
   ])("of %i voters hands over without waiting for a heartbeat, if %j are up", (size, up) =>
-    explore(SEEDS, async () => {
+    underSeeds(async () => {
       const { first, outcome, tookMs, successors } = await elect(size, up, (leader) =>
         Promise.all([leader.transferLeadership(null), leader.transferLeadership(null)]),
       );
@@ -73,7 +76,7 @@ describe.each(bothRafts)("a new leader of %s", (_name, newNode) => {
   );
 
   it.each([0, 1])("passes over follower %i, which is cut off just after the election", (index) =>
-    explore(SEEDS, async () => {
+    underSeeds(async () => {
       const { first, outcome, successors } = await elect(3, [1, 2, 3], (leader, network) => {
         network.cut(leader.id, [1, 2, 3].filter((id) => id !== leader.id)[index]!);
         return leader.transferLeadership(null);
@@ -83,7 +86,7 @@ describe.each(bothRafts)("a new leader of %s", (_name, newNode) => {
   );
 
   it("joins a transfer that begins meanwhile", () =>
-    explore(SEEDS, async () => {
+    underSeeds(async () => {
       const { first, outcome } = await elect(3, [1, 2, 3], (leader) =>
         Promise.all([null, (leader.id % 3) + 1].map((to) => leader.transferLeadership(to))),
       );
@@ -92,7 +95,7 @@ describe.each(bothRafts)("a new leader of %s", (_name, newNode) => {
     }));
 
   it("gives up after an election timeout if no voter answers", () =>
-    explore(SEEDS, async () => {
+    underSeeds(async () => {
       const { outcome, tookMs } = await elect(3, [1, 2, 3], (leader, network) => {
         network.partition([1], [2], [3]);
         return leader.transferLeadership(null);
@@ -103,13 +106,13 @@ describe.each(bothRafts)("a new leader of %s", (_name, newNode) => {
     }));
 
   it("refuses at once if it is the only voter", () =>
-    explore(1, async () => {
+    underSeeds(async () => {
       const { outcome, tookMs } = await elect(1, [1], (leader) => leader.transferLeadership(null));
       expect([outcome, tookMs]).toEqual([expect.any(NoSuccessorError), 0]);
     }));
 
   it("stays in office if the caller cancels before a voter has answered", () =>
-    explore(SEEDS, async () => {
+    underSeeds(async () => {
       const { first, outcome } = await elect(3, [1, 2, 3], (leader) =>
         leader.transferLeadership(null, AbortSignal.timeout(1)),
       );
@@ -119,7 +122,7 @@ describe.each(bothRafts)("a new leader of %s", (_name, newNode) => {
     }));
 
   it("answers the caller if it is stopped meanwhile", () =>
-    explore(SEEDS, async () => {
+    underSeeds(async () => {
       const { outcome } = await elect(3, [1, 2, 3], (leader) =>
         Promise.all([leader.transferLeadership(null), sleep(1).then(() => leader.stop())]),
       );
