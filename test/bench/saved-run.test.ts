@@ -180,3 +180,11 @@ it("names every version that differs from a saved run's, and no other", async ()
     "The saved run used ts-chan 0.1 and Go 1.19; this one used ts-chan 0.6 and Go 1.26.",
   );
 });
+
+it("opens a run of 0.15.0 whole, with its environment", () => {
+  const file = join(import.meta.dirname, "fixtures", "run-0.15.0.json");
+  const { machine, versions, suites } = JSON.parse(readFileSync(file, "utf8"));
+  const run = readSavedRun(file);
+  expect(run).toMatchObject({ machine, versions, variables: ["NODE_OPTIONS"] });
+  expect(JSON.parse(JSON.stringify(withSavedNames(run))).suites).toEqual(suites);
+});
