@@ -231,7 +231,7 @@ describe("a plain cancellation", () => {
   const endings: Record<string, () => Context> = {
     cancelled() {
       const [ctx, cancel] = withCancel(background());
-      void sleep(1).then(() => cancel());
+      setTimeout(cancel, 1);
       return ctx;
     },
     "timed out": () => withTimeout(background(), 1)[0],

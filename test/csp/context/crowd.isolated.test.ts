@@ -16,7 +16,6 @@ import {
   go,
   recv,
   select,
-  sleep,
   withCancel,
   withValue,
 } from "../../../src/index.ts";
@@ -47,7 +46,7 @@ const derivations: Record<string, (work: Work, parent: Context) => Promise<void>
   "an attempt that has ended": (work, parent) => attempt(async (own) => void work(own), parent),
   async "a call that has used its done channel and ended"(work, parent) {
     let kept = parent;
-    await once(async (own) => void (kept = own).done().tryRecv(), parent);
+    await once(async (own) => (kept = own).done().tryRecv(), parent);
     await work(kept);
   },
 };
@@ -145,7 +144,7 @@ describe.each(schedules)("with $during.0, $during.1 and $during.2", ({ during, t
           await earlierWaits[name]!(ctx, gates[step]!);
         }
         if (script.callsReturn === "after") await finish(script, ctx);
-        else if (script.callsReturn === "during") void finish(script, ctx);
+        else if (script.callsReturn === "during") finish(script, ctx).catch(ignore);
         else later.trySend(ctx);
       });
       if (script.callsReturn === "before") await finish(script, (await later.recv())!);
