@@ -92,7 +92,7 @@ it("functions get one size, and their committed version is the baseline", {
   write("suites/title.txt", "pairs");
   write("suites.ts", readText("bench/suites.ts").replace("\n];", '"pairs",];'));
   writeSuite(1, "pairs", 0);
-  git("init");
+  git("init", "--quiet");
   git("add", "src", "bench", "*.json", "scripts");
   git("commit", "--message", "Add a suite");
   writeSuite(9, "pairs, added: pairs", 1);

@@ -37,10 +37,10 @@ it.each([
 });
 
 it.each([
-  ["ratio small go python", "higher", "1.90x to 4.2x"],
-  ["times small go python", "higher", "1.9 to 4.2"],
-  ["ratio small go python", "lower", "0.24x to 0.53x"],
-  ["times small go python", "lower", "1.9 to 4.2"],
+  ["ratio small go python", "higher", "2.0x to 4.0x"],
+  ["times small go python", "higher", "2.0 to 4.0"],
+  ["ratio small go python", "lower", "0.25x to 0.50x"],
+  ["times small go python", "lower", "2.0 to 4.0"],
   ["limit nodes go", "higher", "2,000 to 4,000"],
 ] as const)(
   "fills {{%s}} with the range of all published runs, if %s is better",
