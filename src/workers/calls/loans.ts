@@ -14,7 +14,7 @@
  */
 
 import { attempt } from "../../runtime/platform/host.ts";
-import { takeMessage } from "../platform/node.ts";
+import { closeAtExit, takeMessage } from "../platform/node.ts";
 import type { Port } from "../platform/start-data.ts";
 import { currentTransfers } from "../threads/current-agent.ts";
 import { hasTransfer, type Slots } from "../wire/slots.ts";
@@ -80,6 +80,7 @@ export class Borrower {
 
   constructor(port: Port) {
     this.#port = port;
+    closeAtExit(port);
   }
 
   /** Makes the loan of a call arrive as its transfer, or drops it if the call was taken back. */
