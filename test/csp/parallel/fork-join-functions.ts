@@ -51,6 +51,7 @@ export const compute = parallel(import.meta.url, (words: Int32Array) => {
   Atomics.wait(words, MAY_END, 0);
 });
 
+export const crash = parallel(import.meta.url, () => process.exit(1));
 export const exit = portable(import.meta.url, (_words: Int32Array) => process.exit(1));
 export const hang = portable(import.meta.url, (_words: Int32Array) => new Promise(() => {}));
 

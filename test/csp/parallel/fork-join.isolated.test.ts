@@ -15,6 +15,7 @@ import {
   ANSWER,
   compute,
   countBuffers,
+  crash,
   exit,
   hang,
   MAY_END,
@@ -93,10 +94,12 @@ const objects: Record<string, () => unknown> = {
   "a small transferred buffer": (buffer = new ArrayBuffer(7)) => transfer(buffer, [buffer]),
 };
 
-beforeAll(async () => {
+async function warmTwoWorkers(): Promise<void> {
   GOMAXPROCS(2);
   await Promise.all([compute.warmUp(), compute.warmUp({ until: true })]);
-});
+}
+
+beforeAll(warmTwoWorkers);
 afterAll(() => Promise.all([shutdown(), executor.shutdown()]));
 
 describe.each(Object.entries(ways))("%s", (_way, call) => {
@@ -132,6 +135,15 @@ it("a shared buffer arrives beside one that has to be moved", async () => {
   const [words, moved] = [newWords(), new ArrayBuffer(100_000)];
   await reportParallel(words, transfer(moved, [moved]));
   expect([words[ANSWER], moved.byteLength]).toEqual([100_000, 0]);
+});
+
+it("a call keeps its buffer although the workers that it waits for die in turn", async () => {
+  onTestFinished(warmTwoWorkers);
+  await shutdown();
+  GOMAXPROCS(1);
+  const words = newWords();
+  await Promise.allSettled([crash(), crash(), reportParallel(words, bufferWith(7))]);
+  expect([words[RUNS], words[ANSWER]]).toEqual([1, 7]);
 });
 
 describe("no buffer is kept", () => {
