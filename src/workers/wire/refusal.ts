@@ -12,6 +12,7 @@ import { hasMethod } from "../../runtime/argument-kinds.ts";
 import { warnOnce } from "../../runtime/options.ts";
 import { CannotCrossError } from "../errors.ts";
 import { dryRun, isTransferable, tryCloning } from "../platform/cloning.ts";
+import { builtIn } from "../platform/node.ts";
 import { isShared } from "../platform/shared-memory.ts";
 import { builtInKind, isBuffer, isDetached } from "./built-ins.ts";
 
@@ -203,7 +204,13 @@ function isOrdinary(value: object): boolean {
       return false;
     }
   }
-  return true;
+  return !isCertificate(value);
+}
+
+/** On Node 26, a certificate shows none of those symbols. The first test saves loading `node:crypto`. */
+function isCertificate(value: object): boolean {
+  const Certificate = "checkHost" in value ? builtIn.crypto()?.X509Certificate : undefined;
+  return Certificate !== undefined && value instanceof Certificate;
 }
 
 // Classifies an object by cloning it. Structured clone refuses objects that must be transferred or cannot

@@ -1,10 +1,11 @@
 // Values to send, with their transfer lists. Nothing here says what should happen to them: a plain Worker decides.
 
-import { createSecretKey, subtle } from "node:crypto";
+import { createSecretKey, subtle, X509Certificate } from "node:crypto";
 import { openAsBlob } from "node:fs";
 import { open } from "node:fs/promises";
 import { BlockList } from "node:net";
 import { createHistogram } from "node:perf_hooks";
+import { rootCertificates } from "node:tls";
 import { fileURLToPath } from "node:url";
 import util from "node:util";
 import { runInNewContext } from "node:vm";
@@ -95,6 +96,7 @@ export const samples: Readonly<Record<string, () => Promise<Sample>>> = {
   "a Blob": copied(() => new Blob(["text"])),
   "the Blob of a file": copied(() => openAsBlob(FILE)),
   "a KeyObject": copied(() => createSecretKey(bytes(16))),
+  "a certificate": copied(() => new X509Certificate(rootCertificates[0] as string)),
   "a CryptoKey": copied(() => subtle.importKey("raw", bytes(16), "AES-GCM", true, ["encrypt"])),
   "a BlockList": copied(() => new BlockList()),
   "a histogram": copied(() => createHistogram()),
