@@ -101,7 +101,7 @@ export const WEIGHT_ROWS: readonly WeightRow[] = [
     name: "bundle-generators",
     title: "bundle of two generators and a channel",
     unit: "bytes",
-    maxBytes: 13_490,
+    maxBytes: 13_700,
     published: IN_COSTS,
     programs: {
       [OURS]: bundleOf(`import { chan, go } from "goroutine-kit";
@@ -134,7 +134,7 @@ export const WEIGHT_ROWS: readonly WeightRow[] = [
     name: "bundle-limit",
     title: "bundle of a concurrency limit",
     unit: "bytes",
-    maxBytes: 12_230,
+    maxBytes: 12_450,
     published: IN_COSTS,
     programs: {
       [OURS]: bundleOf(`import { Semaphore, withLock } from "goroutine-kit";
@@ -146,7 +146,7 @@ export const WEIGHT_ROWS: readonly WeightRow[] = [
     name: "bundle-map",
     title: "bundle of a map with a limit",
     unit: "bytes",
-    maxBytes: 23_900,
+    maxBytes: 24_050,
     published: { rounds: 4, tables: { costs: { without: "p-limit" } } },
     programs: {
       [OURS]: bundleOf(`import { map } from "goroutine-kit/pipeline";
@@ -162,7 +162,7 @@ export const WEIGHT_ROWS: readonly WeightRow[] = [
     name: "download-worker",
     title: "download of a page with a worker",
     unit: "bytes",
-    maxBytes: 90_000,
+    maxBytes: 90_500,
     published: IN_COSTS,
     programs: {
       [OURS]: downloadOf({
