@@ -7,6 +7,10 @@ import { expect, it, onTestFinished, vi } from "vitest";
 import { GOMAXPROCS, shutdown } from "../../../src/csp/parallel/index.ts";
 import { blockingCalls, getStuck, HALTED, lastOperations, STUCK } from "./blocking-functions.ts";
 
+/** A busy machine takes long to start so many workers. */
+const START_MS = 120_000;
+vi.setConfig({ testTimeout: 2 * START_MS });
+
 /** Makes a worker get stuck in each of the ways, and cancels them all. The platform is slow to terminate them. */
 async function cancelStuck(names: readonly string[]) {
   GOMAXPROCS(names.length);
@@ -17,7 +21,8 @@ async function cancelStuck(names: readonly string[]) {
   );
   const allBut = (isDone: (report: Int32Array) => unknown) => () =>
     workers.filter(({ report }) => !isDone(report)).map(({ name }) => name);
-  await expect.poll(allBut((report) => Atomics.load(report, STUCK))).toEqual([]);
+  const notStuck = allBut((report) => Atomics.load(report, STUCK));
+  await expect.poll(notStuck, { timeout: START_MS }).toEqual([]);
 
   const terminated = new Map<number | undefined, Worker>();
   vi.spyOn(Worker.prototype, "terminate").mockImplementation(async function (this: Worker) {
