@@ -65,10 +65,7 @@ export async function bench(args: readonly string[], output: Output): Promise<nu
         `give one suite or file, or several .ts, .go and .py files, but not ${targets.join(" and ")}; a list has commas and no spaces`,
       );
     if (target && /\.json$/i.test(target))
-      return replay(savedReport(target, values), values, output, {
-        draw,
-        besidePublished,
-      });
+      return replay(savedReport(target, values), values, output, { draw, besidePublished });
     const session = await sessionOf(areRafts ? targets : target, values);
     // Ctrl-C also ends the compiler that tsx has started, so the page must be loaded by then. A quick run has none.
     if (!values.quick) await loadPage();

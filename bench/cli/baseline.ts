@@ -80,7 +80,7 @@ export function asBaseline<MeasuredProgram extends ProgramPlan>(
 
 /** @throws {UsageError} if the commit lacks the programs or their dependencies. */
 export function withCommit(session: Session, ref: string, commit: string): Session {
-  const { sources = [] } = session.suite;
+  const { sources = [], file } = session.suite;
   for (const path of sources)
     if (!hasPath(commit, path)) throw new UsageError(`--against: ${ref} has no ${path}`);
   const missing = missingDependencies(commit).join(" ");
@@ -91,22 +91,27 @@ export function withCommit(session: Session, ref: string, commit: string): Sessi
   const hash = commit.slice(0, 8);
   const isEdited = (path: string): boolean =>
     git("diff", "--quiet", commit, "--", path) === undefined;
-  const onPrograms = remarkOnPrograms(session.suite, commit);
-  const isSame = onPrograms.length === 0 && !["src", ...sources].some(isEdited);
+  const hasOwn = file !== undefined && hasOwnVersion(commit, file);
+  const warnings = hasOwn ? [] : uncompared(session.suite, commit);
+  const notices = (): readonly string[] => [...(session.suite.notices?.() ?? []), ...warnings];
+  const suite = { ...session.suite, notices };
+  const isSame = !hasOwn && warnings.length === 0 && !["src", ...sources].some(isEdited);
   const hint = isEdited(SMALL_RAFT)
     ? ` The suite small-raft measures your edit in ${SMALL_RAFT}.`
     : "";
   return {
     // The version's name becomes a column heading, and titles are cut at a comma. A ref that is long or has a comma
     // is therefore replaced by its hash.
-    ...interleaved(session, commit, /^[^,]{1,12}$/.test(ref) ? ref : hash),
+    ...interleaved({ ...session, suite }, commit, /^[^,]{1,12}$/.test(ref) ? ref : hash),
     remarks: [
       ...(session.remarks ?? []),
       `Comparing your working tree with ${commit.startsWith(ref) ? hash : `${ref} (${hash})`}.`,
       ...(isEdited("src")
         ? ["Both packages are built first, which adds to the estimated time."]
         : []),
-      ...onPrograms,
+      ...(hasOwn
+        ? [`Each version runs its own ${file}, with the modules that it imports.`]
+        : warnings),
       ...(isSame ? [`The measured code is identical in both.${hint}`] : []),
     ],
   };
@@ -114,10 +119,12 @@ export function withCommit(session: Session, ref: string, commit: string): Sessi
 
 const NAMED_FILES = 3;
 
-/** Says whether an edit of the benchmark's own programs is measured; empty if there is none. */
-function remarkOnPrograms({ name, file }: Suite, commit: string): readonly string[] {
-  if (file !== undefined && hasOwnVersion(commit, file))
-    return [`Each version runs its own ${file}, with the modules that it imports.`];
+/** Warns of edits to the benchmark's own programs that are not measured; empty if there are none. */
+function uncompared({ name, file }: Suite, commit: string): readonly string[] {
+  if (file !== undefined && !hasPath(commit, file))
+    return [
+      `The commit has no ${file}, so both versions run yours. To measure your edits to it, commit it first.`,
+    ];
   const isOwn = (path: string): number => Number(path.startsWith(`bench/suites/${name}`));
   const changed = changedSince(commit, ["bench/suites"]).toSorted((a, b) => isOwn(b) - isOwn(a));
   if (changed.length === 0) return [];

@@ -16,6 +16,8 @@ const kind = given === "0" ? "calibrated" : "fixed";
 const workload = { size: { kind }, operations: oneEach } as const;
 const size = Number(given) || SIZE_STEP;
 const measured = await measureTime(program, workload, size, runLength, measureAnySpeed);
-// The parent knows only the working tree's answers.
-await printResult({ workload: "time", ...measured, expected: expected(measured.size) });
+// The parent checks the answer, out of the function's reach. But it cannot know that of a committed version.
+const ownAnswer = async (): Promise<number> => expected(measured.size);
+const own = module.includes("/committed/") ? await ownAnswer().catch(() => undefined) : undefined;
+await printResult({ workload: "time", ...measured, expected: own });
 process.exit(0);

@@ -111,6 +111,7 @@ function sizesIn(outcome: Outcome | undefined): readonly number[] {
 
 /** Returns the size of the slowest function, unless that is too small for this one. It is 0 without a trial. */
 function sizeAfter(tried: Outcomes, program: ProgramPlan): number {
+  if (program.profileTo) return 0; // at a small size, a profile would blame the harness
   const [own = 0] = sizesIn(tried.get(keyOf(program)));
   const least = Math.ceil((LEAST_SHARE * own) / SIZE_STEP) * SIZE_STEP;
   return Math.max(least, Math.min(own, ...[...tried.values()].flatMap(sizesIn)));

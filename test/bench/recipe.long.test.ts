@@ -131,7 +131,26 @@ it("functions get one size, and their committed version is the baseline", {
   expect(other.replaceAll("\n", " ")).toContain(
     "The changes to bench/suites/pairs.ts and bench/suites/passes.ts are not compared",
   );
-  expect(stderr + other).not.toContain("identical");
+  // Nor has a suite that was never committed.
+  write("suites/fresh.ts", readFileSync(join(cwd, "bench/suites/pairs.ts"), "utf8"));
+  write("suites.ts", readText("bench/suites.ts").replace("\n];", '"fresh",];'));
+  const fresh = bench(cwd, "fresh", "--against", "HEAD", "--quick").stdout;
+  expect(fresh.replaceAll("\n", " ")).toContain("The commit has no bench/suites/fresh.ts");
+  expect(stderr + other + fresh).not.toContain("identical");
+
+  // A function cannot change the expected answer.
+  write(
+    "suites/fresh.ts",
+    `const data = { answer: 1 };
+    export const title = "fresh";
+    export const programs = { spoils: async () => (data.answer = 0) };
+    export const expected = () => data.answer;`,
+  );
+  const spoiled = bench(cwd, "fresh", "--quick");
+  expect([spoiled.status, spoiled.stdout + spoiled.stderr]).toEqual([
+    1,
+    expect.stringContaining("wrong answer"),
+  ]);
 });
 
 it("one record adds a row and publishes it, and an edit counts whatever its date", {
