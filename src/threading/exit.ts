@@ -1,52 +1,24 @@
 /**
- * The executors that `main` must shut down, because their idle threads would never end. Python uses
- * `threading._register_atexit` for this.
+ * Functions to call before `main` waits for the remaining threads: Python's `threading._register_atexit`.
+ * Executors use it to end their threads.
  */
 
-/** An executor that has started a thread. */
-export interface OpenExecutor {
-  /** Reports whether `thread` is one of its own. */
-  owns(thread: object): boolean;
-  /** Reports whether a call is waiting or running. */
-  isBusy(): boolean;
-  /** Shuts it down, without waiting. */
-  close(): void;
-}
+const hooks = new Set<() => void>();
 
-const open = new Set<OpenExecutor>();
-let wakeMain: (() => void) | undefined;
-
-/** Registers `executor` to be shut down by `main`. */
-export function atExit(executor: OpenExecutor): void {
-  open.add(executor);
+/** Registers `hook` to be called when the function passed to `main` has ended. */
+export function atExit(hook: () => void): void {
+  hooks.add(hook);
 }
 
 /** Undoes `atExit`. */
-export function notAtExit(executor: OpenExecutor): void {
-  open.delete(executor);
-  noteProgress();
+export function notAtExit(hook: () => void): void {
+  hooks.delete(hook);
 }
 
-/** An executor calls this when it may have run out of calls. */
-export function noteProgress(): void {
-  wakeMain?.();
-  wakeMain = undefined;
-}
-
-/** Reports whether `thread` ends only when its executor is shut down. */
-export function isOfOpenExecutor(thread: object): boolean {
-  return [...open].some((executor) => executor.owns(thread));
-}
-
-/** Shuts the executors down in reverse order, as Python does. */
-export function closeExecutors(): void {
-  const all = [...open].reverse();
-  open.clear();
-  for (const executor of all) executor.close();
-}
-
-/** Shuts the executors down if all are idle. Otherwise a call could still submit another, so this only waits for progress. */
-export async function closeExecutorsIfIdle(): Promise<void> {
-  if (![...open].some((executor) => executor.isBusy())) return closeExecutors();
-  await new Promise<void>((resolve) => (wakeMain = resolve));
+/** Calls the hooks that have not been called yet, in reverse order, as Python does. Returns whether there were any. */
+export function runExitHooks(): boolean {
+  const due = [...hooks].reverse();
+  hooks.clear();
+  for (const hook of due) hook();
+  return due.length > 0;
 }

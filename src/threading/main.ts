@@ -23,10 +23,11 @@ import { warnOfExtra } from "../runtime/options.ts";
 import { onEventLoopEmpty } from "../runtime/platform/event-loop.ts";
 import { exit, exitStatus } from "../runtime/platform/exit.ts";
 import { writeReport } from "../runtime/platform/output.ts";
+import { macrotask } from "../runtime/platform/tasks.ts";
 import { isMainThread } from "../runtime/threads.ts";
 import { enumerate, mainThread } from "./current.ts";
 import { NotCallableError, SystemExit } from "./errors.ts";
-import { closeExecutors, closeExecutorsIfIdle, isOfOpenExecutor } from "./exit.ts";
+import { runExitHooks } from "./exit.ts";
 import { mainActivity } from "./identity.ts";
 import { traceback } from "./traceback.ts";
 
@@ -39,7 +40,8 @@ const STATUS_FAILED = 1;
  * is 2. A program that listens for a signal keeps waiting, since the signal may still come.
  *
  * When `fn` has ended, the executors that have started a thread are shut down, and their calls still run. An executor that
- * is first used later is shut down once all its calls and the other non-daemon threads have ended.
+ * is first used later stays open until nothing else can run. So shut it down yourself if a timer, a server or a signal
+ * listener remains.
  *
  * In a browser there is no process to end and no way to detect a deadlock. A worker thread of this package
  * imports the program for its functions; there `main` does nothing, just as `__name__` would not be
@@ -52,6 +54,9 @@ export function main(fn: () => unknown): void {
   if (arguments.length === 2) warnOfExtra("main", arguments[1]);
   if (!isMainThread) return;
   const stopWatching = onEventLoopEmpty((isBlocked) => {
+    // An executor that was first used after `fn` had ended is still open, and nothing can use it any more. The
+    // macrotask makes the event loop run empty again, in case its threads are not the only ones left.
+    if (!isBlocked && mainActivity.ended && runExitHooks()) return macrotask(() => {});
     stopWatching();
     exitWithDeadlock(deadlockReport, isBlocked);
   });
@@ -76,13 +81,11 @@ async function runToTheEnd(fn: () => unknown): Promise<number> {
     failed = statusOf(error);
   }
   mainActivity.end();
-  closeExecutors();
+  runExitHooks();
   for (;;) {
-    const left = enumerate().filter((thread) => !thread.daemon && thread !== mainThread());
-    if (left.length === 0) return failed ?? exitStatus();
-    // An executor that is first used only now stays open for as long as another thread might use it.
-    const next = left.find((thread) => !isOfOpenExecutor(thread));
-    await (next === undefined ? closeExecutorsIfIdle() : next.join());
+    const left = enumerate().find((thread) => !thread.daemon && thread !== mainThread());
+    if (left === undefined) return failed ?? exitStatus();
+    await left.join();
   }
 }
 

@@ -4,7 +4,7 @@
  */
 
 import { isSuppressedError } from "../runtime/cancellation/cancel-errors.ts";
-import { textOf, wrappedLines } from "../runtime/error-text.ts";
+import { messageOf, textOf, wrappedLines } from "../runtime/error-text.ts";
 
 const CAUSED = "\n\nThe above exception was the direct cause of the following exception:\n\n";
 const DURING = "\n\nDuring handling of the above exception, another exception occurred:\n\n";
@@ -30,7 +30,7 @@ export function traceback(error: unknown): string {
 
 function oneTraceback(error: unknown): string {
   if (!(error instanceof Error))
-    return `thrown: ${textOf(error)}${isSuppressedError(error) ? "" : wrappedLines(error)}`;
+    return `thrown: ${messageOf(error)}${isSuppressedError(error) ? "" : wrappedLines(error)}`;
   const own = error.message === "" ? error.name : textOf(error);
   const last = "errors" in error ? own + wrappedLines(error) : own;
   const frames = framesOf(error);

@@ -77,9 +77,10 @@ describe("a program ends", () => {
         pool.submit(async () => (console.log(await later(1)), last.start()));`,
       ],
       [
-        "beside a daemon that sleeps",
-        `new t.Thread({ daemon: true, target: () => t.sleep(1e9) }).start();
-        for (const n of [1, 2]) pool.submit(console.log, n);`,
+        "by a daemon that pauses between them",
+        `const both = async () => { for (const n of [1, 2]) await pool.submit(console.log, await later(n)).result(); };
+        await pool.submit(later).result();
+        new t.Thread({ daemon: true, target: both }).start();`,
       ],
     ])("%s", (_how, body) => {
       expect(late(body)).toMatchObject({ status: 0, stdout: "1\n2\n", stderr: "" });

@@ -18,7 +18,7 @@ import { cores, currentAgent, type HostEnd, KeepAlive, placeOf } from "../../wor
 import { checkCount, checkShutdown, warnOfArgs } from "../checks.ts";
 import { BrokenProcessPool, NotCallableError, RuntimeError } from "../errors.ts";
 import { Event } from "../event.ts";
-import { atExit, notAtExit, noteProgress, type OpenExecutor } from "../exit.ts";
+import { atExit, notAtExit } from "../exit.ts";
 import { Executor, SHUTDOWN_OPTIONS, type ShutdownOptions } from "../futures/executor.ts";
 import { Future } from "../futures/future.ts";
 import { Thread } from "../thread.ts";
@@ -226,7 +226,7 @@ export class ProcessPoolExecutor<I extends readonly unknown[] = readonly []>
     }
     this.#line.clear();
     for (const other of this.#workers) other.terminate();
-    notAtExit(this.#atExit);
+    notAtExit(this.#close);
   }
 
   get #isDone(): boolean {
@@ -249,15 +249,11 @@ export class ProcessPoolExecutor<I extends readonly unknown[] = readonly []>
     if (wait && this.#manager !== null) await this.#manager.join();
   }
 
-  readonly #atExit: OpenExecutor = {
-    owns: (thread) => thread === this.#manager,
-    isBusy: () => this.#isBusy,
-    close: () => void this.shutdown({ wait: false }),
-  };
+  readonly #close = (): void => void this.shutdown({ wait: false });
 
   #dismissIfDone(): void {
-    if (!this.#isDone) return noteProgress();
-    notAtExit(this.#atExit);
+    if (!this.#isDone) return;
+    notAtExit(this.#close);
     for (const worker of this.#workers) worker.dismiss();
     if (this.#workers.size === 0) this.#gone.set();
   }
@@ -267,7 +263,7 @@ export class ProcessPoolExecutor<I extends readonly unknown[] = readonly []>
     const target = async () => void (await this.#gone.wait());
     this.#manager = new Thread({ target, name: `${this.#name}_manager`, daemon: false });
     this.#manager.start();
-    atExit(this.#atExit);
+    atExit(this.#close);
   }
 }
 
