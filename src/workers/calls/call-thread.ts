@@ -26,6 +26,9 @@ import { listen, Outbox, takeUnread } from "./mailbox.ts";
 import { isAnswer, MESSAGE_SLOTS, type Message } from "./message.ts";
 import type { Tickets } from "./tickets.ts";
 
+/** A thread that has yet to notice this many revoked calls is busy. It gets no more loans, since it could not drop them. */
+const MOST_MISSED = 16;
+
 /** The capacity of each channel: the number of calls that are sent ahead. */
 const CAPACITY = 64;
 
@@ -66,7 +69,10 @@ export class CallThread {
     this.handles = [calls, answers].map((address) => agent.handles.hold({}, address));
     this.#outbox = new Outbox(agent, calls, {
       onRoom: () => listener.hasRoom?.(),
-      beforeSend: (message) => this.#lender?.lend(message),
+      beforeSend: (message) => {
+        const missed = tickets === undefined ? 0 : tickets.unseen - tickets.open;
+        if (missed < MOST_MISSED) this.#lender?.lend(message);
+      },
       tickets,
     });
     this.#thread = start(this.#channels, (end) => this.#hasEnded(end));

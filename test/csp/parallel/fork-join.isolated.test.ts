@@ -173,11 +173,22 @@ describe("no buffer is kept", () => {
     expect(kept).toBe(0);
   });
 
+  function countOnWorkers(meeting = new SharedWaitGroup()) {
+    meeting.add(2);
+    return Promise.all([countBuffers(meeting), countBuffers(meeting)]);
+  }
+
+  it("by a busy worker for more than a few of the calls that move away from it", async () => {
+    await countOnWorkers();
+    const free = occupyWorker();
+    for (let round = 0; round < 40; round++)
+      await Promise.all([0, 1, 2].map(() => reportParallel(newWords(), new Blob(["7"]))));
+    await free();
+    const received = (await countOnWorkers()).map((counts) => counts.received);
+    expect(Math.min(...received)).toBeLessThanOrEqual(20);
+  });
+
   it("by any thread after calls have moved from a busy worker", async () => {
-    const countOnWorkers = (meeting = new SharedWaitGroup()) => {
-      meeting.add(2);
-      return Promise.all([countBuffers(meeting), countBuffers(meeting)]);
-    };
     await countOnWorkers();
     const kept = await keptAfter(async (make) => {
       const [freeLate, freeEarly] = [occupyWorker(), occupyWorker()];

@@ -139,6 +139,10 @@ describe("when shared memory stays full", () => {
     expect(await run(name)).toEqual({ status: 0, stdout: "no memory\n", stderr: "" });
   });
 
+  it("a call waits for its own ten seconds, although it is behind an earlier one", async () => {
+    expect(await run("late")).toEqual({ status: 0, stdout: "true,true,true,true\n", stderr: "" });
+  });
+
   it("a call waits for room even if an earlier one has given up", async () => {
     expect(await run("recovery")).toEqual({
       status: 0,

@@ -105,6 +105,17 @@ const programs: Record<string, () => Promise<unknown>> = {
     const many = Array.from({ length: 200 }, () => outcomeOf(echoLength(text)));
     return [...new Set([...outcomes, ...(await Promise.all(many))])].join();
   },
+  async late() {
+    await echoLength.warmUp();
+    fill();
+    const waitedLongEnough = async (delayMs: number) => {
+      await new Promise((resolve) => setTimeout(resolve, delayMs / 50));
+      const startMs = performance.now();
+      await outcomeOf(echoLength(text));
+      return performance.now() - startMs >= 10_000;
+    };
+    return (await Promise.all([0, 7000, 7000, 7000].map(waitedLongEnough))).join();
+  },
   async recovery() {
     await echoLength("");
     const spare = currentAgent().heap.allocate(2 ** 20);
