@@ -1,6 +1,7 @@
 /** The text of a thrown value in reports. A report must name the failure, however deeply other errors wrap it. */
 
 import { endingOf, someCause, wrappedBy } from "./cancellation/cancel-errors.ts";
+import { attempt } from "./platform/host.ts";
 
 /** The text of a thrown value, which can be anything, even an object that has no text. */
 export function textOf(thrown: unknown): string {
@@ -11,10 +12,17 @@ export function textOf(thrown: unknown): string {
   }
 }
 
+/** Like `textOf`, but shows the message of a plain object, which some libraries use as an error. */
+export function messageOf(thrown: unknown): string {
+  const text = textOf(thrown);
+  const message = text === "[object Object]" && attempt(() => (thrown as Error).message);
+  return typeof message === "string" ? message : text;
+}
+
 /** The stack of a thrown value, or its text if it has none. */
 function stackOf(thrown: unknown): string {
   try {
-    return (thrown instanceof Error ? thrown.stack : undefined) ?? textOf(thrown);
+    return (thrown instanceof Error ? thrown.stack : undefined) ?? messageOf(thrown);
   } catch {
     return textOf(thrown);
   }
@@ -26,10 +34,13 @@ const MOST_LISTED = 8;
  * Lists the errors that `error` wraps and does not already mention, each after a line break. If there are too many, it
  * prefers the original failures to the errors around them and to cancellations.
  */
-export function wrappedLines(error: unknown, format: (part: unknown) => string = textOf): string {
+export function wrappedLines(
+  error: unknown,
+  format: (part: unknown) => string = messageOf,
+): string {
   const byText = new Map<string, unknown>();
   someCause(error, (part) => {
-    if (part !== error && !byText.has(textOf(part))) byText.set(textOf(part), part);
+    if (part !== error && !byText.has(messageOf(part))) byText.set(messageOf(part), part);
     return false;
   });
   const parts = [...byText.values()];
@@ -47,7 +58,7 @@ export function wrappedLines(error: unknown, format: (part: unknown) => string =
 
 /** The text of a thrown value, followed by those of the errors that it wraps. */
 export function fullTextOf(thrown: unknown): string {
-  return textOf(thrown) + wrappedLines(thrown);
+  return messageOf(thrown) + wrappedLines(thrown);
 }
 
 /** The stack of a thrown value, followed by those of the errors that it wraps. */

@@ -9,7 +9,7 @@
 import { isCancellation } from "./cancellation/cancel-errors.ts";
 import { identityOf, panics } from "./diagnostics/diagnostics.ts";
 import { observed } from "./diagnostics/observer.ts";
-import { textOf, wrappedLines } from "./error-text.ts";
+import { messageOf, wrappedLines } from "./error-text.ts";
 import { throwUncaught } from "./platform/exit.ts";
 import type { AnyGoroutine } from "./waiter.ts";
 
@@ -24,7 +24,7 @@ export class PanicError extends Error {
 
   /** `note` is appended to the message; a simulation uses it to name its seed. */
   constructor(goroutine: AnyGoroutine, cause: unknown, note = "") {
-    const what = `${textOf(cause)} [goroutine ${goroutine.id} (${goroutine.name})]`;
+    const what = `${messageOf(cause)} [goroutine ${goroutine.id} (${goroutine.name})]`;
     const started = startStack(goroutine);
     const where = started === undefined ? "" : `\nstarted by\n${started}`;
     const advice = isCancellation(cause) ? CANCELLATION_ADVICE : "";

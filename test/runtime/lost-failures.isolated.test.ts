@@ -195,6 +195,12 @@ describe("a failure", () => {
     process.exitCode = status;
   });
 
+  it.each(Object.entries(reports))("is named in %s if it is a plain object", async (_, report) => {
+    const errors = [{ message: "no such field" }, { message: "not allowed" }];
+    const text = await report(Object.assign(new Error("the query has failed"), { errors }));
+    for (const { message } of errors) expect(text).toContain(message);
+  });
+
   it("is named among any number of cancellations and wrappers", () => {
     const cancellations = Array.from(
       { length: 50 },

@@ -108,7 +108,8 @@ export function restore(error: Error): void {
  * `DeadlineExceeded`.
  *
  * If a SuppressedError or an AggregateError joins the cancellation with a failure, the answer is still true, but a warning on
- * standard error names the failure. Each text is printed once, and at most 100 in all.
+ * standard error names the failure. Each text is printed once, and at most 100 in all. A cause or an abort reason of your own
+ * counts as a failure there, so let cancelled work throw `ctx.err()`, not `cause(ctx)`.
  */
 export function errorIs(error: unknown, target: unknown): boolean {
   // The result of `ctx.err()` for a context that has not ended.
