@@ -94,7 +94,6 @@ export function withCommit(session: Session, ref: string, commit: string): Sessi
   const hasOwn = file !== undefined && hasOwnVersion(commit, file);
   const warnings = hasOwn ? [] : uncompared(session.suite, commit);
   const notices = (): readonly string[] => [...(session.suite.notices?.() ?? []), ...warnings];
-  const suite = { ...session.suite, notices };
   const isSame = !hasOwn && warnings.length === 0 && !["src", ...sources].some(isEdited);
   const hint = isEdited(SMALL_RAFT)
     ? ` The suite small-raft measures your edit in ${SMALL_RAFT}.`
@@ -102,7 +101,11 @@ export function withCommit(session: Session, ref: string, commit: string): Sessi
   return {
     // The version's name becomes a column heading, and titles are cut at a comma. A ref that is long or has a comma
     // is therefore replaced by its hash.
-    ...interleaved({ ...session, suite }, commit, /^[^,]{1,12}$/.test(ref) ? ref : hash),
+    ...interleaved(
+      { ...session, suite: { ...session.suite, notices } },
+      commit,
+      /^[^,]{1,12}$/.test(ref) ? ref : hash,
+    ),
     remarks: [
       ...(session.remarks ?? []),
       `Comparing your working tree with ${commit.startsWith(ref) ? hash : `${ref} (${hash})`}.`,

@@ -1,7 +1,7 @@
 // The recipes of CONTRIBUTING.md, followed in a copy of the clone.
 
 import { execFileSync, spawnSync } from "node:child_process";
-import { cpSync, readdirSync, symlinkSync, utimesSync, writeFileSync } from "node:fs";
+import { cpSync, readdirSync, readFileSync, symlinkSync, utimesSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import { BENCH_DIST } from "../../bench/build.ts";
