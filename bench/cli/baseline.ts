@@ -98,14 +98,11 @@ export function withCommit(session: Session, ref: string, commit: string): Sessi
   const hint = isEdited(SMALL_RAFT)
     ? ` The suite small-raft measures your edit in ${SMALL_RAFT}.`
     : "";
+  // The version's name becomes a column heading, and titles are cut at a comma. A ref that is long or has a comma
+  // is therefore replaced by its hash.
+  const version = /^[^,]{1,12}$/.test(ref) ? ref : hash;
   return {
-    // The version's name becomes a column heading, and titles are cut at a comma. A ref that is long or has a comma
-    // is therefore replaced by its hash.
-    ...interleaved(
-      { ...session, suite: { ...session.suite, notices } },
-      commit,
-      /^[^,]{1,12}$/.test(ref) ? ref : hash,
-    ),
+    ...interleaved({ ...session, suite: { ...session.suite, notices } }, commit, version),
     remarks: [
       ...(session.remarks ?? []),
       `Comparing your working tree with ${commit.startsWith(ref) ? hash : `${ref} (${hash})`}.`,
@@ -125,9 +122,7 @@ const NAMED_FILES = 3;
 /** Warns of edits to the benchmark's own programs that are not measured; empty if there are none. */
 function uncompared({ name, file }: Suite, commit: string): readonly string[] {
   if (file !== undefined && !hasPath(commit, file))
-    return [
-      `The commit has no ${file}, so both versions run yours. To measure your edits to it, commit it first.`,
-    ];
+    return [`The commit has no ${file}, so both versions run yours. Commit it first.`];
   const isOwn = (path: string): number => Number(path.startsWith(`bench/suites/${name}`));
   const changed = changedSince(commit, ["bench/suites"]).toSorted((a, b) => isOwn(b) - isOwn(a));
   if (changed.length === 0) return [];

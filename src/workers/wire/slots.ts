@@ -14,6 +14,7 @@
  * - A slot that was filled by `putOrKeep` can be sent once `settle` has returned true, or after `drop`.
  */
 
+import { monotonicMs } from "../../runtime/clock.ts";
 import { NoTransportError } from "../errors.ts";
 import type { BlockAddress } from "../memory/addresses.ts";
 import { withinGate } from "../memory/gate.ts";
@@ -80,6 +81,7 @@ interface Kept {
   readonly attachments: Attachments;
   /** True if the value counts as sent, so that its transfer is sent as soon as it is in shared memory. */
   isSent: boolean;
+  readonly sinceMs: number;
 }
 
 /** One thread's access to values in slots. */
@@ -138,6 +140,11 @@ export class Slots {
     this.#fill(block, packed, attachments, slots, at);
     if (isSent) this.sent(slots, at);
     return true;
+  }
+
+  /** The time at which a kept value was put into its slot. */
+  keptSinceMs(slots: Int32Array, at: number): number {
+    return (this.#kept.get(slots[at + 1] as number) as Kept).sinceMs;
   }
 
   /** Discards a kept value that `settle` could not move. The slot can still be sent, and `take` throws. */
@@ -311,7 +318,7 @@ export class Slots {
     this.#lastKept = (this.#lastKept + 1) | 0;
     slots[at] = KEPT;
     slots[at + 1] = this.#lastKept;
-    this.#kept.set(this.#lastKept, { packed, attachments, isSent: false });
+    this.#kept.set(this.#lastKept, { packed, attachments, isSent: false, sinceMs: monotonicMs() });
   }
 
   // Writes packed bytes and their attachments to a block, and the address of the block to the slot.

@@ -102,7 +102,8 @@ const programs: Record<string, () => Promise<unknown>> = {
     fill();
     const outcomes = [await outcomeOf(echoLength(text))];
     outcomes.push(await outcomeOf(echoLength.until(signal, text)));
-    const many = Array.from({ length: 200 }, () => outcomeOf(echoLength(text)));
+    // If their time limits added up, these would outlast the test.
+    const many = Array.from({ length: 5000 }, () => outcomeOf(echoLength(text)));
     return [...new Set([...outcomes, ...(await Promise.all(many))])].join();
   },
   async late() {
