@@ -102,8 +102,11 @@ const programs: Record<string, () => Promise<unknown>> = {
     fill();
     const outcomes = [await outcomeOf(echoLength(text))];
     outcomes.push(await outcomeOf(echoLength.until(signal, text)));
-    // If their time limits added up, these would outlast the test.
-    const many = Array.from({ length: 5000 }, () => outcomeOf(echoLength(text)));
+    // If their time limits added up, these would outlast the test. A call that needs no memory follows each.
+    const many = Array.from({ length: 5000 }, async () => {
+      const [outcome] = await Promise.all([outcomeOf(echoLength(text)), outcomeOf(echoLength(""))]);
+      return outcome;
+    });
     return [...new Set([...outcomes, ...(await Promise.all(many))])].join();
   },
   async late() {
