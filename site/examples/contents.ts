@@ -8,7 +8,7 @@ const LEAD =
   "Each example solves one problem four times: with goroutines in TypeScript and Go, and with threads in TypeScript and Python.";
 
 /** The texts before and after the first chapter, in Markdown. */
-const PATH_INTRODUCTION = `These examples mirror [${PAPER_TITLE}](${PAPER_URL}), a seminar paper by Lukas Kiederle. The first three port his listings, and the others follow the topics of his draft and his finished paper.`;
+const PATH_INTRODUCTION = `These examples mirror [${PAPER_TITLE}](${PAPER_URL}), a seminar paper by Lukas Kiederle. His *draft* is an early version with three short listings, while the *finished paper* adds the Raft chapter and the conclusions. The first three examples port those listings, and the others follow the topics of both versions.`;
 
 function pathConclusion(ourPaper: string): string {
   return `His conclusion asks about code length and complexity, which [our own paper measures](${ourPaper}#the-amount-of-code-stays-about-the-same).`;
