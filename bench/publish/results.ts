@@ -281,6 +281,10 @@ const LIBRARY_SECTIONS: Sections = {
       return [label, id, ours, piscina];
     }),
   ),
+  "fork and join": table(
+    { ...LIBRARY, other: "piscina" },
+    between("ours-async", "piscina", tableLines("parallel", "fork-join")),
+  ),
   operations: operationsTable,
   weight: table(LIBRARY, againstEach(tableLines("weight", "costs"))),
 };

@@ -156,6 +156,7 @@ export const WORKLOADS = {
       "a warm worker adds up the square roots in one half of a SharedArrayBuffer, and the main thread those in the other",
     unit: "ms",
     size: { kind: "fixed", full: 4_000_000, brief: 4_000_000, quick: 10_000, of: "numbers" },
+    published: { rounds: 4, tables: { "fork-join": {} } },
   }),
   call: workload("call to a warm worker", {
     programIn: ({ call }) => call,
