@@ -64,7 +64,9 @@ describe("a program ends", () => {
       ],
       [
         "without waiting for them",
-        "for (const n of [1, 2]) pool.submit(() => later(n).then(console.log));",
+        `const printed = new t.Event();
+        pool.submit(async () => (await printed.wait(), console.log(await later(2))));
+        pool.submit(async () => (console.log(await later(1)), printed.set()));`,
       ],
       [
         "by the calls of another pool",
