@@ -102,7 +102,7 @@ function suiteBlocks(findings: Findings, level: 2 | 3): readonly [Block, ...Bloc
     blocks.length === 0 ? [] : [heading(level, escaped(title)), ...blocks];
   const paragraphs = (texts: readonly string[]): readonly Block[] =>
     texts.filter(Boolean).map((text) => paragraph(escaped(text)));
-  const published = besidePublished(findings, (ratio) => [ratioText(ratio)]);
+  const published = besidePublished(findings, (ratio) => [ratioText(ratio, Infinity)]);
   const sides = sideBySide?.sides;
   const metrics = findings.hasUsualReport && !published ? findings.metrics : [];
   const hasOneRatioChart = sideBySide !== undefined && swept.length === 0;

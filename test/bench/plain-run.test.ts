@@ -136,6 +136,16 @@ it("fits a margin, or both ends of a wide interval, into 80 columns", async () =
   expect(screen).not.toMatch(/.{81}/);
 });
 
+it("prints both ends of an interval beside a published range, however far apart they are", async () => {
+  const costs = costing({ "csp-worker-threads": [0.01, 1] });
+  const { screen, findings } = await syntheticRun(
+    await sessionOf(undefined, { rounds: "6" }),
+    costs,
+  );
+  expect(screen).toContain(" 0.15–690\n");
+  expect(JSON.stringify(runDocument([findings]))).toContain('"10x (0.15 to 690)"');
+});
+
 it.each([{ nodes: "3" }, { against: "site/reference-run.json" }])(
   "shows no published range with %j",
   async (options) => {

@@ -11,7 +11,7 @@ import { intervalAround, inverseOf, type Ratio, typical } from "../statistics.ts
 import { type Verdict, verdictOf } from "../verdicts.ts";
 import { IN_FLIGHT, type WorkDifference } from "../work.ts";
 
-/** An interval whose ends are further apart than this factor says nothing, and is not printed. */
+/** An interval whose ends are further apart than this factor says nothing, and is usually not printed. */
 const WIDEST_INTERVAL = 20;
 
 /** The names of the verdicts that have no winner. */
@@ -51,13 +51,13 @@ export function times(ratio: number): string {
 }
 
 /** For example "0.80x (0.79 to 0.82)". */
-export function ratioText(ratio: Ratio): string {
-  return `${formatOf(ratio)(ratio.mean)}x ${intervalOf(ratio)}`;
+export function ratioText(ratio: Ratio, widest = WIDEST_INTERVAL): string {
+  return `${formatOf(ratio)(ratio.mean)}x ${intervalOf(ratio, widest)}`;
 }
 
 /** For example "(0.95 to 1.08)". */
-function intervalOf(ratio: Ratio): string {
-  if (ratio.high / ratio.low >= WIDEST_INTERVAL) return "(interval too wide)";
+function intervalOf(ratio: Ratio, widest = WIDEST_INTERVAL): string {
+  if (ratio.high / ratio.low >= widest) return "(interval too wide)";
   const text = formatOf(ratio);
   return `(${text(ratio.low)} to ${text(ratio.high)})`;
 }
