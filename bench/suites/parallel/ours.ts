@@ -2,7 +2,7 @@
 
 import { GOMAXPROCS } from "goroutine-kit/parallel";
 import type { Program } from "../../harness/program.ts";
-import { identity, primes, roots } from "./bodies/ours.ts";
+import { identity, primes, total } from "./bodies/ours.ts";
 import { type Abilities, callsOf, primesBy, splitSumBy, unevenBy } from "./program-set.ts";
 
 /** Gives the pool as many workers as the other programs of a row have, whatever the number of cores. */
@@ -25,7 +25,7 @@ const { call, calls } = callsOf(identity);
 export const common: Abilities = {
   cpu: (count) => on(count, primesBy(primes, count)),
   uneven: on(2, unevenBy(primes)),
-  splitSum: on(1, splitSumBy(roots)),
+  splitSum: on(1, splitSumBy(total)),
   call: on(1, call),
   calls: on(1, calls),
 };

@@ -39,7 +39,7 @@ export function poolPrograms(makePool: (options: PoolOptions) => Pool) {
     {
       cpu: (workers) => primesBy((limit, part) => pool(workers).run([limit, part]), workers),
       uneven: unevenBy((limit, part) => pool(2).run([limit, part])),
-      splitSum: splitSumBy((squares) => pool(1).run([squares])),
+      splitSum: splitSumBy((numbers) => pool(1).run([numbers])),
       ...callsOf((n) => pool(1).run([n])),
     },
     "a pool calls functions and has no channels",

@@ -6,7 +6,7 @@
  */
 
 import { type Cannot, cannot, type Program } from "../../harness/program.ts";
-import { sharedSquares, sumOfRoots } from "./roots.ts";
+import { sharedNumbers, totalOf } from "./shared-sum.ts";
 import {
   type Abilities,
   BATCH,
@@ -88,12 +88,12 @@ export function unevenBy(count: (limit: number, part: number) => Promise<number>
 }
 
 /** Gives a worker the first half of a shared array, and adds up the second half meanwhile. The first run fills the array. */
-export function splitSumBy(onWorker: (squares: Float64Array) => Promise<number>): Program {
-  let squares = sharedSquares(0);
+export function splitSumBy(onWorker: (numbers: Float64Array) => Promise<number>): Program {
+  let numbers = sharedNumbers(0);
   return async (size) => {
-    if (squares.length !== size) squares = sharedSquares(size);
-    const firstHalf = onWorker(squares.subarray(0, size / 2));
-    return sumOfRoots(squares.subarray(size / 2)) + (await firstHalf);
+    if (numbers.length !== size) numbers = sharedNumbers(size);
+    const firstHalf = onWorker(numbers.subarray(0, size / 2));
+    return totalOf(numbers.subarray(size / 2)) + (await firstHalf);
   };
 }
 

@@ -153,7 +153,7 @@ export const WORKLOADS = {
     isOfCalls: true,
     programs: ["ours-async", "piscina"],
     operation:
-      "a warm worker adds up the square roots in one half of a SharedArrayBuffer, and the main thread those in the other",
+      "a warm worker adds up one half of a SharedArrayBuffer, and the main thread the other",
     unit: "ms",
     size: { kind: "fixed", full: 4_000_000, brief: 4_000_000, quick: 10_000, of: "numbers" },
     published: { rounds: 4, tables: { "fork-join": {} } },

@@ -4,7 +4,7 @@ import type { RecvChan, SendChan } from "goroutine-kit";
 import { parallel, type SharedChan } from "goroutine-kit/parallel";
 import { KINDS, type Payload } from "../payload.ts";
 import { countPrimes } from "../primes.ts";
-import { sumOfRoots } from "../roots.ts";
+import { totalOf } from "../shared-sum.ts";
 import { BATCH, numbersFrom } from "../workload.ts";
 
 const module = import.meta.url;
@@ -17,8 +17,8 @@ export const primes = parallel(module, function primes(limit: number, part: numb
   return countPrimes(limit, part);
 });
 
-export const roots = parallel(module, function roots(squares: Float64Array): number {
-  return sumOfRoots(squares);
+export const total = parallel(module, function total(numbers: Float64Array): number {
+  return totalOf(numbers);
 });
 
 export const echo = parallel(
