@@ -57,7 +57,7 @@ page("docs/results.md", (over, figure) => [
   ["the threads have the lower median latency", over("csp", "threads", ...LOADS.map((rate) => `load/commit-latency@rate=${rate}`)), 1, ANY],
   ["neither Raft wins at the p99", over("csp", "threads", ...LOADS.map((rate) => `load/commit-latency-p99@rate=${rate}`)), 0.5, 2],
   ["well under a millisecond", RAFTS.flatMap((name) => LOADS.map((rate) => figure(`load/commit-latency@rate=${rate}`, name))), 0, 0.5],
-  ["the p99 is a millisecond or more", RAFTS.flatMap((name) => LOADS.map((rate) => figure(`load/commit-latency-p99@rate=${rate}`, name))), 0.95, ANY],
+  ["the p99 is more than ten times as high", RAFTS.flatMap((name) => LOADS.map((rate) => figure(`load/commit-latency-p99@rate=${rate}`, name) / figure(`load/commit-latency@rate=${rate}`, name))), 10, ANY],
 ]);
 
 it.each(LOADS)("each Raft has had the lower p99 at %i commands per second", (rate) => {
@@ -72,7 +72,7 @@ page("docs/results-other-rafts.md", (over, figure) => [
   ["within 30% of each other in every run", over("csp", "etcd-raft", FULL, ...["few", "128-bytes", "tuned-gc"].map((name) => `${FULL}-${name}`), ...["1-clients", "4096-clients", "4096-clients-tuned-gc"].map((name) => `raft/throughput-${name}`)), 1 / 1.3, 1.3],
   ["a lone client waits longer for ours", over("csp", "etcd-raft", "raft/commit-latency"), 1.03, ANY],
   ["up to twice as much CPU time", over("etcd-raft", "csp", `${FULL}-128-bytes-plain`), 1.3, 2.1],
-  ["about ten times as much memory", over("csp", "etcd-raft", "raft/peak-memory"), 8, 12],
+  ["ten to thirteen times as much memory", over("csp", "etcd-raft", "raft/peak-memory"), 9.5, 13.5],
   ["up to a quarter longer for a write", over("etcd-server", "csp-processes", `${FULL}-processes-1`), 0.97, 1.25],
   ["etcd takes two to three times as long", over("csp-processes", "etcd-server", `${FULL}-processes-16`, `${FULL}-processes-256`), 1.8, 3.2],
   ["our downtime is close to the published one", Object.entries({ "150-175": 141, "150-200": 147, "150-300": 171 }).map(([timeout, ms]) => figure(`elections/downtime@timeout=${timeout}`, "no-pre-vote") / ms), 0.95, 1.05],
@@ -104,7 +104,7 @@ page("docs/results-library.md", (over, _figure, node) => [
   ["keep pace with Go in ping-pong and in a for-select loop", over("ours-async", "go-1", "channels/ping-pong", "channels/for-select-2", "channels/for-select-15"), 1 / 1.3, 1.3],
   ["about three times as long in a buffered stream", over("ours-async", "go-1", "channels/stream-128"), 2.3, 4],
   ["avoid that cost", over("ours-async", "ours-generator", "channels/stream-128"), 1.5, ANY],
-  ["about half the memory", over("ours-generator", "ours-async", "channels/memory"), 0.4, 0.6],
+  ["between about half and nearly all of an async goroutine's memory", over("ours-generator", "ours-async", "channels/memory"), 0.4, 1],
   ["They take longer to start", over("ours-generator", "ours-async", "channels/spawn", "channels/spawn-100"), 1.05, ANY],
   ["fastest among the JavaScript libraries", ["ts-chan-unsafe", "thi-ng-csp", "medium"].flatMap((name) => over(name, "ours-async", "channels/select-2")), 1.2, ANY],
   ["Go takes three to four times as long to start many goroutines", over("go-1", "ours-async", "channels/spawn"), 2.8, 4.4],
@@ -114,7 +114,8 @@ page("docs/results-library.md", (over, _figure, node) => [
   ["we take several times as long", [...over("ours", "p-map", "everyday/map-signals"), ...from24(node, over("ours", "p-retry", "everyday/retry-signals"))], 2.5, 10],
   ["A batch of long jobs takes about as long", over("ours-pool", "piscina-pool", "everyday/jobs-long"), 1 / 1.15, 1.15],
   ["piscina is faster for occasional calls and for buffers", [...over("ours-sparse", "piscina-sparse", "everyday/sparse-calls", "everyday/sparse-calls-warm"), ...over("ours-worker", "piscina-worker", "everyday/echo-bytes", "everyday/echo-transfer")], 1.03, ANY],
-  ["for small calls in quick succession, for records and for text", over("piscina-worker", "ours-worker", "everyday/small-calls", "everyday/echo-records", "everyday/echo-text", "everyday/echo-ascii"), 1.2, ANY],
+  ["for small calls in quick succession, for records and for text", over("piscina-worker", "ours-worker", "everyday/small-calls", "everyday/echo-records", "everyday/echo-text"), 1.2, ANY],
+  ["our lead for ASCII is sometimes small", over("piscina-worker", "ours-worker", "everyday/echo-ascii"), 1.05, ANY],
   ["shares with a worker takes about as long", over("ours-async", "piscina", "parallel/split-sum"), 1 / 1.15, 1.15],
   ["faster than a `MessagePort`", over("message-port", "ours-async", "parallel/stream-128-object"), 1.2, ANY],
   ["far more slowly than Go", over("ours-async", "go-free", "parallel/stream-128-object"), 3, ANY],

@@ -296,7 +296,7 @@ describe("the published runs", () => {
       rows.map((row) => `${name}/${row.name}`),
     );
     expect(published.suites.map(({ name }) => name).sort()).toEqual(Object.keys(REFERENCE).sort());
-    expect(ids.filter((id) => !isExact(id) && runsOf(id).length < 3)).toEqual([]);
+    expect(ids.filter((id) => !isExact(id) && startsOf(runsOf(id)).length < 3)).toEqual([]);
   });
 
   it("are at least five for every timed row of the README, on Node 20, 24 and 26", () => {
