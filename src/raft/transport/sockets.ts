@@ -209,8 +209,9 @@ export function descriptors(): Descriptors {
 }
 
 function limitAndOpenFiles(): [limit: number, open: number] {
+  // Windows has no such limit. A report can take seconds there, and can crash the process under Wine.
+  if (platform === "win32") return [Number.POSITIVE_INFINITY, 0];
   try {
-    // This throws on Windows, before a report that can take seconds, since it looks up the host of every socket.
     const open = readdirSync("/dev/fd").length;
     const limit =
       platform === "linux"
@@ -219,7 +220,7 @@ function limitAndOpenFiles(): [limit: number, open: number] {
             ?.open_files.soft;
     return [Number(limit) || Number.POSITIVE_INFINITY, open];
   } catch {
-    // Windows has no such limit, and a sandbox may hide it.
+    // A sandbox may hide the limit.
     return [Number.POSITIVE_INFINITY, 0];
   }
 }
