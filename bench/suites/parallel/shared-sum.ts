@@ -6,9 +6,9 @@ export function sharedNumbers(length: number): Float64Array {
   return numbers;
 }
 
-/** V8 can make such a loop several times slower when it inlines it, if the sum starts as an integer or takes roots. */
+/** Keeps the sum in memory. With a local variable, V8 can halve the loop's speed on one thread, which hides the other half. */
 export function totalOf(numbers: Float64Array): number {
-  let sum = 0.5;
-  for (let at = 0; at < numbers.length; at++) sum += numbers[at] as number;
-  return sum - 0.5;
+  const sum = new Float64Array(1);
+  for (let at = 0; at < numbers.length; at++) (sum[0] as number) += numbers[at] as number;
+  return sum[0] as number;
 }
