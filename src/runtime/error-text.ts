@@ -1,6 +1,6 @@
 /** The text of a thrown value in reports. A report must name the failure, however deeply other errors wrap it. */
 
-import { endingOf, someCause, wrappedBy } from "./cancellation/cancel-errors.ts";
+import { endingOf, wrappedBy } from "./cancellation/cancel-errors.ts";
 import { attempt } from "./platform/host.ts";
 
 /** The text of a thrown value, which can be anything, even an object that has no text. */
@@ -21,14 +21,14 @@ export function messageOf(thrown: unknown): string {
 
 /** The stack of a thrown value, or its text if it has none. */
 function stackOf(thrown: unknown): string {
-  try {
-    return (thrown instanceof Error ? thrown.stack : undefined) ?? messageOf(thrown);
-  } catch {
-    return textOf(thrown);
-  }
+  const stack = attempt(() => thrown instanceof Error && thrown.stack);
+  return typeof stack === "string" ? stack : messageOf(thrown);
 }
 
 const MOST_LISTED = 8;
+
+/** A getter can make a new cause each time, so the search for wrapped errors ends at this depth. */
+const DEEPEST = 100_000;
 
 /**
  * Lists the errors that `error` wraps and does not already mention, each after a line break. If there are too many, it
@@ -39,10 +39,12 @@ export function wrappedLines(
   format: (part: unknown) => string = messageOf,
 ): string {
   const byText = new Map<string, unknown>();
-  someCause(error, (part) => {
-    if (part !== error && !byText.has(messageOf(part))) byText.set(messageOf(part), part);
-    return false;
-  });
+  const depths = new Map([[error, 0]]);
+  for (const [part, depth] of depths) {
+    if (depth > 0 && !byText.has(messageOf(part))) byText.set(messageOf(part), part);
+    for (const inner of wrappedBy(part))
+      if (depth < DEEPEST && !depths.has(inner)) depths.set(inner, depth + 1);
+  }
   const parts = [...byText.values()];
   const isFailure = (part: unknown) => wrappedBy(part).length === 0 && endingOf(part) === undefined;
   const listed = [...new Set([...parts.filter(isFailure), ...parts])].slice(0, MOST_LISTED);

@@ -201,6 +201,22 @@ describe("a failure", () => {
     for (const { message } of errors) expect(text).toContain(message);
   });
 
+  class EndlessError extends Error {
+    override get cause() {
+      return new EndlessError("again");
+    }
+  }
+
+  it.each([
+    ["a stack that is no string", Object.assign(new Error("a", { cause: "b" }), { stack: {} })],
+    ["causes without end", new EndlessError("a")],
+  ])("reaches a late wait although it has %s", async (_, error) => {
+    const group = new errgroup.Group();
+    await group.go(() => Promise.reject(error));
+    await sleep(1);
+    expect(await group.wait().catch((thrown) => thrown === error)).toBe(true);
+  });
+
   it("is named among any number of cancellations and wrappers", () => {
     const cancellations = Array.from(
       { length: 50 },
