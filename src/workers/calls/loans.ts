@@ -8,12 +8,14 @@
  *
  * Invariants:
  * - Loans have a port of their own, without a listener. So no host can fetch one ahead of time and hide it from its call.
- * - The main thread keeps the original until the call has ended, so a thread that finds no loan can still ask for it.
+ * - The main thread keeps the original until the thread reports that it has the copy, or the call has ended. So a thread that
+ *   finds no loan can still ask for it.
  * - A thread uses or drops a loan when it tries to claim the call's ticket. Nobody else can empty its port, so until then it
  *   also holds the loans of calls that were taken back. The capacity of its channel of calls limits their number.
  */
 
 import { attempt } from "../../runtime/platform/host.ts";
+import { laterIfAlive } from "../platform/keep-alive.ts";
 import { closeAtExit, takeMessage } from "../platform/node.ts";
 import type { Port } from "../platform/start-data.ts";
 import { currentTransfers } from "../threads/current-agent.ts";
@@ -23,6 +25,11 @@ import { isCall, type Message } from "./message.ts";
 /** Carries a copy of a transfer. It is flat, which clones twice as fast. */
 type Loan = [id: number, from: number, transfer: number, ...objects: object[]];
 
+type Original = readonly [from: number, transfer: number];
+
+/** The least interval between a thread's reports of the loans that it has used. One for each would slow down short calls. */
+const REPORT_MS = 100;
+
 /** A call that is offered to the same thread again keeps its number, but gets a new ticket. */
 const idOf = ({ ticket, call }: Message): number => ticket || call;
 
@@ -31,7 +38,7 @@ export class Lender {
   readonly #slots: Slots;
   readonly #port: Port;
   /** The transfers that were lent, by the numbers of their calls. */
-  readonly #lent: Map<number, readonly [from: number, transfer: number]> = new Map();
+  readonly #lent: Map<number, Original> = new Map();
 
   constructor(slots: Slots, port: Port) {
     this.#slots = slots;
@@ -77,6 +84,8 @@ export class Borrower {
   readonly #port: Port;
   /** The loans that were read in search of a later one. A call that waits for an import lets others overtake it. */
   readonly #read: Map<number, Loan> = new Map();
+  /** The used loans for the next report; null if a report may be sent at once. */
+  #used: Original[] | null = null;
 
   constructor(port: Port) {
     this.#port = port;
@@ -90,6 +99,17 @@ export class Borrower {
     if (loan === undefined || !isClaimed) return;
     const [, from, transfer, ...objects] = loan;
     currentTransfers().supply(from, transfer, objects);
+    if (this.#used === null) this.#report([[from, transfer]]);
+    else this.#used.push([from, transfer]);
+  }
+
+  #report(used: readonly Original[]): void {
+    this.#used = null;
+    if (used.length === 0) return;
+    const next: Original[] = [];
+    this.#used = next;
+    laterIfAlive(REPORT_MS, () => this.#report(next));
+    currentTransfers().reportSupplied(used);
   }
 
   #take(id: number): Loan | undefined {

@@ -51,6 +51,18 @@ export const compute = parallel(import.meta.url, (words: Int32Array) => {
   Atomics.wait(words, MAY_END, 0);
 });
 
+/** Counts itself in `words` and stays on its worker until it may end, without using `_unused`. */
+async function stay(words: Int32Array, _unused: Int32Array): Promise<void> {
+  Atomics.add(words, RUNS, 1);
+  while (Atomics.load(words, MAY_END) === 0) await turn();
+}
+
+export const stayPortable = portable(import.meta.url, stay);
+
+export const stayParallel = parallel(import.meta.url, (words: Int32Array, unused: Int32Array) =>
+  stay(words, unused),
+);
+
 export const crash = parallel(import.meta.url, () => process.exit(1));
 export const exit = portable(import.meta.url, (_words: Int32Array) => process.exit(1));
 export const hang = portable(import.meta.url, (_words: Int32Array) => new Promise(() => {}));

@@ -23,6 +23,8 @@ import {
   reportAndYield,
   reportParallel,
   reportPortable,
+  stayParallel,
+  stayPortable,
 } from "./fork-join-functions.ts";
 
 const { signal } = new AbortController();
@@ -160,6 +162,24 @@ describe("no buffer is kept", () => {
 
   it.each(Object.entries(ways))("by the main thread after %s", async (_way, call) => {
     expect(await keptAfter((make) => call(make(), bufferWith(7)))).toBe(0);
+  });
+
+  it("by the main thread while calls go on", async () => {
+    const words = newWords();
+    const made: WeakRef<object>[] = [];
+    const make = (unused = newWords()) => (made.push(new WeakRef(unused.buffer)), unused);
+    const calls: Promise<unknown>[] = Array.from({ length: 6 }, () => stayParallel(words, make()));
+    const thread = new OsThread({ target: stayPortable, args: [words, make()] });
+    thread.start();
+    onTestFinished(async () => {
+      Atomics.store(words, MAY_END, 1);
+      await Promise.all([...calls, thread.join()]);
+    });
+    const keptAndBegun = async () => {
+      await collectGarbage();
+      return [made.filter((buffer) => buffer.deref() !== undefined).length, words[RUNS]];
+    };
+    await expect.poll(keptAndBegun).toEqual([0, 7]);
   });
 
   it("by the main thread after a ProcessPoolExecutor has broken", async () => {
