@@ -27,8 +27,8 @@ function stackOf(thrown: unknown): string {
 
 const MOST_LISTED = 8;
 
-/** A getter can make a new cause each time, so the search for wrapped errors ends at this depth. */
-const DEEPEST = 100_000;
+/** A getter can make new errors each time, so the search goes no deeper once it has found this many. */
+const MOST_FOUND = 100_000;
 
 /**
  * Lists the errors that `error` wraps and does not already mention, each after a line break. If there are too many, it
@@ -39,11 +39,10 @@ export function wrappedLines(
   format: (part: unknown) => string = messageOf,
 ): string {
   const byText = new Map<string, unknown>();
-  const depths = new Map([[error, 0]]);
-  for (const [part, depth] of depths) {
-    if (depth > 0 && !byText.has(messageOf(part))) byText.set(messageOf(part), part);
-    for (const inner of wrappedBy(part))
-      if (depth < DEEPEST && !depths.has(inner)) depths.set(inner, depth + 1);
+  const found = new Set([error]);
+  for (const part of found) {
+    if (part !== error && !byText.has(messageOf(part))) byText.set(messageOf(part), part);
+    if (found.size < MOST_FOUND) for (const inner of wrappedBy(part)) found.add(inner);
   }
   const parts = [...byText.values()];
   const isFailure = (part: unknown) => wrappedBy(part).length === 0 && endingOf(part) === undefined;

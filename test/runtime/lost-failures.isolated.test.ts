@@ -205,6 +205,10 @@ describe("a failure", () => {
     override get cause() {
       return new EndlessError("again");
     }
+
+    get errors() {
+      return [new EndlessError("beside it")];
+    }
   }
 
   it.each([
