@@ -1,6 +1,6 @@
 /** The text of a thrown value in reports. A report must name the failure, however deeply other errors wrap it. */
 
-import { endingOf, wrappedBy } from "./cancellation/cancel-errors.ts";
+import { endingOf, someCause, wrappedBy } from "./cancellation/cancel-errors.ts";
 import { attempt } from "./platform/host.ts";
 
 /** The text of a thrown value, which can be anything, even an object that has no text. */
@@ -27,8 +27,8 @@ function stackOf(thrown: unknown): string {
 
 const MOST_LISTED = 8;
 
-/** A getter can make new errors each time, so the search goes no deeper once it has found this many. */
-const MOST_FOUND = 100_000;
+/** A getter can make new errors each time, so the search ends after this many. */
+const MOST_SEARCHED = 100_000;
 
 /**
  * Lists the errors that `error` wraps and does not already mention, each after a line break. If there are too many, it
@@ -39,11 +39,11 @@ export function wrappedLines(
   format: (part: unknown) => string = messageOf,
 ): string {
   const byText = new Map<string, unknown>();
-  const found = new Set([error]);
-  for (const part of found) {
+  let left = MOST_SEARCHED;
+  someCause(error, (part) => {
     if (part !== error && !byText.has(messageOf(part))) byText.set(messageOf(part), part);
-    if (found.size < MOST_FOUND) for (const inner of wrappedBy(part)) found.add(inner);
-  }
+    return --left === 0;
+  });
   const parts = [...byText.values()];
   const isFailure = (part: unknown) => wrappedBy(part).length === 0 && endingOf(part) === undefined;
   const listed = [...new Set([...parts.filter(isFailure), ...parts])].slice(0, MOST_LISTED);
