@@ -35,8 +35,8 @@ let running: Run | undefined;
 
 const hang = (): never => assert.fail("the trial hangs");
 
-/** Returns the number of values that may be lost. Nothing refers to the run afterwards, so that its objects can be freed. */
-async function play(probe: Probe): Promise<number> {
+/** Returns the numbers of values and bytes that may be lost. Nothing refers to the run afterwards, so that its objects can be freed. */
+async function play(probe: Probe): Promise<[values: number, bytes: number]> {
   const run = new Run(probe, scenarios[probe.trial.scenario] as Scenario);
   // It must not keep the process alive, since that is the pool's duty.
   const timer = setTimeout(hang, LIMIT_MS).unref();
@@ -48,7 +48,7 @@ async function play(probe: Probe): Promise<number> {
   clearTimeout(timer);
   running = undefined;
   freeNames(run.names);
-  return run.mostLostValues;
+  return [run.mostLostValues, run.abruptStops * MOST_LOST_BYTES];
 }
 
 interface Use {
@@ -88,7 +88,7 @@ watchBuffers();
 let before = await settledUse({ bytes: 0, buffers: 0, sharedBuffers: 0 }, 2);
 for (const trial of JSON.parse(readFileSync(process.argv[2] as string, "utf8")) as Trial[]) {
   const probe = new Probe(trial);
-  const mostLost = await play(probe);
+  const [mostLost, mostLostBytes] = await play(probe);
   await checkNothingKeepsProcessAlive();
   // Where a loss is allowed, more collections would not change the verdict.
   let after = await settledUse(before, mostLost > 0 ? 2 : COLLECTIONS);
@@ -98,7 +98,7 @@ for (const trial of JSON.parse(readFileSync(process.argv[2] as string, "utf8")) 
     after = await settledUse(before, COLLECTIONS);
   }
   const [lost, kept] = [after.bytes - before.bytes, after.buffers - before.buffers];
-  assert(lost <= (mostLost > 0 ? MOST_LOST_BYTES : 0), `${lost} bytes of shared memory are lost`);
+  assert(lost <= mostLostBytes, `${lost} bytes of shared memory are lost`);
   assert(kept <= mostLost, `${kept} transferred buffers are never freed`);
   assert(after.sharedBuffers === 0, `${after.sharedBuffers} shared buffers are never freed`);
   before = after;

@@ -114,6 +114,10 @@ export class Run {
       .map(({ number }) => number);
   }
 
+  get abruptStops(): number {
+    return this.#stoppedAbruptly.length;
+  }
+
   /** The number of values that workers may have taken with them: the one in their hands, or all in a broken channel. */
   get mostLostValues(): number {
     return this.#mayHaveBrokenObject ? this.#calls.length : this.#stoppedAbruptly.length;
