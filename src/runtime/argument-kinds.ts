@@ -1,16 +1,17 @@
 /**
  * Checks of the kind of an argument: its type, its methods, or its place in a list of choices.
  *
- * Invariant: a check throws only where the call could not go on. A program that may never use the argument gets a warning.
+ * Invariant: a check throws at once if the argument cannot work, even if it would be used only later. An argument that
+ * works although it has the wrong type gets a warning.
  */
 
 import { mustBe } from "./arguments.ts";
 import { setting } from "./describe.ts";
 import {
+  checkKnown,
   type Known,
   warnOfAnyExtra,
   warnOfArgument,
-  warnOfUnknown,
   warnUnlessType,
 } from "./options.ts";
 
@@ -25,10 +26,10 @@ export function requireThat(
   if (!isValid) throw new TypeError(mustBe(subject, expected, value, hint));
 }
 
-/** Throws a TypeError if the options are missing, and warns of those that are not `known`. */
+/** Throws a TypeError if the options are missing, and checks them with `checkKnown`. */
 export function requireOptions<T>(caller: string, options: T, known: Known<T>): void {
   if (isMissing(options)) throw new TypeError(mustBe(`${caller}: options`, "an object", options));
-  warnOfUnknown(caller, options, known);
+  checkKnown(caller, options, known);
 }
 
 export function isMissing(value: unknown): boolean {
@@ -66,41 +67,37 @@ export function warnOfCancel(caller: string, extra: unknown): void {
     warnOfAnyExtra(caller, extra, "this call cannot be cancelled");
 }
 
-/** Returns `fn` if it is a function. Otherwise it warns, and returns a function that throws a TypeError. */
-export function expectFunction<F>(subject: string, fn: F): F {
-  if (typeof fn === "function") return fn;
-  warnOfArgument(subject, "a function", fn);
-  return (() => requireThat(false, subject, "a function", fn)) as F;
+/** Throws a TypeError unless `value` is a number. A number that is still a string works, and so only causes a warning. */
+export function requireNumber(
+  subject: string,
+  expected: string,
+  value: unknown,
+  hint?: string,
+): void {
+  if (typeof value === "number") return;
+  const isNumeric = typeof value === "string" && value.trim() !== "" && !Number.isNaN(+value);
+  requireThat(isNumeric, subject, expected, setting(value), hint);
+  warnOfArgument(subject, expected, setting(value));
 }
 
-/**
- * Returns `value` if it has all `methods`. Otherwise it warns, and returns a view of it whose missing methods throw a
- * TypeError. So a program that never needs them runs, and the callers of the methods need no checks.
- */
-export function expectMethods<T extends object>(
+/** Returns `fn`, or throws a TypeError if it is not a function. */
+export function requireFunction<F>(subject: string, fn: F): F {
+  requireThat(typeof fn === "function", subject, "a function", fn);
+  return fn;
+}
+
+/** Returns `value`, or throws a TypeError if it lacks one of `methods`. */
+export function requireMethods<T extends object>(
   subject: string,
   expected: string,
   value: T,
   methods: readonly (keyof T)[],
   hint?: string,
 ): T {
-  let missing: PropertyKey[];
-  try {
-    missing = methods.filter((name) => !hasMethod(value, name));
-  } catch {
-    return value; // a proxy or a getter that is not ready yet
-  }
+  const missing = methods.filter((name) => !hasMethod(value, name));
   if (missing.length === 0) return value;
-  const advice = hint ?? `it lacks ${missing.join("(), ")}()`;
-  warnOfArgument(subject, expected, value, advice);
-  return new Proxy({} as T, {
-    has: (_, name) => name in Object(value),
-    get(_, name) {
-      const member: unknown = Object(value)[name];
-      if (typeof member === "function") return member.bind(value);
-      return missing.includes(name)
-        ? () => requireThat(false, subject, expected, value, advice)
-        : member;
-    },
-  });
+  const advice = hint ?? `it lacks ${missing.map(String).join("(), ")}()`;
+  throw new TypeError(mustBe(subject, expected, value, advice));
 }
+
+export { requireFunction as expectFunction, requireMethods as expectMethods };

@@ -1,6 +1,7 @@
 /**
- * Warnings about options that a function does not know, and about arguments that can have no effect. To refuse them would
- * break programs, and to ignore them hides a mistake such as `{ retries: 0 }` or `retry(fn, 3)`.
+ * Options that a function does not know, and arguments that can have no effect. They are refused if they ask for something
+ * that the call would not do, as in `{ retries: 0 }` or `retry(fn, 3)`. The others only cause a warning, since a correct
+ * program may share one object of settings, or use a function as a callback.
  *
  * Invariants:
  * - Each mistake causes one warning, whatever its values, so a server does not fill its log.
@@ -19,29 +20,47 @@ let warned: Set<string> | undefined;
 export type Known<T> = Record<keyof NonNullable<T>, unknown>;
 
 /**
- * Warns of each own property of `options` that is not in `known`, and if `options` is a primitive, a signal or a function.
- * A function that can be a callback tests `isKeyOfIteration` first.
+ * Warns of each own property of `options` that is not in `known`. A function that can be a callback tests
+ * `isKeyOfIteration` first.
+ *
+ * @throws {TypeError} if a property is another spelling of an option that is not given, or if `options` is a truthy
+ *   primitive, a signal or a function.
  */
-export function warnOfUnknown<T>(caller: string, options: T, known: Known<T>): void {
+export function checkKnown<T>(caller: string, options: T, known: Known<T>): void {
   if (options === undefined || options === null) return;
   if (typeof options !== "object" || isSignal(options)) {
     const what = typeof options === "object" ? "signal" : typeof options;
-    warnOfIgnored(
-      `${caller}: a ${what} has no effect in place of the options, which are ${Object.keys(known).join(", ")}`,
-    );
+    const text = `${caller}: a ${what} has no effect in place of the options, which are ${Object.keys(known).join(", ")}`;
+    // A falsy value may come from `flag && options`.
+    if (options) throw new TypeError(text);
+    warnOfIgnored(text);
     return;
   }
   for (const name in options) {
     if (!Object.hasOwn(known, name) && Object.hasOwn(options, name))
-      warn(caller, options, name, known);
+      reportUnknown(caller, options, name, known);
   }
 }
 
-function warn(caller: string, options: object, name: string, known: object): void {
+export { checkKnown as warnOfUnknown };
+
+function reportUnknown(caller: string, options: object, name: string, known: object): void {
   // A user's own context may be passed as options, and its other fields are not misspelt options.
   if ("deadline" in options && "err" in options && "signal" in known) return;
-  const text = `${caller}: the option "${name}" is unknown and has no effect; the options are ${Object.keys(known).join(", ")}`;
-  warnOnce(text, "GOROUTINE_KIT_UNKNOWN_OPTION");
+  const names = Object.keys(known);
+  const text = `${caller}: the option "${name}" is unknown and has no effect`;
+  const meant = names.find((each) => stemOf(each) === stemOf(name));
+  const isGiven = (key: string): boolean => Reflect.get(options, key) !== undefined;
+  if (meant !== undefined && isGiven(name) && !isGiven(meant)) {
+    const note = name === "retries" ? ", which also counts the first call" : "";
+    throw new TypeError(`${text}; use "${meant}"${note}`);
+  }
+  warnOnce(`${text}; the options are ${names.join(", ")}`, "GOROUTINE_KIT_UNKNOWN_OPTION");
+}
+
+/** The part that `max_workers` shares with `maxWorkers`, and `timeout` with `timeoutMs`. p-retry has `retries`. */
+function stemOf(name: string): string {
+  return name === "retries" ? "attempts" : name.toLowerCase().replace(/_|ms$/g, "");
 }
 
 /** The functions that have been passed the index 0. */
@@ -80,6 +99,12 @@ export function warnOfAnyExtra(caller: string, extra: unknown, hint?: string): v
       `${caller}: an extra argument (${describe(extra)}) has no effect${hint ? `; ${hint}` : ""}`,
       caller,
     );
+}
+
+/** Throws a TypeError if a constructor would ignore `extra`. A falsy value asks for the default, as in `new WaitGroup(0)`. */
+export function refuseExtra(caller: string, extra: unknown, hint: string): void {
+  if (extra)
+    throw new TypeError(`${caller}: an extra argument (${describe(extra)}) has no effect; ${hint}`);
 }
 
 /** Warns with the message of `mustBe`, once for each `subject`, of a wrong argument that must stay accepted. */

@@ -16,7 +16,7 @@ import { DroppedTimers } from "./dropped-timers.ts";
 import { OptionError, ScheduleError } from "./errors.ts";
 import { explainSchedule } from "./explain.ts";
 import { OffsetFinder, type Traits } from "./offset-finder.ts";
-import { checkOptions, type Options, type SimulateOptions, warnOfOthers } from "./options.ts";
+import { checkOptions, checkOthers, type Options, type SimulateOptions } from "./options.ts";
 import { Outcomes } from "./outcomes.ts";
 import { Path, SEARCHES } from "./path.ts";
 import { checkBlame, checkReplay, summaryOf } from "./repeat.ts";
@@ -76,7 +76,7 @@ export async function exploreAll<T>(
     throw new OptionError("maxSchedules", maxSchedules, "at least 1", "exploreAll");
   warnUnlessType("exploreAll: maxSchedules", "number", maxSchedules);
   const start = Path.from(from);
-  warnOfOthers<typeof options>("exploreAll", arguments, 1, { maxSchedules: true, from: true });
+  checkOthers<typeof options>("exploreAll", arguments, 1, { maxSchedules: true, from: true });
   const checked = checkOptions(options, true, "exploreAll");
   const dropped = new DroppedTimers(checked);
   async function tryAll(path: Path): Promise<Explorer<T>> {

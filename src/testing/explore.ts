@@ -11,7 +11,7 @@ import { isInteger } from "../runtime/arguments.ts";
 import { DroppedTimers } from "./dropped-timers.ts";
 import { ExploreError, SeedsError } from "./errors.ts";
 import { explainSeed } from "./explain.ts";
-import { checkOptions, type Options, type SimulateOptions, warnOfOthers } from "./options.ts";
+import { checkOptions, checkOthers, type Options, type SimulateOptions } from "./options.ts";
 import { Outcomes } from "./outcomes.ts";
 import { checkBlame, checkReplay, summaryOf } from "./repeat.ts";
 import { attempt, checkProgram, checkSeed, exclusively, type Program } from "./run.ts";
@@ -90,7 +90,7 @@ export async function explore<T>(
   options: SimulateOptions = {},
 ): Promise<Exploration> {
   checkProgram("explore", fn);
-  warnOfOthers<typeof options>("explore", arguments, 2, {});
+  checkOthers<typeof options>("explore", arguments, 2, {});
   const checked = checkOptions(options, true, "explore");
   return await exclusively("explore", 0, checked, () => trySeeds(seeds, fn, checked));
 }

@@ -2,10 +2,10 @@
 
 import { isInteger, refuseNull } from "../runtime/arguments.ts";
 import {
+  checkKnown,
   isKeyOfIteration,
   type Known,
   warnOfExtra,
-  warnOfUnknown,
   warnUnlessType,
 } from "../runtime/options.ts";
 import { OptionError } from "./errors.ts";
@@ -86,15 +86,15 @@ const knownOptions = {
   signal: true,
 } satisfies Record<keyof SimulateOptions, unknown>;
 
-/** Warns of options in `args[at]` that are neither common nor the caller's `own`, and of an argument after them. */
-export function warnOfOthers<T>(
+/** Reports options in `args[at]` that are neither common nor the caller's `own`, and an argument after them. */
+export function checkOthers<T>(
   caller: string,
   args: ArrayLike<unknown>,
   at: number,
   own: Known<Omit<T, keyof SimulateOptions>>,
 ): void {
   if (isKeyOfIteration(caller, args, at)) return;
-  warnOfUnknown(caller, args[at], { ...knownOptions, ...own });
+  checkKnown(caller, args[at], { ...knownOptions, ...own });
   warnOfExtra(caller, args[at + 1]);
 }
 

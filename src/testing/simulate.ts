@@ -8,7 +8,7 @@ import { mustBe, refuseNull } from "../runtime/arguments.ts";
 import { warnOfAnyExtra, warnUnlessType } from "../runtime/options.ts";
 import { NoSimulationError } from "./errors.ts";
 import { installWrappers } from "./install.ts";
-import { checkOptions, type ReplayOptions, warnOfOthers } from "./options.ts";
+import { checkOptions, checkOthers, type ReplayOptions } from "./options.ts";
 import {
   attempt,
   checkProgram,
@@ -59,7 +59,7 @@ export async function simulate<T>(
   fn: Program<T>,
   options: ReplayOptions = {},
 ): Promise<T> {
-  warnOfOthers<typeof options>("simulate", arguments, 2, { switches: true });
+  checkOthers<typeof options>("simulate", arguments, 2, { switches: true });
   return (await checkAndRun("simulate", seed, fn, options)).value;
 }
 
@@ -80,7 +80,7 @@ export async function record<T>(
   fn: Program<T>,
   options: ReplayOptions = {},
 ): Promise<Recording<T>> {
-  warnOfOthers<typeof options>("record", arguments, 2, { switches: true });
+  checkOthers<typeof options>("record", arguments, 2, { switches: true });
   refuseNull("record", options);
   warnUnlessType("record: transcript", "function", options.transcript ?? undefined);
   const lines: string[] = [];

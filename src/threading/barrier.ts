@@ -15,7 +15,7 @@ import { fail, parkAsync, ready } from "../runtime/scheduler.ts";
 import { VALUE, type WaitedOn, WaitQueue } from "../runtime/waiter.ts";
 import { checkCount } from "./checks.ts";
 import { BrokenBarrierError, NotCallableError } from "./errors.ts";
-import { mayWait, parkFor, warnOfTimeout } from "./timeout.ts";
+import { checkTimeoutType, mayWait, parkFor } from "./timeout.ts";
 
 /** The state of one generation. */
 interface Generation {
@@ -53,6 +53,7 @@ export class Barrier implements WaitedOn {
     if (action !== undefined && typeof action !== "function") {
       throw new NotCallableError("Barrier: action", action);
     }
+    checkTimeoutType("Barrier: timeoutMs", timeoutMs);
     this.parties = parties;
     this.#action = action;
     this.#timeoutMs = timeoutMs;
@@ -68,7 +69,7 @@ export class Barrier implements WaitedOn {
    * @throws (as a rejection of the last thread) the error of the action, which also breaks the barrier.
    */
   async wait(timeoutMs: number | undefined = this.#timeoutMs): Promise<number> {
-    warnOfTimeout("Barrier.wait: timeoutMs", timeoutMs);
+    checkTimeoutType("Barrier.wait: timeoutMs", timeoutMs);
     while (this.#generation.full) await parkAsync<void>(this.#entering, VALUE);
     const generation = this.#generation;
     if (generation.broken) throw new BrokenBarrierError();

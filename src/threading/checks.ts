@@ -1,8 +1,14 @@
 /** Checks of the arguments that several classes take. Where Python has a message for a mistake, ours begins with its words. */
 
-import { hasMethod, isMissing, requireOptions, warnOfCancel } from "../runtime/argument-kinds.ts";
+import {
+  hasMethod,
+  isMissing,
+  requireOptions,
+  requireThat,
+  warnOfCancel,
+} from "../runtime/argument-kinds.ts";
 import { checkInteger } from "../runtime/arguments.ts";
-import { type Known, warnOfArgument } from "../runtime/options.ts";
+import type { Known } from "../runtime/options.ts";
 import { ValueError } from "./errors.ts";
 
 /** Throws a ValueError unless `value` is an integer within the limits. `tooSmall` is Python's message. */
@@ -18,11 +24,19 @@ export function checkCount(
   checkInteger(subject, value, min, max, ValueError);
 }
 
-/** Warns unless `args` is a list of arguments. A string would be spread into its characters. */
-export function warnOfArgs(subject: string, args: unknown): void {
-  if (isMissing(args) || (typeof args === "object" && hasMethod(args, Symbol.iterator))) return;
-  warnOfArgument(subject, "an array", args, "write [value] for one argument");
+/** Throws a TypeError unless `args` is a list of arguments, or missing. A string would be spread into its characters. */
+export function checkArgs(subject: string, args: unknown): void {
+  const isList = typeof args === "object" && hasMethod(args, Symbol.iterator);
+  requireThat(
+    isList || isMissing(args),
+    subject,
+    "an array",
+    args,
+    "write [value] for one argument",
+  );
 }
+
+export { checkArgs as warnOfArgs };
 
 /** Checks the options of a `shutdown`. As a listener, it may also get a signal's name, an exit code, an event or an error. */
 export function checkShutdown<T>(

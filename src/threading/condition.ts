@@ -8,7 +8,7 @@
  *   wait.
  */
 
-import { expectMethods } from "../runtime/argument-kinds.ts";
+import { requireMethods } from "../runtime/argument-kinds.ts";
 import { timeOutWith } from "../runtime/cancellation/cancel.ts";
 import { describe, setting } from "../runtime/describe.ts";
 import { printWithFields } from "../runtime/diagnostics/printing.ts";
@@ -34,7 +34,7 @@ import {
 } from "./lockable.ts";
 import { waitFor } from "./predicate.ts";
 import { RLock } from "./rlock.ts";
-import { isEndless, mayWait, warnOfTimeout } from "./timeout.ts";
+import { checkTimeoutType, isEndless, mayWait } from "./timeout.ts";
 
 /** A condition variable: threads that hold its lock wait until another thread notifies them. */
 export class Condition implements WaitedOn {
@@ -48,7 +48,7 @@ export class Condition implements WaitedOn {
    *   the lock twice.
    */
   constructor(lock: Lockable = new RLock()) {
-    this.#lock = expectMethods(
+    this.#lock = requireMethods(
       "Condition: lock",
       "a Lock or an RLock",
       lock,
@@ -97,7 +97,7 @@ export class Condition implements WaitedOn {
    * @throws {TypeError} (as a rejection) if the lock is a shared one, which needs a SharedCondition.
    */
   wait(timeoutMs?: number): Promise<boolean> {
-    warnOfTimeout("Condition.wait: timeoutMs", timeoutMs);
+    checkTimeoutType("Condition.wait: timeoutMs", timeoutMs);
     let owned: boolean;
     try {
       if (ACQUIRE_RESTORE_SYNC in this.#lock) throw sharedLockError(this.#lock);

@@ -8,7 +8,7 @@
  */
 
 import { printWithFields } from "../runtime/diagnostics/printing.ts";
-import { warnOfAnyExtra } from "../runtime/options.ts";
+import { refuseExtra } from "../runtime/options.ts";
 import {
   completedWith,
   parkAsync,
@@ -17,7 +17,7 @@ import {
   ready,
 } from "../runtime/scheduler.ts";
 import { VALUE, type WaitedOn, WaitQueue } from "../runtime/waiter.ts";
-import { mayWait, parkFor, warnOfTimeout } from "./timeout.ts";
+import { checkTimeoutType, mayWait, parkFor } from "./timeout.ts";
 
 const SET: Promise<boolean> = Promise.resolve(true);
 
@@ -28,7 +28,7 @@ export class Event implements WaitedOn {
 
   constructor() {
     if (arguments.length > 0 && new.target === Event)
-      warnOfAnyExtra("Event", arguments[0], "a new event is not set");
+      refuseExtra("Event", arguments[0], "a new event is not set");
   }
 
   /** Reports whether the flag is set. */
@@ -52,7 +52,7 @@ export class Event implements WaitedOn {
    * out. With a timeout of 0 or less it does not wait.
    */
   wait(timeoutMs?: number): Promise<boolean> {
-    warnOfTimeout("Event.wait: timeoutMs", timeoutMs);
+    checkTimeoutType("Event.wait: timeoutMs", timeoutMs);
     if (this.#set) return proceed() ? SET : postponedPromise(true);
     if (timeoutMs === undefined) return parkAsync(this.#queue, VALUE, true);
     if (mayWait(timeoutMs)) return parkFor(this.#queue, true, timeoutMs, false);

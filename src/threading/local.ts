@@ -7,7 +7,7 @@
  * - Making a local starts to track threads, since it needs to know the caller (identity.ts).
  */
 
-import { expectFunction, requireThat } from "../runtime/argument-kinds.ts";
+import { requireFunction, requireThat } from "../runtime/argument-kinds.ts";
 import { attempt } from "../runtime/platform/host.ts";
 import type { AnyGoroutine } from "../runtime/waiter.ts";
 import { caller, track } from "./identity.ts";
@@ -27,7 +27,7 @@ import { caller, track } from "./identity.ts";
  */
 export function local<T extends object>(init?: () => T): T {
   track();
-  const create = init === undefined ? () => ({}) as T : expectFunction("local: init", init);
+  const create = init === undefined ? () => ({}) as T : requireFunction("local: init", init);
   const own = new WeakMap<AnyGoroutine, T>();
   const mine = (): T => {
     const goroutine = caller();

@@ -9,7 +9,6 @@
  * - The lock has no owner: any thread may release it. So it does not need to know the calling thread.
  */
 
-import { warnOfAnyExtra } from "../runtime/options.ts";
 import { park, parkAsync, postponedPromise, proceed, ready } from "../runtime/scheduler.ts";
 import { VALUE, type WaitedOn, type Waiter, WaitQueue } from "../runtime/waiter.ts";
 import { RuntimeError } from "./errors.ts";
@@ -29,11 +28,6 @@ import { checkLockTimeout, parkFor } from "./timeout.ts";
 export class Lock extends Lockable implements WaitedOn {
   readonly #queue: WaitQueue = new WaitQueue("Lock.acquire", this);
   #locked = false;
-
-  constructor() {
-    super();
-    if (arguments.length > 0 && new.target === Lock) warnOfAnyExtra("Lock", arguments[0]);
-  }
 
   /** Acquires the lock, waiting while another thread holds it. */
   override acquire(): Promise<Held>;

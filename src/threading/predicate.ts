@@ -1,8 +1,9 @@
 /** The loop of `waitFor`, for Condition and SharedCondition. */
 
-import { requireThat } from "../runtime/argument-kinds.ts";
+import { requireFunction } from "../runtime/argument-kinds.ts";
 import { now } from "../runtime/clock.ts";
 import { isThenable } from "../runtime/goroutine.ts";
+import { checkTimeoutType } from "./timeout.ts";
 
 /** Waits on `condition` until `predicate` gives a truthy value or the time has run out. Returns its last value. */
 export async function waitFor<T>(
@@ -10,9 +11,10 @@ export async function waitFor<T>(
   predicate: () => T,
   timeoutMs: number,
 ): Promise<Awaited<T>> {
-  requireThat(typeof predicate === "function", "waitFor: predicate", "a function", predicate);
-  const endMs = now() + timeoutMs;
-  let leftMs = timeoutMs;
+  requireFunction("waitFor: predicate", predicate);
+  checkTimeoutType("waitFor: timeoutMs", timeoutMs);
+  let leftMs = Number(timeoutMs);
+  const endMs = now() + leftMs;
   for (let waited = false; ; waited = true) {
     const returned = predicate();
     const result = isPromiseLike(returned) ? await returned : returned;

@@ -8,7 +8,6 @@
  * - Making one starts to track threads, since it needs to know the caller (identity.ts).
  */
 
-import { warnOfAnyExtra } from "../runtime/options.ts";
 import { park, parkAsync, postponedPromise, proceed, ready } from "../runtime/scheduler.ts";
 import {
   type AnyGoroutine,
@@ -37,7 +36,6 @@ export class RLock extends Lockable implements WaitedOn {
 
   constructor() {
     super();
-    if (arguments.length > 0 && new.target === RLock) warnOfAnyExtra("RLock", arguments[0]);
     track();
   }
 

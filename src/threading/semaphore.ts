@@ -13,7 +13,7 @@ import { VALUE, type WaitedOn, WaitQueue } from "../runtime/waiter.ts";
 import { checkCount } from "./checks.ts";
 import { ValueError } from "./errors.ts";
 import { Held } from "./lockable.ts";
-import { mayWait, parkFor, warnOfTimeout } from "./timeout.ts";
+import { checkTimeoutType, mayWait, parkFor } from "./timeout.ts";
 
 /** A counter that `acquire` decrements and `release` increments, and that is never negative. */
 export class Semaphore implements WaitedOn {
@@ -44,7 +44,7 @@ export class Semaphore implements WaitedOn {
    */
   acquire(timeoutMs: number | undefined): Promise<Held | false>;
   acquire(timeoutMs?: number): Promise<Held | false> {
-    warnOfTimeout("Semaphore.acquire: timeoutMs", timeoutMs);
+    checkTimeoutType("Semaphore.acquire: timeoutMs", timeoutMs);
     if (this.#value > 0) {
       this.#value--;
       return proceed() ? Promise.resolve(new Held(this)) : postponedPromise(new Held(this));

@@ -13,18 +13,18 @@ import { requireOptions } from "../runtime/argument-kinds.ts";
 import { setting } from "../runtime/describe.ts";
 import { printWithFields } from "../runtime/diagnostics/printing.ts";
 import { nextId, nextNumber, registerGoroutine } from "../runtime/live.ts";
-import { type Known, warnOfAnyExtra, warnOfArgument } from "../runtime/options.ts";
+import { type Known, refuseExtra, warnOfArgument } from "../runtime/options.ts";
 import { callerStack, recordingStarts, recordStart } from "../runtime/panic.ts";
 import { captureScope } from "../runtime/platform/async-context.ts";
 import { currentGoroutine } from "../runtime/running.ts";
 import { completed, makeRunnable } from "../runtime/scheduler.ts";
 import type { WaitedOn } from "../runtime/waiter.ts";
 import { Activity } from "./activity.ts";
-import { warnOfArgs } from "./checks.ts";
+import { checkArgs } from "./checks.ts";
 import { NotCallableError, RuntimeError } from "./errors.ts";
 import { calls, trackIfCheap } from "./identity.ts";
 import { identOf } from "./idents.ts";
-import { mayWait, parkFor, warnOfTimeout } from "./timeout.ts";
+import { checkTimeoutType, mayWait, parkFor } from "./timeout.ts";
 import "../runtime/diagnostics/trace.ts";
 
 const OPTIONS = {
@@ -92,10 +92,10 @@ export class Thread<A extends readonly unknown[] = readonly unknown[]> implement
     if (target !== undefined && typeof target !== "function") {
       throw new NotCallableError("Thread: target", target);
     }
-    warnOfArgs("Thread: args", args);
+    checkArgs("Thread: args", args);
     if (daemon && daemon !== true) warnOfArgument("Thread: daemon", "a boolean", setting(daemon));
     if (arguments.length > 1 && new.target === Thread)
-      warnOfAnyExtra("Thread", arguments[1], "write new Thread({ target, args })");
+      refuseExtra("Thread", arguments[1], "write new Thread({ target, args })");
     this.#target = target;
     this.#args = args;
     this.#name = name ? String(name) : defaultName(target);
@@ -139,7 +139,7 @@ export class Thread<A extends readonly unknown[] = readonly unknown[]> implement
    * @throws {RuntimeError} (as a rejection) if the thread was not started, or is the caller.
    */
   join(timeoutMs?: number): Promise<void> {
-    warnOfTimeout("Thread.join: timeoutMs", timeoutMs);
+    checkTimeoutType("Thread.join: timeoutMs", timeoutMs);
     const activity = this.#activity;
     if (activity === null) {
       return Promise.reject(new RuntimeError("cannot join thread before it is started"));

@@ -2,41 +2,37 @@
  * Python's `time.sleep` and `time.monotonic`, in milliseconds, and `threading.Timer`.
  */
 
+import { requireNumber } from "../runtime/argument-kinds.ts";
 import { mustBe } from "../runtime/arguments.ts";
 import { steadyNow } from "../runtime/clock.ts";
-import { setting } from "../runtime/describe.ts";
-import { warnOfAnyExtra, warnOfArgument, warnOfExtra } from "../runtime/options.ts";
+import { warnOfAnyExtra, warnOfExtra } from "../runtime/options.ts";
 import { completed } from "../runtime/scheduler.ts";
 import { WaitQueue } from "../runtime/waiter.ts";
-import { warnOfArgs } from "./checks.ts";
+import { checkArgs } from "./checks.ts";
 import { NotCallableError, ValueError } from "./errors.ts";
 import { Event } from "./event.ts";
 import { Thread } from "./thread.ts";
-import { onBehalfOf, parkFor } from "./timeout.ts";
+import { MILLISECONDS, onBehalfOf, parkFor } from "./timeout.ts";
 
 /**
  * Waits for `durationMs` milliseconds: Python's `time.sleep`. With 0 it only lets other threads run.
  *
+ * @throws {TypeError} (as a rejection) if `durationMs` is not a number.
  * @throws {ValueError} (as a rejection) if `durationMs` is negative or NaN.
  */
 export function sleep(durationMs: number): Promise<void> {
   if (arguments.length === 2) warnOfExtra("sleep", arguments[1]);
-  if (!(durationMs >= 0)) {
-    return Promise.reject(
-      new ValueError(
-        mustBe(
-          "sleep length",
-          typeof durationMs === "number" ? "non-negative" : "a number of milliseconds",
-          setting(durationMs),
-        ),
-      ),
-    );
-  }
-  if (typeof durationMs !== "number")
-    warnOfArgument("sleep: durationMs", "a number of milliseconds", setting(durationMs));
+  if (typeof durationMs !== "number") return sleepChecked(durationMs);
+  if (!(durationMs >= 0))
+    return Promise.reject(new ValueError(mustBe("sleep length", "non-negative", durationMs)));
   if (durationMs === 0) return completed();
   const sleeper = new WaitQueue("sleep", { describe: () => `${durationMs} ms` });
   return parkFor<void>(sleeper, undefined, durationMs, undefined);
+}
+
+async function sleepChecked(durationMs: unknown): Promise<void> {
+  requireNumber("sleep: durationMs", MILLISECONDS, durationMs);
+  await sleep(Number(durationMs));
 }
 
 /**
@@ -65,9 +61,8 @@ export class Timer<A extends readonly unknown[] = readonly []> extends Thread {
   constructor(intervalMs: number, fn: (...args: A) => unknown, args: A | readonly [] = []) {
     if (typeof fn !== "function") throw new NotCallableError("Timer: function", fn);
     super();
-    if (typeof intervalMs !== "number")
-      warnOfArgument("Timer: intervalMs", "a number of milliseconds", setting(intervalMs));
-    warnOfArgs("Timer: args", args);
+    requireNumber("Timer: intervalMs", MILLISECONDS, intervalMs);
+    checkArgs("Timer: args", args);
     if (arguments.length > 3 && new.target === Timer) warnOfAnyExtra("Timer", arguments[3]);
     this.intervalMs = intervalMs;
     this.function = fn;

@@ -6,10 +6,10 @@
  * - A wait that has timed out has left its queue, and no lock or value was handed to it.
  */
 
+import { requireNumber } from "../runtime/argument-kinds.ts";
 import { mustBe } from "../runtime/arguments.ts";
 import { timeOutWith } from "../runtime/cancellation/cancel.ts";
 import { setting } from "../runtime/describe.ts";
-import { warnOfArgument } from "../runtime/options.ts";
 import { asyncWaiter, fail, park } from "../runtime/scheduler.ts";
 import { CALL, VALUE, type Waiter, type WaitQueue } from "../runtime/waiter.ts";
 import { ValueError } from "./errors.ts";
@@ -24,14 +24,16 @@ export function mayWait(timeoutMs: number): boolean {
   return timeoutMs > 0;
 }
 
-const MILLISECONDS = "a number of milliseconds";
+export const MILLISECONDS = "a number of milliseconds";
 let outerSubject: string | undefined;
 
-/** Warns of a timeout that is not a number, such as Python's `None` or `blocking`. `subject` is "function: argument". */
-export function warnOfTimeout(subject: string, timeoutMs: unknown): void {
+/** Throws a TypeError for a timeout that is not a number, such as Python's `None` or `blocking`. `subject` is "function: argument". */
+export function checkTimeoutType(subject: string, timeoutMs: unknown): void {
   if (timeoutMs !== undefined && typeof timeoutMs !== "number")
-    warnOfArgument(outerSubject ?? subject, MILLISECONDS, setting(timeoutMs), hintFor(timeoutMs));
+    requireNumber(outerSubject ?? subject, MILLISECONDS, timeoutMs, hintFor(timeoutMs));
 }
+
+export { checkTimeoutType as warnOfTimeout };
 
 function hintFor(timeoutMs: unknown): string | undefined {
   if (typeof timeoutMs === "boolean")
@@ -39,7 +41,7 @@ function hintFor(timeoutMs: unknown): string | undefined {
   return timeoutMs === null ? "omit it to wait without a limit" : undefined;
 }
 
-/** Calls `wait`, which passes a user's timeout on, so that a warning names the argument that the user wrote. */
+/** Calls `wait`, which passes a user's timeout on, so that an error names the argument that the user wrote. */
 export function onBehalfOf<T>(subject: string, wait: () => T): T {
   outerSubject = subject;
   try {
@@ -52,26 +54,27 @@ export function onBehalfOf<T>(subject: string, wait: () => T): T {
 /**
  * Checks a timeout, with Python's message.
  *
+ * @throws {TypeError} if `timeoutMs` is not a number.
  * @throws {ValueError} if `timeoutMs` is negative or NaN.
  */
 export function checkTimeout(subject: string, timeoutMs: number): void {
+  checkTimeoutType(subject, timeoutMs);
   if (!(timeoutMs >= 0))
     throw new ValueError(
       mustBe("'timeout'", "a non-negative number of milliseconds", setting(timeoutMs)),
     );
-  warnOfTimeout(subject, timeoutMs);
 }
 
 /**
  * Checks the timeout of a lock, with Python's message.
  *
+ * @throws {TypeError} if `timeoutMs` is not a number.
  * @throws {ValueError} if `timeoutMs` is negative or NaN.
  */
 export function checkLockTimeout(subject: string, timeoutMs: number): void {
-  if (timeoutMs >= 0) warnOfTimeout(subject, timeoutMs);
-  else if (typeof timeoutMs === "number")
+  checkTimeoutType(subject, timeoutMs);
+  if (!(timeoutMs >= 0))
     throw new ValueError(mustBe("timeout value", "positive", setting(timeoutMs)));
-  else throw new ValueError(mustBe(subject, MILLISECONDS, setting(timeoutMs)));
 }
 
 /** Parks the caller. Returns `value`, or `timeoutValue` if nothing woke it in time. */

@@ -13,7 +13,6 @@ const SETTINGS = [
   /^select: case "X" must be/,
   // A limit, a count or a duration.
   / must be (a Date or )?an? (positive |non-negative )?(integer|number)\b.*, but got the string "X"/,
-  /^the future is pending after X ms$/,
   // The name of a signal, a lease or a host.
   /^notifyContext: each signal must be/,
   /^lease: the name must be/,

@@ -30,31 +30,17 @@ function started(thread: { start(): void; join(timeoutMs?: unknown): Promise<voi
 
 it.each<[warning: string, call: () => unknown, result?: unknown]>([
   [
-    "Thread.join: timeoutMs must be a number of milliseconds, but got null",
-    () => started(new py.Thread()).join(null),
+    'Event.wait: timeoutMs must be a number of milliseconds, but got the string "1"',
+    () => new py.Event().wait("1"),
+    false,
   ],
+  ["sleep: durationMs must", () => py.sleep("1")],
+  ["Queue: maxsize must", () => new py.Queue("1").full(), false],
   ["LifoQueue: an extra argument (a string)", () => new py.LifoQueue(0, "secret")],
   ["BoundedSemaphore: an extra argument (5)", () => new py.BoundedSemaphore(1, 5)],
-  ["Timer: intervalMs must", () => started(new py.Timer(null, nothing)).join()],
-  ["wait: timeoutMs must", () => py.wait([new py.Future()], { timeoutMs: null })],
-  ["Event.wait: timeoutMs must", () => new py.Event().wait(null), false],
-  ["SharedEvent.waitSync: timeoutMs must", () => new py.SharedEvent().waitSync(ctx), false],
-  ["no blocking argument", () => new py.Lock().acquire(true, 5000)],
-  ["Semaphore.acquire: timeoutMs must", () => new py.Semaphore().acquire(false)],
-  ["Queue.put: timeoutMs must", () => new py.Queue().put(1, true)],
-  ["sleep: durationMs must", () => py.sleep(null)],
-  ["Queue: maxsize must be a number", () => new py.Queue({ maxsize: 2 }).full(), false],
-  ["PriorityQueue: maxsize must", () => new py.PriorityQueue(nothing)],
-  ["SimpleQueue: an extra argument (2)", () => new py.SimpleQueue(2)],
-  ["Event: an extra argument", () => new py.Event(true).isSet(), false],
   ["Future: an extra argument", () => new py.Future(nothing)],
   ["Queue.join: an extra argument (a context)", () => new py.Queue().join(ctx)],
-  ["Thread: args must be an array", () => new py.Thread({ target: nothing, args: "ab" })],
-  ["ThreadPoolExecutor: a number", () => new py.ThreadPoolExecutor(1)],
   ["ThreadPoolExecutor.shutdown: a boolean", () => pool().shutdown(false)],
-  ["SharedQueue.shutdown: a boolean", () => new py.SharedQueue().shutdown(true)],
-  ['asCompleted: the option "timeout"', () => py.asCompleted([], { timeout: 1 })],
-  ["wait: a number", () => py.wait([], 10)],
   ["collect its values", () => pool().map(nothing, Readable.from([1]))],
   ["SharedWaitGroup: an extra argument (2)", () => new parallel.SharedWaitGroup(2)],
   ["SharedMutex.lockSync: an extra", () => new parallel.SharedMutex().lockSync(ctx)],
@@ -64,12 +50,6 @@ it.each<[warning: string, call: () => unknown, result?: unknown]>([
     "through a sharedChan",
     () => parallel.sharedChan(1).trySend(map([], nothing, { limit: 1 })),
     true,
-  ],
-  [
-    "lacks capture(), restore()",
-    async () =>
-      (await leader({ stateMachine: { apply: machine.apply } })).propose(new Uint8Array(1)),
-    7,
   ],
   ["read: consistency must", async () => (await leader()).read(() => 1, ctx), 1],
   ["applied: index must", async () => (await leader()).applied(null)],
@@ -81,7 +61,6 @@ it.each<[warning: string, call: () => unknown, result?: unknown]>([
   ["partition: each group", () => new raft.MemoryNetwork().partition([[1], [2]])],
   ["cut: each argument", () => new raft.MemoryNetwork().cut("1", 2)],
   ["TcpTransport: listen must", () => tcp({ listen: "127.0.0.1:0" })],
-  ["TcpTransport: peers must be a Map", () => tcp({ peers: { 1: listen } })],
   ["KvServer: membership must", () => server({ membership: "leader" })],
   ["KvStore: maxKeptBytes must", () => new raft.KvStore({ maxKeptBytes: "1MB" })],
   ["Cluster: voters must", () => new raft.Cluster({ makeNode: raft.newNode, voters: [1, 2] })],
@@ -90,6 +69,52 @@ it.each<[warning: string, call: () => unknown, result?: unknown]>([
   const results = [await call(), await call()];
   if (result !== undefined) expect(results).toEqual([result, result]);
   expect(warnings).toEqual([expect.stringContaining(warning)]);
+});
+
+it.each<[message: string, call: () => unknown]>([
+  [
+    "Thread.join: timeoutMs must be a number of milliseconds, but got null",
+    () => started(new py.Thread()).join(null),
+  ],
+  ["Timer: intervalMs must", () => started(new py.Timer(null, nothing)).join()],
+  ["wait: timeoutMs must", () => py.wait([new py.Future()], { timeoutMs: null })],
+  ["Event.wait: timeoutMs must", () => new py.Event().wait(null)],
+  ["SharedEvent.waitSync: timeoutMs must", () => new py.SharedEvent().waitSync(ctx)],
+  ["no blocking argument", () => new py.Lock().acquire(true, 5000)],
+  ["Semaphore.acquire: timeoutMs must", () => new py.Semaphore().acquire(false)],
+  ["Queue.put: timeoutMs must", () => new py.Queue().put(1, true)],
+  ["sleep: durationMs must", () => py.sleep(null)],
+  ["Queue: maxsize must be a number", () => new py.Queue({ maxsize: 2 }).full()],
+  ["PriorityQueue: maxsize must", () => new py.PriorityQueue(nothing)],
+  ["SimpleQueue: an extra argument (2)", () => new py.SimpleQueue(2)],
+  ["Event: an extra argument", () => new py.Event(true).isSet()],
+  ["Thread: args must be an array", () => new py.Thread({ target: nothing, args: "ab" })],
+  ["ThreadPoolExecutor: a number", () => new py.ThreadPoolExecutor(1)],
+  ["SharedQueue.shutdown: a boolean", () => new py.SharedQueue().shutdown(true)],
+  ['asCompleted: the option "timeout"', () => py.asCompleted([], { timeout: 1 })],
+  ["wait: a number", () => py.wait([], 10)],
+  ["lacks capture(), restore()", () => leader({ stateMachine: { apply: machine.apply } })],
+  ["TcpTransport: peers must be a Map", () => tcp({ peers: { 1: listen } })],
+  ["nodeDirectory(path)", () => new raft.DiskStorage("data")],
+  ["MemoryStorage: disk must", () => new raft.MemoryStorage()],
+  ["Condition: lock must", () => new py.Condition(new Mutex())],
+  ["local: init must be a function", () => py.local({ count: 0 })],
+  ["RLock.acquire: timeoutMs must", () => new py.RLock().acquire(true)],
+  ["SimpleQueue.get: timeoutMs must", () => new py.SimpleQueue().get(null)],
+  ['but got the string "soon"', () => new py.Queue().get("soon")],
+  ["Barrier: timeoutMs must", () => new py.Barrier(2, undefined, null)],
+  ["waitFor: timeoutMs must", () => new py.Condition().waitFor(() => true, null)],
+  ["Thread: an extra argument", () => new py.Thread({ target: nothing }, [1])],
+  ['use "maxWorkers"', () => new py.ThreadPoolExecutor({ max_workers: 1 })],
+  ['use "timeoutMs"', () => py.wait([], { timeout_ms: 1 })],
+  ["PriorityQueue: compare must", () => new py.PriorityQueue(0, "descending")],
+])("refuses with a TypeError: %s", async (message, call) => {
+  const warnings = collectWarnings();
+  await expect(async () => call()).rejects.toMatchObject({
+    name: "TypeError",
+    message: expect.stringContaining(message),
+  });
+  expect(warnings).toEqual([]);
 });
 
 it.each<[name: string, message: string, call: () => unknown]>([
@@ -104,8 +129,6 @@ it.each<[name: string, message: string, call: () => unknown]>([
     () => new py.BoundedSemaphore().release("1"),
   ],
   ["TypeError", "Thread: options must be an object", () => new py.Thread(null, nothing)],
-  ["TypeError", "Condition: lock must", () => new py.Condition(new Mutex()).acquire()],
-  ["TypeError", "local: init must be a function", () => py.local({ count: 0 }).count],
   ["NotPortableError", "new OsThread({ target: fn })", () => new py.OsThread(nothing)],
   ["ModuleUrlError", "portable: the first argument", () => py.portable(nothing)],
   ["TypeError", "parallel: fn must be a function", () => parallel.parallel("#missing")],
@@ -141,8 +164,6 @@ it.each<[name: string, message: string, call: () => unknown]>([
   ],
   ["CannotCrossError", "done in argument 1 is", () => remote({ done: nothing })],
   ["CannotCrossError", "through a sharedChan", () => remote(Readable.from([1]))],
-  ["TypeError", "nodeDirectory(path)", () => new raft.DiskStorage("data").load()],
-  ["TypeError", "MemoryStorage: disk must", () => new raft.MemoryStorage().load()],
   ["TypeError", "newNode: transport must", () => leader({ transport: new raft.MemoryNetwork() })],
   ["TypeError", "newNode: storage must", () => leader({ storage: undefined })],
   [

@@ -89,7 +89,6 @@ const warning: [string, unknown[]][] = [
   ["after", [1]],
   ["afterFunc", [never, nothing]],
   ["chan", [1]],
-  ["Cond", [make("Mutex")]],
   ["contextAfterFunc", [live, nothing]],
   ["contextFromSignal", [new AbortController().signal, live]],
   ["errgroup.Group", []],
@@ -99,7 +98,6 @@ const warning: [string, unknown[]][] = [
   ["fromEventTarget", [new EventTarget(), "event", eventOptions]],
   ["fromReadableStream", [new ReadableStream(), {}]],
   ["main", [nothing]],
-  ["newCond", [make("Mutex")]],
   ["newTicker", [never]],
   ["newTimer", [never]],
   ["onceFunc", [nothing]],
@@ -112,7 +110,6 @@ const warning: [string, unknown[]][] = [
   ["tick", [never]],
   ["toReadableStream", [kit.chan(), {}]],
   ["toWritableStream", [kit.chan(), {}]],
-  ["WaitGroup", []],
   ["withCancel", [live]],
   ["withCancelCause", [live]],
   ["withDeadline", [live, never]],
@@ -121,7 +118,7 @@ const warning: [string, unknown[]][] = [
   ["withTimeout", [live, never]],
 ];
 
-/** The arguments after which options come, in whose place a bare signal has no effect. */
+/** The arguments after which options come, in whose place a bare signal is refused. */
 const takingOptions: [string, unknown[]][] = [
   ["broadcast", [[]]],
   ["fromAsyncIterable", [(async function* () {})()]],
@@ -138,6 +135,7 @@ const exempt = {
     trace trySelect until withValue add allow broadcast describe done forget release reserve resize rLocker rUnlock
     setLimit signal tryAcquire tryLock tryRecv tryRecvOk tryRLock trySend unlock`,
   "has no parameters": "background stacks todo Mutex Once RWMutex singleflight.Group",
+  "is tested with the other mistakes": "Cond newCond WaitGroup",
   "takes any value there": "go withDeadlineCause withTimeoutCause",
   "is not for programs to call": "abandoned Guard Locker offer Permit poll receiveFor sendFor",
 };
@@ -195,16 +193,16 @@ it.each(warning.map(([name, args], n) => [name, args, wrong[n % 3]] as const))(
   },
 );
 
-it.each(takingOptions)("%s warns of a signal in place of its options", async (name, args) => {
-  await call(name, [...args, ended.signal]);
-  expect(warnings).toEqual([
-    expect.stringContaining(`${name}: a signal has no effect in place of the options`),
-  ]);
+it.each(takingOptions)("%s refuses a signal in place of its options", async (name, args) => {
+  await expect(call(name, [...args, ended.signal])).rejects.toThrow(
+    `${name}: a signal has no effect in place of the options`,
+  );
 });
 
-it("warns once of a function in place of the options", async () => {
-  for (let n = 0; n < 2; n++) await call("retry", [nothing, nothing]);
-  expect(warnings).toEqual([expect.stringContaining("retry: a function has no effect")]);
+it("refuses a function in place of the options", async () => {
+  await expect(call("retry", [nothing, nothing])).rejects.toThrow(
+    "retry: a function has no effect",
+  );
 });
 
 it("does not warn of an index or a key in place of the options", async () => {
@@ -260,10 +258,8 @@ it.each<[string, unknown, unknown[]]>([
   expect(warnings).toEqual([expect.stringContaining(`${name}: an extra argument`)]);
 });
 
-it("threading warns of a signal as a timeout", async () => {
-  const event = new threading.Event();
-  const waited = event.wait(ended.signal as never);
-  event.set();
-  await waited;
-  expect(warnings).toEqual([expect.stringContaining("timeoutMs must be a number of milliseconds")]);
+it("threading refuses a signal as a timeout", () => {
+  expect(() => new threading.Event().wait(ended.signal as never)).toThrow(
+    "timeoutMs must be a number of milliseconds",
+  );
 });

@@ -34,13 +34,6 @@ async function* pages() {}
 type Mistake = [message: string, fn: unknown, ...args: unknown[]];
 
 it.each<Mistake>([
-  ["retry: a number has no effect", pipeline.retry, work, 1],
-  ["broadcast: a number has no effect", pipeline.broadcast, [], 8],
-  ["withContext: a number has no effect", kit.errgroup.withContext, ctx, 4],
-  ["fromAsyncIterable: a number has no effect", events.fromAsyncIterable, pages(), 8],
-  ["toWritableStream: a boolean has no effect", streams.toWritableStream, ch, true],
-  ["record: a number has no effect", testing.record, 1, work, 100],
-  ["exploreAll: a number has no effect", testing.exploreAll, work, 100],
   ["retry: maxDelayMs must be a number, but got null", pipeline.retry, work, { maxDelayMs: null }],
   ["perSecond must be a number, but got null", pipeline.RateLimiter, null, 1],
   ["simulate: maxTimeMs must be a number", testing.simulate, 1, work, { maxTimeMs: "5" }],
@@ -53,12 +46,7 @@ it.each<Mistake>([
   ],
   ["stopOnError must be a boolean", pipeline.map, [], work, { limit: 1, stopOnError: "false" }],
   ["until: the time must be a number", kit.until, ctx],
-  ["WaitGroup: an extra argument (2) has no effect; call add(n)", kit.WaitGroup, 2],
-  ["Mutex: an extra argument (2)", kit.Mutex, 2],
-  ["RWMutex: an extra argument (2)", kit.RWMutex, 2],
   ["Semaphore: an extra argument (true)", kit.Semaphore, 1, true],
-  ["Once: an extra argument (the function work)", kit.Once, work],
-  ["singleflight.Group: an extra argument", kit.singleflight.Group, work],
   ["setLimit(n) for a limit", kit.errgroup.Group, 4],
   ["write afterFunc(ms, fn)", kit.after, 1, work],
   ["afterFunc: an extra argument (7)", kit.afterFunc, never, work, 7],
@@ -69,7 +57,6 @@ it.each<Mistake>([
   ["nothing is merged", pipeline.merge, pages()],
   ["errorIs: target must be an error", kit.errorIs, kit.Canceled, kit.CanceledError],
   ["must be a promise, but got a channel", gen.awaiting, ch],
-  ["onceValue: fn must be a function, but got a promise", kit.onceValue, promise],
   [
     "until must be the name of one event",
     events.fromEmitter,
@@ -87,8 +74,51 @@ it.each<Mistake>([
   expect(warnings).toEqual([expect.stringContaining(message)]);
 });
 
+it.each<Mistake>([
+  ["retry: a number has no effect", pipeline.retry, work, 1],
+  ["broadcast: a number has no effect", pipeline.broadcast, [], 8],
+  ["withContext: a number has no effect", kit.errgroup.withContext, ctx, 4],
+  ["fromAsyncIterable: a number has no effect", events.fromAsyncIterable, pages(), 8],
+  ["toWritableStream: a boolean has no effect", streams.toWritableStream, ch, true],
+  ["record: a number has no effect", testing.record, 1, work, 100],
+  ["exploreAll: a number has no effect", testing.exploreAll, work, 100],
+  ["WaitGroup: an extra argument (2) has no effect; call add(n)", kit.WaitGroup, 2],
+  ["Once: an extra argument (the function work)", kit.Once, work],
+  ["onceValue: fn must be a function, but got a promise", kit.onceValue, promise],
+  ['use "attempts", which also counts the first call', pipeline.retry, work, { retries: 0 }],
+  ['use "maxDelayMs"', pipeline.retry, work, { maxDelay: 1 }],
+  ['use "stopOnError"', pipeline.map, [], work, { limit: 1, stop_on_error: false }],
+  ['use "maxTimeMs"', testing.simulate, 1, work, { maxTimeMS: 1 }],
+])("refuses with a TypeError: %s", async (message, fn, ...args) => {
+  await expect(async () => call(fn, args)).rejects.toMatchObject({
+    name: "TypeError",
+    message: expect.stringContaining(message),
+  });
+});
+
+it.each<Mistake>([
+  ["another library's option beside ours", pipeline.retry, work, { attempts: 2, retries: 5 }],
+  ["another spelling that is undefined", pipeline.retry, work, { maxDelay: undefined }],
+  ["an option of another function", pipeline.retry, work, { limit: 2 }],
+  ["options behind a flag", pipeline.retry, work, false],
+])("only warns of %s", async (_name, fn, ...args) => {
+  await call(fn, args);
+  expect(warnings).toHaveLength(1);
+});
+
+it.each<Mistake>([
+  ["WaitGroup", kit.WaitGroup, 0],
+  ["Mutex", kit.Mutex, "name"],
+  ["RWMutex", kit.RWMutex, "name"],
+  ["Cond", kit.Cond, new kit.Mutex(), "name"],
+  ["singleflight.Group", kit.singleflight.Group, "name"],
+])("%s is silent about a harmless extra argument", (_name, fn, ...args) => {
+  call(fn, args);
+  expect(warnings).toEqual([]);
+});
+
 it("a mistake warns once, whatever its values", () => {
-  for (const n of [1, 2]) call(kit.Cond, [new kit.Mutex(), n]);
+  for (const n of [1, 2]) call(kit.withCancelCause, [ctx, { n }]);
   for (const text of ["a", "b"]) call(kit.since, [text]);
   expect(warnings).toHaveLength(2);
 });

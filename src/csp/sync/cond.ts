@@ -18,7 +18,6 @@ import {
 import { BRAND, type Brand, thisCopy } from "../../runtime/copies.ts";
 import { nextWaitedOnId } from "../../runtime/diagnostics/wait-registry.ts";
 import { type Operation, operation } from "../../runtime/operation.ts";
-import { warnOfAnyExtra, warnOfExtra } from "../../runtime/options.ts";
 import { asyncWaiter, park, ready } from "../../runtime/scheduler.ts";
 import {
   CALL_FAILURE,
@@ -59,7 +58,6 @@ export class Cond implements WaitedOn {
 
   /** @throws {NotALockerError} if `locker` is not a Locker. */
   constructor(locker: Locker) {
-    if (arguments.length > 1 && new.target === Cond) warnOfAnyExtra("Cond", arguments[1]);
     if (!isLocker(locker)) throw new NotALockerError("Cond", locker);
     this.L = locker;
   }
@@ -147,6 +145,5 @@ export class Cond implements WaitedOn {
  * @throws {NotALockerError} if `locker` is not a Locker.
  */
 export function newCond(locker: Locker): Cond {
-  if (arguments.length === 2) warnOfExtra("newCond", arguments[1]);
   return new Cond(locker);
 }

@@ -9,7 +9,6 @@
 import { firstUncancelled } from "../../runtime/cancellation/cancel.ts";
 import { printAs } from "../../runtime/diagnostics/printing.ts";
 import { nextWaitedOnId } from "../../runtime/diagnostics/wait-registry.ts";
-import { warnOfAnyExtra } from "../../runtime/options.ts";
 import { ready } from "../../runtime/scheduler.ts";
 import { type Waiter } from "../../runtime/waiter.ts";
 import { UnlockOfUnlockedMutexError } from "./errors.ts";
@@ -48,7 +47,6 @@ export class Mutex extends Locker {
 
   constructor() {
     super("sync.Mutex.Lock");
-    if (arguments.length > 0 && new.target === Mutex) warnOfAnyExtra("Mutex", arguments[0]);
   }
 
   tryLock(): boolean {

@@ -10,7 +10,7 @@
  *   or the same error.
  */
 
-import { mustBe } from "../../runtime/arguments.ts";
+import { requireFunction } from "../../runtime/argument-kinds.ts";
 import {
   type Cancel,
   cancellable,
@@ -22,7 +22,7 @@ import { nextWaitedOnId } from "../../runtime/diagnostics/wait-registry.ts";
 import { isGenerator } from "../../runtime/goroutine.ts";
 import { nameOf } from "../../runtime/live.ts";
 import { type Operation, operation, type Parked } from "../../runtime/operation.ts";
-import { warnOfAnyExtra, warnOfArgument, warnOfExtra } from "../../runtime/options.ts";
+import { refuseExtra, warnOfExtra } from "../../runtime/options.ts";
 import type { GoroutineFunction } from "../../runtime/runqueue.ts";
 import { completed, park, parkAsync, ready } from "../../runtime/scheduler.ts";
 import { VALUE, type WaitedOn, WaitQueue } from "../../runtime/waiter.ts";
@@ -57,7 +57,7 @@ export class Once implements WaitedOn {
   /** Creates a Once that has not run. */
   constructor() {
     if (arguments.length > 0 && new.target === Once)
-      warnOfAnyExtra("Once", arguments[0], "pass the function to do(), or use onceFunc(fn)");
+      refuseExtra("Once", arguments[0], "pass the function to do(), or use onceFunc(fn)");
   }
 
   /**
@@ -171,15 +171,8 @@ type Outcome =
   | { readonly kind: "error"; readonly error: unknown };
 
 function repeat(caller: string, fn: () => unknown): () => unknown {
-  let first: (() => unknown) | null = fn;
+  let first: (() => unknown) | null = requireFunction(`${caller}: fn`, fn);
   let outcome: Outcome = { kind: "fresh" };
-  if (typeof fn !== "function") {
-    const error = new TypeError(mustBe(`${caller}: fn`, "a function", fn));
-    if (fn === undefined || fn === null) throw error;
-    // The program can run until it calls the result.
-    warnOfArgument(`${caller}: fn`, "a function", fn);
-    outcome = { kind: "error", error };
-  }
   const name = nameOf(fn);
   return () => {
     if (outcome.kind === "fresh") {

@@ -16,7 +16,6 @@ import { describeAs } from "../../runtime/describe.ts";
 import { printAs } from "../../runtime/diagnostics/printing.ts";
 import { nextWaitedOnId } from "../../runtime/diagnostics/wait-registry.ts";
 import type { Operation } from "../../runtime/operation.ts";
-import { warnOfAnyExtra } from "../../runtime/options.ts";
 import { ready } from "../../runtime/scheduler.ts";
 import { type Waiter } from "../../runtime/waiter.ts";
 import { RUnlockOfUnlockedRWMutexError, UnlockOfUnlockedRWMutexError } from "./errors.ts";
@@ -54,7 +53,6 @@ export class RWMutex extends Locker {
 
   constructor() {
     super("sync.RWMutex.Lock");
-    if (arguments.length > 0 && new.target === RWMutex) warnOfAnyExtra("RWMutex", arguments[0]);
   }
 
   /** Locks for writing if that is possible without waiting. Returns whether it succeeded. */

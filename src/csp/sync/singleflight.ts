@@ -22,7 +22,7 @@ import { BRAND, type Brand, thisCopy } from "../../runtime/copies.ts";
 import { describe } from "../../runtime/describe.ts";
 import { suppress } from "../../runtime/diagnostics/unreported-errors.ts";
 import { type Operation, operation, type Parked } from "../../runtime/operation.ts";
-import { warnOfAnyExtra, warnOfExtra } from "../../runtime/options.ts";
+import { warnOfExtra } from "../../runtime/options.ts";
 import { GOEXIT } from "../../runtime/panic.ts";
 import { fail, park, parkAsync, ready } from "../../runtime/scheduler.ts";
 import { VALUE, type WaitedOn, WaitQueue } from "../../runtime/waiter.ts";
@@ -71,12 +71,6 @@ export type Result<V> =
  */
 export class Group<K = string, V = unknown> {
   readonly #calls = new Map<K, Call<K, V>>();
-
-  /** Creates a group with no calls in flight. */
-  constructor() {
-    if (arguments.length > 0 && new.target === Group)
-      warnOfAnyExtra("singleflight.Group", arguments[0]);
-  }
 
   /**
    * Calls `fn` in a goroutine of its own and returns its value. If a call with the same key is in flight,

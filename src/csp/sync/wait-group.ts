@@ -18,7 +18,7 @@ import { printAs } from "../../runtime/diagnostics/printing.ts";
 import { nextWaitedOnId } from "../../runtime/diagnostics/wait-registry.ts";
 import { markExitOrderObservable } from "../../runtime/goroutine.ts";
 import { type Operation, operation, type Parked } from "../../runtime/operation.ts";
-import { warnOfAnyExtra } from "../../runtime/options.ts";
+import { refuseExtra } from "../../runtime/options.ts";
 import { GOEXIT } from "../../runtime/panic.ts";
 import { completed, park, parkAsync, ready } from "../../runtime/scheduler.ts";
 import { VALUE, type WaitedOn, WaitQueue } from "../../runtime/waiter.ts";
@@ -59,7 +59,7 @@ export class WaitGroup implements WaitedOn {
 
   constructor() {
     if (arguments.length > 0 && new.target === WaitGroup)
-      warnOfAnyExtra("WaitGroup", arguments[0], "call add(n) to set the counter");
+      refuseExtra("WaitGroup", arguments[0], "call add(n) to set the counter");
   }
 
   /**

@@ -9,7 +9,7 @@ import { mustBe } from "../../runtime/arguments.ts";
 import type { Cancel } from "../../runtime/cancellation/cancel.ts";
 import { setting } from "../../runtime/describe.ts";
 import type { Operation, Parked } from "../../runtime/operation.ts";
-import { type Known, warnOfExtra, warnOfUnknown, warnOnce } from "../../runtime/options.ts";
+import { checkKnown, type Known, warnOfExtra, warnOnce } from "../../runtime/options.ts";
 import { WaitQueue } from "../../runtime/waiter.ts";
 import { NotAFunctionError } from "../errors.ts";
 import { callAsync, callSteps, steps } from "./call.ts";
@@ -118,7 +118,7 @@ function check(locker: unknown, fn: unknown, options: LockOptions | Cancel | und
   if (!areOptions(options)) return { isSemaphore, weight: 1, cancel: options };
   const { weight, priority, signal } = options;
   const ranks = has(locker, RANKING);
-  warnOfUnknown<Pick<LockOptions, "signal">>(
+  checkKnown<Pick<LockOptions, "signal">>(
     "withLock",
     options,
     ranks ? RANKED_OPTIONS : isSemaphore ? WEIGHTED_OPTIONS : LOCK_OPTIONS,

@@ -6,7 +6,7 @@
  * - All comparisons are made before anything is moved, so a comparison that throws changes nothing.
  */
 
-import { expectFunction } from "../../runtime/argument-kinds.ts";
+import { requireFunction } from "../../runtime/argument-kinds.ts";
 import { warnOfArgument } from "../../runtime/options.ts";
 import { NotComparableError } from "../errors.ts";
 import { Queue } from "./queue.ts";
@@ -28,7 +28,7 @@ export class PriorityQueue<T> extends Queue<T> {
    */
   constructor(maxsize = 0, compare: Compare<T> = naturalOrder) {
     super(maxsize);
-    this.#compare = expectFunction("PriorityQueue: compare", compare);
+    this.#compare = requireFunction("PriorityQueue: compare", compare);
   }
 
   protected override stored(): number {

@@ -10,11 +10,10 @@
  *   waits in `join`.
  */
 
-import { warnOfCancel } from "../../runtime/argument-kinds.ts";
-import { setting } from "../../runtime/describe.ts";
+import { requireNumber, warnOfCancel } from "../../runtime/argument-kinds.ts";
 import { printWithFields } from "../../runtime/diagnostics/printing.ts";
 import { Fifo } from "../../runtime/fifo.ts";
-import { warnOfAnyExtra, warnOfArgument } from "../../runtime/options.ts";
+import { warnOfAnyExtra } from "../../runtime/options.ts";
 import { completed, completedWith, fail, parkAsync, ready } from "../../runtime/scheduler.ts";
 import { VALUE, type WaitedOn, WaitQueue } from "../../runtime/waiter.ts";
 import { checkShutdown } from "../checks.ts";
@@ -38,8 +37,7 @@ export class Queue<T> implements WaitedOn {
 
   /** @param maxsize the largest number of values; no limit if it is 0 or less. */
   constructor(maxsize = 0) {
-    if (typeof maxsize !== "number")
-      warnOfArgument(`${new.target.name}: maxsize`, "a number", setting(maxsize));
+    checkMaxsize(this, maxsize);
     if (arguments.length > 1 && (new.target === Queue || new.target === LifoQueue))
       warnOfAnyExtra(new.target.name, arguments[1]);
     this.#maxsize = maxsize;
@@ -267,8 +265,7 @@ export class Queue<T> implements WaitedOn {
 
   /** Changing the limit keeps the values in the queue. Threads waiting to put resume if there is room now. */
   set maxsize(maxsize: number) {
-    if (typeof maxsize !== "number")
-      warnOfArgument(`${this.constructor.name}: maxsize`, "a number", setting(maxsize));
+    checkMaxsize(this, maxsize);
     this.#maxsize = maxsize;
     this.#admit();
   }
@@ -302,4 +299,10 @@ export class LifoQueue<T> extends Queue<T> {
   protected override remove(): T {
     return this.#stack.pop() as T;
   }
+}
+
+/** Python's `None`, like any falsy value, works as 0. */
+function checkMaxsize(queue: object, maxsize: unknown): void {
+  if (maxsize && typeof maxsize !== "number")
+    requireNumber(`${queue.constructor.name}: maxsize`, "a number", maxsize);
 }

@@ -6,7 +6,7 @@
 
 import { printWithFields } from "../../runtime/diagnostics/printing.ts";
 import { Fifo } from "../../runtime/fifo.ts";
-import { warnOfAnyExtra } from "../../runtime/options.ts";
+import { refuseExtra } from "../../runtime/options.ts";
 import { completedWith, parkAsync, ready } from "../../runtime/scheduler.ts";
 import { VALUE, type WaitedOn, WaitQueue } from "../../runtime/waiter.ts";
 import { Empty } from "../errors.ts";
@@ -19,7 +19,7 @@ export class SimpleQueue<T> implements WaitedOn {
 
   constructor() {
     if (arguments.length > 0 && new.target === SimpleQueue)
-      warnOfAnyExtra("SimpleQueue", arguments[0], "for a bounded queue, use Queue");
+      refuseExtra("SimpleQueue", arguments[0], "for a bounded queue, use Queue");
   }
 
   /** Puts `value` into the queue. */
