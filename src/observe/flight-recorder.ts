@@ -8,7 +8,7 @@
  */
 
 import { isInteger, mustBeInteger, refuseNull } from "../runtime/arguments.ts";
-import { warnOfUnknown, warnUnlessType } from "../runtime/options.ts";
+import { checkKnown, warnUnlessType } from "../runtime/options.ts";
 import "../runtime/dispose.ts";
 import { visibleNow as now } from "../runtime/clock.ts";
 import { identityOf } from "../runtime/diagnostics/diagnostics.ts";
@@ -98,7 +98,7 @@ export class FlightRecorder implements Disposable {
 
   constructor(options: FlightRecorderOptions) {
     refuseNull("flightRecorder", options);
-    warnOfUnknown("flightRecorder", options, { events: true, file: true, signal: true });
+    checkKnown("flightRecorder", options, { events: true, file: true, signal: true });
     const { events = DEFAULT_EVENTS, file, signal } = options;
     if (!isInteger(events, 1, MAX_EVENTS)) {
       throw new EventLimitError(events);

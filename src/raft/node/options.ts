@@ -1,15 +1,15 @@
 /** The options of a node, for both implementations. */
 
 import {
-  expectFunction,
-  expectMethods,
+  requireFunction,
+  requireMethods,
   requireOptions,
   warnOfTypes,
 } from "../../runtime/argument-kinds.ts";
 import { checkInteger, mustBe } from "../../runtime/arguments.ts";
 import { now } from "../../runtime/clock.ts";
 import { setting } from "../../runtime/describe.ts";
-import { warnOfUnknown } from "../../runtime/options.ts";
+import { checkKnown } from "../../runtime/options.ts";
 import { randomUnit } from "../../runtime/random.ts";
 import {
   type Configuration,
@@ -160,7 +160,7 @@ const knownOptions = {
  */
 export function checkNodeOptions<Answer>(options: NodeOptions<Answer>): CheckedNodeOptions<Answer> {
   requireOptions("newNode", options, knownOptions);
-  warnOfUnknown("the limits of newNode", options.limits, knownLimits);
+  checkKnown("the limits of newNode", options.limits, knownLimits);
   const checked = withDefaults(defaults, options);
   for (const name of Object.keys(wholeNumbers) as (keyof typeof wholeNumbers)[])
     checkInteger(`newNode: ${name}`, checked[name], 1, undefined, OptionError);
@@ -171,7 +171,7 @@ export function checkNodeOptions<Answer>(options: NodeOptions<Answer>): CheckedN
   const { storage, transport, stateMachine, clock, random, observer } = checked;
   return {
     ...checked,
-    storage: expectMethods("newNode: storage", "a Storage", storage, [
+    storage: requireMethods("newNode: storage", "a Storage", storage, [
       "load",
       "write",
       "saveSnapshot",
@@ -180,20 +180,20 @@ export function checkNodeOptions<Answer>(options: NodeOptions<Answer>): CheckedN
       "purge",
       "close",
     ]),
-    transport: expectMethods("newNode: transport", "a Transport", transport, [
+    transport: requireMethods("newNode: transport", "a Transport", transport, [
       "open",
       "send",
       "close",
     ]),
-    stateMachine: expectMethods("newNode: stateMachine", "a StateMachine", stateMachine, [
+    stateMachine: requireMethods("newNode: stateMachine", "a StateMachine", stateMachine, [
       "apply",
       "capture",
       "restoreFrom" in Object(stateMachine) && stateMachine.restoreFrom ? "restoreFrom" : "restore",
     ]),
-    clock: expectMethods("newNode: clock", "a NodeClock", clock, ["now", "lastsMs"]),
-    random: expectFunction("newNode: random", random),
+    clock: requireMethods("newNode: clock", "a NodeClock", clock, ["now", "lastsMs"]),
+    random: requireFunction("newNode: random", random),
     observer:
-      observer && expectMethods("newNode: observer", "a NodeObserver", observer, ["turned"]),
+      observer && requireMethods("newNode: observer", "a NodeObserver", observer, ["turned"]),
   };
 }
 

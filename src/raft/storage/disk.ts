@@ -13,7 +13,7 @@
  *   that never reached the disk, so a retry proves nothing (PostgreSQL's lesson of 2018).
  */
 
-import { expectMethods } from "../../runtime/argument-kinds.ts";
+import { requireMethods } from "../../runtime/argument-kinds.ts";
 import { type ClockTimer, now, startTimer } from "../../runtime/clock.ts";
 import {
   type Chunk,
@@ -75,7 +75,7 @@ export class DiskStorage implements Storage, ClusterMemory {
 
   /** @throws {OptionError} if an option is out of range. */
   constructor(directory: Directory, options: DiskOptions = {}) {
-    this.#directory = expectMethods(
+    this.#directory = requireMethods(
       "DiskStorage: directory",
       "a Directory",
       directory,

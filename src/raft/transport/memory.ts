@@ -10,10 +10,10 @@
  *   when it arrives. A cut that is healed while the message is in transit does not affect it.
  */
 
-import { expectMethods, hasMethod } from "../../runtime/argument-kinds.ts";
+import { hasMethod, requireMethods } from "../../runtime/argument-kinds.ts";
 import { now, startTimer } from "../../runtime/clock.ts";
 import { setting } from "../../runtime/describe.ts";
-import { warnOfArgument, warnOfUnknown } from "../../runtime/options.ts";
+import { checkKnown, warnOfArgument } from "../../runtime/options.ts";
 import { randomUnit } from "../../runtime/random.ts";
 import type { Message, NodeId } from "../rules/index.ts";
 import { EndpointInUseError } from "./errors.ts";
@@ -63,7 +63,7 @@ export class MemoryNetwork {
   readonly #links: Map<NodeId, Map<NodeId, Link>> = new Map();
 
   constructor(faults: NetworkFaults = reliableNetwork, observer: NetworkObserver | null = null) {
-    warnOfUnknown("MemoryNetwork", faults, reliableNetwork);
+    checkKnown("MemoryNetwork", faults, reliableNetwork);
     if (
       typeof faults === "object" &&
       (typeof faults?.minDelayMs !== "number" || typeof faults.maxDelayMs !== "number")
@@ -76,7 +76,8 @@ export class MemoryNetwork {
       );
     this.faults = faults;
     this.#observer =
-      observer && expectMethods("MemoryNetwork: observer", "a NetworkObserver", observer, ["sent"]);
+      observer &&
+      requireMethods("MemoryNetwork: observer", "a NetworkObserver", observer, ["sent"]);
   }
 
   /** Returns a transport for the node. Only one per node can be open at a time. */

@@ -1,8 +1,8 @@
 /** The options of the TCP transport. */
 
 import {
-  expectMethods,
   hasMethod,
+  requireMethods,
   requireOptions,
   requireThat,
   warnOfTypes,
@@ -170,7 +170,7 @@ export function checkTcpOptions(options: TcpOptions): CheckedTcpOptions {
     ...checked,
     peers:
       peers &&
-      expectMethods("TcpTransport: peers", "a Map from node ids to addresses", peers, [
+      requireMethods("TcpTransport: peers", "a Map from node ids to addresses", peers, [
         "keys",
         "get",
       ]),

@@ -17,7 +17,7 @@
  *   the id of theirs yet, see foreign-nodes.ts.
  */
 
-import { expectMethods, warnOfTypes } from "../../runtime/argument-kinds.ts";
+import { requireMethods, warnOfTypes } from "../../runtime/argument-kinds.ts";
 import { type Message, MessageError, type NodeId } from "../rules/index.ts";
 import { registerBuiltIn } from "../rules/views.ts";
 import { type Address, describeAddress, parseAddress, warnIfNotAnAddress } from "./address.ts";
@@ -181,7 +181,7 @@ export class TcpTransport implements Transport {
     this.#members =
       members === null
         ? null
-        : expectMethods("TcpTransport.setMembers: members", "a Set or null", members, ["has"]);
+        : requireMethods("TcpTransport.setMembers: members", "a Set or null", members, ["has"]);
     for (const node of this.#links.keys()) this.#unlinkUnlessWanted(node);
     if (this.#receiver === null || former === null) return;
     for (const node of members ?? this.#options.peers?.keys() ?? []) {
