@@ -371,9 +371,9 @@ function typescript(name: string, version: string, tools?: readonly string[]): T
       for (const [mode, command] of await compilers(version, folder, program)) {
         yield await attempt(mode, folder, command);
       }
-      // The strict types need `NoInfer`.
+      // The check of a stream that is piped into `toWritableStream` needs `NoInfer`.
       if (version === "typescript-5.2") return;
-      const strict = moduleOf(channels, true);
+      const strict = moduleOf(channels);
       for (const [mode, command] of await compilers(version, folder, strict, RESOLUTIONS)) {
         yield await attempt(`strict types, ${mode}`, folder, command);
       }

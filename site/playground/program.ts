@@ -45,7 +45,6 @@ const MODULES: Readonly<Record<string, object>> = {
   "goroutine-kit/time": time,
   "goroutine-kit/pipeline": pipeline,
   "goroutine-kit/threading": threading,
-  "goroutine-kit/strict": {},
 };
 
 const IMPORTS_WORKERS = /require\(['"](goroutine-kit\/(?:parallel|worker|threading\/os))['"]\)/;

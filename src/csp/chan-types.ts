@@ -10,6 +10,10 @@ export type Received<T> = { value: T; ok: true } | { value: undefined; ok: false
 
 /** A send-only channel: Go's `chan<- T`. */
 export interface SendChan<in T> {
+  // TypeScript compares the parameters of methods bivariantly, so `send` alone would let a channel pass as one of a wider
+  // type. Those of a function in a property are compared strictly. The queues have this property for the same reason.
+  /** The type of the values that this accepts. Exists only at compile time. @internal */
+  readonly "~accepts"?: (value: T) => void;
   /**
    * Sends `value`. Waits until a receiver takes it or the buffer has room.
    *
@@ -100,9 +104,6 @@ export interface RecvChan<out T> extends AsyncIterable<T> {
 
 /** A bidirectional channel: Go's `chan T`. */
 export interface Chan<T> extends SendChan<T>, RecvChan<T> {}
-
-/** `Strict` in a project that imports `goroutine-kit/strict`, and `Loose` in any other. */
-export type IfStrict<Strict, Loose> = "~accepts" extends keyof SendChan<never> ? Strict : Loose;
 
 /** `NoInfer<T>`, or plain `T` before TypeScript 5.4, where the unknown name becomes `any`. */
 export type Uninferred<T> = NoInferBox<1> extends { value: 2 } ? T : NoInferBox<T>["value"];

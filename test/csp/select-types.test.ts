@@ -69,13 +69,6 @@ describe("a select", () => {
     expect(event.case).toBe("1");
   });
 
-  it("has a name that generic code can index its event for", async () => {
-    async function winner<C extends Cases>(cases: C): Promise<SelectEvent<C>["case"]> {
-      return (await select(cases)).case;
-    }
-    expect(await winner({ only: holding(1) })).toBe("only");
-  });
-
   it("rejects an empty array", async () => {
     await expect(select([])).rejects.toThrow(NoCasesError);
   });
@@ -88,41 +81,22 @@ describe("a select", () => {
     async function first<T>(cases: RecvCase<T>[]): Promise<T | undefined> {
       return (await select(cases)).value;
     }
-    const wrapped: typeof send = (ch, value, cancel) => send(ch, value, cancel);
-    const offer = <T>(ch: SendChan<T>, value: T) => winner({ sent: wrapped(ch, value) });
+    const offer = <T>(ch: SendChan<T>, value: T) => winner({ sent: send(ch, value) });
     expect([await offer(chan(1), 1), await first([holding(7)])]).toEqual(["sent", 7]);
   });
 });
 
-it("still compiles a send of a wider type, by the deprecated overload", () => {
-  const state = chan<"on" | "off">(1);
-  trySelect([send(state, "of")]);
-  expect(state.tryRecv()).toBe("of");
-});
-
-it("compiles a wrapper of send that uses its value", () => {
-  const twice: typeof send = (ch, value, cancel) => {
-    ch?.trySend(value);
-    return send(ch, value, cancel);
-  };
-  const numbers = chan<number>(2);
-  trySelect([twice(numbers, 7)]);
-  expect([numbers.tryRecv(), numbers.tryRecv()]).toEqual([7, 7]);
-});
-
-it("compiles the wrappers of select that were written before it took arrays", async () => {
+it("infers the event of a select that is wrapped or passed as a function", async () => {
   const logged =
     <A extends unknown[], R>(f: (...args: A) => R) =>
     (...args: A) =>
       f(...args);
   const named = <const C extends Cases>(cases: C): Promise<SelectEvent<C>> => select(cases);
-  const wrapped: typeof select = (cases) => named(cases);
-  expectTypeOf<Parameters<typeof select>[0]>().toExtend<Cases>();
   const values: (number | undefined)[] = [
     (await logged(select)({ a: holding(1) })).value,
     (await Promise.resolve({ a: holding(2) }).then(select)).value,
     [{ a: holding(3) }].map(trySelect)[0]?.value,
-    (await wrapped({ a: holding(4) })).value,
+    (await named({ a: holding(4) })).value,
   ];
   expect(values).toEqual([1, 2, 3, 4]);
 });

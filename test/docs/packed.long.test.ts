@@ -49,13 +49,9 @@ it.for(snippetsOf(tutorial))(
   },
 );
 
-it("compiles the service but rejects a mistake, with the strict types of the tutorial's set-up", async () => {
+it("compiles the service but rejects a mistake, in the tutorial's set-up", async () => {
   const mistake = `import { type Chan, chan } from "goroutine-kit";
     export const anything: Chan<unknown> = chan<number>();`;
-  await writeFile(
-    join(project, "strict.mts"),
-    /`strict\.mts`.*?```ts fragment\n(.*?)```/s.exec(tutorial)?.[1] ?? "",
-  );
   await writeFile(join(project, "step.mts"), mistake);
   expect(source).toContain("createServer");
   expect(runInProject(["npx", "tsc"]).stdout.match(/^\S.*/gm)).toEqual([
@@ -112,25 +108,37 @@ it("has types that need only the library of the DOM", async () => {
   expect(await typeErrors(modules)).toBe("");
 });
 
-it.for([true, false])(
-  "judges each program of test/api/strict correctly if strict is %s",
-  async (isStrict) => {
-    const tables = Object.entries({ channels, peers });
-    const compilerOptions = {
-      module: "preserve",
-      paths: { "ts-chan": [join(root, "node_modules/ts-chan")] },
-      skipLibCheck: true,
-      strict: true,
-      target: "esnext",
-      noEmit: true,
-    };
-    for (const [name, table] of tables)
-      await writeFile(join(modules, `${name}.ts`), moduleOf(table, isStrict));
-    const files = tables.map(([name]) => `${name}.ts`);
-    await writeFile(join(modules, "tsconfig.json"), JSON.stringify({ compilerOptions, files }));
-    expect(await typeErrors(modules)).toBe("");
-  },
-);
+it("judges each program of test/api/strict correctly", async () => {
+  const tables = Object.entries({ channels, peers });
+  const compilerOptions = {
+    module: "preserve",
+    paths: { "ts-chan": [join(root, "node_modules/ts-chan")] },
+    skipLibCheck: true,
+    strict: true,
+    target: "esnext",
+    noEmit: true,
+  };
+  for (const [name, table] of tables) await writeFile(join(modules, `${name}.ts`), moduleOf(table));
+  const files = tables.map(([name]) => `${name}.ts`);
+  await writeFile(join(modules, "tsconfig.json"), JSON.stringify({ compilerOptions, files }));
+  expect(await typeErrors(modules)).toBe("");
+});
+
+it("names the channel's element type in the error for a wrong value", async () => {
+  const program = `import { chan, send } from "goroutine-kit";
+    send(chan<"up" | "down">(), "donw");
+    send(chan<number>(), await chan<number>().recv());`;
+  const compilerOptions = { module: "preserve", strict: true, target: "esnext", noEmit: true };
+  await writeFile(join(modules, "wrong.ts"), program);
+  await writeFile(
+    join(modules, "tsconfig.json"),
+    JSON.stringify({ compilerOptions, files: ["wrong.ts"] }),
+  );
+  expect((await typeErrors(modules)).match(/^\S.*/gm)).toEqual([
+    expect.stringMatching(/to parameter of type '"(up|down)" \| "(up|down)"'/),
+    expect.stringContaining("to parameter of type 'number'"),
+  ]);
+});
 
 it.each([
   ["goroutine-kit", "Mutex", "await new Mutex().lock()"],

@@ -10,17 +10,6 @@ import { type ProgramResult, runNode as run } from "../run-program.ts";
 /** The root of the repository. */
 export const root: string = join(import.meta.dirname, "../..");
 
-/** The settings that turn on the strict types. As a source, their file compiles only beside those that it augments. */
-export const STRICT: { readonly files: readonly string[] } = {
-  files: [
-    "strict",
-    "csp/parallel/index",
-    "threading/index",
-    "threading/os/index",
-    "extras/nats/index",
-  ].map((path) => join(root, `src/${path}.ts`)),
-};
-
 export type Ended = ProgramResult;
 
 /** Matches a warning of this package, which no documented program may cause. */
@@ -43,7 +32,7 @@ export async function typeErrors(folder: string): Promise<string> {
 }
 
 /** Creates a folder for programs, with a tsconfig.json that includes `settings`. */
-export function programFolder(settings: object = STRICT): string {
+export function programFolder(settings: object = {}): string {
   const folder = mkdtempSync(join(compiledRoot, "docs-"));
   const config = { extends: "../../../../tsconfig.json", include: ["*.ts"], exclude: [] };
   writeFileSync(join(folder, "tsconfig.json"), JSON.stringify({ ...config, ...settings }));

@@ -4,11 +4,11 @@ import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { natsServer, Server } from "../extras/nats/server.ts";
-import { programFolder, root, runNode, STRICT, typeErrors, writeProgram } from "./programs.ts";
+import { programFolder, root, runNode, typeErrors, writeProgram } from "./programs.ts";
 import { pagesIn, portable, snippetsOf } from "./snippets.ts";
 
 // The examples join in, which saves a run of the compiler.
-const folder = programFolder({ ...STRICT, include: ["*.ts", join(root, "examples")] });
+const folder = programFolder({ include: ["*.ts", join(root, "examples")] });
 const programs = pagesIn(root).flatMap((page) =>
   snippetsOf(readFileSync(join(root, page), "utf8")).map((snippet) => {
     const ending = snippet.isVitest ? ".test.ts" : ".ts";
@@ -31,7 +31,7 @@ describe("the programs in the docs", () => {
       expect(pagesWithPrograms).toContain(page);
   });
 
-  it("compile with the strict types, as do the examples", { timeout: 120_000 }, async () => {
+  it("compile, as do the examples", { timeout: 120_000 }, async () => {
     expect(await typeErrors(folder)).toBe("");
   });
 

@@ -15,7 +15,6 @@ const excluded = [
   "./raft/kv",
   "./nats",
   "./ts-chan",
-  "./strict",
   "./package.json",
 ];
 const entries = Object.entries(manifest.exports).filter(([name]) => !excluded.includes(name));

@@ -54,16 +54,6 @@ const snippets = [
     codes: ["typescript(await-thenable)", "typescript(await-thenable)"],
   },
   {
-    mistake: "a send case with a value of the wrong type",
-    body: `await select([send(chan<"on" | "off">(), "of"), send(ch, ch.tryRecv())]);`,
-    codes: ["typescript(no-deprecated)", "typescript(no-deprecated)"],
-  },
-  {
-    mistake: "nothing for send cases with values of the right type",
-    body: `await select([send(chan<{ is: "on" | "off" }>(), { is: "on" }), send<number>(ch, 1), send(null, 1), send(chan<Set<number>>(), new Set()), send(chan<void>(), undefined), send(ch, JSON.parse("1"))]);`,
-    codes: [],
-  },
-  {
     mistake: "a promise used as a condition",
     body: "if (ch.recv()) return;",
     codes: ["typescript(no-misused-promises)"],
@@ -86,7 +76,7 @@ beforeAll(() => {
   };
   writeFileSync(join(folder, "tsconfig.json"), JSON.stringify(settings));
   snippets.forEach(({ body }, index) => {
-    const text = `import { after, background, chan, Mutex, recv, select, send } from ${JSON.stringify(join(root, "src/index.ts"))};
+    const text = `import { after, background, chan, Mutex, recv, select } from ${JSON.stringify(join(root, "src/index.ts"))};
 const ch = chan<number>();
 export async function snippet(): Promise<void> { ${body} }
 void [after, background, Mutex, recv, select];
@@ -95,9 +85,7 @@ void [after, background, Mutex, recv, select];
   });
   const config = join(root, ".oxlintrc.json");
   const bin = join(root, "node_modules/oxlint/bin/oxlint");
-  // The manual recommends this rule. The repository itself has to use its deprecated names.
-  const rules = ["-c", config, "--deny", "typescript/no-deprecated"];
-  const run = spawnSync(process.execPath, [bin, "--format", "json", ...rules, folder], {
+  const run = spawnSync(process.execPath, [bin, "--format", "json", "-c", config, folder], {
     cwd: folder,
     encoding: "utf8",
   });

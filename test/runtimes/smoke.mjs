@@ -1,7 +1,6 @@
 // A user's program in plain JavaScript, with a check for each entry point. It uses no platform APIs, so it runs
 // unchanged on Node, Bun and Deno, and in a browser.
 
-import "goroutine-kit/strict";
 import {
   after,
   background,

@@ -32,7 +32,7 @@ import {
 import { completed, park } from "../../runtime/scheduler.ts";
 import { CALL, Waiter } from "../../runtime/waiter.ts";
 import { type Channel, isChannel } from "../chan.ts";
-import { type IfStrict, type RecvChan, type SendChan, type Uninferred } from "../chan-types.ts";
+import { type RecvChan, type SendChan, type Uninferred } from "../chan-types.ts";
 import { NotAChannelError } from "../errors.ts";
 import { pump, SOURCE_OPTIONS, type Source, type SourceOptions } from "./source.ts";
 
@@ -227,12 +227,12 @@ export interface WritableOptions {
  *
  * @throws {NotAChannelError} if `ch` is not a channel.
  */
-// A WritableStream passes as one of a wider type. So the strict types infer `Chunk` from the place where the result is
-// used, such as `pipeTo`, and check it against the channel.
+// A WritableStream passes as one of a wider type. So `Chunk` is inferred from the place where the result is
+// used, such as `pipeTo`, and checked against the channel.
 export function toWritableStream<T, Chunk = T>(
-  ch: IfStrict<SendChan<T> & SendChan<Uninferred<Chunk>>, SendChan<T>>,
+  ch: SendChan<T> & SendChan<Uninferred<Chunk>>,
   options?: WritableOptions,
-): WritableStream<IfStrict<Chunk, T>>;
+): WritableStream<Chunk>;
 export function toWritableStream<T>(
   ch: SendChan<T>,
   options: WritableOptions = {},
@@ -285,4 +285,4 @@ export function toWritableStream<T>(
 
 export type { Cancel } from "../../runtime/cancellation/cancel.ts";
 export type { ChannelIterator } from "../../runtime/iterators.ts";
-export type { IfStrict, Received, RecvChan, SendChan, Uninferred } from "../chan-types.ts";
+export type { Received, RecvChan, SendChan, Uninferred } from "../chan-types.ts";

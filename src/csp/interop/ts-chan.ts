@@ -22,7 +22,7 @@ import type { CaseWaiter } from "../../runtime/selecting.ts";
 import { CALL, CALL_FAILURE, type WaitedOn, Waiter, WaitQueue } from "../../runtime/waiter.ts";
 import { Case, type CaseResult, type RecvCase, type SendCase } from "../case.ts";
 import { type Channel, isChannel } from "../chan.ts";
-import { type Chan, type IfStrict } from "../chan-types.ts";
+import { type Chan, type Uninferred } from "../chan-types.ts";
 import { NotAChannelError, SendOnClosedError } from "../errors.ts";
 
 // The type declarations of ts-chan have imports without file extensions, which `nodenext` cannot resolve. So the
@@ -62,7 +62,7 @@ export interface Sender<T> {
   close?(): void;
 }
 
-// The protocol's symbols cannot be named here, so the strict types take the element type from the methods of ts-chan's
+// The protocol's symbols cannot be named here, so the element type comes from the methods of ts-chan's
 // `Chan`. Other objects with the protocol need not have those.
 type TsReceivable<T> = NotOurs & Partial<AsyncIterable<T>>;
 type TsSendable<T> = NotOurs & { readonly trySend?: (value: T) => unknown };
@@ -196,7 +196,7 @@ function removeLast(queue: WaitQueue, callback: unknown): void {
  *
  * @throws {NotAChannelError} if `from` has no receiver.
  */
-export function recvFrom<T>(from: IfStrict<TsReceivable<T>, object>): RecvCase<T> {
+export function recvFrom<T>(from: TsReceivable<T>): RecvCase<T> {
   if (arguments.length === 2) warnOfExtra("recvFrom", arguments[1]);
   const receiver = member<Receiver<T>>(from, getReceiver, "recvFrom");
   return new ForeignReceive<T>(receiver, queuesOf(from)) as unknown as RecvCase<T>;
@@ -208,7 +208,7 @@ export function recvFrom<T>(from: IfStrict<TsReceivable<T>, object>): RecvCase<T
  *
  * @throws {NotAChannelError} if `to` has no sender.
  */
-export function sendTo<T>(to: IfStrict<TsSendable<T>, object>, value: T): SendCase {
+export function sendTo<T>(to: TsSendable<T>, value: Uninferred<T>): SendCase {
   if (arguments.length === 3) warnOfExtra("sendTo", arguments[2]);
   const sender = member<Sender<T>>(to, getSender, "sendTo");
   return new ForeignSend<T>(sender, value, queuesOf(to)) as unknown as SendCase;
@@ -375,4 +375,4 @@ export type { Cancel } from "../../runtime/cancellation/cancel.ts";
 export type { ChannelIterator } from "../../runtime/iterators.ts";
 export type { Parked } from "../../runtime/operation.ts";
 export type { RecvCase, SendCase } from "../case.ts";
-export type { Chan, IfStrict, Received } from "../chan-types.ts";
+export type { Chan, Received, Uninferred } from "../chan-types.ts";

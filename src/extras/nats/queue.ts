@@ -112,6 +112,8 @@ const FAILURE_BYTES = 160;
  * of those received; they differ only if a schema converts values.
  */
 export class NatsQueue<In, Out = In> {
+  /** The type of the values that this accepts. Exists only at compile time. @internal */
+  declare readonly "~accepts"?: (value: In) => void;
   readonly name: string;
   readonly #connection: NatsConnection;
   readonly #client: JetStreamClient;

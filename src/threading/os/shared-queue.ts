@@ -43,6 +43,8 @@ const MOST = 0x7fff_ffff;
  * and other queues: the receiver gets the same object.
  */
 export class SharedQueue<T> extends SharedObject {
+  /** The type of the values that this accepts. Exists only at compile time. @internal */
+  declare readonly "~accepts"?: (value: T) => void;
   readonly #putting: BlockingOp<void>;
   readonly #getting: BlockingOp<T>;
   readonly #joining: BlockingOp<void>;

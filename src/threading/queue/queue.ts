@@ -27,6 +27,8 @@ import { checkTimeout, parkOrThrow } from "../timeout.ts";
  * promise.
  */
 export class Queue<T> implements WaitedOn {
+  /** The type of the values that this accepts. Exists only at compile time. @internal */
+  declare readonly "~accepts"?: (value: T) => void;
   readonly #getters: WaitQueue = new WaitQueue("Queue.get", this);
   readonly #putters: WaitQueue = new WaitQueue("Queue.put", this);
   readonly #joiners: WaitQueue = new WaitQueue("Queue.join", this);

@@ -14,6 +14,8 @@ import { checkTimeout, parkOrThrow } from "../timeout.ts";
 
 /** An unbounded first-in, first-out queue between threads. `put` never waits. */
 export class SimpleQueue<T> implements WaitedOn {
+  /** The type of the values that this accepts. Exists only at compile time. @internal */
+  declare readonly "~accepts"?: (value: T) => void;
   readonly #getters: WaitQueue = new WaitQueue("SimpleQueue.get", this);
   readonly #ring: Fifo<T> = new Fifo<T>();
 

@@ -1,4 +1,4 @@
-// The strict types of everything that needs no other package. `npm run test:package` also checks this table, with each
+// The types of everything that needs no other package. `npm run test:package` also checks this table, with each
 // compiler and module mode.
 
 import type { Table } from "./table.ts";
@@ -47,7 +47,6 @@ const correct = [
   "await select([numbers, shared, sendOnly].map((ch) => send(ch, 1)))",
   "trySelect([send<Dog>(isReady ? animals : dogs, dog)])",
   "go(function* () { yield* send(numbers, 1, ctx); yield* gen.select({ a: gen.send(animals, dog) }); })",
-  "const wrapped: typeof send = (ch, value, cancel) => send(ch, value, cancel); is(wrapped)",
   "is(<T,>(ch: SendChan<T>, value: T) => select({ a: send(ch, value) }))",
   "is(<T extends Dog>(ch: Chan<T | null>, value: T) => [send(ch, value), send(ch, null), send(animals, value)])",
   // Nil channels
@@ -88,7 +87,7 @@ const correct = [
   "is<Future<unknown>>(pool.submit(adopt, new Queue<Animal>())); await wait([pool.submit(() => 1), pool.submit(() => '')])",
 ];
 
-const rejectedIfStrict = [
+const rejected = [
   // Send cases
   "await select({ a: send(numbers, await numbers.recv()) })",
   "await select({ a: send(shared, await shared.recv()) })",
@@ -150,9 +149,7 @@ const rejectedIfStrict = [
   "new Thread({ target: adopt, args: [new Queue<Dog>()] })",
   "pool.submit(adopt, new Queue<Dog>())",
   "new OsThread({ target: (q: SharedQueue<Animal>) => q.putSync(animal), args: [new SharedQueue<Dog>()] })",
-];
-
-const rejected = [
+  // Methods, directions and values of an unrelated type
   "await numbers.send(maybe)",
   "state.trySend('of')",
   "await shared.sendBatch([1, 'two'])",
@@ -185,4 +182,4 @@ const rejected = [
   "new SharedQueue<number>().putSync(mixed)",
 ];
 
-export const channels: Table = { declarations, correct, rejectedIfStrict, rejected };
+export const channels: Table = { declarations, correct, rejected };

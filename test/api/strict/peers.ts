@@ -1,4 +1,4 @@
-// The strict types of the adapters for ts-chan and NATS. The types of ts-chan need `moduleResolution: bundler`.
+// The types of the adapters for ts-chan and NATS. The types of ts-chan need `moduleResolution: bundler`.
 
 import type { Table } from "./table.ts";
 
@@ -21,7 +21,7 @@ function is<T>(_value: T): void {}
     "is(<T,>(ch: Chan<T>, value: T) => [sendTo(ch, value), recvFrom<T>(ch)])",
     "await jobs.send(1); is<NatsQueue<'1', unknown>>(parsed); is<NatsQueue<any>>(jobs)",
   ],
-  rejectedIfStrict: [
+  rejected: [
     "sendTo(theirs, 'one')",
     "sendTo(theirs, await ours.recv())",
     "sendTo(new Chan<'on' | 'off'>(), 'of')",
@@ -32,6 +32,8 @@ function is<T>(_value: T): void {}
     "toTsChan<number | string>(ours)",
     "is<NatsQueue<number | string>>(jobs)",
     "is<NatsQueue<unknown, number>>(parsed)",
+    "sendTo(1, 1)",
+    "await jobs.send(await ours.recv())",
+    "await parsed.send(1)",
   ],
-  rejected: ["sendTo(1, 1)", "await jobs.send(await ours.recv())", "await parsed.send(1)"],
 };

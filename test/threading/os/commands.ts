@@ -11,6 +11,7 @@ import {
 
 /** Whether a command uses the async methods or those that block the thread. */
 export type Mode = "async" | "blocking";
+type AnyQueue = Omit<SharedQueue<unknown>, "~accepts">;
 export const modes: readonly Mode[] = ["async", "blocking"];
 
 interface Acquirable {
@@ -84,9 +85,9 @@ export const commands = {
   },
   waitAtBarrier: async (barrier: SharedBarrier, mode: Mode, timeoutMs?: number) =>
     mode === "async" ? await barrier.wait(timeoutMs) : barrier.waitSync(timeoutMs),
-  put: async (queue: SharedQueue<unknown>, mode: Mode, value: unknown, timeoutMs?: number) =>
+  put: async (queue: AnyQueue, mode: Mode, value: unknown, timeoutMs?: number) =>
     mode === "async" ? await queue.put(value, timeoutMs) : queue.putSync(value, timeoutMs),
-  get: async (queue: SharedQueue<unknown>, mode: Mode, timeoutMs?: number) =>
+  get: async (queue: AnyQueue, mode: Mode, timeoutMs?: number) =>
     mode === "async" ? await queue.get(timeoutMs) : queue.getSync(timeoutMs),
   /** Returns the sum of the values up to null, and calls taskDone for each. */
   sum: async (queue: SharedQueue<number | null>, mode: Mode) => {
@@ -100,7 +101,7 @@ export const commands = {
     queue.taskDone();
     return sum;
   },
-  joinQueue: async (queue: SharedQueue<unknown>, mode: Mode) =>
+  joinQueue: async (queue: AnyQueue, mode: Mode) =>
     mode === "async" ? await queue.join() : queue.joinSync(),
 };
 

@@ -210,7 +210,6 @@ describe("the compiler", () => {
       ["using b = {", "while (;)", "}"],
     ],
     ["const o = { while(x) { log.push(x); } }; do o.while(1); while (false);", [1]],
-    ['import "goroutine-kit/strict"; log.push(1);', [1]],
     ["log.push(import.meta.url.endsWith('/main.ts'));", [true]],
   ])("keeps the meaning of %s", async (code, expected) => {
     const folder = folderWith({

@@ -36,6 +36,8 @@ import { SharedReceive, SharedSend } from "./cases.ts";
 
 /** A channel shared between threads, made by `sharedChan`. */
 export class SharedChan<T> extends SharedChannel<T> implements Chan<T>, ForeignChannel<T> {
+  /** The type of the values that this accepts. Exists only at compile time. @internal */
+  declare readonly "~accepts"?: (value: T) => void;
   // The receive case of this channel. It has no state, so one is enough.
   #receive: SharedReceive<T> | null = null;
 

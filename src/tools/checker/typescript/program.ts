@@ -34,7 +34,6 @@ const LIBRARY: ReadonlyMap<string, object> = new Map(
     gen,
     observe,
     pipeline,
-    strict: {},
     sync,
     testing,
     threading,
