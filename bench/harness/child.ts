@@ -15,9 +15,9 @@ import { printResult } from "../../src/tools/benchmark/processes/slice.ts";
 import type { RunLength } from "../../src/tools/benchmark/row.ts";
 import { readArgument } from "./workload-size.ts";
 
-/** Measures the workloads on the command line, then exits. `workloads` is their table, or a list of their names. */
+/** Measures the workloads on the command line, then exits. */
 export async function runChild<ProgramSet, Name extends string>(
-  workloads: Readonly<Record<Name, unknown>> | readonly Name[],
+  workloads: Readonly<Record<Name, unknown>>,
   measure: (set: ProgramSet, name: Name, size: number, runLength: RunLength) => Promise<object>,
 ): Promise<never> {
   const { values, positionals } = parseArgs({

@@ -1,15 +1,14 @@
 /** The programs of a suite in other languages, built or located before a run. */
 
-import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { Command } from "../../src/tools/benchmark/processes/cores.ts";
 import { PROFILE_TO } from "../../src/tools/benchmark/processes/slice.ts";
-import type { ProgramPlan, Tree, Unavailable } from "../../src/tools/benchmark/row.ts";
+import type { ProgramPlan, Unavailable } from "../../src/tools/benchmark/row.ts";
+import type { Suite } from "../../src/tools/benchmark/suite.ts";
 import {
   BENCH_DIST,
   buildGo,
-  buildPrograms,
   builtWithGo,
   findFreePython,
   findPython,
@@ -18,15 +17,6 @@ import {
   NO_PYTHON,
   type Toolchain,
 } from "../build.ts";
-
-export interface Languages {
-  readonly go: Toolchain | Unavailable;
-  readonly python: Toolchain | Unavailable;
-  /** Python without the GIL. Only the rows about two cores look for it. */
-  readonly freePython: Toolchain | Unavailable;
-}
-
-export const NO_LANGUAGES: Languages = { go: NO_GO, python: NO_PYTHON, freePython: NO_FREE_PYTHON };
 
 /**
  * Runs Node for single-threaded measurements. A hundred thousand parked goroutines of a memory-hungry library
@@ -58,68 +48,51 @@ export function nodeStart(
   };
 }
 
-function folderOf(suite: string): string {
-  return fileURLToPath(new URL(`../suites/${suite}`, import.meta.url));
-}
+export type Language = "go" | "python" | "free-python";
 
-/** Builds the package and the benchmark, and prepares the suite's programs in the languages that are `needed`. */
-export async function prepareLanguages(
-  suite: string,
-  signal: AbortSignal,
-  tree?: Tree,
-  needed: readonly string[] = [
-    "python",
-    ...(existsSync(join(folderOf(suite), "go")) ? ["go"] : []),
-  ],
-): Promise<Languages> {
-  await buildPrograms(signal, tree);
-  const folder = folderOf(suite);
-  const script = join(folder, "python", "main.py");
-  return {
-    go: needed.includes("go") ? await buildGo(join(folder, "go"), suite, signal) : NO_GO,
-    python: needed.includes("python") ? await findPython(script) : NO_PYTHON,
-    freePython: needed.includes("free-python") ? await findFreePython(script) : NO_FREE_PYTHON,
+/** The toolchains that a suite has looked for. Only the rows about two cores need Python without the GIL. */
+export class Toolchains implements Record<Language, Toolchain | Unavailable> {
+  go: Toolchain | Unavailable = NO_GO;
+  python: Toolchain | Unavailable = NO_PYTHON;
+  "free-python": Toolchain | Unavailable = NO_FREE_PYTHON;
+
+  /** Prepares the programs in a suite's folder, in the languages that are `needed`. */
+  async prepare(suite: string, needed: readonly string[], signal: AbortSignal): Promise<void> {
+    const folder = fileURLToPath(new URL(`../suites/${suite}`, import.meta.url));
+    const script = join(folder, "python", "main.py");
+    this.go = needed.includes("go") ? await buildGo(join(folder, "go"), suite, signal) : NO_GO;
+    this.python = needed.includes("python") ? await findPython(script) : NO_PYTHON;
+    this["free-python"] = needed.includes("free-python")
+      ? await findFreePython(script)
+      : NO_FREE_PYTHON;
+  }
+
+  /** The members of a suite that report on its toolchains. */
+  readonly reports: Required<Pick<Suite, "notices" | "versions">> = {
+    notices: () =>
+      [this.python, this["free-python"]].flatMap((found) =>
+        "kind" in found || !found.isUnoptimised
+          ? []
+          : `Python ${found.version} was built without optimisations. The build of a distribution or of python.org is faster.`,
+      ),
+    versions: () => {
+      const all = { Go: this.go, Python: this.python, "free-threaded Python": this["free-python"] };
+      return Object.fromEntries(
+        Object.entries(all).flatMap(([name, each]) =>
+          "kind" in each ? [] : [[name, each.version]],
+        ),
+      );
+    },
   };
 }
 
 /** Returns a sentence for each of "go" and "py" that is not installed. */
 export async function missingLanguages(): Promise<ReadonlyMap<string, string>> {
   const [go, python] = await Promise.all([builtWithGo(async () => "go"), findPython("")]);
-  const found = [
-    ["go", go, "https://go.dev/dl/"],
-    ["py", python, "https://www.python.org/downloads/"],
-  ] as const;
-  return new Map(
-    found.flatMap(([name, toolchain, page]) =>
-      "what" in toolchain
-        ? [
-            [
-              name,
-              `${toolchain.what} is not installed, so its programs are skipped. Get it from ${page}`,
-            ],
-          ]
-        : [],
-    ),
-  );
-}
-
-export function languageNotices({ python, freePython }: Languages): readonly string[] {
-  return [python, freePython].flatMap((found) =>
-    "kind" in found || !found.isUnoptimised
-      ? []
-      : `Python ${found.version} was built without optimisations. The build of a distribution or of python.org is faster.`,
-  );
-}
-
-/** The versions of the installed languages. */
-export function languageVersions({
-  go,
-  python,
-  freePython,
-}: Languages): Readonly<Record<string, string>> {
-  return {
-    ...("kind" in go ? {} : { Go: go.version }),
-    ...("kind" in python ? {} : { Python: python.version }),
-    ...("kind" in freePython ? {} : { "free-threaded Python": freePython.version }),
-  };
+  const missing = new Map<string, string>();
+  const skipped = "is not installed, so its programs are skipped. Get it from";
+  if ("what" in go) missing.set("go", `${go.what} ${skipped} https://go.dev/dl/`);
+  if ("what" in python)
+    missing.set("py", `${python.what} ${skipped} https://www.python.org/downloads/`);
+  return missing;
 }

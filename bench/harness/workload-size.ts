@@ -12,11 +12,10 @@ export function argumentOf(name: string, size: Size, runLength: RunLength): stri
   return `${name}${size.kind === "calibrated" ? ">=" : "="}${sizeFor(size, runLength)}`;
 }
 
-/** Parses the output of `argumentOf` for a table of workloads, or a list of their names. */
+/** Parses the output of `argumentOf` for these workloads. */
 export function readArgument(argument: string, workloads: object): { name: string; size: number } {
   const [, name = "", size] = /^([\w-]+)>?=(\d+)$/.exec(argument) ?? [];
-  const names = Array.isArray(workloads) ? workloads : Object.keys(workloads);
-  if (names.includes(name)) return { name, size: Number(size) };
+  if (Object.hasOwn(workloads, name)) return { name, size: Number(size) };
   throw new Error(`${argument} is not a known workload with a size`);
 }
 

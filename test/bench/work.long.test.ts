@@ -72,7 +72,6 @@ describe("the size requested from a program", () => {
   ] as const)("is written and read as $argument", ({ argument, name, size }) => {
     expect(argumentOf(name, CHANNELS[name].size, "brief")).toBe(argument);
     expect(readArgument(argument, CHANNELS)).toEqual({ name, size });
-    expect(readArgument(argument, Object.keys(CHANNELS))).toEqual({ name, size });
   });
 
   it("is refused if the workload is unknown", () => {

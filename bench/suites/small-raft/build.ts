@@ -28,12 +28,7 @@ import {
   Scratch,
   type Toolchain,
 } from "../../build.ts";
-import {
-  languageNotices,
-  languageVersions,
-  NO_LANGUAGES,
-  nodeStart,
-} from "../../harness/languages.ts";
+import { nodeStart, Toolchains } from "../../harness/languages.ts";
 import { SMALL_RAFT } from "../../harness/tree.ts";
 import { bundleRaft } from "./bundle.ts";
 import { buildGoDriver, buildInWorkspace } from "./go.ts";
@@ -80,7 +75,7 @@ type Builds = Required<
 export function smallRaftBuilds(sources: typeof PROGRAMS = PROGRAMS): Builds {
   const scratch = new Scratch();
   const built = new Map<string, Toolchain | Outcome>();
-  const languages = { ...NO_LANGUAGES };
+  const toolchains = new Toolchains();
   const nameOf = ({ name }: ProgramPlan): string => name.replace(/-2$/, "");
   const keyOf = (program: ProgramPlan, tree: Tree | undefined): string =>
     `${nameOf(program)} ${tree?.folder}`;
@@ -101,16 +96,15 @@ export function smallRaftBuilds(sources: typeof PROGRAMS = PROGRAMS): Builds {
         (isAbsolute(file) ? buildInWorkspace : buildGoDriver)(join(folder, "go", name), options),
       );
       // A program that does not compile must not hide the version that built the others.
-      if ("kind" in languages.go) languages.go = go;
+      if ("kind" in toolchains.go) toolchains.go = go;
       return go;
     }
     if (extensionOf(file) === ".py") {
-      const [language, find] =
-        name === "free-python"
-          ? (["freePython", findFreePython] as const)
-          : (["python", findPython] as const);
-      const python = await find(join(folder, HOME, `${driver}.py`));
-      languages[language] = python;
+      const isFree = name === "free-python";
+      const python = await (isFree ? findFreePython : findPython)(
+        join(folder, HOME, `${driver}.py`),
+      );
+      toolchains[isFree ? name : "python"] = python;
       if ("kind" in python || !isAbsolute(file)) return python;
       return compilePython(python, file, signal).then(() => python, failureOf);
     }
@@ -146,8 +140,7 @@ export function smallRaftBuilds(sources: typeof PROGRAMS = PROGRAMS): Builds {
     sources: [SMALL_RAFT],
     hasBaseline: () => true,
     close: scratch.remove,
-    versions: () => languageVersions(languages),
-    notices: () => languageNotices(languages),
+    ...toolchains.reports,
   };
 }
 
