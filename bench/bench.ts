@@ -57,7 +57,7 @@ export async function bench(args: readonly string[], output: Output): Promise<nu
       output.out(await listOfSuites());
       return 0;
     }
-    const targets = [...new Set([...positionals, ...(values.small ? ["small-raft"] : [])])];
+    const targets = [...new Set(positionals)];
     const [target, other] = targets;
     const areRafts = target !== undefined && targets.every((each) => RAFT_FILE.test(each));
     if (other !== undefined && !areRafts)
@@ -82,8 +82,8 @@ function suiteIn(args: readonly string[]): string | undefined {
   const options = Object.fromEntries(
     Object.entries(ALL_OPTIONS).map(([name, type]) => [name, { type }]),
   );
-  const { values, positionals } = parseArgs({ args: [...args], options, strict: false });
-  return values["small"] || positionals.some((each) => RAFT_FILE.test(each))
+  const { positionals } = parseArgs({ args: [...args], options, strict: false });
+  return positionals.some((each) => RAFT_FILE.test(each))
     ? "small-raft"
     : positionals.map((each) => each.split("/")[0]).find(suiteNamed);
 }

@@ -68,12 +68,8 @@ async function publish({ from, only }: Values<typeof OPTIONS>, output: Output): 
     .map(({ file: _file, ...run }): ResultSet => run);
   let published = readPublished();
   const needed = names?.filter((name) => name.includes("/")) ?? rowsIn(REFERENCE);
-  // Up to 0.14.0, a published file had a count of pooled `runs`. It may predate some of the rows.
-  const isPooled = (run: ResultSet): boolean => "runs" in run;
   const isNew = ({ startedAt }: ResultSet): boolean => startedAt !== published.startedAt;
-  const objections = new Set(
-    runs.filter(isNew).flatMap((run) => objectionsTo(run, isPooled(run) ? [] : needed)),
-  );
+  const objections = new Set(runs.filter(isNew).flatMap((run) => objectionsTo(run, needed)));
   if (objections.size > 0) {
     output.err(`Nothing was published: ${[...objections].join("; ")}.\n`);
     return 1;
@@ -81,7 +77,7 @@ async function publish({ from, only }: Values<typeof OPTIONS>, output: Output): 
   for (const run of runs) {
     if (published.history.some(({ startedAt }) => startedAt === run.startedAt))
       output.out(`The run of ${run.startedAt} is among the published ones already.\n`);
-    published = publishedWith(published, run, only === undefined && !isPooled(run));
+    published = publishedWith(published, run, only === undefined);
     for (const notice of run.notices) output.err(`Warning: ${notice}\n`);
     for (const what of uninstalledIn(run)) output.err(`Warning: ${what} was not installed.\n`);
     if (isNew(run)) output.out("The absolute times stay, since they need a newer, complete run.\n");

@@ -70,7 +70,7 @@ const OPTIONS = { ...RUN_OPTIONS, all: "boolean", reference: "boolean" } as cons
 
 /** Runs the command and returns its exit status. Rejects only on an internal error. */
 export function start(args: readonly string[], output: Output): Promise<number> {
-  const command = { name: "compare", help: HELP, options: OPTIONS };
+  const command = { name: "start", help: HELP, options: OPTIONS };
   return runCommand(command, args, output, (values) =>
     run(values, npmCommand("start", args), output),
   );

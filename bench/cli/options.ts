@@ -5,7 +5,7 @@ import { resolve } from "node:path";
 import { settingsOf } from "../../src/tools/benchmark/parameters.ts";
 import { raftSweep } from "../../src/tools/benchmark/raft/sweep.ts";
 import { Findings } from "../../src/tools/benchmark/report/findings.ts";
-import { type RowPlan } from "../../src/tools/benchmark/row.ts";
+import { plainName, type RowPlan } from "../../src/tools/benchmark/row.ts";
 import { rowNames, type Suite } from "../../src/tools/benchmark/suite.ts";
 import { UnknownNameError, UsageError, type Values } from "../../src/tools/cli/command-line.ts";
 import { EXPORT_OPTIONS } from "../../src/tools/cli/compare/export-files.ts";
@@ -21,6 +21,7 @@ import { installedLanguages, smallRafts } from "../suites/small-raft/suite.ts";
 import { SUITES, suiteNamed } from "../suites.ts";
 import { commitOf, withCommit } from "./baseline.ts";
 import { withProfiles } from "./profile.ts";
+import { suiteNameOf } from "./results-file.ts";
 import { readSavedRun, type SavedRun, savedRows, withSavedRun } from "./saved-run.ts";
 
 export const OPTIONS = {
@@ -31,7 +32,6 @@ export const OPTIONS = {
   profile: "boolean",
   lang: "string",
   style: "string",
-  small: "boolean",
   list: "boolean",
 } as const;
 
@@ -131,7 +131,7 @@ export function savedReport(typed: string, values: Options): readonly Findings[]
   if ([values.csv, values.markdown, values.latex].some((path) => path && resolve(path) === file))
     throw new UsageError(`the export would overwrite ${typed}`);
   return results.suites.map((suite) => {
-    const own = suiteNamed(suite.name);
+    const own = suiteNamed(suiteNameOf(suite));
     const hasNamedRows = suite.rows.every(({ metric }) => metric === undefined);
     return new Findings(results, suite, (hasNamedRows && own?.named) || own);
   });
@@ -139,13 +139,17 @@ export function savedReport(typed: string, values: Options): readonly Findings[]
 
 const isGiven = (value: unknown): boolean => value !== undefined && value !== false;
 
-/** Returns the suite that `--only SUITE/ROW` or the saved run implies. */
+/** Returns the suite that `--only SUITE/ROW` or the saved run implies, or the named rows that the saved run has. */
 function defaultFor(saved: SavedRun | undefined, only = ""): string {
   if (saved === undefined) return suiteNamed(/^[^/]+(?=\/)/.exec(only)?.[0])?.name ?? "raft";
-  const candidates = saved.suites.flatMap(({ name }) =>
-    [name, `${name}-peers`].map((each) => suiteNamed(each)),
-  );
-  return candidates.find((each) => each && savedRows(saved, each).length > 0)?.name ?? "raft";
+  for (const suite of saved.suites.flatMap((each) => suiteNamed(suiteNameOf(each)) ?? [])) {
+    if (savedRows(saved, suite).length > 0) return suite.name;
+    if (suite.named === undefined) continue;
+    const measured = savedRows(saved, suite.named).map(plainName);
+    const rows = rowNames(suite.named).filter((row) => measured.includes(row));
+    if (rows.length > 0) return `${suite.name}/${only || rows.join()}`;
+  }
+  return "raft";
 }
 
 /**

@@ -1,109 +1,106 @@
 /**
- * Reads the JSON of a saved run. People edit these files, and arithmetic would turn a sample of "12" or null into a
- * plausible figure, so every number is checked.
+ * Reads the JSON of a run that any release has saved. People edit these files, and arithmetic would turn a sample of
+ * "12" or null into a plausible figure, so every number is checked.
  *
  * Invariant: a field that some release did not write is optional.
  */
 
-import type { ResultSet } from "../../src/tools/benchmark/results.ts";
+import { z } from "zod";
+import { comparedRow } from "../../src/tools/benchmark/report/comparisons.ts";
+import type { ResultSet, RowResult, SuiteResult } from "../../src/tools/benchmark/results.ts";
 import { withCurrentNames } from "../../src/tools/benchmark/saved-names.ts";
-import { withMeans } from "./compat/older-runs.ts";
 
-/** Throws unless a value has the expected form. `path` is its place in the file, such as `suites[0].name`. */
-type Check = (value: unknown, path: string) => void;
+const [number, text] = [z.number(), z.string()];
+const numbers = z.array(number);
+const figures = z.array(z.object({ what: text, samples: numbers })).optional();
+const titled = z.object({ name: text, title: text });
 
-function expecting(expected: string, holds: (value: unknown) => boolean): Check {
-  return (value, path) => {
-    if (holds(value)) return;
-    if (value === undefined) throw new Error(`parts of the run are missing, such as ${path}`);
-    const shown = typeof value === "number" ? `${value}` : JSON.stringify(value).slice(0, 40);
-    throw new Error(`${path} must be ${expected}, but got ${shown}`);
-  };
-}
-
-const number = expecting("a number", Number.isFinite);
-const text = expecting("a string", (value) => typeof value === "string");
-const anyObject = expecting("an object", (value) => typeof value === "object" && value !== null);
-
-function optional(check: Check): Check {
-  return (value, path) => value === undefined || check(value, path);
-}
-
-function list(check: Check, least: 0 | 1 = 0): Check {
-  const expected = least === 0 ? "a list" : "a list that is not empty";
-  return (value, path) => {
-    expecting(expected, () => Array.isArray(value) && value.length >= least)(value, path);
-    for (const [i, item] of (value as unknown[]).entries()) check(item, `${path}[${i}]`);
-  };
-}
-
-function object(fields: Readonly<Record<string, Check>>): Check {
-  return (value, path) => {
-    anyObject(value, path);
-    for (const [key, check] of Object.entries(fields))
-      check((value as Record<string, unknown>)[key], path === "" ? key : `${path}.${key}`);
-  };
-}
-
-/** Adds the title to an error, since a reader finds that more easily than an index. */
-function titled(kind: string, fields: Readonly<Record<string, Check>>): Check {
-  return (value, path) => {
-    object({ name: text, title: text })(value, path);
-    try {
-      object(fields)(value, path);
-    } catch (error) {
-      const title = JSON.stringify((value as { title: string }).title);
-      throw new Error(`${kind} ${title}: ${(error as Error).message}`);
-    }
-  };
-}
-
-const figures = optional(list(object({ what: text, samples: list(number) })));
-
-const measured = object({
-  samples: list(number, 1),
-  floor: optional(list(number, 1)),
-  coreShares: optional(list(number)),
-  distribution: optional(list(object({ share: number, value: number }))),
+const measured = z.object({
+  samples: numbers.nonempty(),
+  floor: numbers.nonempty().optional(),
+  coreShares: numbers.optional(),
+  distribution: z.array(z.object({ share: number, value: number })).optional(),
   work: figures,
   beside: figures,
   derived: figures,
 });
 
-const outcome: Check = (value, path) => {
-  object({ kind: text })(value, path);
-  if ((value as { kind: string }).kind === "measured") measured(value, path);
-};
-
-const program = titled("program", {
-  outcome,
-  summary: optional(object({ mean: optional(number), rounds: optional(number) })),
+const program = titled.extend({
+  outcome: z
+    .looseObject({ kind: text })
+    .transform((outcome): unknown => (outcome.kind === "measured" ? outcome : undefined))
+    .pipe(measured.optional()),
+  summary: z.object({ mean: number, rounds: number }).partial().optional(),
 });
 
-const comparison = object({ ratio: optional(object({ mean: number, low: number, high: number })) });
+const ratio = z.object({ mean: number, low: number, high: number });
 
-const savedRow = titled("row", {
-  subjects: list(program),
-  answers: list(comparison),
+const savedRow = titled.extend({
+  subjects: z.array(program),
+  answers: z.array(z.object({ ratio: ratio.optional() })),
 });
 
-const run = object({
+const run = z.object({
   startedAt: text,
-  machine: object({ cores: number, pinnedCores: optional(list(number)) }),
-  versions: anyObject,
-  variables: optional(list(text)),
-  notices: list(text),
-  suites: list(object({ name: text, title: text, rows: list(savedRow) }), 1),
+  machine: z.object({ cores: number, pinnedCores: numbers.optional() }),
+  versions: z.object({}),
+  variables: z.array(text).optional(),
+  notices: z.array(text),
+  suites: z.array(titled.extend({ rows: z.array(savedRow) })).nonempty(),
 });
 
 /** @throws {Error} that names the first wrong value and its place. */
-export function parseResults(bytes: Buffer): ResultSet {
-  // Windows PowerShell writes UTF-16 for `--json > run.json`. The decoder drops a byte order mark.
-  const encoding = bytes[0] === 0xff && bytes[1] === 0xfe ? "utf-16le" : "utf-8";
-  const saved = JSON.parse(new TextDecoder(encoding).decode(bytes)) as ResultSet;
+export function parseResults(json: string): ResultSet {
+  const saved = JSON.parse(json) as ResultSet;
   if (saved?.format !== 2) throw new Error("it is not a saved run in results format 2");
-  run(saved, "");
+  const issue = run.safeParse(saved).error?.issues[0];
+  if (issue !== undefined) throw new Error(explain(issue, saved));
   const results = withCurrentNames(saved);
   const suites = results.suites.map((suite) => ({ ...suite, rows: suite.rows.map(withMeans) }));
   return { ...results, suites };
+}
+
+const EXPECTED: Readonly<Record<string, string>> = { array: "a list", object: "an object" };
+const TITLED_LISTS: Readonly<Record<string, string>> = { rows: "row", subjects: "program" };
+
+/** Starts with the titles of the row and the program, since a reader finds those more easily than an index. */
+function explain(issue: z.core.$ZodIssue, saved: unknown): string {
+  let [value, titles] = [saved, ""];
+  for (const [at, key] of issue.path.entries()) {
+    value = Reflect.get(value as object, key);
+    const kind = TITLED_LISTS[String(issue.path[at - 1])];
+    const title = kind && titled.safeParse(value).data?.title;
+    if (title) titles += `${kind} ${JSON.stringify(title)}: `;
+  }
+  const path = z.core.toDotPath(issue.path);
+  if (value === undefined) return `${titles}parts of the run are missing, such as ${path}`;
+  const expected =
+    issue.code === "invalid_type"
+      ? (EXPECTED[issue.expected] ?? `a ${issue.expected}`)
+      : "a list that is not empty";
+  const shown = typeof value === "number" ? value : JSON.stringify(value).slice(0, 40);
+  return `${titles}${path} must be ${expected}, but got ${shown}`;
+}
+
+/** Reports show each program's mean, which runs saved by versions up to 0.4.0 lack. This computes it for them. */
+function withMeans(row: RowResult): RowResult {
+  const lacksMeans = row.programs.some(({ summary }) => summary && summary.mean === undefined);
+  return lacksMeans ? { ...row, programs: comparedRow(row, []).programs } : row;
+}
+
+/** Versions up to 0.16.0 could save the named rows of a Raft suite as "raft-peers" or "small-raft-peers". */
+export function suiteNameOf({ name }: SuiteResult): string {
+  return name.replace(/^((?:small-)?raft)-peers$/, "$1");
+}
+
+/** The phrases of versions up to 0.13.0, and today's. */
+const REWORDED = [
+  ["a command from a client, committed and applied by the leader", "commits per second"],
+  ["one of 8 places", "one of 8 permits"],
+  ["two hand-overs", "two handoffs"],
+] as const;
+
+/** Returns a row's `operation` in today's words, by which `--against` recognises the row. */
+export function reworded(operation: string): string {
+  return REWORDED.reduce((text, [old, current]) => text.replace(old, current), operation);
 }

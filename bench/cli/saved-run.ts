@@ -1,6 +1,5 @@
 /** Saved runs, and their use as the baseline of a new one: `--against FILE.json`. */
 
-import { readFileSync } from "node:fs";
 import { settingText } from "../../src/tools/benchmark/parameters.ts";
 import { USUAL } from "../../src/tools/benchmark/raft/rows.ts";
 import { comparedRow } from "../../src/tools/benchmark/report/comparisons.ts";
@@ -25,10 +24,10 @@ import {
 import type { Suite } from "../../src/tools/benchmark/suite.ts";
 import { UsageError } from "../../src/tools/cli/command-line.ts";
 import type { Session } from "../../src/tools/cli/compare/session.ts";
+import { readUserText } from "../../src/tools/root.ts";
 import { isOwnFile } from "../suites/small-raft/own-file.ts";
 import { asBaseline, pairWithBaseline } from "./baseline.ts";
-import { reworded } from "./compat/older-runs.ts";
-import { parseResults } from "./results-file.ts";
+import { parseResults, reworded, suiteNameOf } from "./results-file.ts";
 
 export interface SavedRun extends ResultSet {
   readonly file: string;
@@ -41,7 +40,7 @@ const DRIFT =
 /** @throws {UsageError} unless the file holds a run. */
 export function readSavedRun(file: string): SavedRun {
   try {
-    return { ...parseResults(readFileSync(file)), file };
+    return { ...parseResults(readUserText(file)), file };
   } catch (error) {
     throw new UsageError(`cannot use ${file}: ${(error as Error).message}`);
   }
@@ -53,7 +52,7 @@ export function savedRows(
   { name, sideBySide, rounds = 2 }: Suite,
 ): readonly RowResult[] {
   return suites
-    .filter((suite) => name === suite.name || name === `${suite.name}-peers`)
+    .filter((suite) => suiteNameOf(suite) === name)
     .flatMap((suite) =>
       suite.rows.flatMap((row) =>
         sideBySide && row.metric === undefined ? withParameters(row, suite) : row,

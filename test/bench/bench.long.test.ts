@@ -33,11 +33,14 @@ it.each([
   ["--against missing.json", "cannot use missing.json"],
   ["--against package.json", "not a saved run"],
   ["--against site/reference-run.json --nodes 4", "measured with other parameters"],
-  ["--small --loss 5%", "--loss is a parameter of raft; small-raft takes only --nodes, --clients"],
-  ["--small --nodes 16", "from 2 to 15"],
-  ["--small --nodes 9 --clients 65", "the limit is 64"],
-  ["--small --delay 51ms", "from 1ms to 50ms"],
-  ["--small --lang rust", "choose from go, ts, py"],
+  [
+    "small-raft --loss 5%",
+    "--loss is a parameter of raft; small-raft takes only --nodes, --clients",
+  ],
+  ["small-raft --nodes 16", "from 2 to 15"],
+  ["small-raft --nodes 9 --clients 65", "the limit is 64"],
+  ["small-raft --delay 51ms", "from 1ms to 50ms"],
+  ["small-raft --lang rust", "choose from go, ts, py"],
   ["--lang go", "--lang needs the suite small-raft"],
   ["--on tcp --delay 1ms", "--on tcp cannot be combined with --delay or --loss"],
   ["--on loop,workers --loss 1%", "--on workers cannot be combined with --delay or --loss"],
@@ -61,8 +64,8 @@ it.each([
 
 it("notices an option that npm did not pass on", async () => {
   vi.stubEnv("npm_lifecycle_event", "bench");
-  vi.stubEnv("npm_config_small", "true");
-  expect((await run("--list")).err).toContain("npm run bench -- --small");
+  vi.stubEnv("npm_config_profile", "true");
+  expect((await run("--list")).err).toContain("npm took --profile");
 });
 
 it.each(["--list", "--help", "-h", "raft --help"])(
@@ -78,7 +81,7 @@ it("mentions a missing Go first, and keeps an old export if nothing was measured
   const folder = folderWith({ "old.csv": "old" });
   vi.stubEnv("PATH", folder);
   const { status, out } = await run(
-    "--small --csv",
+    "small-raft --csv",
     [join(folder, "old.csv")],
     AbortSignal.abort(),
   );
@@ -372,7 +375,7 @@ function commitThatBreaks(path: string): string {
 
 it.skipIf(git("rev-parse", "HEAD") === undefined).each([
   ["raft", "src/raft/csp/index.ts"],
-  ["--small --lang typescript", "examples/27-raft/raft.ts"],
+  ["small-raft --lang typescript", "examples/27-raft/raft.ts"],
 ])(
   "%s runs the code of a commit beside that of the working tree",
   { timeout: 300_000 },

@@ -45,7 +45,7 @@ export class ProcessesCluster implements Cluster {
     this.#processes = addresses.map((_, i) => {
       const id = `${i + 1}`;
       // With --against, the command may be of a commit that does not know --style yet.
-      const args = ["--id", id, "--data", join(folder, id), "--peers", peers, "--twin", style];
+      const args = ["--id", id, "--data", join(folder, id), "--peers", peers, "--style", style];
       const command = ["--import", WITH_PARENT, COMMAND, "raft", "serve", ...args];
       return spawn(process.execPath, command, { stdio: ["pipe", "ignore", "ignore"] });
     });

@@ -3,16 +3,12 @@
  * 1, a measurement failed; 2, invalid command line; 130, interrupted, with the results so far printed.
  */
 
-import { existsSync } from "node:fs";
-import { join } from "node:path";
-import { pathToFileURL } from "node:url";
 import type { Output } from "../benchmark/display.ts";
 import { fullRafts } from "../benchmark/raft/full-rafts.ts";
 import { RAFT_PARAMETERS } from "../benchmark/raft/parameters.ts";
 import { raftSweep } from "../benchmark/raft/sweep.ts";
-import { ROOT } from "../root.ts";
 import type { Values } from "./command-line.ts";
-import { selectRows, UnknownRowError } from "./compare/selection.ts";
+import { selectRows } from "./compare/selection.ts";
 import {
   runBenchmarkCommand,
   runSession,
@@ -51,29 +47,13 @@ export function compare(args: readonly string[], output: Output): Promise<number
   return runBenchmarkCommand(command, args, output, (values) => run(values, args, output));
 }
 
-async function run(
+function run(
   values: Values<typeof OPTIONS>,
   args: readonly string[],
   output: Output,
 ): Promise<number> {
   const [suite, settings] = [raftSweep(fullRafts()), readSettings(RAFT_PARAMETERS, values)];
-  try {
-    const rows = selectRows(suite, { ...values, settings, ...readRunLength(values) });
-    return await runSession(
-      { suite, rows, time: TIME, command: shellWords(["goroutine-kit", "compare", ...args]) },
-      values,
-      output,
-    );
-  } catch (error) {
-    const start = error instanceof UnknownRowError ? await startOfClone() : null;
-    if (start === null) throw error;
-    return start(args, output);
-  }
-}
-
-/** Returns `npm start`, which has the other suites, if this command runs from the sources of a clone. */
-async function startOfClone(): Promise<typeof compare | null> {
-  const file = join(ROOT, "scripts", "start.ts");
-  if (!import.meta.url.endsWith(".ts") || !existsSync(file)) return null;
-  return ((await import(pathToFileURL(file).href)) as { start: typeof compare }).start;
+  const rows = selectRows(suite, { ...values, settings, ...readRunLength(values) });
+  const command = shellWords(["goroutine-kit", "compare", ...args]);
+  return runSession({ suite, rows, time: TIME, command }, values, output);
 }

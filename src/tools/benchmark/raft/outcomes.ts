@@ -69,13 +69,13 @@ export function ofCommits(line: CommitsLine, unit: Unit, clock: Clock): Measured
     ...(line.clients === 1 ? [] : [workOf(IN_FLIGHT, (usAt(0.5) * commitsASecond) / 1e6)]),
   ];
   const p99 = latency(P99_LATENCY, 0.99);
-  // Little's law, which holds only for a closed loop. It comes last, since a script may read the other figures by position.
+  // Little's law, which holds only for a closed loop.
   const mean = workOf(MEAN_LATENCY, (1e6 * line.clients) / commitsASecond, "us");
   const changes =
     line.elections === undefined
       ? []
       : [workOf(LEADER_CHANGES, line.elections), workOf(STALLS, line.hasStalled ? 1 : 0)];
-  const beside = [p99, ...changes, mean];
+  const beside = [p99, mean, ...changes];
   if (unit === "1/s")
     return { ...oneSample(rate), work, beside: [latency(MEDIAN_LATENCY, 0.5), ...beside] };
   const distribution = LATENCY_SHARES.map((share) => ({ share, value: msAt(latencyUs, share) }));

@@ -12,8 +12,6 @@ import {
 import { rowNames, type Suite } from "../../benchmark/suite.ts";
 import { UnknownNameError, UsageError, unknownChoice } from "../command-line.ts";
 
-export class UnknownRowError extends UnknownNameError {}
-
 export interface Selection {
   readonly runLength: RunLength;
   readonly only?: string | undefined;
@@ -106,7 +104,7 @@ function missingRowError(suite: Suite, rows: readonly RowPlan[], given: string):
   const metrics = rows.flatMap(({ metric }) => metric ?? []);
   return rowNames(suite).includes(name)
     ? new UsageError(`--only: ${given} is not measured with these options; ${choices}`)
-    : new UnknownRowError(
+    : new UnknownNameError(
         `--only: unknown name ${JSON.stringify(given)}`,
         name,
         [...known, ...metrics],

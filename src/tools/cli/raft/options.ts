@@ -3,15 +3,16 @@
  * RAFT_TLS_CA); the command line takes precedence.
  *
  * Quotes and `~` in a value are taken literally, with a warning if the user probably expected a shell to expand them.
- * This must stay so for compatibility: a node that was started with the path `~/data` may have its data in a folder
+ * Stored data depends on this: a node that was started with the path `~/data` may have its data in a folder
  * that is really named `~`, and would no longer find it.
  */
 
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync } from "node:fs";
 import { parse, resolve } from "node:path";
 import { OptionError } from "../../../raft/rules/index.ts";
 import { type Address, parseAddress } from "../../../raft/transport/address.ts";
 import { AddressError } from "../../../raft/transport/errors.ts";
+import { readUserText } from "../../root.ts";
 import {
   type Command,
   invalidValue,
@@ -180,18 +181,13 @@ export function durationOf(what: string, text: string): number {
 }
 
 /**
- * Reads the text file that an option names: in UTF-8, or in UTF-16 with a byte order mark, as Windows PowerShell
- * writes it.
+ * Reads the text file that an option names.
  *
  * @throws {UsageError}
  */
 export function fileOf(name: string, path: string): string {
   try {
-    const bytes = readFileSync(path);
-    if (bytes[0] === 0xfe && bytes[1] === 0xff) bytes.swap16();
-    return new TextDecoder(bytes[0] === 0xff && bytes[1] === 0xfe ? "utf-16le" : "utf-8").decode(
-      bytes,
-    );
+    return readUserText(path);
   } catch (error) {
     const { message, code } = error as NodeJS.ErrnoException;
     const { dir, root } = parse(path);
