@@ -14,10 +14,10 @@ import { BUDGET_MS, LIMIT_MS, REFERENCE, rowsIn, START } from "../bench/presets.
 import { stylesCaption, stylesTable } from "../bench/report/headlines/small-raft.ts";
 import { headlinesOf } from "../bench/report/headlines.ts";
 import { SUITES, suitesOf } from "../bench/suites.ts";
-import type { OutputFolder } from "../site/build/output-folder.ts";
+import { OutputFolder } from "../site/build/output-folder.ts";
 import { gatherPageData } from "../site/page-data.ts";
 import { reportFiles } from "../site/report.ts";
-import { reportFolder, reportPaths } from "../site/report-folder.ts";
+import { reportPaths } from "../site/report-folder.ts";
 import { Display, type Output } from "../src/tools/benchmark/display.ts";
 import { columns } from "../src/tools/benchmark/report/blocks.ts";
 import { coresInWords } from "../src/tools/benchmark/report/cores.ts";
@@ -96,7 +96,7 @@ async function run(
   const time = runLength === "brief" &&
     !reference &&
     !all && { budgetMs: BUDGET_MS, limitMs: rounds === null ? LIMIT_MS : undefined };
-  const folder = reportFolder(openFolder(out));
+  const folder = new OutputFolder(openFolder(out));
   folder.check(reportPaths(SUITES));
   const display = new Display(output, { runLength, json });
   const remarks = [

@@ -1,7 +1,6 @@
 /** The files that a report may contain. They are known in advance, so a conflict is found before anything is measured. */
 
 import { rowNames, type Suite } from "../src/tools/benchmark/suite.ts";
-import { OutputFolder } from "./build/output-folder.ts";
 
 /**
  * The paper's own charts, including those that an earlier report may have left behind. Its appendix adds one for each
@@ -64,18 +63,4 @@ export function reportPaths(suites: readonly Suite[]): readonly string[] {
     ...EXAMPLES.map((name) => `examples/${name}.html`),
     ...[...CHARTS, ...appendix].map((name) => `charts/${name}.svg`),
   ];
-}
-
-export function reportFolder(path: string): OutputFolder {
-  return new OutputFolder(path, isGenerated);
-}
-
-/** Reports whether a file of a report has the marks of its generator. */
-function isGenerated(path: string, text: string): boolean {
-  if (path.endsWith(".svg")) return /^<svg[^>]* class="chart"/.test(text);
-  if (path.startsWith("examples/")) return text.includes(" · goroutine-kit</title>");
-  return (
-    /^## How it was measured$|<(h2|a) id="how-it-was-measured">/m.test(text) &&
-    text.includes("goroutine-kit")
-  );
 }

@@ -1,13 +1,12 @@
 // Generated files and the user's files in one folder.
 // @module-tag slow
 
-import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { readReferenceRun } from "../../bench/report/reference-run.ts";
+import { OutputFolder } from "../../site/build/output-folder.ts";
 import { publishSite } from "../../site/build/publish.ts";
-import { siteHeader } from "../../site/layout/layout.ts";
-import { reportFolder } from "../../site/report-folder.ts";
 import { openHistory, saveRun } from "../../src/tools/cli/run-history.ts";
 import { folderWith } from "../temporary-folder.ts";
 
@@ -17,7 +16,9 @@ const PAPER = "# Title\n\ngoroutine-kit\n\n## How it was measured\n";
 
 function write(folder: string, files: Record<string, string>): string[] {
   const warnings: string[] = [];
-  reportFolder(folder).write(new Map(Object.entries(files)), PATHS, (text) => warnings.push(text));
+  new OutputFolder(folder).write(new Map(Object.entries(files)), PATHS, (text) =>
+    warnings.push(text),
+  );
   return warnings;
 }
 
@@ -25,7 +26,7 @@ describe("a report folder", () => {
   it("replaces and removes only its own files", () => {
     const folder = folderWith({ "charts/mine.svg": "mine" });
     write(folder, { "paper.md": "one", "charts/a.svg": "a" });
-    reportFolder(folder).check(PATHS);
+    new OutputFolder(folder).check(PATHS);
     expect(write(folder, { "paper.md": "two", "charts/b.svg": "b" })).toEqual([]);
     expect(read(folder, "paper.md")).toBe("two");
     expect(readdirSync(join(folder, "charts"))).toEqual(["b.svg", "mine.svg"]);
@@ -34,7 +35,7 @@ describe("a report folder", () => {
   it.each(["paper.md", "charts/a.svg", "paper.md/notes"])(
     "refuses to replace the user's %s",
     (path) => {
-      expect(() => reportFolder(folderWith({ [path]: "mine" })).check(PATHS)).toThrow(
+      expect(() => new OutputFolder(folderWith({ [path]: "mine" })).check(PATHS)).toThrow(
         "refusing to overwrite",
       );
     },
@@ -45,7 +46,7 @@ describe("a report folder", () => {
     write(folder, { "paper.md": PAPER, "charts/a.svg": "a" });
     writeFileSync(join(folder, "paper.md"), `${PAPER}My conclusion`);
     writeFileSync(join(folder, "charts/a.svg"), "retouched");
-    expect(() => reportFolder(folder).check(PATHS)).toThrow("paper.md, charts/a.svg in");
+    expect(() => new OutputFolder(folder).check(PATHS)).toThrow("paper.md, charts/a.svg in");
     expect(write(folder, { "paper.md": "new" })).toEqual([expect.stringContaining("not replaced")]);
     expect(read(folder, "paper.md")).toContain("My conclusion");
     expect(read(folder, "charts/a.svg")).toBe("retouched");
@@ -57,21 +58,6 @@ describe("a report folder", () => {
     writeFileSync(join(folder, "paper.md"), "one\r\n");
     expect(write(folder, { "paper.md": "two" })).toEqual([]);
   });
-
-  it("reuses a report without a manifest, and backs it up once", () => {
-    const folder = folderWith({
-      "paper.md": PAPER,
-      "charts/a.svg": '<svg role="img" class="chart">',
-    });
-    reportFolder(folder).check(PATHS);
-    const backup = write(folder, { "paper.md": "new" })[0]?.split("backed up to ")[1] ?? "";
-    expect([read(folder, "paper.md"), read(backup, "paper.md")]).toEqual(["new", PAPER]);
-    expect([folder, backup].map((each) => existsSync(join(each, "charts/a.svg")))).toEqual([
-      false,
-      true,
-    ]);
-    expect(write(folder, { "paper.md": "newer" })).toEqual([]);
-  });
 });
 
 describe("a site folder", () => {
@@ -81,15 +67,6 @@ describe("a site folder", () => {
     const folder = folderWith({ [path]: "mine" });
     expect(() => publishSite(folderWith(site), folder, () => {})).toThrow(path);
     expect([readdirSync(folder).length, read(folder, path)]).toEqual([1, "mine"]);
-  });
-
-  it("is reused if it has no manifest", () => {
-    const folder = folderWith({
-      "index.html": siteHeader("index.html"),
-      "assets/style.css": "old",
-    });
-    publishSite(folderWith(site), folder, () => {});
-    expect(read(folder, "assets/style.css")).toBe("new");
   });
 });
 
