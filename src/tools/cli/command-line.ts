@@ -9,12 +9,11 @@
  */
 
 import { existsSync, realpathSync } from "node:fs";
-import { resolve } from "node:path";
 import process from "node:process";
 import { pathToFileURL } from "node:url";
 import { type ParseArgsConfig, parseArgs } from "node:util";
 import { nearest } from "./nearest.ts";
-import { forgottenSeparator, listHint } from "./quoting-hint.ts";
+import { takenByNpm } from "./npm-options.ts";
 import { type Terminal, terminalOf } from "./terminal.ts";
 
 /** The output of a command. */
@@ -102,10 +101,13 @@ export async function runCommand<const K extends Kinds>(
   body: Reader<K, number | Promise<number>>,
 ): Promise<number> {
   const { redact = (message) => message } = command;
-  // Hints repeat the arguments, which may be secrets.
-  const forgotten = command.redact ? undefined : forgottenSeparator(command.options, args);
-  if (forgotten) err(`${command.name}: ${forgotten.hint}`);
-  if (forgotten?.isCertain && command.needsSeparator) return 2;
+  const taken = takenByNpm(Object.keys(command.options), args);
+  if (taken.length > 0) {
+    err(
+      `${command.name}: npm took --${taken.join(", --")} for itself; put -- before the options\n`,
+    );
+    if (command.needsSeparator) return 2;
+  }
   try {
     const { flags, positionals } = parse(command, args);
     if (flags["help"] !== true) return await body(valuesOf(command, flags), positionals);
@@ -113,9 +115,8 @@ export async function runCommand<const K extends Kinds>(
     return 0;
   } catch (error) {
     if (error instanceof UsageError) {
-      const hint = command.redact ? "" : listHint(command.options, args, error.message);
       const usage = error instanceof UnknownNameError ? "" : `\n${usageOf(command.help)}`;
-      err(`${command.name}: ${redact(error.message)}\n${hint}${usage}`);
+      err(`${command.name}: ${redact(error.message)}\n${usage}`);
       return 2;
     }
     if (!(error instanceof Error && command.isFailure?.(error))) throw error;
@@ -188,15 +189,9 @@ function isYes(name: string, text: string | undefined): boolean {
   throw invalidValue(`${name} in the environment`, "true or false", text);
 }
 
-/**
- * Drops a leading `--`, which npm consumes but pnpm and Yarn pass on. It stays if it protects the name of a file that
- * starts with a dash.
- */
+/** Drops a leading `--`, which npm consumes but pnpm and Yarn pass on. */
 export function withoutSeparator(args: readonly string[]): readonly string[] {
-  const [first, ...rest] = args;
-  const isFile = (arg: string): boolean =>
-    ["", process.env["INIT_CWD"] ?? ""].some((folder) => existsSync(resolve(folder, arg)));
-  return first === "--" && !rest.some((arg) => arg.startsWith("-") && isFile(arg)) ? rest : args;
+  return args[0] === "--" ? args.slice(1) : args;
 }
 
 /**

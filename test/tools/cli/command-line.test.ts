@@ -51,13 +51,10 @@ it("a mistake ends with 2 and the usage, a failure with 1, and a bug is thrown",
   await expect(run(bug)).rejects.toBe(bug);
 });
 
-it("a leading -- is dropped, unless a file needs it", () => {
-  vi.stubEnv("INIT_CWD", folderWith({ "-odd.ts": "" }));
-  onTestFinished(() => void vi.unstubAllEnvs());
+it("a leading -- is dropped", () => {
   expect(withoutSeparator(["--", "raft", "--quick"])).toEqual(["raft", "--quick"]);
   expect(withoutSeparator(["--"])).toEqual([]);
-  for (const args of [[], ["--quick", "--", "a.ts"], ["--", "a.ts", "-odd.ts"]])
-    expect(withoutSeparator(args)).toEqual(args);
+  for (const args of [[], ["--quick", "--", "a.ts"]]) expect(withoutSeparator(args)).toEqual(args);
 });
 
 it("whole numbers are checked against their range", () => {
