@@ -1,4 +1,4 @@
-/** The search in real time. A run mostly waits for timers, so several go on at once, unless they may share files. */
+/** The search in real time. A run mostly waits for timers, so several go on at once. */
 
 import type { Harness } from "../faults/harness.ts";
 import { runSeed } from "../faults/run.ts";
@@ -37,7 +37,7 @@ export async function searchInRealTime(
   const work = async () => {
     while (taken < seeds && postponed.length === 0) await attempt(nextSeed(), seeds === 1);
   };
-  const concurrent = launch.mayUseFiles ? [] : Array.from({ length: CONCURRENT_RUNS }, work);
+  const concurrent = Array.from({ length: CONCURRENT_RUNS }, work);
   for (const outcome of await Promise.allSettled(concurrent))
     if (outcome.status === "rejected" && !ended.signal.aborted) throw outcome.reason;
 

@@ -50,7 +50,7 @@ interface Timer {
 
 export class Session implements Harness {
   readonly isVirtual: boolean;
-  // Lowering either limit would fail programs that release 0.6.0 passes.
+  // Both limits leave room for a correct program that is slow, or that sends many messages.
   readonly minDeadlineMs = 15_000;
   readonly busyEvents = 300_000;
   /** In real time: how late each advance began or ended, which shows how busy the machine is. */

@@ -20,6 +20,12 @@ const DEFAULT_BUDGET_MS = 15_000;
 const GO_REPLAY =
   "In Go, a seed repeats the faults but not the order of select, so a failure may take a few tries.";
 
+/** How a program finds the temporary folder, by its extension. */
+const TEMPORARY_FOLDERS: Readonly<Record<string, string>> = {
+  ".go": "os.TempDir()",
+  ".py": "tempfile.gettempdir()",
+};
+
 export interface FileRequest {
   readonly file: string;
   /** Undefined for the default search. */
@@ -166,8 +172,12 @@ function renderNextSteps(
 ): string[] {
   if (failure?.property === "Invalid program")
     return [`See "What the checker needs" in ${REFERENCE}`];
-  if (replay === null) return [];
-  const lines = [`${clock === "real" ? "Run the scenario again" : "Replay"}: ${replay}`];
+  const folder = TEMPORARY_FOLDERS[extensionOf(file)];
+  const lines = folder
+    ? [`If your Raft writes files, they belong in ${folder}, which is empty in each run.`]
+    : [];
+  if (replay === null) return lines;
+  lines.push(`${clock === "real" ? "Run the scenario again" : "Replay"}: ${replay}`);
   if (clock === "virtual" && extensionOf(file) === ".go") lines.push(GO_REPLAY);
   if (!transcript && out === undefined)
     lines.push(
