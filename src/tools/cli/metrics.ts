@@ -10,7 +10,14 @@ import { MetricsError } from "../metrics/errors.ts";
 import { openMeasurer } from "../metrics/measure.ts";
 import { groupsUnder, pairedGroups, type SourceGroup } from "../metrics/sources.ts";
 import { renderComparisons, renderFunctions } from "../metrics/table.ts";
-import { type Output, runCommand, runIfMain, UsageError, type Values } from "./command-line.ts";
+import {
+  jsonText,
+  type Output,
+  runCommand,
+  runIfMain,
+  UsageError,
+  type Values,
+} from "./command-line.ts";
 
 const HELP = `usage: goroutine-kit metrics [--json | --functions] [path ...]
 
@@ -68,18 +75,8 @@ function render(
   comparisons: readonly Comparison[],
   { json, functions }: Values<typeof command.options>,
 ): string {
-  if (json) return `${JSON.stringify({ comparisons }, withJsonLabels, 2)}\n`;
+  if (json) return jsonText({ comparisons });
   return functions ? renderFunctions(comparisons) : renderComparisons(comparisons);
-}
-
-/** Programs find a row by its label, so the JSON keeps the labels of the first release. */
-const JSON_LABELS: ReadonlyMap<unknown, string> = new Map([
-  ["TypeScript, goroutines", "TypeScript, Go idiom"],
-  ["TypeScript, threads", "TypeScript, Thread idiom"],
-]);
-
-function withJsonLabels(key: string, value: unknown): unknown {
-  return key === "label" ? (JSON_LABELS.get(value) ?? value) : value;
 }
 
 await runIfMain(import.meta.url, metrics);

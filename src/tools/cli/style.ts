@@ -1,10 +1,10 @@
-/** `--style channels|locks`, and its older spelling `--twin csp|threads`. Each flag takes the values of the other too. */
+/** `--style channels|locks`, and its alias `--twin csp|threads`. Each flag takes the values of the other too. */
 
 import { UsageError, unknownChoice } from "./command-line.ts";
 
 export const STYLE_OPTIONS = { style: "string", twin: "string" } as const;
 
-/** The values of `--style`, by the names that the two Rafts have in the code and in JSON. */
+/** The values of `--style`, by the names that the two Rafts have in the code. */
 export const STYLES = { csp: "channels", threads: "locks" } as const;
 
 type StyleName = keyof typeof STYLES;

@@ -64,8 +64,8 @@ describe("metrics", () => {
       {
         kind: "example",
         rows: [
-          { label: "TypeScript, Go idiom", files: [{ language: "TypeScript" }] },
-          { label: "TypeScript, Thread idiom", files: [{ functionList: [{ name: "run" }] }] },
+          { label: "TypeScript, goroutines", files: [{ language: "TypeScript" }] },
+          { label: "TypeScript, threads", files: [{ functionList: [{ name: "run" }] }] },
           { label: "Go", totals: { lines: { physical: 9, source: 8, comment: 0, blank: 1 } } },
           { label: "Python", totals: { cyclomatic: 2, cognitive: 1 } },
         ],

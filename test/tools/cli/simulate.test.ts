@@ -24,8 +24,8 @@ describe("simulate", () => {
     const other = err.replace(/^\w+: \d of 3 seeds \(\d+%\), .* a second\n/gm, "");
     expect({ status, other }).toEqual({ status: 0, other: "" });
     expect(out).toMatch(/^Testing the library's full Raft/);
-    expect(out).toMatch(/^csp: 3 of 3 seeds kept every property$/m);
-    expect(out).toMatch(/^threads: 3 of 3 seeds kept every property$/m);
+    expect(out).toMatch(/^channels: 3 of 3 seeds kept every property$/m);
+    expect(out).toMatch(/^locks: 3 of 3 seeds kept every property$/m);
     expect(out).toMatch(/virtual seconds and [\d.]+ steps a second/);
   });
 
@@ -34,13 +34,13 @@ describe("simulate", () => {
     expect(status).toBe(0);
     const [seedRun, ...more] = JSON.parse(out) as [{ total: { answered: number } }];
     expect(more).toEqual([]);
-    expect(seedRun).toMatchObject({ twin: "csp", asked: 2, passed: 2, failure: null });
+    expect(seedRun).toMatchObject({ style: "channels", asked: 2, passed: 2, failure: null });
     expect(seedRun.total.answered).toBeGreaterThan(0);
   });
 
   it("takes --style in place of --twin", async () => {
     const { out } = await run(["--seeds", "1", "--style", "locks", "--json"]);
-    expect(JSON.parse(out)).toMatchObject([{ twin: "threads", passed: 1 }]);
+    expect(JSON.parse(out)).toMatchObject([{ style: "locks", passed: 1 }]);
   });
 
   it("prints a readable transcript, the same one for the same seed", { tags: "slow" }, async () => {

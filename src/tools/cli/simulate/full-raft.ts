@@ -83,7 +83,7 @@ async function runAllSeeds(
   { from, seeds, forward }: Many,
   output: Output,
 ): Promise<SeedRun> {
-  const seedRun = newSeedRun(raftName, seeds);
+  const seedRun = newSeedRun(STYLES[raftName], seeds);
   const showProgress = progressTo(output);
   const alter = forward ? withForwarding : undefined;
   try {
@@ -117,9 +117,10 @@ function progressTo(output: Output): (seedRun: SeedRun) => void {
 }
 
 async function replay(request: One, output: Output): Promise<number> {
-  const results: { twin: RaftName; result?: SeedResult; failure?: string }[] = [];
+  const results: { style: string; result?: SeedResult; failure?: string }[] = [];
   for (const raftName of request.rafts) {
-    if (request.transcript && !request.json) output.out(`seed ${request.seed}, ${raftName}\n`);
+    const style = STYLES[raftName];
+    if (request.transcript && !request.json) output.out(`seed ${request.seed}, ${style}\n`);
     const transcript = (line: string) => output.out(`${line}\n`);
     const makeNode = FULL_RAFTS[raftName];
     try {
@@ -129,12 +130,12 @@ async function replay(request: One, output: Output): Promise<number> {
         options,
         request.forward ? withForwarding : undefined,
       );
-      results.push({ twin: raftName, result });
-      if (!request.json) output.out(`${raftName}: ${describeResult(result)}\n`);
+      results.push({ style, result });
+      if (!request.json) output.out(`${style}: ${describeResult(result)}\n`);
     } catch (error) {
       if (!(error instanceof SeedFailedError)) throw error;
-      results.push({ twin: raftName, failure: textOf(error) });
-      output.err(`simulate: ${raftName}: ${textOf(error)}\n`);
+      results.push({ style, failure: textOf(error) });
+      output.err(`simulate: ${style}: ${textOf(error)}\n`);
     }
   }
   if (request.json) output.out(jsonText(results));
@@ -150,14 +151,15 @@ function describeResult({ seed, report, steps, virtualMs }: SeedResult): string 
 }
 
 async function plantBugs({ rafts, forward, json }: Bugs, output: Output): Promise<number> {
-  const found: { bug: string; twin: RaftName; seed: number | null; within: number }[] = [];
+  const found: { bug: string; style: string; seed: number | null; within: number }[] = [];
   for (const bug of forward ? forwardingBugs : bugs)
     for (const raftName of rafts) {
       if (output.interrupted.aborted) break;
+      const style = STYLES[raftName];
       const seed = await findBug(bug, FULL_RAFTS[raftName]);
-      found.push({ bug: bug.name, twin: raftName, seed, within: bug.seeds });
+      found.push({ bug: bug.name, style, seed, within: bug.seeds });
       const what = seed === null ? `not caught in ${bug.seeds} seeds` : `caught by seed ${seed}`;
-      if (!json) output.out(`${raftName.padEnd(7)}  ${what.padEnd(26)}  ${bug.name}\n`);
+      if (!json) output.out(`${style.padEnd(8)}  ${what.padEnd(26)}  ${bug.name}\n`);
     }
   if (json) output.out(jsonText(found));
   if (found.some(({ seed }) => seed === null)) return 1;

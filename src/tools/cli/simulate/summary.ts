@@ -11,7 +11,7 @@ import type { RunCounts } from "../../../raft/simulation/run.ts";
 import type { SeedResult } from "../../../raft/simulation/sweep.ts";
 
 export interface SeedRun {
-  readonly twin: string;
+  readonly style: string;
   /** The number of seeds requested. */
   readonly asked: number;
   passed: number;
@@ -25,9 +25,9 @@ export interface SeedRun {
   readonly beganMs: number;
 }
 
-export function newSeedRun(raftName: string, asked: number): SeedRun {
+export function newSeedRun(style: string, asked: number): SeedRun {
   return {
-    twin: raftName,
+    style,
     asked,
     passed: 0,
     steps: 0,
@@ -62,15 +62,15 @@ export function addSeed(seedRun: SeedRun, { report, steps, virtualMs }: SeedResu
 }
 
 /** One line, without the newline. */
-export function renderProgress({ twin: raftName, passed, asked, realMs }: SeedRun): string {
+export function renderProgress({ style, passed, asked, realMs }: SeedRun): string {
   const share = Math.floor((100 * passed) / asked);
-  return `${raftName}: ${passed} of ${asked} seeds (${share}%), ${perSecond(passed, realMs)} a second`;
+  return `${style}: ${passed} of ${asked} seeds (${share}%), ${perSecond(passed, realMs)} a second`;
 }
 
 export function renderSeedRun(seedRun: SeedRun): string {
-  const { twin: raftName, asked, passed, steps, virtualMs, realMs, total, failure } = seedRun;
+  const { style, asked, passed, steps, virtualMs, realMs, total, failure } = seedRun;
   const lines = [
-    `${raftName}: ${passed} of ${asked} seeds kept every property`,
+    `${style}: ${passed} of ${asked} seeds kept every property`,
     `  in ${(realMs / 1000).toFixed(1)} s: ${perSecond(passed, realMs)} seeds, ` +
       `${perSecond(virtualMs / 1000, realMs)} virtual seconds and ${perSecond(steps, realMs)} steps a second`,
     `  clients: ${total.answered} answered, ${total.unknown} not answered, ${total.refused} refused`,
