@@ -19,9 +19,9 @@ import { gatherPageData } from "../site/page-data.ts";
 import { reportFiles } from "../site/report.ts";
 import { reportPaths } from "../site/report-folder.ts";
 import { Display, type Output } from "../src/tools/benchmark/display.ts";
-import { columns } from "../src/tools/benchmark/report/blocks.ts";
 import { coresInWords } from "../src/tools/benchmark/report/cores.ts";
 import type { ResultSet } from "../src/tools/benchmark/results.ts";
+import { alignColumns } from "../src/tools/cells.ts";
 import {
   runAndExitIfMain,
   runCommand,
@@ -143,7 +143,7 @@ async function writePaper(
   const table = stylesTable(results);
   if (table.length > 0) {
     display.paragraph("== Language and style");
-    display.block(columns(table));
+    display.block(alignColumns(table).join("\n"));
     display.paragraph(stylesCaption(results));
   }
   const status = display.conclude(results);

@@ -6,7 +6,7 @@
 
 import { framed, inline, inlinedAssets } from "../../bench/report/document/page.ts";
 import manifest from "../../package.json" with { type: "json" };
-import { escapeHtml } from "../../src/tools/benchmark/report/escape.ts";
+import { escapeHtml } from "../../src/tools/escape.ts";
 import type { PageKind } from "./sheets.ts";
 
 export { escapeHtml, inline };

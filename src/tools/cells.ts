@@ -38,3 +38,19 @@ export function expandTabs(line: string, stop: number): string {
 export function padToCells(text: string, cells: number): string {
   return text + " ".repeat(Math.max(0, cells - cellsOf(text)));
 }
+
+/** Lays out rows in columns, two spaces apart. Text is aligned left and figures right; by default, only the first column is text. */
+export function alignColumns(
+  rows: readonly (readonly string[])[],
+  indent: string = "  ",
+  isText: (column: number) => boolean = (column) => column === 0,
+): string[] {
+  const widths: number[] = [];
+  for (const row of rows)
+    for (const [i, cell] of row.entries()) widths[i] = Math.max(widths[i] ?? 0, cellsOf(cell));
+  const padded = (cell: string, i: number): string => {
+    const gap = " ".repeat((widths[i] ?? 0) - cellsOf(cell));
+    return isText(i) ? cell + gap : gap + cell;
+  };
+  return rows.map((row) => (indent + row.map(padded).join("  ")).trimEnd());
+}

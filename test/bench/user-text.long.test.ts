@@ -8,10 +8,10 @@ import { marked } from "marked";
 import { describe, expect, it } from "vitest";
 import { writeRunPage } from "../../bench/report/run-page.ts";
 import { toCsv } from "../../src/tools/benchmark/report/csv.ts";
-import { csvField, markdownLine } from "../../src/tools/benchmark/report/escape.ts";
 import { toLatex, toMarkdown } from "../../src/tools/benchmark/report/exports.ts";
 import { latexText } from "../../src/tools/benchmark/report/latex-text.ts";
 import { cellsOf } from "../../src/tools/cells.ts";
+import { csvField, markdownLine } from "../../src/tools/escape.ts";
 import { folderWith } from "../temporary-folder.ts";
 import { costing, ownFiles, syntheticRun } from "./synthetic-run.ts";
 

@@ -2,7 +2,7 @@
 
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { cellsOf, expandTabs, padToCells } from "../../src/tools/cells.ts";
+import { alignColumns, cellsOf, expandTabs, padToCells } from "../../src/tools/cells.ts";
 
 describe("the width of text", () => {
   it.each([
@@ -53,4 +53,13 @@ describe("the width of text", () => {
       }),
     );
   });
+});
+
+it("aligns columns by their cells, with text to the left and figures to the right", () => {
+  const rows = [
+    ["通道.ts", "7", "new"],
+    ["a.ts", "120"],
+  ];
+  expect(alignColumns(rows)).toEqual(["  通道.ts    7  new", "  a.ts     120"]);
+  expect(alignColumns(rows, "", () => true)).toEqual(["通道.ts  7    new", "a.ts     120"]);
 });

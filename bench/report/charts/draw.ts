@@ -10,7 +10,7 @@
 
 import * as Plot from "@observablehq/plot";
 import { parseHTML } from "linkedom";
-import { escapeHtml, printable } from "../../../src/tools/benchmark/report/escape.ts";
+import { escapeHtml, printable } from "../../../src/tools/escape.ts";
 import { wrapLine } from "../../../src/tools/wrap.ts";
 import { type ColourName, colour, PALETTE } from "./palette.ts";
 

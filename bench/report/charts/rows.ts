@@ -4,8 +4,8 @@
  */
 
 import * as Plot from "@observablehq/plot";
-import { printable } from "../../../src/tools/benchmark/report/escape.ts";
 import { cellsOf } from "../../../src/tools/cells.ts";
+import { printable } from "../../../src/tools/escape.ts";
 import { wrapLine } from "../../../src/tools/wrap.ts";
 import { CHARACTER_PX, FONT_SIZE } from "./draw.ts";
 import { colour } from "./palette.ts";

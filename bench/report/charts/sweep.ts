@@ -1,7 +1,6 @@
 /** A line chart: a line for each series, with an error bar for each confidence interval. */
 
 import * as Plot from "@observablehq/plot";
-import { printable } from "../../../src/tools/benchmark/report/escape.ts";
 import type {
   ChartAxis,
   LineChart,
@@ -10,6 +9,7 @@ import type {
 import { amount } from "../../../src/tools/benchmark/report/words.ts";
 import type { Value } from "../../../src/tools/benchmark/row.ts";
 import { cellsOf } from "../../../src/tools/cells.ts";
+import { printable } from "../../../src/tools/escape.ts";
 import { wrapLine } from "../../../src/tools/wrap.ts";
 import { CHARACTER_PX, type Chart, drawTwice } from "./draw.ts";
 import { colour } from "./palette.ts";

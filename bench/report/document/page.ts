@@ -1,7 +1,7 @@
 /** The frame of an HTML page, which the page of a run and the pages of the site share. */
 
 import { Marked } from "marked";
-import { escapeHtml } from "../../../src/tools/benchmark/report/escape.ts";
+import { escapeHtml } from "../../../src/tools/escape.ts";
 
 export interface Frame {
   /** The title without the project's name. Only the site's front page has none after it. */

@@ -3,10 +3,10 @@
  * overwritten.
  */
 
+import { printable } from "../escape.ts";
 import { wrapText } from "../wrap.ts";
 import type { Listener, Progress } from "./measure-suites.ts";
 import { MAX_CELLS, renderRow } from "./report/blocks.ts";
-import { printable } from "./report/escape.ts";
 import { renderFailures, renderSummary, renderWarnings } from "./report/summary.ts";
 import { capitalized } from "./report/words.ts";
 import type { ResultSet, RowResult } from "./results.ts";

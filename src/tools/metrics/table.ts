@@ -1,5 +1,6 @@
 /** Prints comparisons as tables for the terminal. */
 
+import { alignColumns } from "../cells.ts";
 import type { Comparison } from "./comparison.ts";
 import type { FunctionMetrics, Totals } from "./measure.ts";
 
@@ -77,16 +78,5 @@ function block<T>(
     ["", ...columns.map(({ heading }) => heading)],
     ...rows.map(({ label, of }) => [label, ...columns.map(({ figure }) => String(figure(of)))]),
   ];
-  const widths = cells[0]?.map((_, place) =>
-    Math.max(...cells.map((line) => (line[place] ?? "").length)),
-  );
-  const lines = cells.map((line) =>
-    line
-      .map((cell, place) => {
-        const width = widths?.[place] ?? 0;
-        return place === 0 ? cell.padEnd(width) : cell.padStart(width);
-      })
-      .join("  "),
-  );
-  return [title, ...lines.map((line) => `  ${line}`)].join("\n");
+  return [title, ...alignColumns(cells)].join("\n");
 }

@@ -1,6 +1,6 @@
 // The rules that all commands share: exit statuses, and flags before the environment.
 
-import { expect, it, onTestFinished, vi } from "vitest";
+import { expect, it } from "vitest";
 import {
   runCommand,
   UsageError,
@@ -10,7 +10,6 @@ import {
 import { backup } from "../../../src/tools/cli/raft/backup.ts";
 import { serve } from "../../../src/tools/cli/raft/serve.ts";
 import { runCaptured } from "../../run-captured.ts";
-import { folderWith } from "../../temporary-folder.ts";
 
 const command = {
   name: "tool",

@@ -6,6 +6,7 @@
  * comparison of a row is shown.
  */
 
+import { alignColumns, cellsOf, padToCells } from "../../cells.ts";
 import { wrapLine } from "../../wrap.ts";
 import type { ProgramResult as MeasuredProgram, RowResult as Row } from "../results.ts";
 import { measuredIn } from "../row.ts";
@@ -30,12 +31,12 @@ export function renderRow(row: Row, width: number): string {
   const lines = row.programs.flatMap((program) => lineOf(row, program));
   if (lines.length === 0) return "";
   const cells = Math.min(width, MAX_CELLS);
-  const labels = Math.max(...lines.map(({ label }) => label.length));
-  const figures = Math.max(...lines.map(({ figure }) => figure.length));
-  const text = lines.flatMap(({ label, figure, remarks }) => {
-    const start = `  ${label.padEnd(labels)}  ${figure.padStart(figures)}`;
+  const starts = alignColumns(lines.map(({ label, figure }) => [label, figure]));
+  const startCells = Math.max(...starts.map(cellsOf));
+  const text = lines.flatMap(({ remarks }, i) => {
+    const start = padToCells(starts[i] ?? "", startCells);
     const [first = "", ...more] = remarks;
-    const fits = start.length + 2 + first.length <= cells;
+    const fits = startCells + 2 + cellsOf(first) <= cells;
     const below = (fits ? more : remarks).map((remark) => `    ${remark}`);
     return [fits ? `${start}  ${first}` : start, ...below];
   });
@@ -89,13 +90,4 @@ export function besideInWords({ outcome, summary }: MeasuredProgram): string {
         `${what.replace(/ latency$/, "")} ${estimateOf(samples.slice(0, summary?.rounds), unit)}`,
     )
     .join(", ");
-}
-
-/** Aligns lines in columns: the first to the left, the others to the right. */
-export function columns(lines: readonly (readonly string[])[]): string {
-  const widthOf = (column: number): number =>
-    Math.max(...lines.map((line) => line[column]?.length ?? 0));
-  const aligned = (cell: string, column: number): string =>
-    column === 0 ? cell.padEnd(widthOf(0)) : cell.padStart(widthOf(column));
-  return lines.map((line) => `  ${line.map(aligned).join("  ")}`.trimEnd()).join("\n");
 }

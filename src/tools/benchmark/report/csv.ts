@@ -5,13 +5,13 @@
  * goes after those of earlier releases.
  */
 
+import { csvField } from "../../escape.ts";
 import { valueIn } from "../parameters.ts";
 import type { Comparison, ProgramResult, RowResult } from "../results.ts";
 import { clockOf, type Figure, type Value } from "../row.ts";
 import { intervalAround, sum, typical } from "../statistics.ts";
 import { programsOf } from "./comparisons.ts";
 import { coresOf } from "./cores.ts";
-import { csvField } from "./escape.ts";
 import { caveatsOf, type Findings, metricOf, verdictText } from "./findings.ts";
 import type { Caveat, CsvFigure } from "./presentation.ts";
 import { hasUnevenMedian, MEDIAN_LATENCY, UNEVEN, unevenInWords } from "./uneven.ts";

@@ -1,6 +1,6 @@
 /** The tables of a run as Markdown and LaTeX, for a paper. */
 
-import { markdownCode, markdownLine, markdownText } from "./escape.ts";
+import { markdownCode, markdownLine, markdownText } from "../../escape.ts";
 import type { Findings } from "./findings.ts";
 import { BETWEEN_TABLES, latexOf } from "./latex.ts";
 import { latexComment } from "./latex-text.ts";

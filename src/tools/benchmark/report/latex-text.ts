@@ -6,7 +6,7 @@
  */
 
 import { charactersOf } from "../../cells.ts";
-import { printable } from "./escape.ts";
+import { printable } from "../../escape.ts";
 
 const MACRO = "\\unicodechar";
 

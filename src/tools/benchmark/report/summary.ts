@@ -1,7 +1,7 @@
 /** The end of a run in the terminal: what was decided, what failed and what is missing. */
 
+import { printable } from "../../escape.ts";
 import type { Comparison, ResultSet, RowResult, SuiteResult } from "../results.ts";
-import { printable } from "./escape.ts";
 import { noticesOf } from "./notices.ts";
 
 type RowName = (suite: SuiteResult, row: RowResult) => string;

@@ -3,9 +3,9 @@
  * such as "nodes", are removed and become section headings, such as "3 nodes".
  */
 
-import { cellsOf } from "../../cells.ts";
+import { alignColumns, cellsOf } from "../../cells.ts";
+import { printable } from "../../escape.ts";
 import { wrapLine } from "../../wrap.ts";
-import { printable } from "./escape.ts";
 import { capitalized } from "./words.ts";
 
 export type Cell = string | Label;
@@ -96,22 +96,15 @@ export function renderTable(table: Table, width: number): string {
 
 function render({ head, sections, rows, isText }: Layout, width: number): readonly string[] {
   const top = head.map((name) => (name === "metric" ? "" : name));
-  const widths = top.map((_, i) =>
-    Math.max(...[top, ...rows].map((cells) => cellsOf(cells[i] ?? ""))),
-  );
   const indent = sections.size === 1 && sections.has("") ? "" : " ";
-  const padded = (cell: string, i: number): string => {
-    const gap = " ".repeat((widths[i] ?? 0) - cellsOf(cell));
-    return isText[i] ? cell + gap : gap + cell;
-  };
-  const aligned = (cells: readonly string[]): string =>
-    (indent + cells.map(padded).join("  ")).trimEnd();
+  const lines = alignColumns([top, ...rows], indent, (i) => isText[i] === true);
+  const heading = lines.splice(0, 1);
   const body = [...sections].flatMap(([title, own], i) => [
     ...(i > 0 && rows.length > sections.size ? [""] : []),
     ...(title === "" ? [] : wrapLine(title, width, "")),
-    ...own.map(aligned),
+    ...lines.splice(0, own.length),
   ]);
-  return [aligned(top), ...body];
+  return [...heading, ...body];
 }
 
 /**

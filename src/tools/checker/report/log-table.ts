@@ -1,5 +1,6 @@
 /** Prints the nodes' logs side by side, with the term of each entry, like Figures 7 and 8 of the Raft paper. */
 
+import { alignColumns } from "../../cells.ts";
 import type { Entry } from "../properties/events.ts";
 
 export interface NodeSummary {
@@ -38,12 +39,11 @@ export function logTable(nodes: readonly NodeSummary[], marked: number | null): 
       return [first === marked ? `[${indexes}]` : indexes, ...cells];
     }),
     ...omitted(end < all.length),
-  ].map((cells) =>
-    cells.map((cell) => cell.padEnd(Math.max(...cells.map(({ length }) => length)))),
+  ];
+  const rows = Array.from({ length: nodes.length + 1 }, (_, row) =>
+    columns.map((cells) => cells[row] ?? ""),
   );
-  return Array.from({ length: nodes.length + 1 }, (_, row) =>
-    `  ${columns.map((cells) => cells[row]).join("  ")}`.trimEnd(),
-  );
+  return alignColumns(rows, "  ", () => true);
 }
 
 function columnsOf(nodes: readonly NodeSummary[], marked: number | null): Column[] {

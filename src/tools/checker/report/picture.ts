@@ -3,6 +3,7 @@
  * per message. The key events are captioned. It uses no chart library, since the installed package has none.
  */
 
+import { escapeHtml, printable } from "../../escape.ts";
 import { PALETTE } from "../../palette.ts";
 import { wrapLine } from "../../wrap.ts";
 import type { Failure } from "./failure.ts";
@@ -36,11 +37,7 @@ function element(name: string, attributes: Attributes, content = ""): string {
   return `<${name}${list.join("")}>${content}</${name}>`;
 }
 
-function escaped(text: string): string {
-  return text
-    .replace(/[<>&]/g, (character) => `&#${character.charCodeAt(0)};`)
-    .replace(/\p{Cc}/gu, " ");
-}
+const escaped = (text: string): string => escapeHtml(printable(text));
 
 function textAt(x: number, y: number, text: string, style: Attributes = {}): string {
   return element("text", { x, y, ...style }, escaped(text));

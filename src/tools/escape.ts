@@ -1,6 +1,6 @@
 /**
- * Escapes text for the terminal, CSV, Markdown and XML; latex-text.ts does so for LaTeX. The names of a user's files
- * appear in every report, and may contain any character.
+ * Escapes text for the terminal, CSV, Markdown and XML; benchmark/report/latex-text.ts does so for LaTeX. The names of
+ * a user's files appear in every report, and may contain any character.
  *
  * Invariant: the reader of a format sees the text, and never markup or a formula. Only CSV keeps control characters.
  */
