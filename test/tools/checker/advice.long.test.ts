@@ -7,8 +7,10 @@ import { failureOf, NO_RUNS } from "../../../src/tools/checker/report/failure.ts
 import { Program } from "../../../src/tools/checker/typescript/program.ts";
 import { runnerOf } from "../../../src/tools/checker/typescript/runner.ts";
 import { renderPass } from "../../../src/tools/cli/simulate/file.ts";
+import { simulate } from "../../../src/tools/cli/simulate.ts";
 import type { Edits } from "../../examples/raft/edits.ts";
-import { copyOf, useGo, verdictOf } from "./programs.ts";
+import { runCaptured } from "../../run-captured.ts";
+import { copyOf, useGo, useToolchain, verdictOf } from "./programs.ts";
 import { slowNode } from "./variants.ts";
 
 it.for([
@@ -148,3 +150,22 @@ it.each([
   expect(renderPass(request, { ...NO_RUNS, passed: 92 }, false).join("\n")).toMatch(advice);
   expect(renderPass(request, { ...NO_RUNS, notes: ["Real time."] }, true)).toContain("Real time.");
 });
+
+it.for([
+  ["raft.py", { "self.become_candidate()": "1 / 0" }, "tempfile.gettempdir()"],
+  ["raft.go", { "c := &cluster{": 'if true { panic("no") }; c := &cluster{' }, "os.TempDir()"],
+  ["raft.ts", { "free && upToDate": "undeclared" }, undefined],
+] as const)(
+  "says where the files of a failing %s belong",
+  async ([file, edits, folder], context) => {
+    await useToolchain(context, file);
+    const { status, out } = await runCaptured((output) =>
+      simulate([copyOf(file, edits), "--seed", "1"], {
+        ...output,
+        isTerminal: false,
+        interrupted: context.signal,
+      }),
+    );
+    expect([status, /writes files, they belong in (\S+),/.exec(out)?.[1]]).toEqual([1, folder]);
+  },
+);

@@ -64,7 +64,7 @@ describe("simulate", () => {
     setTimeout(() => later.abort(), 0);
     const { status, out } = await running;
     expect(status).toBe(130);
-    expect(out).toMatch(/^csp: \d+ of 1000 seeds kept every property$/m);
+    expect(out).toMatch(/^channels: \d+ of 1000 seeds kept every property$/m);
   });
 
   it("prints its usage with --help", async () => {
