@@ -56,7 +56,7 @@ export async function runCluster(options: RunOptions): Promise<void> {
   const run = new ClusterRun(options);
   const stop = observe(run.beats);
   try {
-    await simulate(options.seed, () => run.live());
+    await simulate(options.seed, () => run.live(), { leaks: "abandon" });
   } finally {
     stop();
   }

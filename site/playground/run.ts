@@ -68,7 +68,7 @@ export async function run(program: Program, seed: number, onDetach?: () => void)
   };
   const start = (): Promise<void> => program((line) => lines.push(line), detach) as Promise<void>;
   try {
-    await simulate(seed, start, { maxSteps: MAX_STEPS });
+    await simulate(seed, start, { maxSteps: MAX_STEPS, leaks: "abandon" });
     return { lines, failure: "", failedAt: [] };
   } catch (error) {
     // As in Node, a program without `main` simply exits when nothing is left to run.

@@ -33,7 +33,7 @@ const network = {
 export type Traces = Readonly<Record<"election" | "failover", Trace>>;
 
 export function recordTraces(): Promise<Traces> {
-  return simulate(SEED, live);
+  return simulate(SEED, live, { leaks: "abandon" });
 }
 
 async function live(): Promise<Traces> {

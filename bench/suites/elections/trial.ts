@@ -28,7 +28,7 @@ export function runTrial(
   conditions: Conditions,
   seed: number,
 ): Promise<Downtime> {
-  return simulate(seed, () => new Trial(makeNode, conditions).run());
+  return simulate(seed, () => new Trial(makeNode, conditions).run(), { leaks: "abandon" });
 }
 
 class Trial {

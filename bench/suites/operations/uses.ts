@@ -94,9 +94,10 @@ async function smallTest(): Promise<number> {
 
 const seeds: Program = async (size) => {
   let right = 0;
-  await (await testing()).explore(size, async () => {
+  const test = async (): Promise<void> => {
     if ((await smallTest()) === sumBelow(10)) right++;
-  });
+  };
+  await (await testing()).explore(size, test, { leaks: "abandon" });
   return Math.min(right, size); // an exploration may add runs of its own
 };
 

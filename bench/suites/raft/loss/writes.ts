@@ -27,6 +27,7 @@ export async function runWrites(makeNode: typeof newNode, conditions: Conditions
   const appliedByNode = Array.from({ length: nodes }, () => new AppliedCommands(clients));
   const result = await simulate(seed, () => measure(makeNode, conditions, appliedByNode), {
     maxSteps: 100_000_000,
+    leaks: "abandon",
   });
   await settled(async () => appliedByNode.map(({ digest }) => digest), clients * writesEach);
   return result;

@@ -28,7 +28,10 @@ export interface RunnerOptions extends Pick<SimulateOptions, "leaks"> {
   readonly onProgress?: () => void;
 }
 
-export function runnerOf(program: Program, { leaks, onProgress }: RunnerOptions = {}): Runner {
+export function runnerOf(
+  program: Program,
+  { leaks = "abandon", onProgress }: RunnerOptions = {},
+): Runner {
   return {
     needsTracing: true,
     longestSilenceMs: 600_000,
