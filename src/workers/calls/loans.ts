@@ -12,9 +12,12 @@
  *   finds no loan can still ask for it.
  * - A thread uses or drops a loan when it tries to claim the call's ticket. Nobody else can empty its port, so until then it
  *   also holds the loans of calls that were taken back. The capacity of its channel of calls limits their number.
+ * - An engine does not count shared memory, so an idle thread might never collect the loans that it has dropped. It forces a
+ *   collection once they are large.
  */
 
 import { attempt } from "../../runtime/platform/host.ts";
+import { collectGarbage } from "../platform/collector.ts";
 import { laterIfAlive } from "../platform/keep-alive.ts";
 import { closeAtExit, takeMessage } from "../platform/node.ts";
 import type { Port } from "../platform/start-data.ts";
@@ -29,6 +32,16 @@ type Original = readonly [from: number, transfer: number];
 
 /** The least interval between a thread's reports of the loans that it has used. One for each would slow down short calls. */
 const REPORT_MS = 100;
+
+/** A thread collects its garbage once the loans that it has dropped add up to this size. */
+const COLLECT_BYTES = 2 ** 24;
+/** The delay of that collection, which limits the rate of collections. */
+const COLLECT_MS = 1000;
+
+/** Returns the size of a buffer, of the buffer of a view or a WebAssembly.Memory, or of a Blob. */
+function bytesIn(object: { buffer?: ArrayBufferLike; byteLength?: number; size?: number }): number {
+  return object.buffer?.byteLength ?? object.byteLength ?? object.size ?? 0;
+}
 
 /** A call that is offered to the same thread again keeps its number, but gets a new ticket. */
 const idOf = ({ ticket, call }: Message): number => ticket || call;
@@ -86,6 +99,8 @@ export class Borrower {
   readonly #read: Map<number, Loan> = new Map();
   /** The used loans for the next report; null if a report may be sent at once. */
   #used: Original[] | null = null;
+  /** The size of the loans that were dropped since the last collection for them. */
+  #droppedBytes = 0;
 
   constructor(port: Port) {
     this.#port = port;
@@ -96,11 +111,22 @@ export class Borrower {
   settle(call: Message, isClaimed: boolean): void {
     if (call.body === null || !hasTransfer(call.body, 0)) return;
     const loan = this.#take(idOf(call));
-    if (loan === undefined || !isClaimed) return;
+    if (loan === undefined) return;
     const [, from, transfer, ...objects] = loan;
+    if (!isClaimed) return this.#dropped(objects.reduce((sum, each) => sum + bytesIn(each), 0));
     currentTransfers().supply(from, transfer, objects);
     if (this.#used === null) this.#report([[from, transfer]]);
     else this.#used.push([from, transfer]);
+  }
+
+  #dropped(bytes: number): void {
+    const wasDue = this.#droppedBytes >= COLLECT_BYTES;
+    this.#droppedBytes += bytes;
+    if (wasDue || this.#droppedBytes < COLLECT_BYTES) return;
+    laterIfAlive(COLLECT_MS, () => {
+      this.#droppedBytes = 0;
+      collectGarbage();
+    });
   }
 
   #report(used: readonly Original[]): void {
