@@ -6,6 +6,9 @@ export { type CallChannels, CallServer, type Runner } from "./calls/call-server.
 export { CallThread, type CallThreadListener } from "./calls/call-thread.ts";
 export * from "./calls/message.ts";
 export { PLACES, placeOfTicket, Tickets } from "./calls/tickets.ts";
+export { EndWatch } from "./cancellation/end-watch.ts";
+export * as sharedEnd from "./cancellation/shared-end.ts";
+export { EndHandle, registerSignals } from "./cancellation/signals.ts";
 export { recvBatch, recvBatchSync, sendBatch, sendBatchSync } from "./channel/batching.ts";
 export { CLOSED, isClosed, receive, send } from "./channel/channel.ts";
 export {
@@ -67,7 +70,6 @@ export * as rLock from "./sync/r-lock.ts";
 export * as rwMutex from "./sync/rw-mutex.ts";
 export * as semaphore from "./sync/semaphore.ts";
 export { currentAgent } from "./threads/current-agent.ts";
-export { notifyAll } from "./threads/recovery.ts";
 export { isRoleTaken, role, type Start, type StartedThread } from "./threads/role.ts";
 export { DIED, entryOf, MAX_ENTRIES, SECOND_VALUE, VALUE } from "./waiting/shared-waiter.ts";
 export {
@@ -80,7 +82,6 @@ export {
 export {
   ADDRESS,
   type Handle,
-  registerConversion,
   registerKind,
 } from "./wire/handles.ts";
 export { registerThreadLocal } from "./wire/refusal.ts";

@@ -28,10 +28,6 @@ const ADVICE = [
   [RLock, useShared("SharedRLock")],
   [Semaphore, useShared("SharedSemaphore")],
   [SimpleQueue, useShared("SharedQueue")],
-  [
-    globalThis.AbortSignal,
-    'to share a signal or a context, import "goroutine-kit/parallel" on both threads',
-  ],
 ] as const;
 
 /** Returns a slot that holds the array of the arguments. */
@@ -44,7 +40,7 @@ export function packArguments(args: readonly unknown[]): Int32Array {
 
 function warnIfLocal(value: unknown): void {
   if (typeof value !== "object" || value === null || !wasCopiedAsData(value)) return;
-  const advice = ADVICE.find(([local]) => local !== undefined && value instanceof local)?.[1];
+  const advice = ADVICE.find(([local]) => value instanceof local)?.[1];
   if (advice === undefined) return;
   const text = `${describe(value)} arrives on another thread as a plain object without methods: ${advice}`;
   warnOnce(text, "GOROUTINE_KIT_NOT_SHARED");

@@ -1,7 +1,11 @@
 /**
- * All objects that OS threads can share. The modules in which new threads begin import them, so that a thread
+ * All objects that OS threads can share, signals included. The modules in which new threads begin import them, so that a thread
  * can receive any of them.
  */
+
+import { registerSignals } from "../../workers/index.ts";
+
+registerSignals();
 
 export { SharedBarrier } from "./shared-barrier.ts";
 export { SharedCondition } from "./shared-condition.ts";

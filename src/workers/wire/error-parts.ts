@@ -171,10 +171,17 @@ export function copyableParts(thrown: object, canCross: (part: unknown) => boole
   return parts.length > 0 ? Object.fromEntries(parts) : standInFor(thrown);
 }
 
+/** If `thrown` is a sentinel, removes what earlier receivers have written on it. Returns whether it is one. */
+export function restoreIfSentinel(thrown: unknown): boolean {
+  const isSentinel = isError(thrown) && SENTINELS.some((kind) => thrown === sentinelOf(kind));
+  if (isSentinel) restoreSentinel?.(thrown);
+  return isSentinel;
+}
+
 /** Appends `where` to the stack of an error that has arrived. A sentinel is restored instead. */
 function appendToStack(error: Error, where: string): void {
-  if (SENTINELS.some((kind) => error === sentinelOf(kind))) restoreSentinel?.(error);
-  else setPart(error, ["stack", error.stack ? `${error.stack}\n${where}` : where, false]);
+  if (restoreIfSentinel(error)) return;
+  setPart(error, ["stack", error.stack ? `${error.stack}\n${where}` : where, false]);
 }
 
 /** A thrown value, ready to be put into a slot. */

@@ -196,8 +196,13 @@ export class Handles implements SharedObjects {
     return this.#shared(value) !== null;
   }
 
+  /** Returns this thread's handle of the object at `address`, if it has one. */
+  at(address: number): object | undefined {
+    return this.#handles.get(address)?.handle.deref();
+  }
+
   arrive(address: number): object {
-    const handle = this.#handles.get(address)?.handle.deref();
+    const handle = this.at(address);
     if (handle !== undefined) {
       this.drop(address);
       return handle;

@@ -55,6 +55,8 @@ const FROM = 1;
 const TRANSFER = 2;
 const ADDRESSES = 3;
 
+const NO_ADDRESSES: readonly number[] = [];
+
 type Packed = Pick<Writer, "size" | "copyToBlock">;
 
 /** A copy of packed bytes, so that their writer can be reused. */
@@ -219,6 +221,12 @@ export class Slots {
   hasArrived(slots: Int32Array, at: number): boolean {
     if (!hasTransfer(slots, at)) return true;
     return this.#transport.hasArrived(this.#senderOf(slots, at), slots[at + 3] as number);
+  }
+
+  /** Returns the addresses of the shared objects in a value that has not been taken yet. */
+  sharedIn(slots: Int32Array, at: number): readonly number[] {
+    if (slots[at] === WITH_ATTACHMENTS) return this.#addressesIn(slots[at + 1] as number);
+    return slots[at] === SHARED ? [slots[at + 1] as number] : NO_ADDRESSES;
   }
 
   /** Identifies the transfer of a value that has one. */
@@ -403,8 +411,10 @@ export class Slots {
 
   #addressesIn(block: BlockAddress): number[] {
     const { words } = this.#heap;
-    const begin = block + ADDRESSES;
-    return [...words.subarray(begin, begin + (words[block + OBJECTS] as number))];
+    const addresses: number[] = [];
+    for (let index = 0; index < (words[block + OBJECTS] as number); index++)
+      addresses.push(words[block + ADDRESSES + index] as number);
+    return addresses;
   }
 
   #freeWithAttachments(
