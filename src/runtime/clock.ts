@@ -90,6 +90,11 @@ function isPerformanceFaked(): boolean {
   return "clock" in performance;
 }
 
+/** True if a test has faked the timers but not `performance`. The time that it advances then shows only when a timer fires. */
+export function isTimeHidden(): boolean {
+  return clock === realClock && fakeTimers() !== undefined && !isPerformanceFaked();
+}
+
 function wallMs(): number {
   if (isFaked(globalThis.Date, PlatformDate)) return Date.now();
   return performance.timeOrigin + platformMs();

@@ -9,6 +9,7 @@
 import "../../runtime/dispose.ts";
 import {
   type ClockTimer,
+  isTimeHidden,
   isTimeReal,
   now as monotonicMs,
   startTimer,
@@ -101,7 +102,7 @@ export function after(durationMs: number): RecvChan<number> {
 
 /**
  * The channel of `after`. Operations on it send the time first if it is due. A timer runs only while receivers are
- * parked.
+ * parked, except under fake timers whose time cannot be read: there, only a timer can tell that it is due.
  */
 class DueChannel extends Channel<number> {
   override readonly recvq: WaitQueue = new TimedQueue(this);
@@ -113,6 +114,7 @@ class DueChannel extends Channel<number> {
   constructor(durationMs: number) {
     super(1);
     this.#dueMs = monotonicMs() + durationMs;
+    if (this.#earlierMs !== undefined && isTimeHidden()) startTimer(durationMs, () => this.fire());
   }
 
   /** The time until it is due. */

@@ -15,6 +15,8 @@ import {
   newTicker,
   newTimer,
   now,
+  recv,
+  select,
   since,
   sleep,
   withDeadline,
@@ -101,6 +103,28 @@ describe.each(fakes)("under $name", ({ install, advance, uninstall }) => {
     advance(1);
     await settle();
     expect(log.at(-1)).toBe("minute");
+  });
+
+  it("an after counts the time in which nobody waits for it", () => {
+    install();
+    const due = after(HOUR_MS);
+    advance(HOUR_MS / 2);
+    expect(due.tryRecv()).toBeUndefined();
+    advance(HOUR_MS / 2);
+    expect([due.tryRecv(), due.tryRecv()]).toEqual([expect.any(Number), undefined]);
+  });
+
+  it("one after limits a whole select loop", async () => {
+    install();
+    const [messages, limit] = [chan<string>(1), after(HOUR_MS)];
+    const names: string[] = [];
+    for (let i = 0; i < 3; i++) {
+      const event = select({ message: recv(messages), limit: recv(limit) });
+      advance(0.4 * HOUR_MS);
+      messages.trySend("hello");
+      names.push((await event).case);
+    }
+    expect(names).toEqual(["message", "message", "limit"]);
   });
 
   it("a ticker ticks at each interval", async () => {
@@ -398,6 +422,12 @@ describe("after a test that has faked only the clocks", () => {
     await timer.c.recv();
     expect(performance.now() - startMs).toBeGreaterThanOrEqual(100);
   });
+});
+
+it("an unused after starts no timer if a spy or a tracing library wraps setTimeout", () => {
+  using wrapped = vi.spyOn(globalThis, "setTimeout");
+  after(HOUR_MS);
+  expect(wrapped).not.toHaveBeenCalled();
 });
 
 it("now and sleep follow the real clock after useRealTimers", async () => {
