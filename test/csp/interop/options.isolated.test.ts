@@ -117,9 +117,9 @@ it.each<[string, (options: object) => unknown]>([
   ],
 ])("%s warns once of an option that it does not know", async (name, call) => {
   const warn = spyOnWarnings();
-  for (const options of [{}, { retries: 0 }, { retries: 1 }]) await call(options);
+  for (const options of [{}, { colour: 0 }, { colour: 1 }]) await call(options);
   expect(warn.mock.calls.map(([text]) => text)).toEqual([
-    expect.stringMatching(`^${name}: .*"retries"`),
+    expect.stringMatching(`^${name}: .*"colour"`),
   ]);
 });
 
