@@ -20,7 +20,7 @@
  *
  * Terms:
  * - Timers are of the same kind if their callbacks have the same name and source text. The kind is empty if the source
- *   is unknown, as for a promise's `resolve`. Such timers are not checked.
+ *   is unknown, as for a promise's `resolve`. Such timers, like those of this package, are only counted, and never fired.
  * - A run has missed a remembered timeout if it lasted until that was due, or ended in a deadlock while that would have
  *   kept a process alive.
  * - A timeout is reached once a run has missed it, or if its own run has fired one of its kind with at least its delay.
@@ -50,8 +50,17 @@ export class DroppedTimers {
    */
   readonly #unreached = new Map<Timeout, { readonly name: string; readonly serial: number }>();
 
+  /** The numbers of dropped timers without a kind that `checkOthers` has dealt with. */
+  readonly #checkedCounts = new Set<number>();
+  #hasLostTimer = false;
+
   constructor(options: Options) {
     this.#options = { ...options, transcript: null, leaks: "abandon" };
+  }
+
+  /** True if state outside the program still waits for a dropped timer, so that later runs have not started afresh. */
+  get areRunsDependent(): boolean {
+    return this.#hasLostTimer || this.#unreached.size > 0;
   }
 
   /** Reports whether the run that has `ended` has missed a timeout of an earlier run. */
@@ -65,7 +74,7 @@ export class DroppedTimers {
       this.#unreached.delete(timer);
       const atMs = Math.max(timer.dueMs, ended.elapsedMs);
       // A timeout that later runs have refreshed may never have been due.
-      if (timer.serial !== serial) warn(name, timer);
+      if (timer.serial !== serial) this.#giveUp(name, timer);
       else if (timer.isPending) await this.#fire(name, timer, timer.delayMs, atMs);
     }
   }
@@ -94,6 +103,16 @@ export class DroppedTimers {
       if (timer.isPending && !droppedAgain.has(timer.kind)) await this.#makeUpFor(name, timer);
   }
 
+  /** Like `check` for the timers without a kind. It repeats one run for each number of them, and notes if that drops fewer. */
+  async checkOthers(
+    { droppedOthers }: Attempt<unknown>,
+    replay: () => Promise<Attempt<unknown>>,
+  ): Promise<void> {
+    if (this.#checkedCounts.has(droppedOthers)) return;
+    this.#checkedCounts.add(droppedOthers);
+    if ((await replay()).droppedOthers < droppedOthers) this.#hasLostTimer = true;
+  }
+
   #missedBy(ended: Attempt<unknown>) {
     // A run that is in a deadlock would have waited for any referenced timer.
     const isWaiting = "error" in ended && ended.error instanceof DeadlockError;
@@ -117,9 +136,10 @@ export class DroppedTimers {
    */
   async #makeUpFor(name: string, timer: Timeout): Promise<void> {
     const { firings, serial } = timer;
-    if (timer.repeats) warn(name, timer);
+    if (timer.repeats) this.#giveUp(name, timer);
     else if (firings === undefined) this.#unreached.set(timer, { name, serial });
-    else if (firings.hasStartedTimer || timer.delayMs > firings.longestDelayMs) warn(name, timer);
+    else if (firings.hasStartedTimer || timer.delayMs > firings.longestDelayMs)
+      this.#giveUp(name, timer);
     else await this.#fire(name, timer, firings.longestDelayMs, 0);
   }
 
@@ -135,14 +155,15 @@ export class DroppedTimers {
     };
     const ended = await attempt(seeded(0), fire, this.#options);
     const hasRestartedItself = timer.isPending || ended.dropped.some((each) => each.kind === kind);
-    if (hasRestartedItself || "error" in ended) warn(name, timer);
+    if (hasRestartedItself || "error" in ended) this.#giveUp(name, timer);
     else firedAtEnd.set(kind, longestDelayMs);
   }
-}
 
-function warn(name: string, timer: Timeout): void {
-  warnOnce(
-    `${name} left ${timer.name} pending that later runs do not start, so the runs depend on each other; create the timer's owner inside the program`,
-    "GOROUTINE_KIT_DROPPED_TIMER",
-  );
+  #giveUp(name: string, timer: Timeout): void {
+    this.#hasLostTimer = true;
+    warnOnce(
+      `${name} left ${timer.name} pending that later runs do not start, so the runs depend on each other; create the timer's owner inside the program`,
+      "GOROUTINE_KIT_DROPPED_TIMER",
+    );
+  }
 }

@@ -12,16 +12,7 @@ import {
   type Snapshot,
 } from "../runtime/diagnostics/report.ts";
 import { textOf, wrappedLines } from "../runtime/error-text.ts";
-
-/** The source of a run's choices: a seed, or a schedule of `exploreAll`. */
-export type Origin = number | readonly number[];
-
-/** Returns the text at the end of a message that says how to reproduce the run. */
-export function replay(origin: Origin): string {
-  return typeof origin === "number"
-    ? `seed ${origin}: simulate(${origin}, ...) runs the same way again`
-    : `exploreAll(..., { from: [${origin.join(", ")}] }) begins with the same run`;
-}
+import { type Origin, replay } from "./origin.ts";
 
 const SAVED_TIMERS =
   'A timer function that was saved before the run stays real. If a package saves one at its import, as bluebird does, import it with preload(() => import("package")).';
@@ -33,6 +24,7 @@ export abstract class SimulationError extends Error {
   /** All goroutines and their waits. */
   readonly dump: string;
 
+  /** @internal */
   constructor(origin: Origin, what: string, dump: string, options?: ErrorOptions) {
     super(`${what}\n\n${dump}\n\n(${replay(origin)})`, options);
     this.seed = typeof origin === "number" ? origin : 0;
@@ -43,6 +35,7 @@ export abstract class SimulationError extends Error {
 /** All goroutines wait, and no timer is left that could wake one. */
 export class DeadlockError extends SimulationError {
   override readonly name = "DeadlockError";
+  /** @internal */
   constructor(
     origin: Origin,
     goroutines: Snapshot,
@@ -67,6 +60,7 @@ function notParkedText(all: Snapshot): string {
 /** Virtual time would have passed while real I/O was pending; see "Real I/O" in docs/api-testing.md. */
 export class RealIOError extends SimulationError {
   override readonly name = "RealIOError";
+  /** @internal */
   constructor(origin: Origin, kinds: readonly string[], dump: string, shared?: string) {
     super(origin, pendingText(kinds, shared), dump);
   }
@@ -92,6 +86,7 @@ function realIOText(kinds: readonly string[]): string {
 /** A promise was rejected, and had no handler when nothing was left to run; `cause` is the reason. */
 export class UnhandledRejectionError extends SimulationError {
   override readonly name = "UnhandledRejectionError";
+  /** @internal */
   constructor(origin: Origin, cause: unknown, dump: string, note?: string) {
     const why = note === undefined ? "" : ` (${note})`;
     super(origin, `unhandled rejection: ${textOf(cause)}${why}${wrappedLines(cause)}`, dump, {
@@ -103,15 +98,17 @@ export class UnhandledRejectionError extends SimulationError {
 /** A simulation took more steps than `maxSteps`. */
 export class StepLimitError extends SimulationError {
   override readonly name = "StepLimitError";
-  constructor(origin: Origin, maxSteps: number, dump: string, unit = "steps") {
+  /** @internal */
+  constructor(origin: Origin, maxSteps: number, dump: string, unit: string, note: string) {
     const why = "(maxSteps): a livelock, or too low a limit";
-    super(origin, `simulate: no end after ${maxSteps} ${unit} ${why}`, dump);
+    super(origin, `simulate: no end after ${maxSteps} ${unit} ${why}${note}`, dump);
   }
 }
 
 /** A simulation would have taken more virtual time than `maxTimeMs`. */
 export class TimeLimitError extends SimulationError {
   override readonly name = "TimeLimitError";
+  /** @internal */
   constructor(origin: Origin, maxTimeMs: number, nextMs: number, dump: string) {
     super(
       origin,
@@ -237,7 +234,7 @@ export class LeakCheckInSimulationError extends Error {
   override readonly name = "LeakCheckInSimulationError";
   constructor() {
     super(
-      'leakCheck: in a simulation the event loop does not turn; give simulate the option leaks: "fail"',
+      "leakCheck: in a simulation the event loop does not turn; remove the check, since simulate itself fails a run that leaks",
     );
   }
 }

@@ -87,7 +87,11 @@ export async function exploreAll<T>(
   const { schedules, complete, outcomes } = await exclusively("exploreAll", 0, checked, () =>
     tryAll(start),
   );
-  return { schedules, complete, outcomes: outcomes.byText() };
+  return {
+    schedules,
+    complete: complete && !dropped.areRunsDependent,
+    outcomes: outcomes.byText(),
+  };
 }
 
 const FIRST_RUN = "exploreAll: the first schedule";
@@ -187,6 +191,8 @@ class Explorer<T> {
     }
     if (this.#dropped.hasNewKind(ended))
       await this.#dropped.check("exploreAll: a schedule", ended, () => this.#replay(schedule));
+    if (ended.droppedOthers > 0)
+      await this.#dropped.checkOthers(ended, () => this.#replay(schedule));
     this.#firstSummary ||= summaryOf(ended);
     if (ended.isInexact || offsetFinder?.hasMissed) this.complete = false;
     this.#hasOffsets ||= this.#traits.size > 0;

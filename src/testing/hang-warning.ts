@@ -4,9 +4,9 @@
  */
 
 import { dump } from "../runtime/diagnostics/report.ts";
-import { type Origin, replay } from "./errors.ts";
 import type { EventLoop } from "./event-loop.ts";
 import type { Options } from "./options.ts";
+import { type Origin, replay } from "./origin.ts";
 
 /** The number of times that intervals fire with no other timer to wait for, after which a hang is likely. */
 const IDLE_FIRINGS = 250_000;

@@ -121,7 +121,7 @@ export class LeakCheck implements AsyncDisposable {
  *
  * With hooks, call it in `beforeEach`, and `await check.verify()` in `afterEach`.
  *
- * @throws {LeakCheckInSimulationError} in a simulation; use its option `leaks` there.
+ * @throws {LeakCheckInSimulationError} in a simulation, which checks for leaks by itself.
  */
 export function leakCheck(): LeakCheck {
   // Another value may be the result of a promise, as in `setUp().then(leakCheck)`.

@@ -24,8 +24,9 @@ export interface SimulateOptions {
    */
   readonly stepMs?: number | undefined;
   /**
-   * What happens to goroutines that are alive when the main goroutine returns. With `"abandon"`, the default, they stop, as in
-   * Go. With `"fail"`, they run on until all have ended or wait, without time passing, and any that are left cause a LeakError.
+   * What happens to goroutines that are alive when the program returns. With `"fail"`, the default, they run on until all have
+   * ended or wait, without time passing, and any that are left cause a LeakError, as in Go's `synctest`. With `"abandon"`, they
+   * stop at once, so an assertion in them may never run.
    */
   readonly leaks?: "abandon" | "fail" | undefined;
   /** Called with each line of the transcript, one for each step. The same seed gives the same lines, to the byte. */
@@ -71,7 +72,7 @@ export function optionsText(
     maxSteps !== DEFAULT_MAX_STEPS && `maxSteps: ${maxSteps}`,
     maxTimeMs !== Number.POSITIVE_INFINITY && `maxTimeMs: ${maxTimeMs}`,
     stepMs !== 0 && `stepMs: ${stepMs}`,
-    leaks !== "abandon" && `leaks: "${leaks}"`,
+    leaks !== "fail" && `leaks: "${leaks}"`,
     switches !== undefined && `switches: "${switches}"`,
   ].filter((part) => part !== false);
   return parts.length === 0 ? "" : `, { ${parts.join(", ")} }`;
@@ -106,7 +107,7 @@ export function checkOptions(
 ): Options {
   refuseNull(caller, options);
   const { maxSteps = DEFAULT_MAX_STEPS, maxTimeMs = Number.POSITIVE_INFINITY } = options;
-  const { stepMs = 0, leaks = "abandon", transcript = null, signal } = options;
+  const { stepMs = 0, leaks = "fail", transcript = null, signal } = options;
   if (!isInteger(maxSteps, 1, Number.MAX_VALUE) && maxSteps !== Number.POSITIVE_INFINITY) {
     throw new OptionError("maxSteps", maxSteps, "a positive integer or Infinity", caller);
   }

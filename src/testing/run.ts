@@ -70,6 +70,8 @@ export type Attempt<T> = Omit<Run<T>, "value"> & {
   readonly isInexact: boolean;
   /** The timers of the platform that were pending at its end. */
   readonly dropped: readonly Timeout[];
+  /** The number of pending timers that have no kind (dropped-timers.ts), which includes those of this package. */
+  readonly droppedOthers: number;
 } & ({ readonly value: T; readonly texts: Texts } | { readonly error: unknown });
 
 const NO_TEXTS: Texts = { short: "", exact: "" };
@@ -94,8 +96,8 @@ export async function attempt<T>(
   if ("error" in outcome) removeFakes();
   if (signal?.aborted) throw signal.reason;
   if (simulation.needsRecheck) return attempt({ ...strategy, defersIOCheck: false }, fn, options);
-  const { steps, elapsedMs, isInexact, dropped } = simulation;
-  const run = { steps, elapsedMs, isInexact, dropped };
+  const { steps, elapsedMs, isInexact, dropped, droppedOthers } = simulation;
+  const run = { steps, elapsedMs, isInexact, dropped, droppedOthers };
   if ("error" in outcome) return { error: outcome.error(), ...run };
   return { value: outcome.value, texts: outcome.texts ?? NO_TEXTS, ...run };
 }

@@ -34,7 +34,7 @@ import { asExternal } from "./wrappers.ts";
  * @throws {PanicError} (as a rejection, like the others) if an error escapes `fn` or another goroutine. That error is its `cause`.
  * @throws {DeadlockError} if all goroutines wait and no timer is left.
  * @throws {StepLimitError, TimeLimitError} if the run exceeds `maxSteps` or `maxTimeMs`.
- * @throws {LeakError} if goroutines are left and the option `leaks` is `"fail"`.
+ * @throws {LeakError} if goroutines are left when `fn` has returned, unless the option `leaks` is `"abandon"`.
  * @throws {UnhandledRejectionError} if a rejection has no handler in time.
  * @throws {RealIOError} if time would pass during real I/O.
  * @throws {ConcurrentSimulationError} inside another simulation.

@@ -37,9 +37,7 @@ import { hasDelayedWakeUps } from "../runtime/wake-delay.ts";
 import {
   DeadlockError,
   LeakError,
-  type Origin,
   RealIOError,
-  replay,
   StepLimitError,
   TimeLimitError,
   UnhandledRejectionError,
@@ -49,6 +47,7 @@ import { takeHangWarning } from "./hang-warning.ts";
 import { enqueueMicrotask, flushRejections, realRequests } from "./host.ts";
 import type { Beginning } from "./offset-finder.ts";
 import type { Options } from "./options.ts";
+import { type Origin, replay } from "./origin.ts";
 import { type Texts, textsOf } from "./outcomes.ts";
 import { DRAINED, MICROTASKS, streamOf, TICKS } from "./schedule.ts";
 import { type Step, Steps } from "./steps.ts";
@@ -70,6 +69,11 @@ const LEAST_TICKS = 100_000;
 /** The number of jumps in a row with only unreferenced timers, and no step of a goroutine, that is a deadlock. */
 const UNREFERENCED_JUMPS = 10_000;
 const JUMPS_PER_CHECK = 256;
+/** The steps that callbacks get after the program has returned. A loop that polls with `setImmediate` has no last one. */
+const STEPS_AFTER_RETURN = 1000;
+
+const LEAK_ADVICE =
+  '\nThe program returned before its goroutines had ended. Wait for them or cancel them, or pass leaks: "abandon" if they need not end.';
 
 const CALLBACK: AnyGoroutine = { id: 0, name: "a callback" };
 const NOTHING = { describe: () => "" };
@@ -94,6 +98,8 @@ export class Simulation<T> {
   /** Restores the program around the run, and reports the outcome. */
   #leave: () => void = () => {};
   #outcome: Outcome<T> | null = null;
+  /** The number of steps before the program returned. */
+  #returnedAt = 0;
   /** The offset after the latest step, and the batches of ticks since then. */
   #offset = DRAINED;
   #tickBatches = 0;
@@ -140,6 +146,10 @@ export class Simulation<T> {
     return this.#platform.loop?.pending() ?? [];
   }
 
+  get droppedOthers(): number {
+    return this.#clock.timerCount + this.dropped.filter(({ kind }) => kind === "").length;
+  }
+
   /** Runs the program to its end. */
   run(mainOf: MainOf<T>): Promise<Outcome<T>> {
     return new Promise((resolve) => {
@@ -147,6 +157,7 @@ export class Simulation<T> {
         this.#enter(resolve);
         const main = mainOf((value) => {
           this.#outcome ??= { value };
+          this.#returnedAt = this.steps;
         });
         if (this.#strategy.order === "real") this.#steps.beginSlices();
         this.#start(main);
@@ -240,7 +251,9 @@ export class Simulation<T> {
   /** Fails the run if `count` is above `limit`. Returns whether it is. */
   #exceeds(count: number, limit: number, unit: string): boolean {
     if (count <= limit) return false;
-    this.#failWithDump((origin, text) => new StepLimitError(origin, limit, text, unit));
+    const isLeak = this.#outcome !== null && this.#options.leaks === "fail" && liveCount() > 0;
+    const note = isLeak ? LEAK_ADVICE : "";
+    this.#failWithDump((origin, text) => new StepLimitError(origin, limit, text, unit, note));
     return true;
   }
 
@@ -317,11 +330,10 @@ export class Simulation<T> {
 
   #over(): boolean {
     if (this.#outcome === null) return false;
-    return (
-      "error" in this.#outcome ||
-      this.#options.leaks === "abandon" ||
-      (this.#steps.isIdle && this.#awaitingRest.empty)
-    );
+    if ("error" in this.#outcome || this.#options.leaks === "abandon") return true;
+    if (this.#steps.isIdle) return this.#awaitingRest.empty;
+    const lastStep = Math.min(this.#returnedAt + STEPS_AFTER_RETURN, this.#options.maxSteps);
+    return this.steps >= lastStep && liveCount() === 0;
   }
 
   /** With no step possible: fails the run, moves the clock, or wakes callers of `allBlocked` and returns true. */
@@ -361,7 +373,9 @@ export class Simulation<T> {
     for (const [{ error }, heading] of unreportedInSimulation) this.#rejected(error, heading);
     this.#transcript?.endStep();
     if (this.#options.leaks === "fail" && liveCount() > 0) {
-      this.#failWithDump((origin, text) => new LeakError(text, `\n(${replay(origin)})`));
+      this.#failWithDump(
+        (origin, text) => new LeakError(text, `\n${LEAK_ADVICE}\n(${replay(origin)})`),
+      );
     }
     if (this.#strategy.defersIOCheck && this.#jumps > 0) {
       this.needsRecheck = realRequests(this.#requestsOutside).length > 0;

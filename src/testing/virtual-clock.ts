@@ -117,6 +117,11 @@ export class VirtualClock implements Clock {
     return this.#heap.length;
   }
 
+  /** The number of timers, without alarms, whose time has not come. */
+  get timerCount(): number {
+    return this.#heap.reduce((count, { isAlarm }) => (isAlarm ? count : count + 1), 0);
+  }
+
   dueAt(index: number): Due {
     return this.#due[index] as Due;
   }

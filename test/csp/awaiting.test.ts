@@ -35,14 +35,18 @@ describe("awaiting", () => {
       settle = resolve;
     });
     const log: string[] = [];
-    await simulate(1, async () => {
-      go(function* () {
-        log.push("waits");
-        yield* awaiting(promise);
-        log.push("goes on");
-      });
-      await sleep(1);
-    });
+    await simulate(
+      1,
+      async () => {
+        go(function* () {
+          log.push("waits");
+          yield* awaiting(promise);
+          log.push("goes on");
+        });
+        await sleep(1);
+      },
+      { leaks: "abandon" },
+    );
     settle();
     await sleep(1);
     expect(log).toEqual(["waits"]);
@@ -107,13 +111,17 @@ describe("awaiting", () => {
   });
 
   it("appears in a goroutine dump as [await]", async () => {
-    await simulate(1, async () => {
-      go(function* waits() {
-        yield* awaiting(new Promise(() => {}));
-      });
-      await sleep(1);
-      expect(dump()).toMatch(/goroutine \d+ \[await\]: waits/);
-    });
+    await simulate(
+      1,
+      async () => {
+        go(function* waits() {
+          yield* awaiting(new Promise(() => {}));
+        });
+        await sleep(1);
+        expect(dump()).toMatch(/goroutine \d+ \[await\]: waits/);
+      },
+      { leaks: "abandon" },
+    );
   });
 });
 

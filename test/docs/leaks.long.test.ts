@@ -33,12 +33,6 @@ if (isMainThread) {
   };
 }`;
 
-/** A simulation has goroutines of its own, so programs get this in place of goroutine-kit/testing. */
-const STRICT_TESTING = `import * as testing from "goroutine-kit/testing";
-export * from "goroutine-kit/testing";
-export const simulate = (seed, fn, options) => testing.simulate(seed, fn, { leaks: "fail", ...options });
-export const explore = (seeds, fn, options) => testing.explore(seeds, fn, { leaks: "fail", ...options });`;
-
 /** The programs of pages whose lesson is a deadlock. */
 const DEADLOCKS = /philosophers-deadlock|programs\/philosophers/;
 
@@ -68,14 +62,13 @@ const folder = programFolder();
 
 beforeAll(() => {
   writeProgram(join(folder, "guard.ts"), GUARD);
-  writeProgram(join(folder, "strict-testing.ts"), STRICT_TESTING);
 });
 
 afterAll(() => rmSync(folder, { recursive: true }));
 
 function runGuarded({ title, source }: Program, env: NodeJS.ProcessEnv = {}): Promise<Ended> {
   const file = join(folder, title.replace(/\W/g, "-"));
-  writeProgram(`${file}.ts`, source.replaceAll('"goroutine-kit/testing"', '"./strict-testing.js"'));
+  writeProgram(`${file}.ts`, source);
   return runNode(["--import", pathToFileURL(join(folder, "guard.js")).href, `${file}.js`], env);
 }
 

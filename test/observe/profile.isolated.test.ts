@@ -9,20 +9,24 @@ import { clockMoved, swapClock } from "../../src/runtime/clock.ts";
 import { simulate } from "../../src/testing/index.ts";
 
 it("a profile counts goroutines by name and wait reason, with the longest wait", async () => {
-  const profile = await simulate(1, async () => {
-    const jobs = chan<number>();
-    for (let n = 0; n < 3; n++) {
-      go(async function worker() {
-        await jobs.recv();
+  const profile = await simulate(
+    1,
+    async () => {
+      const jobs = chan<number>();
+      for (let n = 0; n < 3; n++) {
+        go(async function worker() {
+          await jobs.recv();
+        });
+        await sleep(1000);
+      }
+      go(function* ticker() {
+        for (;;) yield* gen.sleep(10_000);
       });
-      await sleep(1000);
-    }
-    go(function* ticker() {
-      for (;;) yield* gen.sleep(10_000);
-    });
-    await sleep(2000);
-    return goroutineProfile();
-  });
+      await sleep(2000);
+      return goroutineProfile();
+    },
+    { leaks: "abandon" },
+  );
   const expected: GoroutineProfile = {
     total: 5,
     goroutines: [
@@ -41,14 +45,18 @@ it("a profile counts goroutines by name and wait reason, with the longest wait",
 });
 
 it("a profile shows no waiting time for a short wait during which a second begins", async () => {
-  const { goroutines } = await simulate(1, async () => {
-    await sleep(999);
-    go(async function waits() {
-      await chan().recv();
-    });
-    await sleep(2);
-    return goroutineProfile();
-  });
+  const { goroutines } = await simulate(
+    1,
+    async () => {
+      await sleep(999);
+      go(async function waits() {
+        await chan().recv();
+      });
+      await sleep(2);
+      return goroutineProfile();
+    },
+    { leaks: "abandon" },
+  );
   expect(goroutines).toContainEqual(expect.objectContaining({ name: "waits", longestSeconds: 0 }));
 });
 

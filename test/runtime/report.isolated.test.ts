@@ -20,11 +20,15 @@ import { describe, expect, it } from "vitest";
 
 /** Returns a dump taken `waitMs` after the goroutines that `start` starts have blocked. */
 function dumpAfter(start: () => void, waitMs = 0): Promise<string> {
-  return simulate(1, async () => {
-    start();
-    await sleep(waitMs + 1);
-    return dump();
-  });
+  return simulate(
+    1,
+    async () => {
+      start();
+      await sleep(waitMs + 1);
+      return dump();
+    },
+    { leaks: "abandon" },
+  );
 }
 
 describe("a dump", () => {

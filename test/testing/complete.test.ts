@@ -21,10 +21,10 @@ function planOf(text: string): Plan {
 /** Returns whether the search was complete. */
 async function checkLaw(plan: Plan, maxSchedules: number, seeds: number): Promise<boolean> {
   const program = programOf(plan);
-  const { complete, outcomes } = await exploreAll(program, { maxSchedules });
+  const { complete, outcomes } = await exploreAll(program, { leaks: "abandon", maxSchedules });
   if (!complete) return false;
   for (const range of [10, { from: 1e10, to: 1e10 + seeds }]) {
-    const seeded = await explore(range, program);
+    const seeded = await explore(range, program, { leaks: "abandon" });
     expect([...seeded.outcomes].filter(([text]) => !outcomes.has(text))).toEqual([]);
   }
   const hasTimers = /sleep|timeout/.test(JSON.stringify(plan));

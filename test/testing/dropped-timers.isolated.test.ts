@@ -2,6 +2,7 @@
 // @module-tag slow-platform
 
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
+import { afterFunc, background, withTimeout } from "../../src/index.ts";
 import { explore, exploreAll, type Program, randomBelow } from "../../src/testing/index.ts";
 import { spyOnWarnings } from "../runtime/warnings.ts";
 
@@ -264,5 +265,46 @@ describe.each<[string, (program: Program<unknown>) => Promise<unknown>]>([
     const watchdog = vi.fn<() => void>();
     await tryAll(() => void setTimeout(watchdog, 5000).unref());
     expect(watchdog).not.toHaveBeenCalled();
+  });
+});
+
+/** A clock that is cached until the timer that `later` starts forgets it. */
+function cachedUntil(later: (forget: () => void) => unknown): () => number {
+  let cached: number | undefined;
+  return () => {
+    if (cached === undefined) later(() => (cached = undefined));
+    return (cached ??= Date.now());
+  };
+}
+
+describe("the search of exploreAll", () => {
+  it.each<[string, () => () => unknown]>([
+    ["an interval", () => tickingClock("interval")],
+    ["a timeout that restarts itself", () => tickingClock("chain", 100)],
+    ["a timeout that no run reaches", () => forgettingClock(false)],
+    ["a timeout behind a promise", () => cachedUntil((forget) => wait(1000).then(forget))],
+    ["a timer of this package", () => cachedUntil((forget) => afterFunc(1000, forget))],
+  ])("is not complete if its runs depend on %s", async (_name, make) => {
+    expect(await exploreAll(calling(make(), 1, 250))).toMatchObject({ complete: false });
+  });
+
+  it("is not complete if only a later schedule drops such a timer", async () => {
+    const clock = cachedUntil((forget) => afterFunc(1000, forget));
+    const program = () => void (randomBelow(4) === 2 && clock());
+    expect(await exploreAll(program)).toMatchObject({ complete: false });
+  });
+
+  it("is complete if each run drops timers of its own", async () => {
+    const program = () => {
+      setTimeout(() => {}, 5000);
+      withTimeout(background(), 9000);
+      return randomBelow(2);
+    };
+    expect(await exploreAll(program)).toMatchObject({ complete: true });
+  });
+
+  it("is complete if a package's timeout is fired at the end of each run", async () => {
+    const program = expiring(forgettingClock(false), -1);
+    expect(await exploreAll(program)).toMatchObject({ complete: true });
   });
 });

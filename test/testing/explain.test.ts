@@ -55,10 +55,10 @@ it.each([
   ["a plain await", async () => {}, "all.go(withdraw);"],
 ])("shrinks a race at %s to a switch or two, which replay it", async (_, query, line) => {
   const bank = noisyBank(query);
-  const { seed, switches, message } = await failureOf(explore(300, bank, { leaks: "fail" }));
+  const { seed, switches, message } = await failureOf(explore(300, bank, { leaks: "abandon" }));
   expect(switches?.split(" ").length).toBeLessThanOrEqual(2);
   expect(message).toContain(
-    `await simulate(${seed}, bank, { leaks: "fail", switches: "${switches}" });`,
+    `await simulate(${seed}, bank, { leaks: "abandon", switches: "${switches}" });`,
   );
   expect(linesIn(message)).toContain(line);
   await expect(simulate(seed, bank, { switches })).rejects.toThrow("overdrawn");
@@ -114,8 +114,8 @@ it("tells the user's files from its own under a path with spaces and parentheses
 });
 
 describe.each([
-  ["explore", (fn: () => Promise<void>) => explore(100, fn, { leaks: "fail" })],
-  ["exploreAll", (fn: () => Promise<void>) => exploreAll(fn, { leaks: "fail" })],
+  ["explore", (fn: () => Promise<void>) => explore(100, fn)],
+  ["exploreAll", (fn: () => Promise<void>) => exploreAll(fn)],
 ])("the error of %s", (_, run) => {
   /** Checks that each goroutine of the report has the same wait as in its last step. */
   function expectOneNumbering(message: string): void {

@@ -93,25 +93,37 @@ describe("the program outside a simulation", () => {
       await endless();
     });
     await settle();
-    await simulate(1, async () => {
-      go(endless);
-      await sleep(1);
-    });
+    await simulate(
+      1,
+      async () => {
+        go(endless);
+        await sleep(1);
+      },
+      { leaks: "abandon" },
+    );
     expect(dump()).toContain("select (no cases)");
-    await simulate(2, async () => {
-      go(endless);
-      await sleep(1);
-      expect(dump()).toContain("select (no cases)");
-    });
+    await simulate(
+      2,
+      async () => {
+        go(endless);
+        await sleep(1);
+        expect(dump()).toContain("select (no cases)");
+      },
+      { leaks: "abandon" },
+    );
   });
 
   it("fires timers that came due during a simulation after it", async () => {
     const fired = chan<string>(1);
     afterFunc(1, () => fired.send("fired"));
-    const inside = await simulate(1, async () => {
-      await external(() => new Promise((resolve) => setTimeout(resolve, 20)));
-      return fired.len;
-    });
+    const inside = await simulate(
+      1,
+      async () => {
+        await external(() => new Promise((resolve) => setTimeout(resolve, 20)));
+        return fired.len;
+      },
+      { leaks: "abandon" },
+    );
     expect(inside).toBe(0);
     expect(await fired.recv()).toBe("fired");
   });
@@ -121,23 +133,27 @@ describe("a goroutine that a simulation leaves behind", () => {
   it("receives no value that is sent outside", async () => {
     let received = false;
     let leaked: Chan<number> | undefined;
-    await simulate(1, async () => {
-      const ch = chan<number>();
-      leaked = ch;
-      go(async () => {
-        await ch.recv();
-        received = true;
-      });
-      go(function* () {
-        yield* gen.recv(ch);
-        received = true;
-      });
-      go(async () => {
-        await select({ value: recv(ch), never: null });
-        received = true;
-      });
-      await sleep(1);
-    });
+    await simulate(
+      1,
+      async () => {
+        const ch = chan<number>();
+        leaked = ch;
+        go(async () => {
+          await ch.recv();
+          received = true;
+        });
+        go(function* () {
+          yield* gen.recv(ch);
+          received = true;
+        });
+        go(async () => {
+          await select({ value: recv(ch), never: null });
+          received = true;
+        });
+        await sleep(1);
+      },
+      { leaks: "abandon" },
+    );
     expect(leaked?.trySend(1)).toBe(false);
     leaked?.close();
     await settle();
@@ -146,12 +162,16 @@ describe("a goroutine that a simulation leaves behind", () => {
 
   it("receives no value for a wait that it has not awaited", async () => {
     let leaked: Chan<number> | undefined;
-    await simulate(1, async () => {
-      const ch = chan<number>();
-      leaked = ch;
-      go(() => void ch.recv());
-      await sleep(1);
-    });
+    await simulate(
+      1,
+      async () => {
+        const ch = chan<number>();
+        leaked = ch;
+        go(() => void ch.recv());
+        await sleep(1);
+      },
+      { leaks: "abandon" },
+    );
     expect(leaked?.trySend(1)).toBe(false);
   });
 
@@ -159,13 +179,17 @@ describe("a goroutine that a simulation leaves behind", () => {
     const shared = chan<string>();
     const outside = shared.recv();
     await settle();
-    await simulate(1, async () => {
-      go(() => shared.recv());
-      go(async () => {
-        await select({ word: recv(shared) });
-      });
-      await sleep(1);
-    });
+    await simulate(
+      1,
+      async () => {
+        go(() => shared.recv());
+        go(async () => {
+          await select({ word: recv(shared) });
+        });
+        await sleep(1);
+      },
+      { leaks: "abandon" },
+    );
     expect(shared.trySend("to the one outside")).toBe(true);
     expect(shared.trySend("to nobody")).toBe(false);
     expect(await outside).toBe("to the one outside");
@@ -175,23 +199,27 @@ describe("a goroutine that a simulation leaves behind", () => {
     let woken = false;
     const controller = new AbortController();
     const { signal } = controller;
-    await simulate(1, async () => {
-      const ch = chan<number>();
-      const wake = () => {
-        woken = true;
-      };
-      go(() => ch.recv(signal).then(wake, wake));
-      go(() => sleep(5, signal).then(wake, wake));
-      go(() => select({ value: recv(ch) }, signal).then(wake, wake));
-      go(function* () {
-        try {
-          yield* gen.recv(ch, signal);
-        } finally {
-          wake();
-        }
-      });
-      await sleep(1);
-    });
+    await simulate(
+      1,
+      async () => {
+        const ch = chan<number>();
+        const wake = () => {
+          woken = true;
+        };
+        go(() => ch.recv(signal).then(wake, wake));
+        go(() => sleep(5, signal).then(wake, wake));
+        go(() => select({ value: recv(ch) }, signal).then(wake, wake));
+        go(function* () {
+          try {
+            yield* gen.recv(ch, signal);
+          } finally {
+            wake();
+          }
+        });
+        await sleep(1);
+      },
+      { leaks: "abandon" },
+    );
     controller.abort();
     await settle();
     expect(woken).toBe(false);
@@ -201,17 +229,21 @@ describe("a goroutine that a simulation leaves behind", () => {
     const before = NumGoroutine();
     let settleForeign = () => {};
     let resumed = false;
-    await simulate(1, async () => {
-      const foreign = new Promise<void>((resolve) => {
-        settleForeign = resolve;
-      });
-      go(async () => {
-        await foreign;
-        resumed = true;
-        throw new Error("must not be reported as a panic");
-      });
-      await sleep(1);
-    });
+    await simulate(
+      1,
+      async () => {
+        const foreign = new Promise<void>((resolve) => {
+          settleForeign = resolve;
+        });
+        go(async () => {
+          await foreign;
+          resumed = true;
+          throw new Error("must not be reported as a panic");
+        });
+        await sleep(1);
+      },
+      { leaks: "abandon" },
+    );
     const survivor = chan<number>();
     go(async function survives() {
       await survivor.recv();
@@ -236,9 +268,9 @@ describe("a goroutine that a simulation leaves behind", () => {
       });
       await sleep(3);
     };
-    await simulate(1, endless);
+    await simulate(1, endless, { leaks: "abandon" });
     const once = steps;
-    await simulate(1, endless);
+    await simulate(1, endless, { leaks: "abandon" });
     expect(steps).toBe(2 * once);
   });
 });
@@ -255,7 +287,9 @@ describe("external", () => {
       });
       const startMs = now();
       const value = await external(() => new Promise((resolve) => setTimeout(resolve, 5, "read")));
-      return { value, passedMs: now() - startMs, log };
+      const seen = { value, passedMs: now() - startMs, log: [...log] };
+      await sleep(10);
+      return seen;
     });
     expect(result).toEqual({ value: "read", passedMs: 0, log: [] });
   });

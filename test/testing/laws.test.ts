@@ -143,8 +143,8 @@ describe("every simulation", () => {
   it("has the same transcript if it runs again with its seed", async () => {
     await fc.assert(
       fc.asyncProperty(seed, scenario, async (seed, scenario) => {
-        const first = await record(seed, programOf(scenario));
-        expect(await record(seed, programOf(scenario))).toEqual(first);
+        const first = await record(seed, programOf(scenario), { leaks: "abandon" });
+        expect(await record(seed, programOf(scenario), { leaks: "abandon" })).toEqual(first);
       }),
     );
   });
@@ -152,7 +152,7 @@ describe("every simulation", () => {
   it("neither loses nor duplicates values", async () => {
     await fc.assert(
       fc.asyncProperty(seed, scenario, async (seed, scenario) => {
-        const { sent, received } = await simulate(seed, programOf(scenario));
+        const { sent, received } = await simulate(seed, programOf(scenario), { leaks: "abandon" });
         expect(new Set(received).size).toBe(received.length);
         expect(received).toEqual(expect.arrayContaining(sent));
       }),
@@ -162,7 +162,7 @@ describe("every simulation", () => {
   it("never moves time backwards", async () => {
     await fc.assert(
       fc.asyncProperty(seed, scenario, async (seed, scenario) => {
-        const { timesMs } = await simulate(seed, programOf(scenario));
+        const { timesMs } = await simulate(seed, programOf(scenario), { leaks: "abandon" });
         expect(timesMs).toEqual(timesMs.toSorted((a, b) => a - b));
       }),
     );

@@ -69,7 +69,7 @@ describe.each(explorations)(
   },
 );
 
-it("immediates after the end of a run do not change its outcome, and stop", async () => {
+it("immediates after the end of an abandoned run do not change its outcome, and stop", async () => {
   let polls = 0;
   const program = () => {
     const events = ["returned"];
@@ -83,7 +83,9 @@ it("immediates after the end of a run do not change its outcome, and stop", asyn
     setImmediate(poll);
     return events;
   };
-  expect([...(await explore(3, program)).outcomes.keys()]).toEqual(['["returned"]']);
+  expect([...(await explore(3, program, { leaks: "abandon" })).outcomes.keys()]).toEqual([
+    '["returned"]',
+  ]);
   const before = polls;
   await new Promise(setImmediate);
   expect(polls).toBe(before);

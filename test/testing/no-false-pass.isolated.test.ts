@@ -234,7 +234,7 @@ it("a run in the real order ends although goroutines are busy, and leaves none r
     });
     await sleep(5);
   };
-  await explore(1, program, { stepMs: 1 });
+  await explore(1, program, { leaks: "abandon", stepMs: 1 });
   await expect(simulate(2e10, program, { maxSteps: 10_000 })).rejects.toThrow("maxSteps");
   const before = spins;
   await new Promise((resolve) => setImmediate(resolve));

@@ -48,7 +48,7 @@ async function mixedProgram(): Promise<string> {
     });
   }
   go(function* receiver() {
-    for (;;) {
+    while (log.length < 12) {
       const event = yield* gen.select({ number: gen.recv(numbers), done: gen.recv(done) });
       log.push(`${event.case} ${event.value}`);
     }

@@ -3,10 +3,23 @@
 import { stat } from "node:fs/promises";
 import { describe, expect, expectTypeOf, it } from "vitest";
 import * as gen from "../../src/gen.ts";
-import { chan, Goexit, go, now, PanicError, recv, select, since, sleep } from "../../src/index.ts";
+import {
+  chan,
+  Goexit,
+  Gosched,
+  go,
+  now,
+  PanicError,
+  recv,
+  select,
+  since,
+  sleep,
+} from "../../src/index.ts";
 import {
   ConcurrentSimulationError,
   DeadlockError,
+  explore,
+  exploreAll,
   external,
   LeakError,
   OptionError,
@@ -146,14 +159,18 @@ describe("simulate", () => {
     expect(reason).toBe("enough");
   });
 
-  it("ends with the main goroutine, without waiting for the others", async () => {
+  it("ends with the main goroutine if it may abandon the others", async () => {
     let ran = false;
-    await simulate(1, async () => {
-      go(async () => {
-        await sleep(1);
-        ran = true;
-      });
-    });
+    await simulate(
+      1,
+      async () => {
+        go(async () => {
+          await sleep(1);
+          ran = true;
+        });
+      },
+      { leaks: "abandon" },
+    );
     expect(ran).toBe(false);
   });
 });
@@ -326,39 +343,29 @@ describe("a simulation that fails", () => {
   });
 });
 
-describe('the option leaks: "fail"', () => {
-  const options: SimulateOptions = { leaks: "fail" };
-
+describe("goroutines that are left when main returns", () => {
   it("lets runnable goroutines end after main has returned", async () => {
     let ended = 0;
-    await simulate(
-      1,
-      async () => {
-        const done = chan<number>();
-        for (let i = 0; i < 5; i++) {
-          go(async () => {
-            await done.recv();
-            ended++;
-          });
-        }
-        go(() => done.close());
-      },
-      options,
-    );
+    await simulate(1, async () => {
+      const done = chan<number>();
+      for (let i = 0; i < 5; i++) {
+        go(async () => {
+          await done.recv();
+          ended++;
+        });
+      }
+      go(() => done.close());
+    });
     expect(ended).toBe(5);
   });
 
   it("rejects with a LeakError that shows where each leaked goroutine waits", async () => {
     const failure = await failureOf(
-      simulate(
-        3,
-        async () => {
-          go(async function leaker() {
-            await chan().recv();
-          });
-        },
-        options,
-      ),
+      simulate(3, async () => {
+        go(async function leaker() {
+          await chan().recv();
+        });
+      }),
     );
     expect(failure).toBeInstanceOf(LeakError);
     expect((failure as LeakError).dump).toContain(
@@ -371,7 +378,7 @@ describe('the option leaks: "fail"', () => {
     const program = async () => {
       go(() => sleep(1));
     };
-    await expect(simulate(1, program, options)).rejects.toThrow("sleep on a timer of 1 ms");
+    await expect(simulate(1, program)).rejects.toThrow("sleep on a timer of 1 ms");
   });
 
   it("rejects with a panic that occurs after main has returned", async () => {
@@ -380,7 +387,38 @@ describe('the option leaks: "fail"', () => {
         throw new RangeError("late");
       });
     };
-    await expect(simulate(1, program, options)).rejects.toThrow(PanicError);
+    await expect(simulate(1, program)).rejects.toThrow(PanicError);
+  });
+
+  it.each<[string, (program: () => void, options?: SimulateOptions) => Promise<unknown>]>([
+    ["simulate", (program, options) => simulate(1, program, options)],
+    ["record", (program, options) => record(1, program, options)],
+    ["explore", (program, options) => explore(3, program, options)],
+    ["exploreAll", (program, options) => exploreAll(program, options)],
+  ])("fail %s, whose error names the option that allows them", async (_name, run) => {
+    const program = () => go(() => sleep(1));
+    await expect(run(program)).rejects.toThrow('pass leaks: "abandon"');
+    await expect(run(program, { leaks: "abandon" })).resolves.not.toBeInstanceOf(Error);
+  });
+
+  it("names that option too if one never blocks", async () => {
+    const program = () =>
+      go(async () => {
+        for (;;) await Gosched();
+      });
+    await expect(simulate(1, program, { maxSteps: 100 })).rejects.toThrow(
+      /maxSteps.*\n.*pass leaks: "abandon"/,
+    );
+  });
+
+  it("includes one that a pending immediate starts", async () => {
+    const program = () => void setImmediate(() => go(() => sleep(1)));
+    await expect(simulate(1, program)).rejects.toThrow(LeakError);
+  });
+
+  it.each([undefined, 50])("excludes a loop of immediates, with maxSteps: %s", async (maxSteps) => {
+    const poll = (): void => void setImmediate(poll);
+    await expect(simulate(1, poll, { maxSteps })).resolves.toBeUndefined();
   });
 });
 

@@ -6,17 +6,21 @@ import { afterFunc, chan, go, recv, select, sleep } from "../../src/index.ts";
 import { record, simulate } from "../../src/testing/index.ts";
 
 it("shows the time and the goroutine of each step, and the waits before and after it", async () => {
-  const { transcript } = await record(1, async () => {
-    const numbers = chan<number>();
-    go(function* counter() {
-      for (let i = 0; ; i++) {
-        yield* gen.sleep(10);
-        yield* gen.send(numbers, i);
-      }
-    });
-    await sleep(5);
-    await select({ number: recv(numbers), never: recv(chan(3)) });
-  });
+  const { transcript } = await record(
+    1,
+    async () => {
+      const numbers = chan<number>();
+      go(function* counter() {
+        for (let i = 0; ; i++) {
+          yield* gen.sleep(10);
+          yield* gen.send(numbers, i);
+        }
+      });
+      await sleep(5);
+      await select({ number: recv(numbers), never: recv(chan(3)) });
+    },
+    { leaks: "abandon" },
+  );
   expect(transcript.split("\n")).toEqual([
     "1  0 ms  goroutine 1 (main) starts; waits: sleep on a timer of 5 ms",
     "2  0 ms  goroutine 2 (counter) starts; waits: sleep on a timer of 10 ms",

@@ -97,36 +97,40 @@ describe.each([
   it("for random puts and gets", async () => {
     await fc.assert(
       fc.asyncProperty(fc.nat(), fc.nat(3), operationsOfQueue, (seed, maxsize, program) =>
-        simulate(seed, async () => {
-          const q = new Kind(maxsize);
-          const model = new QueueModel(maxsize, next);
-          const operations = new Operations();
-          const results: [result: unknown, expected: unknown][] = [];
-          for (const step of program) {
-            if (step.kind === "put")
-              model.putters.push([operations.start(() => q.put(step.value)), step.value]);
-            else if (step.kind === "get") model.getters.push(operations.start(() => q.get()));
-            else if (step.kind === "putNowait") {
-              const fits = !model.full;
-              results.push([resultOf(() => q.putNowait(step.value)), fits ? undefined : "Full"]);
-              if (fits) model.values.push(step.value);
-            } else {
-              const has = model.values.length > 0;
-              results.push([resultOf(() => q.getNowait()), has ? model.take() : "Empty"]);
+        simulate(
+          seed,
+          async () => {
+            const q = new Kind(maxsize);
+            const model = new QueueModel(maxsize, next);
+            const operations = new Operations();
+            const results: [result: unknown, expected: unknown][] = [];
+            for (const step of program) {
+              if (step.kind === "put")
+                model.putters.push([operations.start(() => q.put(step.value)), step.value]);
+              else if (step.kind === "get") model.getters.push(operations.start(() => q.get()));
+              else if (step.kind === "putNowait") {
+                const fits = !model.full;
+                results.push([resultOf(() => q.putNowait(step.value)), fits ? undefined : "Full"]);
+                if (fits) model.values.push(step.value);
+              } else {
+                const has = model.values.length > 0;
+                results.push([resultOf(() => q.getNowait()), has ? model.take() : "Empty"]);
+              }
+              model.settle();
+              await othersBlocked();
+              expect(results.map(([result]) => result)).toEqual(
+                results.map(([, expected]) => expected),
+              );
+              expect(byNumber(operations.ended)).toEqual(byNumber(model.ended));
+              expect([q.qsize(), q.empty(), q.full()]).toEqual([
+                model.values.length,
+                model.values.length === 0,
+                model.full,
+              ]);
             }
-            model.settle();
-            await othersBlocked();
-            expect(results.map(([result]) => result)).toEqual(
-              results.map(([, expected]) => expected),
-            );
-            expect(byNumber(operations.ended)).toEqual(byNumber(model.ended));
-            expect([q.qsize(), q.empty(), q.full()]).toEqual([
-              model.values.length,
-              model.values.length === 0,
-              model.full,
-            ]);
-          }
-        }),
+          },
+          { leaks: "abandon" },
+        ),
       ),
       { numRuns: 60 },
     );
@@ -181,48 +185,52 @@ describe.each([
   it("for random acquires and releases", async () => {
     await fc.assert(
       fc.asyncProperty(fc.nat(), fc.nat(3), operationsOfSemaphore, (seed, initial, program) =>
-        simulate(seed, async () => {
-          const semaphore = new Kind(initial);
-          const operations = new Operations();
-          const results: [result: unknown, expected: unknown][] = [];
-          const ended: [number, unknown][] = [];
-          let value = initial;
-          let nowMs = 0;
-          let waiting: { operation: number; endMs: number }[] = [];
-          for (const step of program) {
-            if (step.kind === "acquire" || step.kind === "acquireFor") {
-              const ms = step.kind === "acquire" ? undefined : step.ms;
-              const operation = operations.start(
-                async () => (await semaphore.acquire(ms)) !== false,
+        simulate(
+          seed,
+          async () => {
+            const semaphore = new Kind(initial);
+            const operations = new Operations();
+            const results: [result: unknown, expected: unknown][] = [];
+            const ended: [number, unknown][] = [];
+            let value = initial;
+            let nowMs = 0;
+            let waiting: { operation: number; endMs: number }[] = [];
+            for (const step of program) {
+              if (step.kind === "acquire" || step.kind === "acquireFor") {
+                const ms = step.kind === "acquire" ? undefined : step.ms;
+                const operation = operations.start(
+                  async () => (await semaphore.acquire(ms)) !== false,
+                );
+                waiting.push({ operation, endMs: nowMs + (ms ?? Number.POSITIVE_INFINITY) });
+              } else if (step.kind === "tryAcquire") {
+                results.push([semaphore.tryAcquire() !== false, value > 0]);
+                if (value > 0) value--;
+              } else if (step.kind === "release") {
+                const fits = value + step.n <= initial + room;
+                results.push([
+                  resultOf(() => semaphore.release(step.n)),
+                  fits ? undefined : "ValueError",
+                ]);
+                if (fits) value += step.n;
+              } else {
+                await sleep(1);
+                nowMs++;
+                for (const w of waiting) if (w.endMs <= nowMs) ended.push([w.operation, false]);
+                waiting = waiting.filter((w) => w.endMs > nowMs);
+              }
+              while (value > 0 && waiting.length > 0) {
+                value--;
+                ended.push([(waiting.shift() as { operation: number }).operation, true]);
+              }
+              await othersBlocked();
+              expect(results.map(([result]) => result)).toEqual(
+                results.map(([, expected]) => expected),
               );
-              waiting.push({ operation, endMs: nowMs + (ms ?? Number.POSITIVE_INFINITY) });
-            } else if (step.kind === "tryAcquire") {
-              results.push([semaphore.tryAcquire() !== false, value > 0]);
-              if (value > 0) value--;
-            } else if (step.kind === "release") {
-              const fits = value + step.n <= initial + room;
-              results.push([
-                resultOf(() => semaphore.release(step.n)),
-                fits ? undefined : "ValueError",
-              ]);
-              if (fits) value += step.n;
-            } else {
-              await sleep(1);
-              nowMs++;
-              for (const w of waiting) if (w.endMs <= nowMs) ended.push([w.operation, false]);
-              waiting = waiting.filter((w) => w.endMs > nowMs);
+              expect(byNumber(operations.ended)).toEqual(byNumber(ended));
             }
-            while (value > 0 && waiting.length > 0) {
-              value--;
-              ended.push([(waiting.shift() as { operation: number }).operation, true]);
-            }
-            await othersBlocked();
-            expect(results.map(([result]) => result)).toEqual(
-              results.map(([, expected]) => expected),
-            );
-            expect(byNumber(operations.ended)).toEqual(byNumber(ended));
-          }
-        }),
+          },
+          { leaks: "abandon" },
+        ),
       ),
       { numRuns: 100 },
     );
@@ -242,55 +250,59 @@ describe("an RLock behaves like an owner and a depth", () => {
   it("for random operations of three threads", async () => {
     await fc.assert(
       fc.asyncProperty(fc.nat(), operationsOfRLock, (seed, program) =>
-        simulate(seed, async () => {
-          const lock = new RLock();
-          const inboxes = [0, 1, 2].map(() => new Queue<() => unknown>());
-          const results: unknown[][] = [[], [], []];
-          for (const [index, inbox] of inboxes.entries()) {
-            const thread = new Thread({
-              daemon: true,
-              target: async () => {
-                for (;;) {
-                  const operation = await inbox.get();
-                  results[index]?.push(
-                    await (async () => operation())().catch((e: Error) => e.name),
-                  );
-                }
-              },
-            });
-            thread.start();
-          }
-          const expected: unknown[][] = [[], [], []];
-          const waiting: number[] = [];
-          let owner: number | null = null;
-          let depth = 0;
-          for (const { thread, kind } of program) {
-            if (waiting.includes(thread)) continue; // it is blocked, and can do nothing
-            const isOwner: boolean = owner === thread;
-            if (kind === "acquire") {
-              inboxes[thread]?.putNowait(() => lock.acquire().then(Boolean));
-              waiting.push(thread);
-            } else if (kind === "tryAcquire") {
-              inboxes[thread]?.putNowait(() => lock.tryAcquire() !== false);
-              const got = owner === null || isOwner;
-              expected[thread]?.push(got);
-              if (got) [owner, depth] = [thread, isOwner ? depth + 1 : 1];
-            } else {
-              inboxes[thread]?.putNowait(() => lock.release());
-              expected[thread]?.push(isOwner ? undefined : "RuntimeError");
-              if (isOwner && --depth === 0) owner = null;
+        simulate(
+          seed,
+          async () => {
+            const lock = new RLock();
+            const inboxes = [0, 1, 2].map(() => new Queue<() => unknown>());
+            const results: unknown[][] = [[], [], []];
+            for (const [index, inbox] of inboxes.entries()) {
+              const thread = new Thread({
+                daemon: true,
+                target: async () => {
+                  for (;;) {
+                    const operation = await inbox.get();
+                    results[index]?.push(
+                      await (async () => operation())().catch((e: Error) => e.name),
+                    );
+                  }
+                },
+              });
+              thread.start();
             }
-            for (const next of waiting.slice()) {
-              if (owner !== null && owner !== next) continue;
-              [owner, depth] = [next, owner === next ? depth + 1 : 1];
-              waiting.splice(waiting.indexOf(next), 1);
-              expected[next]?.push(true);
+            const expected: unknown[][] = [[], [], []];
+            const waiting: number[] = [];
+            let owner: number | null = null;
+            let depth = 0;
+            for (const { thread, kind } of program) {
+              if (waiting.includes(thread)) continue; // it is blocked, and can do nothing
+              const isOwner: boolean = owner === thread;
+              if (kind === "acquire") {
+                inboxes[thread]?.putNowait(() => lock.acquire().then(Boolean));
+                waiting.push(thread);
+              } else if (kind === "tryAcquire") {
+                inboxes[thread]?.putNowait(() => lock.tryAcquire() !== false);
+                const got = owner === null || isOwner;
+                expected[thread]?.push(got);
+                if (got) [owner, depth] = [thread, isOwner ? depth + 1 : 1];
+              } else {
+                inboxes[thread]?.putNowait(() => lock.release());
+                expected[thread]?.push(isOwner ? undefined : "RuntimeError");
+                if (isOwner && --depth === 0) owner = null;
+              }
+              for (const next of waiting.slice()) {
+                if (owner !== null && owner !== next) continue;
+                [owner, depth] = [next, owner === next ? depth + 1 : 1];
+                waiting.splice(waiting.indexOf(next), 1);
+                expected[next]?.push(true);
+              }
+              await othersBlocked();
+              expect(results).toEqual(expected);
+              expect(lock.locked()).toBe(owner !== null);
             }
-            await othersBlocked();
-            expect(results).toEqual(expected);
-            expect(lock.locked()).toBe(owner !== null);
-          }
-        }),
+          },
+          { leaks: "abandon" },
+        ),
       ),
       { numRuns: 100 },
     );

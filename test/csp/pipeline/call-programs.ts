@@ -250,5 +250,5 @@ class Interpreter {
 }
 
 export function outcomeOf(program: readonly Step[], style: Style): Promise<Outcome> {
-  return simulate(1, () => new Interpreter(style).run(program));
+  return simulate(1, () => new Interpreter(style).run(program), { leaks: "abandon" });
 }

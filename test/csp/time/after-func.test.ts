@@ -30,6 +30,7 @@ describe("AfterFunc", () => {
       afterFunc(0, countDown);
       yield* w.recv(done);
       expect([left, asleep]).toEqual([-1, 10]);
+      yield* w.sleep(1001);
     }),
   );
 

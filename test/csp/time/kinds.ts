@@ -2,7 +2,7 @@
 // virtual time, with several seeds.
 
 import { chan } from "../../../src/index.ts";
-import { DeadlockError, TimeLimitError } from "../../../src/testing/index.ts";
+import { DeadlockError, type SimulateOptions, TimeLimitError } from "../../../src/testing/index.ts";
 import {
   type Body,
   functionOf,
@@ -18,7 +18,7 @@ export { inVirtualTime, type Operations };
 export interface Kind {
   readonly name: string;
   /** Runs `body` once for each seed. Rejects with its error, or with that of another goroutine. */
-  run(body: Body): Promise<void>;
+  run(body: Body, options?: SimulateOptions): Promise<void>;
   /** Runs `body` and returns whether a timer is still pending afterwards. */
   leavesTimer(body: Body): Promise<boolean>;
 }
@@ -27,8 +27,8 @@ function kind(name: string, of: KindOfGoroutine): Kind {
   const fn = (body: Body) => functionOf(body, () => of);
   return {
     name,
-    async run(body) {
-      for (const seed of SEEDS) await inVirtualTime(seed, fn(body));
+    async run(body, options) {
+      for (const seed of SEEDS) await inVirtualTime(seed, fn(body), options);
     },
     async leavesTimer(body) {
       const main = fn(function* (w) {

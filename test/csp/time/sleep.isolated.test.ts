@@ -78,18 +78,21 @@ describe("OverflowSleep", () => {
   it.each(kinds)(
     "does not return early for durations beyond the platform's maximum ($name)",
     ({ run }) =>
-      run(function* (w) {
-        for (const durationMs of huge) {
-          w.go(function* (w) {
-            yield* w.sleep(durationMs);
-            throw new Error(`a sleep of ${durationMs} ms returned`);
-          });
-        }
-        const event = yield* w.select({ huge: recv(after(1e300)), soon: recv(after(25)) });
-        expect(event.case).toBe("soon");
-        yield* w.sleep(2 ** 31 - 26);
-        expect(NumGoroutine()).toBe(1 + huge.length);
-      }),
+      run(
+        function* (w) {
+          for (const durationMs of huge) {
+            w.go(function* (w) {
+              yield* w.sleep(durationMs);
+              throw new Error(`a sleep of ${durationMs} ms returned`);
+            });
+          }
+          const event = yield* w.select({ huge: recv(after(1e300)), soon: recv(after(25)) });
+          expect(event.case).toBe("soon");
+          yield* w.sleep(2 ** 31 - 26);
+          expect(NumGoroutine()).toBe(1 + huge.length);
+        },
+        { leaks: "abandon" },
+      ),
   );
 
   it.each(kinds)("returns at once for very large negative durations ($name)", ({ run }) =>
@@ -183,6 +186,7 @@ describe("a dump", () => {
       await sleep(2000);
       expect(dump()).toContain("[sleep on a timer of 5000 ms, 2 s]: dozer");
       expect(dump()).toContain("[sleep on a timer of 7000 ms, 2 s]: napper");
+      await sleep(5001);
     });
   });
 });

@@ -11,7 +11,7 @@ import {
 } from "../../../src/raft/node/index.ts";
 import { MemoryDisk, MemoryStorage } from "../../../src/raft/storage/index.ts";
 import { MemoryNetwork, reliableNetwork } from "../../../src/raft/transport/index.ts";
-import { explore } from "../../../src/testing/index.ts";
+import { explore } from "../abandoning.ts";
 import { bothRafts } from "../both-rafts.ts";
 
 const TIMEOUT_MS = 1000;

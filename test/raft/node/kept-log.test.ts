@@ -4,7 +4,7 @@ import { describe, expect, it } from "vitest";
 import { sleep } from "../../../src/index.ts";
 import type { RaftNode } from "../../../src/raft/node/index.ts";
 import { MemoryDisk, MemoryStorage } from "../../../src/raft/storage/index.ts";
-import { simulate } from "../../../src/testing/index.ts";
+import { simulate } from "../abandoning.ts";
 import { bothRafts, type NewNode } from "../both-rafts.ts";
 import { altered, type Parts, startTrio } from "./trio.ts";
 

@@ -6,7 +6,7 @@ import { Cluster } from "../../../src/raft/simulation/index.ts";
 import { encodeCommand } from "../../../src/raft/simulation/registers.ts";
 import { together } from "../../../src/raft/simulation/waiting.ts";
 import { reliableNetwork } from "../../../src/raft/transport/memory.ts";
-import { simulate } from "../../../src/testing/index.ts";
+import { simulate } from "../abandoning.ts";
 import { bothRafts } from "../both-rafts.ts";
 
 /** The number of commands that each client proposes. */

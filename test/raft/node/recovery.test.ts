@@ -5,7 +5,7 @@ import { now } from "../../../src/csp/time/index.ts";
 import { sleep } from "../../../src/index.ts";
 import { RemovedError } from "../../../src/raft/rules/index.ts";
 import { MemoryDisk, MemoryStorage } from "../../../src/raft/storage/index.ts";
-import { simulate } from "../../../src/testing/index.ts";
+import { simulate } from "../abandoning.ts";
 import { bothRafts } from "../both-rafts.ts";
 import { altered, HEARTBEAT_MS, leaderOf, startTrio } from "./trio.ts";
 

@@ -5,7 +5,7 @@ import { expect, it } from "vitest";
 import { Cluster } from "../../../src/raft/simulation/index.ts";
 import { reliableNetwork } from "../../../src/raft/transport/memory.ts";
 import { now } from "../../../src/runtime/clock.ts";
-import { simulate } from "../../../src/testing/index.ts";
+import { simulate } from "../abandoning.ts";
 import { bothRafts, type NewNode } from "../both-rafts.ts";
 
 /** The random number of each node. Node 5 has the shortest timeout. */

@@ -5,8 +5,8 @@ import { sleep } from "../../../src/index.ts";
 import { configurationOf, noConfiguration } from "../../../src/raft/node/index.ts";
 import { MemoryDisk, MemoryStorage } from "../../../src/raft/storage/index.ts";
 import { MemoryNetwork } from "../../../src/raft/transport/index.ts";
-import { simulate } from "../../../src/testing/index.ts";
 import { spyOnWarnings } from "../../runtime/warnings.ts";
+import { simulate } from "../abandoning.ts";
 import { bothRafts } from "../both-rafts.ts";
 import { altered, type Parts, startTrio } from "./trio.ts";
 

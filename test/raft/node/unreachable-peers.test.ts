@@ -5,7 +5,7 @@ import { sleep } from "../../../src/index.ts";
 import type { MembershipChange, RaftNode } from "../../../src/raft/node/index.ts";
 import type { Message } from "../../../src/raft/rules/index.ts";
 import { now } from "../../../src/runtime/clock.ts";
-import { simulate } from "../../../src/testing/index.ts";
+import { simulate } from "../abandoning.ts";
 import { bothRafts, type NewNode } from "../both-rafts.ts";
 import { altered, HEARTBEAT_MS, startTrio } from "./trio.ts";
 
