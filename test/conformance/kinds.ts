@@ -104,8 +104,11 @@ export async function run(main: Both<[T]>, runs: readonly (() => NextKind)[]): P
   for (const begin of runs) {
     for (const seed of SEEDS) {
       const nextKind = begin();
-      await inVirtualTime(seed, () =>
-        versionOf(main, nextKind())({ go: goAs(nextKind), short: true }),
+      // Several of Go's programs end while their goroutines still run.
+      await inVirtualTime(
+        seed,
+        () => versionOf(main, nextKind())({ go: goAs(nextKind), short: true }),
+        { leaks: "abandon" },
       );
     }
     const nextKind = begin();
