@@ -107,7 +107,7 @@ export function refuseExtra(caller: string, extra: unknown, hint: string): void 
     throw new TypeError(`${caller}: an extra argument (${describe(extra)}) has no effect; ${hint}`);
 }
 
-/** Warns with the message of `mustBe`, once for each `subject`, of a wrong argument that must stay accepted. */
+/** Warns with the message of `mustBe`, once for each `subject`, of a wrong argument with which the call can go on. */
 export function warnOfArgument(
   subject: string,
   expected: string,

@@ -26,7 +26,7 @@ it("a copy with another protocol is rejected with an error that names both versi
   expect(() => hereGen.wait(new incompatible.WaitGroup())).toThrow(both);
 });
 
-it("names a goroutine after the property that the wrappers of earlier copies have", () => {
+it("names a goroutine after the property that another copy's wrappers have", () => {
   const job = () => {};
   expect(nameOf(Object.assign(function wrapper() {}, { standsFor: job }))).toBe("job");
 });

@@ -36,6 +36,9 @@ export const ACQUIRING: unique symbol = /* @__PURE__ */ Symbol.for(
 export const RANKING: unique symbol = /* @__PURE__ */ Symbol.for(
   /* @__PURE__ */ nameForCopies("rank"),
 );
+export const ACQUIRING_ASYNC: unique symbol = /* @__PURE__ */ Symbol.for(
+  /* @__PURE__ */ nameForCopies("acquireAsync"),
+);
 export const DOING: unique symbol = /* @__PURE__ */ Symbol.for(
   /* @__PURE__ */ nameForCopies("doOnce"),
 );

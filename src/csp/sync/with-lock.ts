@@ -16,6 +16,7 @@ import { callAsync, callSteps, steps } from "./call.ts";
 import { NotALockerError } from "./errors.ts";
 import {
   ACQUIRING,
+  ACQUIRING_ASYNC,
   type Acquirable,
   acquireRanked,
   has,
@@ -41,10 +42,15 @@ export interface LockOptions {
 
 type Locked<T> = () => PromiseLike<T> | Generator<Parked, T, unknown> | T;
 
-/** The methods of locks and semaphores that this file calls. Only a Semaphore has RANKING and takes a priority. */
+/** The methods of locks and semaphores that this file calls. Only a Semaphore has those for priorities. */
 interface LockOrSemaphore {
   lock(cancel?: Cancel): Promise<Disposable>;
-  acquire(weight?: number, cancel?: Cancel, priority?: number): Promise<Disposable>;
+  acquire(weight?: number, cancel?: Cancel): Promise<Disposable>;
+  [ACQUIRING_ASYNC](
+    weight: number,
+    cancel: Cancel | undefined,
+    priority: number,
+  ): Promise<Disposable>;
   [RANKING](Queue: typeof WaitQueue): void;
 }
 
@@ -71,9 +77,11 @@ export async function withLock<T>(
   options?: LockOptions | Cancel,
 ): Promise<T> {
   if (arguments.length === 4) warnOfExtra("withLock", arguments[3]);
-  const { isSemaphore, weight, priority, cancel } = check(locker, fn, options);
+  const { isSemaphore, weight = 1, priority, cancel } = check(locker, fn, options);
   const target = locker as unknown as LockOrSemaphore;
-  const held = await (isSemaphore ? target.acquire(weight, cancel, priority) : target.lock(cancel));
+  let held: Disposable;
+  if (priority) held = await target[ACQUIRING_ASYNC](weight, cancel, priority);
+  else held = await (isSemaphore ? target.acquire(weight, cancel) : target.lock(cancel));
   try {
     return (await callAsync(fn, callers())) as T;
   } finally {
@@ -117,7 +125,7 @@ function check(locker: unknown, fn: unknown, options: LockOptions | Cancel | und
   if (typeof fn !== "function") throw new NotAFunctionError("withLock", fn);
   if (!areOptions(options)) return { isSemaphore, weight: 1, cancel: options };
   const { weight, priority, signal } = options;
-  const ranks = has(locker, RANKING);
+  const ranks = has(locker, ACQUIRING_ASYNC);
   checkKnown<Pick<LockOptions, "signal">>(
     "withLock",
     options,
