@@ -82,6 +82,7 @@ const awaited: Record<string, Wait> = {
   "Chan#send": (c) => quiet().send(1, c),
   "Chan#recv": (c) => quiet().recv(c),
   "Chan#recvOk": (c) => quiet().recvOk(c),
+  range: (c) => kit.range(quiet(), c).next(),
   select: (c) => kit.select(cases(), c),
   "select without cases": (c) => kit.select({ never: null }, c),
   sleep: (c) => kit.sleep(HOUR_MS, c),

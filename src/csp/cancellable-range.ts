@@ -1,0 +1,57 @@
+/** `range`: a loop over a channel that a cancellation cannot make look complete. */
+
+import { type Cancel, signalOf } from "../runtime/cancellation/cancel.ts";
+import { type ChannelIterator, END, iterateUntil } from "../runtime/iterators.ts";
+import type { RecvChan } from "./chan-types.ts";
+import { NotAChannelError } from "./errors.ts";
+
+/**
+ * Iterates until `ch` is closed and drained, and throws if `cancel` ends first. Use it for work that must be complete.
+ * For a loop whose job ends with its context, use `ch.until(cancel)`, which ends without an error.
+ *
+ * Like `ch.recv(cancel)`, it takes no value once `cancel` has ended, and then throws even if the channel is closed. Leaving
+ * the loop leaves a channel open, and stops a pipeline stream.
+ *
+ * @example
+ * ```ts
+ * const jobs = chan<string>(2);
+ * for (const job of ["resize", "upload"]) await jobs.send(job);
+ * const [ctx, cancel] = withCancel(background());
+ * try {
+ *   for await (const _job of range(jobs, ctx)) cancel();
+ * } catch (error) {
+ *   console.log(`${(error as Error).name} with ${jobs.len} left`); // => CanceledError with 1 left
+ * }
+ * ```
+ *
+ * @param cancel ends the loop, which throws its reason.
+ * @throws {NotAChannelError} if `ch` is not a channel.
+ * @throws {NotACancelError} if `cancel` is neither a Context nor an AbortSignal.
+ */
+export function range<T>(ch: RecvChan<T>, cancel: Cancel): ChannelIterator<T> {
+  if (typeof ch?.recvOk !== "function") throw new NotAChannelError("range", ch);
+  const signal = signalOf(cancel);
+  let isOver = false;
+  const recvOk = async (either: Cancel) => {
+    const received = await ch.recvOk(either);
+    isOver ||= !received.ok;
+    return received;
+  };
+  const values = iterateUntil<T>({ recvOk }, cancel);
+  const iterator: ChannelIterator<T> = {
+    async next() {
+      const step = await values.next();
+      if (step.done !== true || isOver) return step;
+      // The end of its own loop stops a stream, and throws a failed cleanup.
+      await ch.until(cancel).next();
+      throw signal.reason;
+    },
+    async return() {
+      isOver = true;
+      await Promise.all([values.return(), ch.until(cancel).return()]);
+      return END;
+    },
+    [Symbol.asyncIterator]: () => iterator,
+  };
+  return iterator;
+}
