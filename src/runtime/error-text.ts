@@ -3,20 +3,60 @@
 import { endingOf, someCause, wrappedBy } from "./cancellation/cancel-errors.ts";
 import { attempt } from "./platform/host.ts";
 
-/** The text of a thrown value, which can be anything, even an object that has no text. */
+/** The text of a thrown value, which can be anything. An object without a text of its own is shown by its fields. */
 export function textOf(thrown: unknown): string {
   try {
-    return thrown instanceof Error ? `${thrown.name}: ${thrown.message}` : String(thrown);
+    if (thrown instanceof Error) return `${thrown.name}: ${inspect(thrown.message, 0)}`;
+    return inspect(thrown, 0);
   } catch {
     return "an object without a text";
   }
 }
 
-/** Like `textOf`, but shows the message of a plain object, which some libraries use as an error. */
+/** Like `textOf`, but shows only the message of a plain object, which some libraries use as an error. */
 export function messageOf(thrown: unknown): string {
-  const text = textOf(thrown);
-  const message = text === "[object Object]" && attempt(() => (thrown as Error).message);
-  return typeof message === "string" ? message : text;
+  const isPlain = attempt(() => !(thrown instanceof Error) && ownTextOf(thrown) === undefined);
+  const message = isPlain && attempt(() => (thrown as Error).message);
+  return typeof message === "string" && message !== "" ? message : textOf(thrown);
+}
+
+/** The result of `String`, unless that says nothing, as in "[object Object]". */
+function ownTextOf(value: unknown): string | undefined {
+  const text = Array.isArray(value) ? undefined : attempt(() => String(value));
+  return typeof value === "object" && text?.startsWith("[object ") ? undefined : text;
+}
+
+const MOST_LEVELS = 3;
+const MOST_FIELDS = 12;
+const LONGEST_FIELD = 300;
+
+/** A short form of Node's `util.inspect`, which other platforms lack. */
+function inspect(value: unknown, level: number): string {
+  const text = ownTextOf(value);
+  if (text !== undefined) return typeof value === "string" && level > 0 ? `"${text}"` : text;
+  if (level === MOST_LEVELS) return "...";
+  const isList = Array.isArray(value) || value instanceof Set;
+  const entries = isList || value instanceof Map ? value.entries() : propertiesOf(value as object);
+  const fields: string[] = [];
+  for (const [key, each] of entries) {
+    if (fields.length === MOST_FIELDS) {
+      fields.push("...");
+      break;
+    }
+    const field = (isList ? "" : `${String(key)}: `) + inspect(each, level + 1);
+    fields.push(field.length > LONGEST_FIELD ? `${field.slice(0, LONGEST_FIELD)}...` : field);
+  }
+  const kind = (value as object).constructor?.name ?? "Object";
+  const prefix = kind === "Object" || kind === "Array" ? "" : `${kind} `;
+  return isList ? `${prefix}[${fields.join(", ")}]` : `${prefix}{${fields.join(", ")}}`;
+}
+
+/** Includes the inherited getters of the platform's objects, such as the status of a Response. */
+function* propertiesOf(object: object): Generator<[string, unknown]> {
+  for (const key in object) {
+    const value = attempt(() => Reflect.get(object, key));
+    if (typeof value !== "function") yield [key, value];
+  }
 }
 
 /** The stack of a thrown value, or its text if it has none. */

@@ -20,10 +20,7 @@ describe("other goroutines go on after one", () => {
     ["async function", "async function failing() { throw Object.create(null); }"],
     ["plain function", "function failing() { throw Object.create(null); }"],
   ])("throws an object that has no text: %s", async (_kind, failing) => {
-    expect(await linesAfter(failing)).toEqual([
-      "works",
-      "panic: an object without a text [goroutine 1 (failing)]",
-    ]);
+    expect(await linesAfter(failing)).toEqual(["works", "panic: {} [goroutine 1 (failing)]"]);
   });
 
   it("returns an operation, whose `then` throws", async () => {

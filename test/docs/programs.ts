@@ -13,7 +13,7 @@ export const root: string = join(import.meta.dirname, "../..");
 export type Ended = ProgramResult;
 
 /** Matches a warning of this package, which no documented program may cause. */
-const OUR_WARNING: RegExp = /\[GOROUTINE_KIT_\w+\] Warning|^Warning: (errorIs|errgroup) /m;
+const OUR_WARNING: RegExp = /\[GOROUTINE_KIT_\w+\] Warning/;
 
 /** Runs Node in the root folder. Rejects if the package warns. */
 export async function runNode(

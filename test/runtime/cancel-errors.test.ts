@@ -1,6 +1,6 @@
 // The errors that count as a cancellation when cancelled work throws them.
 
-import { describe, expect, it, vi } from "vitest";
+import { describe, expect, it, onTestFinished } from "vitest";
 import { AbortError } from "../../src/csp/pipeline/index.ts";
 import {
   background,
@@ -11,7 +11,9 @@ import {
   NotAFunctionError,
   sleep,
   withCancelCause,
+  withTimeout,
 } from "../../src/index.ts";
+import { observe } from "../../src/observe/index.ts";
 
 const coded = (code: unknown) => Object.assign(new Error("failed"), { code });
 const saying = (message: string, code: unknown) => Object.assign(new Error(message), { code });
@@ -21,6 +23,7 @@ const suppressed = (error: unknown, first: unknown) => ({
   suppressed: first,
 });
 class APIUserAbortError extends Error {}
+class TransactionAbortedError extends Error {}
 const cyclic = suppressed(Canceled, null);
 cyclic.suppressed = cyclic;
 const { proxy: revoked, revoke } = Proxy.revocable({}, {});
@@ -40,15 +43,12 @@ async function isThrown(error: unknown, options?: errgroup.GroupOptions): Promis
 }
 
 it.each<[string, unknown]>([
-  ["a deadline", DeadlineExceeded],
   ["a wrapped cancellation", new Error("loading", { cause: Canceled })],
   ["a name", Object.assign(new Error(), { name: "CancelError" })],
   ["a class", new APIUserAbortError()],
   ["a code", coded("ERR_CANCELED")],
-  ["a reset connection", coded("ECONNRESET")],
-  ["a broken pipe", coded("EPIPE")],
+  ["the reason of Next.js", Object.assign(new Error(), { name: "ResponseAborted" })],
   ["a closed stream", coded("ERR_STREAM_PREMATURE_CLOSE")],
-  ["a cut-off fetch", new TypeError("terminated", { cause: coded("UND_ERR_SOCKET") })],
   ["a clean-up that was cancelled too", suppressed(coded("ABORT_ERR"), Canceled)],
   ["a cycle", cyclic],
   ["a call of gRPC", saying("1 CANCELLED: Cancelled on client", 1)],
@@ -60,12 +60,30 @@ it.each<[string, unknown]>([
   ["a wrapped message", new Error("loading", { cause: new Error("Request aborted") })],
   ["several", new AggregateError([Canceled, new Error("Aborted")])],
 ])("is dropped: %s", async (_name, error) => {
-  using _ = vi.spyOn(process.stderr, "write").mockReturnValue(true); // the warning about the deadline
   expect(await isThrown(error)).toBe(false);
 });
 
 it.each<[string, () => unknown]>([
   ["a full disk", () => coded("ENOSPC")],
+  ["a reset connection", () => coded("ECONNRESET")],
+  ["a broken pipe", () => coded("EPIPE")],
+  ["a cut-off fetch", () => new TypeError("terminated", { cause: coded("UND_ERR_SOCKET") })],
+  ["a timeout of its own", () => DeadlineExceeded],
+  [
+    "a timeout that Node has wrapped",
+    () => Object.assign(new Error("", { cause: DeadlineExceeded }), { name: "AbortError" }),
+  ],
+  ["a timeout of axios", () => coded("ECONNABORTED")],
+  ["an aborted transaction", () => new TransactionAbortedError()],
+  [
+    "a cancelled transaction",
+    () => Object.assign(new Error(), { name: "TransactionCanceledException" }),
+  ],
+  ["a message whose cause is a failure", () => new Error("Aborted", { cause: coded("ENOSPC") })],
+  [
+    "a failure beside a cancellation",
+    () => new AggregateError([coded("ENOSPC"), Canceled], "cancelled"),
+  ],
   ["a refused connection", () => coded("ECONNREFUSED")],
   ["a mere message", () => new Error("cannot cancel the order")],
   ["the AbortError of retry", () => new AbortError("no such user")],
@@ -102,6 +120,42 @@ it.each<[string, (reason: Error) => unknown]>([
   shutDown(new Error("deployment"));
   await expect(group.wait()).rejects.toBe(Canceled);
 });
+
+it.each([
+  saying("1 CANCELLED: Cancelled on client", 1),
+  saying("canceling statement due to user request", "57014"),
+  new APIUserAbortError(),
+  saying("aborted", "ECONNRESET"),
+])("wait throws the context's error in place of %s, and publishes that once", async (error) => {
+  const told: unknown[] = [];
+  onTestFinished(observe({ suppressed: (each) => told.push(each) }));
+  const [group, ctx] = errgroup.withContext(withTimeout(background(), 0)[0]);
+  await group.go(() =>
+    ctx
+      .done()
+      .recv()
+      .then(() => error),
+  );
+  for (const _ of [1, 2]) await expect(group.wait()).rejects.toBe(DeadlineExceeded);
+  expect(told).toEqual([error]);
+});
+
+it("a timeout is dropped if the group's own deadline has passed", async () => {
+  const [group, ctx] = errgroup.withContext(withTimeout(background(), 0)[0]);
+  await ctx.done().recv();
+  await group.go(() => Promise.reject(new DOMException("late", "TimeoutError")));
+  await expect(group[Symbol.asyncDispose]()).resolves.toBeUndefined();
+});
+
+it.each([new Error("disk full"), new TransactionAbortedError()])(
+  "%o is thrown although its goroutine has cancelled the parent with it",
+  async (error) => {
+    const [parent, cancel] = withCancelCause(background());
+    const [group] = errgroup.withContext(parent);
+    await group.go(() => (cancel(error), error));
+    await expect(group[Symbol.asyncDispose]()).rejects.toBe(error);
+  },
+);
 
 describe("the option isCancellation", () => {
   it("replaces the default test, in both directions", async () => {

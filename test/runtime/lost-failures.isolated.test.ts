@@ -1,7 +1,7 @@
 // A failure is never silent, whichever features it passes through.
 //
 // A program is a list of layers around one failure. Each layer runs the next as its work, and nobody else cancels. The caller
-// then ignores cancellations in one of the usual ways. It must either get the failure, or find it named on standard error.
+// then ignores cancellations in one of the usual ways. It must still get the failure.
 
 import { setTimeout as delay } from "node:timers/promises";
 import fc from "fast-check";
@@ -30,6 +30,7 @@ import { someCause } from "../../src/runtime/cancellation/cancel-errors.ts";
 import { explore, simulate } from "../../src/testing/index.ts";
 import { ThreadPoolExecutor } from "../../src/threading/index.ts";
 import { traceback } from "../../src/threading/traceback.ts";
+import { runProgram } from "../conformance/process.ts";
 import { SEED } from "../seed.ts";
 import { captureStderr } from "../threading/capture-stderr.ts";
 import { collectGarbage } from "./garbage.ts";
@@ -123,7 +124,6 @@ function errorOf(
 }
 
 let failures = 0;
-/** Every failure has its own text, since a warning is printed once for each. */
 const newFailure = () => new Error(`disk ${++failures} is full`);
 const failWith =
   (failure: unknown): Work =>
@@ -144,19 +144,16 @@ describe("a failure", () => {
       { numRuns: 150 },
     ));
 
-  it("is named in a warning if errorIs(error, Canceled) accepts it", async () => {
-    const stderr = captureStderr();
-    let accepted = 0;
-    await fc.assert(
-      fc.asyncProperty(programs, async (program) => {
-        const failure = newFailure();
-        if (!errorIs(await errorOf(program, failWith(failure)), Canceled)) return;
-        accepted++;
-        expect(stderr()).toContain(failure.message);
+  it("is never accepted by errorIs(error, Canceled), even if it is a reset or a timeout", () => {
+    const reset = Object.assign(new Error("the database hung up"), { code: "ECONNRESET" });
+    const kinds = fc.constantFrom(newFailure(), reset, DeadlineExceeded);
+    return fc.assert(
+      fc.asyncProperty(programs, kinds, async (program, failure) => {
+        const error = await errorOf(program, failWith(failure));
+        expect([holds(error, failure), errorIs(error, Canceled)]).toEqual([true, false]);
       }),
-      { numRuns: 100 }, // fewer than the limit of warnings
+      { numRuns: 150 },
     );
-    expect(accepted).toBeGreaterThan(20);
   });
 
   const thrownBy = (run: Promise<unknown>) => run.then(String, String);
@@ -232,24 +229,41 @@ describe("a failure", () => {
     expect(message.split("\n").slice(-2)).toEqual(["  wraps Error: disk full", "  and 10043 more"]);
   });
 
-  it("is named if it only looks like a cancellation, but a group knows better", async () => {
-    const stderr = captureStderr();
-    const reset = Object.assign(new Error("the database hung up"), { code: "ECONNRESET" });
-    const program = ["a group whose block waits with recv(ctx)"];
-    for (const failure of [reset, DeadlineExceeded]) {
-      expect(errorIs(await errorOf(program, failWith(failure)), Canceled)).toBe(true);
-      expect(stderr()).toContain(failure.message);
+  class ApiFailure {
+    status = 429;
+  }
+  const cyclic: Record<string, unknown> = { id: 7n };
+  cyclic["self"] = cyclic;
+  const values: [thrown: unknown, text: string][] = [
+    [{ status: 429, body: { code: "OVER_QUOTA" } }, '{status: 429, body: {code: "OVER_QUOTA"}}'],
+    [{ message: { en: "no" } }, '{message: {en: "no"}}'],
+    [Object.assign(new Error(), { message: { en: "no" } }), 'Error: {en: "no"}'],
+    [Object.assign(Object.create(null), { code: 5 }), "{code: 5}"],
+    [[{ field: "name" }, new RangeError("age")], '[{field: "name"}, RangeError: age]'],
+    [new Map([["name", new Set([1])]]), "Map {name: Set [1]}"],
+    [new ApiFailure(), "ApiFailure {status: 429}"],
+    [new Response(null, { status: 503 }), "status: 503"],
+    [cyclic, "{id: 7, self: {id: 7, self: {id: 7, self: ...}}}"],
+    [Array.from({ length: 1e5 }, (_, n) => n), "10, 11, ...]"],
+    [{ body: "x".repeat(1e5) }, "xxx...}"],
+  ];
+
+  it.each(Object.entries(reports))("is named in %s, whatever its value", async (_, report) => {
+    for (const [thrown, text] of values) {
+      expect(await report(thrown)).toContain(text);
+      expect(await report(new Error("loading", { cause: thrown }))).not.toContain("[object ");
     }
   });
 
-  it("is named once beside a cancellation in an AggregateError", () => {
-    const [stderr, failure] = [captureStderr(), newFailure()];
-    const error = new AggregateError([DeadlineExceeded, failure]);
-    expect([errorIs(error, DeadlineExceeded), errorIs(error, DeadlineExceeded)]).toEqual([
-      true,
-      true,
-    ]);
-    expect(stderr().split(failure.message)).toHaveLength(2);
+  it("is named if a SuppressedError around it ends the process", async () => {
+    // As in the platform's class, the two errors are not enumerable.
+    const { status, stderr } = await runProgram(`
+      const group = new kit.errgroup.Group();
+      await group.go(() => new Error(["disk", "full"].join(" ")));
+      const error = await group[Symbol.asyncDispose]().catch((error) => error);
+      const parts = { name: { value: "SuppressedError" }, error: { value: error }, suppressed: { value: kit.Canceled } };
+      throw Object.defineProperties(new Error("suppressed"), parts);`);
+    expect([status, stderr]).toEqual([1, expect.stringContaining("disk full")]);
   });
 });
 
@@ -282,17 +296,17 @@ describe("a plain cancellation", () => {
 
   const reason = new Error("the user has left");
   const aborted = Object.assign(new Error("aborted", { cause: reason }), { name: "AbortError" });
-  it.each<[string, unknown]>([
-    ["a cleanup that is cancelled too", joined(AbortSignal.abort().reason, Canceled)],
-    ["a cleanup that is cancelled after a timeout", joined(Canceled, DeadlineExceeded)],
+  it.each<[string, unknown, Error]>([
+    ["a cleanup that is cancelled too", joined(AbortSignal.abort().reason, Canceled), Canceled],
     [
-      "a cleanup whose socket is gone",
-      joined(Object.assign(new Error(), { code: "EPIPE" }), Canceled),
+      "a cleanup that is cancelled after a timeout",
+      joined(Canceled, DeadlineExceeded),
+      DeadlineExceeded,
     ],
-    ["the reason of its signal", joined(reason, aborted)],
-  ])("prints nothing beside %s", (_, error) => {
-    const stderr = captureStderr();
-    expect([errorIs(error, Canceled), stderr()]).toEqual([true, ""]);
+    ["a client's own words for it", joined(new Error("Request aborted"), Canceled), Canceled],
+    ["the reason of its signal", joined(reason, aborted), Canceled],
+  ])("is accepted by errorIs beside %s", (_, error, ending) => {
+    expect(errorIs(error, ending)).toBe(true);
   });
 
   it("gets the advice to catch it if it escapes a goroutine", () => {

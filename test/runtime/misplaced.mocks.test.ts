@@ -91,7 +91,6 @@ const warning: [string, unknown[]][] = [
   ["chan", [1]],
   ["contextAfterFunc", [live, nothing]],
   ["contextFromSignal", [new AbortController().signal, live]],
-  ["errgroup.Group", []],
   ["errgroup.Group#tryGo", [nothing]],
   ["fromAsyncIterable", [(async function* () {})(), {}]],
   ["fromEmitter", [new EventEmitter(), "event", eventOptions]],
@@ -135,7 +134,7 @@ const exempt = {
     trace trySelect until withValue add allow broadcast describe done forget release reserve resize rLocker rUnlock
     setLimit signal tryAcquire tryLock tryRecv tryRecvOk tryRLock trySend unlock`,
   "has no parameters": "background stacks todo Mutex Once RWMutex singleflight.Group",
-  "is tested with the other mistakes": "Cond newCond WaitGroup",
+  "is tested with the other mistakes": "Cond errgroup.Group newCond WaitGroup",
   "takes any value there": "go withDeadlineCause withTimeoutCause",
   "is not for programs to call": "abandoned Guard Locker offer Permit poll receiveFor sendFor",
 };

@@ -47,14 +47,12 @@ it.each<Mistake>([
   ["stopOnError must be a boolean", pipeline.map, [], work, { limit: 1, stopOnError: "false" }],
   ["until: the time must be a number", kit.until, ctx],
   ["Semaphore: an extra argument (true)", kit.Semaphore, 1, true],
-  ["setLimit(n) for a limit", kit.errgroup.Group, 4],
   ["write afterFunc(ms, fn)", kit.after, 1, work],
   ["afterFunc: an extra argument (7)", kit.afterFunc, never, work, 7],
   ["withTimeout: an extra argument", kit.withTimeout, ctx, never, new Error("late")],
   ["write withValue(parent, key, value)", kit.withValue, ctx, { user: 1 }],
   ["trySelect: an extra argument", kit.trySelect, { got: kit.recv(ch) }, work],
   ["await using _ = leakCheck()", testing.leakCheck, work],
-  ["nothing is merged", pipeline.merge, pages()],
   ["errorIs: target must be an error", kit.errorIs, kit.Canceled, kit.CanceledError],
   ["must be a promise, but got a channel", gen.awaiting, ch],
   [
@@ -83,6 +81,15 @@ it.each<Mistake>([
   ["record: a number has no effect", testing.record, 1, work, 100],
   ["exploreAll: a number has no effect", testing.exploreAll, work, 100],
   ["WaitGroup: an extra argument (2) has no effect; call add(n)", kit.WaitGroup, 2],
+  ["setLimit(n) for a limit", kit.errgroup.Group, 4],
+  ["use errgroup.withContext(ctx)", kit.errgroup.Group, ctx],
+  ["errgroup.Group: an extra argument (the function work)", kit.errgroup.Group, work],
+  ["collect the sources first", pipeline.merge, pages()],
+  [
+    "merge: sources must be an array or another synchronous iterable, but got a promise",
+    pipeline.merge,
+    promise,
+  ],
   ["Once: an extra argument (the function work)", kit.Once, work],
   ["onceValue: fn must be a function, but got a promise", kit.onceValue, promise],
   ['use "attempts", which also counts the first call', pipeline.retry, work, { retries: 0 }],
@@ -121,10 +128,6 @@ it("a mistake warns once, whatever its values", () => {
   for (const n of [1, 2]) call(kit.withCancelCause, [ctx, { n }]);
   for (const text of ["a", "b"]) call(kit.since, [text]);
   expect(warnings).toHaveLength(2);
-});
-
-it("an errgroup works although its constructor got a limit", async () => {
-  await expect(new kit.errgroup.Group(4 as never).wait()).resolves.toBeUndefined();
 });
 
 it.each<Mistake>([

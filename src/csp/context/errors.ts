@@ -8,10 +8,14 @@
  *   returns that for the first time.
  */
 
-import { endingOf, someCause } from "../../runtime/cancellation/cancel-errors.ts";
+import {
+  endingOf,
+  isDueToCancel,
+  someCause,
+  wrappedBy,
+} from "../../runtime/cancellation/cancel-errors.ts";
 import { ownCancelSignal } from "../../runtime/cancellation/cancel-signal.ts";
 import { sharedByCopies } from "../../runtime/copies.ts";
-import { warnIfJoined } from "../../runtime/diagnostics/hidden-failures.ts";
 import { warnOfArgument } from "../../runtime/options.ts";
 import { afterMicrotasks } from "../../runtime/platform/tasks.ts";
 import { Canceled, CanceledError } from "./canceled.ts";
@@ -107,18 +111,22 @@ export function restore(error: Error): void {
  * A `CanceledError`, such as that of axios, counts like an `AbortError`. The RateDeadlineError of a rate limiter is
  * `DeadlineExceeded`.
  *
- * If a SuppressedError or an AggregateError joins the cancellation with a failure, the answer is still true, but a warning on
- * standard error names the failure. Each text is printed once, and at most 100 in all. A cause or an abort reason of your own
- * counts as a failure there, so let cancelled work throw `ctx.err()`, not `cause(ctx)`.
+ * Unlike in Go, the answer for `Canceled` and `DeadlineExceeded` is false if a SuppressedError or an AggregateError joins
+ * them with a failure, so a `catch` that ignores cancellations lets the failure through. A cause of your own counts as a
+ * failure there, so let cancelled work throw `ctx.err()`, not `cause(ctx)`.
  */
 export function errorIs(error: unknown, target: unknown): boolean {
   // The result of `ctx.err()` for a context that has not ended.
   if (target === undefined) return false;
   if (target === Canceled || target === DeadlineExceeded) {
     const ending = target === Canceled ? "cancel" : "deadline";
-    const isFound = someCause(error, (each) => endingOf(each) === ending);
-    if (isFound) warnIfJoined(error, target as Error);
-    return isFound;
+    const reasons: unknown[] = [];
+    someCause(error, (each) => {
+      // Node's AbortError wraps the reason of its signal, which other work may throw as it is.
+      if (endingOf(each) === ending) reasons.push(each, ...wrappedBy(each));
+      return false;
+    });
+    return isDueToCancel(error, reasons);
   }
   if (someCause(error, (each) => each === target)) return true;
   if (typeof target === "function" || ownCancelSignal in Object(target))

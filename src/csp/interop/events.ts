@@ -12,10 +12,10 @@
 
 import { mustBe } from "../../runtime/arguments.ts";
 import {
+  checkKnown,
   isKeyOfIteration,
   warnOfArgument,
   warnOfExtra,
-  warnOfUnknown,
 } from "../../runtime/options.ts";
 import { type Overflow, OverflowError, OverflowPolicyError } from "../overflow.ts";
 import { listenForErrors } from "./error-listeners.ts";
@@ -41,7 +41,7 @@ export function fromAsyncIterable<T>(
 ): Source<T> {
   if (arguments.length === 3) warnOfExtra("fromAsyncIterable", arguments[2]);
   if (!isKeyOfIteration("fromAsyncIterable", arguments, 1))
-    warnOfUnknown("fromAsyncIterable", options, SOURCE_OPTIONS);
+    checkKnown("fromAsyncIterable", options, SOURCE_OPTIONS);
   return pump<T>("fromAsyncIterable", options, iterable);
 }
 
@@ -152,7 +152,7 @@ function listen<T>(
     throw new TypeError(
       mustBe(`${caller}: options`, "an object with a capacity and an overflow policy", options),
     );
-  warnOfUnknown(caller, options, { ...SOURCE_OPTIONS, overflow: true, until: true });
+  checkKnown(caller, options, { ...SOURCE_OPTIONS, overflow: true, until: true });
   if (!Object.hasOwn(whenFull, options.overflow))
     throw new OverflowPolicyError(options.overflow, caller);
   if (name === undefined || Object(name) === name)

@@ -21,7 +21,7 @@ import { describeAs } from "../../runtime/describe.ts";
 import type { Known } from "../../runtime/options.ts";
 import "../../runtime/dispose.ts";
 import { type Cancel, type CancelSignal, signalOf } from "../../runtime/cancellation/cancel.ts";
-import { judge } from "../../runtime/cancellation/cancel-errors.ts";
+import { isDueToCancel } from "../../runtime/cancellation/cancel-errors.ts";
 import {
   type Failure,
   noteFailure,
@@ -290,9 +290,7 @@ class Outcome {
     this.#settle = null;
     this.#failure = { error };
     if (this.#isHandled) return;
-    const isCancellation =
-      this.#stopReasons !== null && judge(error, this.#stopReasons) !== "failure";
-    if (isCancellation) suppress(error);
+    if (isDueToCancel(error, this.#stopReasons ?? [])) suppress(error);
     else noteFailure(this.promise, this.#failure, UNAWAITED);
   };
 

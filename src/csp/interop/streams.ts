@@ -24,9 +24,9 @@ import { mustBe, refuseNull } from "../../runtime/arguments.ts";
 import { signalOf } from "../../runtime/cancellation/cancel.ts";
 import { suppress } from "../../runtime/diagnostics/unreported-errors.ts";
 import {
+  checkKnown,
   isKeyOfIteration,
   warnOfExtra,
-  warnOfUnknown,
   warnUnlessType,
 } from "../../runtime/options.ts";
 import { completed, park } from "../../runtime/scheduler.ts";
@@ -55,7 +55,7 @@ export function fromReadableStream<T>(
 ): Source<T> {
   if (arguments.length === 3) warnOfExtra("fromReadableStream", arguments[2]);
   if (!isKeyOfIteration("fromReadableStream", arguments, 1))
-    warnOfUnknown("fromReadableStream", options, SOURCE_OPTIONS);
+    checkKnown("fromReadableStream", options, SOURCE_OPTIONS);
   return pump<T>("fromReadableStream", options, stream);
 }
 
@@ -97,7 +97,7 @@ export function toReadableStream<T>(
     throw new TypeError(mustBe("toReadableStream: options.done", "a promise", done, SIGNAL_HINT));
   warnUnlessType("toReadableStream: cancel", "function", options.cancel ?? undefined, SIGNAL_HINT);
   if (!isKeyOfIteration("toReadableStream", arguments, 1))
-    warnOfUnknown("toReadableStream", options, { done: true, cancel: true, signal: true });
+    checkKnown("toReadableStream", options, { done: true, cancel: true, signal: true });
   return new ReadableStream<T>(new Reading<T>(ch, options), { highWaterMark: 0 });
 }
 
@@ -242,7 +242,7 @@ export function toWritableStream<T>(
   refuseNull("toWritableStream", options);
   warnUnlessType("toWritableStream: abort", "function", options.abort ?? undefined, SIGNAL_HINT);
   if (!isKeyOfIteration("toWritableStream", arguments, 1))
-    warnOfUnknown("toWritableStream", options, { abort: true, signal: true });
+    checkKnown("toWritableStream", options, { abort: true, signal: true });
   let stopListening: (() => void) | undefined;
   // With a signal, this cancels writes in place of the controller's signal, which only a writer can abort.
   const writes = options.signal === undefined ? null : new AbortController();

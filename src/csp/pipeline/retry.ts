@@ -9,15 +9,11 @@
 
 import { isInteger, refuseNull } from "../../runtime/arguments.ts";
 import type { Cancel } from "../../runtime/cancellation/cancel.ts";
-import { GIVEN_UP } from "../../runtime/cancellation/cancel-errors.ts";
+import { GIVEN_UP, isDueToCancel } from "../../runtime/cancellation/cancel-errors.ts";
 import { setting } from "../../runtime/describe.ts";
+import { type Failure, suppress } from "../../runtime/diagnostics/unreported-errors.ts";
 import type { Operation, Parked } from "../../runtime/operation.ts";
-import {
-  isKeyOfIteration,
-  type Known,
-  warnOfArgument,
-  warnOfUnknown,
-} from "../../runtime/options.ts";
+import { checkKnown, isKeyOfIteration, type Known, warnOfArgument } from "../../runtime/options.ts";
 import { GOEXIT } from "../../runtime/panic.ts";
 import { randomUnit } from "../../runtime/random.ts";
 import { WaitQueue } from "../../runtime/waiter.ts";
@@ -74,8 +70,7 @@ const OPTIONS = {
  */
 export type Attempt<T> = (
   attempt: number,
-  // Not optional, which would make a function expect undefined. `retry` always passes one, but other callers need not.
-  ...ctx: Context[]
+  ctx: Context,
 ) => PromiseLike<T> | Generator<Parked, T, unknown> | T;
 
 /** Throw it in a function that `retry` calls to give up at once. `retry` then throws its `cause`. */
@@ -99,7 +94,8 @@ export class AbortError extends Error {
  *
  * In a generator goroutine: `yield* retry(fn)` of `goroutine-kit/gen`.
  *
- * @param cancel ends it: the promise rejects with the signal's reason, and `fn` is not called again.
+ * @param cancel ends it: the promise rejects with the signal's reason, and `fn` is not called again. The last
+ *   failure goes to the diagnostics channel `goroutine-kit:suppressed`.
  * @throws (as a rejection) the error of the last call, if no attempt is left or `shouldRetry` refuses another.
  * @throws (as a rejection) the cause of an AbortError, as soon as `fn` throws one.
  * @throws (as a rejection) the error of the latest call, if the context's deadline would pass before the next.
@@ -163,12 +159,14 @@ class Backoff {
   readonly #options: RetryOptions;
   readonly #cancellation: Cancellation;
   #boundMs: number;
+  /** The latest error that is not a cancellation. */
+  #failure: Failure | null = null;
 
   constructor(fn: unknown, options: RetryOptions, cancel: Cancel | undefined) {
     if (typeof fn !== "function") throw new NotAFunctionError("retry", fn);
     refuseNull("retry", options);
     if (typeof options === "object" || !isKeyOfIteration("retry", [options], 0))
-      warnOfUnknown("retry", options, OPTIONS);
+      checkKnown("retry", options, OPTIONS);
     const { attemptTimeoutMs = Number.POSITIVE_INFINITY } = options;
     if (!(typeof attemptTimeoutMs === "number" && attemptTimeoutMs > 0))
       throw new RetryOptionError(
@@ -198,7 +196,9 @@ class Backoff {
 
   checkCancelled(): void {
     const { ended } = this.#cancellation;
-    if (ended !== undefined) throw ended.reason;
+    if (ended === undefined) return;
+    if (this.#failure !== null) suppress(this.#failure.error);
+    throw ended.reason;
   }
 
   /** Begins the next attempt, and returns its context. */
@@ -211,7 +211,11 @@ class Backoff {
   /** Returns whether a call that threw `error` may be repeated. Throws if `retry` ends with another error. */
   mayRetry(error: unknown): boolean | PromiseLike<boolean> {
     if (isAbort(error)) throw error.cause;
-    if (error === GOEXIT || this.attempt >= this.#attempts) return false;
+    if (error === GOEXIT) return false;
+    if (!isDueToCancel(error, this.#cancellation.reasons)) {
+      if (this.attempt >= this.#attempts) return false;
+      this.#failure = { error };
+    }
     this.checkCancelled();
     const { shouldRetry } = this.#options;
     return shouldRetry === undefined || shouldRetry(error, this.attempt);

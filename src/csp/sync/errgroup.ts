@@ -7,12 +7,10 @@
  * - The first error cancels the group's context before the failed goroutine counts as ended.
  * - A cancellation, thrown after that context has ended, never hides another error. Any other error makes `wait` or
  *   the disposal throw, or is reported (runtime/diagnostics/unreported-errors.ts).
- * - An ambiguous error counts as a cancellation but may be a failure (runtime/cancellation/cancel-errors.ts). If no
- *   failure is thrown, the first ambiguous error is thrown or gets a warning.
  * - After the block of an `await using`, no goroutine of the group runs or starts.
  */
 
-import { judge, type Verdict } from "../../runtime/cancellation/cancel-errors.ts";
+import { isDueToCancel } from "../../runtime/cancellation/cancel-errors.ts";
 import "../../runtime/dispose.ts";
 import {
   type Cancel,
@@ -21,30 +19,24 @@ import {
   rejectionIfAborted,
 } from "../../runtime/cancellation/cancel.ts";
 import { BRAND, type Brand, thisCopy } from "../../runtime/copies.ts";
-import { noteKnownFailure, warnOfDropped } from "../../runtime/diagnostics/hidden-failures.ts";
 import {
+  explainSuppressedErrors,
   type Failure,
-  noteAmbiguousError,
   noteFailure,
   noteWait,
   reviseHeading,
   suppress,
-  wasTaken,
 } from "../../runtime/diagnostics/unreported-errors.ts";
 import { nextWaitedOnId } from "../../runtime/diagnostics/wait-registry.ts";
 import { type Operation, operation, type Parked } from "../../runtime/operation.ts";
-import {
-  isKeyOfIteration,
-  warnOfAnyExtra,
-  warnOfExtra,
-  warnOfUnknown,
-} from "../../runtime/options.ts";
+import { checkKnown, isKeyOfIteration, refuseExtra, warnOfExtra } from "../../runtime/options.ts";
 import { GOEXIT } from "../../runtime/panic.ts";
 import { bindScope } from "../../runtime/platform/async-context.ts";
 import { completed, fail, park, parkAsync, ready } from "../../runtime/scheduler.ts";
 import { VALUE, type WaitedOn, WaitQueue } from "../../runtime/waiter.ts";
 import { causeOf } from "../context/cancel-context.ts";
-import { type CancelCauseFunc, type Context, withCancelCause } from "../context/index.ts";
+import { type CancelCauseFunc, type Context, errorIs, withCancelCause } from "../context/index.ts";
+import { reasonsOf } from "../context/reasons.ts";
 import { NotAFunctionError } from "../errors.ts";
 import type { GoroutineBody } from "../go.ts";
 import { steps } from "./call.ts";
@@ -75,6 +67,13 @@ interface GroupFailure extends Failure {
 const UNAWAITED = "errgroup: a goroutine has failed, and nobody waited for its group";
 const UNFINISHED = "errgroup: a goroutine has failed, and the wait for its group did not finish";
 
+/** Returns a group with a context that is derived from `parent`. */
+let newGroup: <R>(
+  parent: Context | Cancel,
+  results: unknown[] | null,
+  isCancellation: GroupOptions["isCancellation"],
+) => [Group<R>, Context];
+
 /**
  * A group of goroutines that work on parts of one task. A Group made with `new` has no limit and no context.
  * `R` is what `wait` returns: nothing, or an array if the group was made by `withResults`.
@@ -93,41 +92,45 @@ export class Group<R = void> implements WaitedOn, AsyncDisposable {
       this.#ended();
     },
   };
-  readonly #cancel: CancelCauseFunc | null;
-  readonly #ctx: Context | null;
-  readonly #isCancellation: GroupOptions["isCancellation"];
+  #cancel: CancelCauseFunc | null = null;
+  #ctx: Context | null = null;
+  #isCancellation: GroupOptions["isCancellation"] = undefined;
   /** The results, in the order in which the goroutines started; null if they are ignored. */
-  readonly #results: unknown[] | null;
+  #results: unknown[] | null = null;
   #limit = Number.POSITIVE_INFINITY;
   #active = 0;
   /** The error that `wait` throws. */
   #failure: GroupFailure | null = null;
   /** Like `#failure`, but only of the errors since `wait` last threw. The disposal throws it, or it is reported. */
   #unhandled: GroupFailure | null = null;
-  /** The first ambiguous error since `wait` last threw, unless there is a failure to throw. */
-  #ambiguous: Failure | null = null;
   /** The heading under which `#unhandled` is reported. */
   #heading = UNAWAITED;
   #isDisposed = false;
 
-  /** @internal The parameters are for `withContext` and `withResults`. */
-  constructor(
-    cancel: CancelCauseFunc | null = null,
-    results: unknown[] | null = null,
-    ctx: Context | null = null,
-    isCancellation?: GroupOptions["isCancellation"],
-  ) {
-    const cancels = typeof cancel === "function";
-    if (!cancels && cancel !== null && new.target === Group)
-      warnOfAnyExtra(
+  /** Creates a group without a context or a limit. */
+  constructor() {
+    if (arguments.length > 0 && new.target === Group)
+      refuseExtra(
         "errgroup.Group",
-        cancel,
+        arguments[0],
         "use errgroup.withContext(ctx) for a context, and setLimit(n) for a limit",
       );
-    this.#isCancellation = isCancellation;
-    this.#ctx = ctx;
-    this.#cancel = cancels ? cancel : null;
-    this.#results = results;
+  }
+
+  static {
+    newGroup = <R>(
+      parent: Context | Cancel,
+      results: unknown[] | null,
+      test: GroupOptions["isCancellation"],
+    ) => {
+      const [ctx, cancel] = withCancelCause(parent);
+      const group = new Group<R>();
+      group.#ctx = ctx;
+      group.#cancel = cancel;
+      group.#results = results;
+      group.#isCancellation = test;
+      return [group, ctx];
+    };
   }
 
   /**
@@ -187,7 +190,7 @@ export class Group<R = void> implements WaitedOn, AsyncDisposable {
    * @param cancel ends the wait: the promise rejects with its reason. The group keeps running; only another
    *   call of `wait` throws its error.
    * @throws (as a rejection) the group's first error, if any. A real failure takes precedence over an earlier error that
-   *   only reports the context's cancellation.
+   *   only reports the context's cancellation. If a client has reported that in its own words, `wait` throws `ctx.err()`.
    */
   wait(cancel?: Cancel): Promise<R> {
     this.#beginWait();
@@ -212,9 +215,8 @@ export class Group<R = void> implements WaitedOn, AsyncDisposable {
     this.#blocked.drain((w) => fail(w, new GroupDisposedError()));
     const failure = this.#takeUnhandled();
     if (failure === null) return;
-    this.#settleAmbiguous(failure.isCancellation);
     if (failure.isCancellation) return this.#suppress(failure.error);
-    if (this.#ctx !== null) noteKnownFailure(failure.error);
+    explainSuppressedErrors();
     throw failure.error;
   }
 
@@ -290,9 +292,8 @@ export class Group<R = void> implements WaitedOn, AsyncDisposable {
   }
 
   #fail(error: unknown): void {
-    const verdict = this.#judge(error);
-    const failure = { error, isCancellation: verdict !== "failure" };
-    if (outranks(failure, this.#failure)) this.#failure = failure;
+    const failure = { error, isCancellation: this.#isDueToCancel(error) };
+    if (outranks(failure, this.#failure)) this.#failure = this.#forCaller(failure);
     const previous = this.#unhandled;
     const unhandled = previous === null || outranks(failure, previous) ? failure : previous;
     this.#unhandled = unhandled;
@@ -302,43 +303,33 @@ export class Group<R = void> implements WaitedOn, AsyncDisposable {
     // goroutine that throws that cause has not handled it.
     if (!unhandled.isCancellation && Object.is(unhandled.error, error))
       noteFailure(this, unhandled, this.#heading);
-    if (!unhandled.isCancellation) this.#settleAmbiguous(false);
-    else if (verdict === "doubtful" && this.#ambiguous === null)
-      noteAmbiguousError(this, (this.#ambiguous = failure));
     this.#cancel?.(error);
   }
 
-  #judge(error: unknown): Verdict {
+  #isDueToCancel(error: unknown): boolean {
     const ended = this.#ctx?.err();
-    if (this.#ctx === null || ended === undefined) return "failure";
-    if (error === ended) return "cancellation";
-    if (this.#isCancellation === undefined)
-      return this.#judgeByDefault(error, ended, causeOf(this.#ctx));
+    if (this.#ctx === null || ended === undefined) return false;
+    if (error === ended) return true;
+    if (this.#isCancellation === undefined) {
+      // The group's own failure is the cause of its context, and stays a failure when it is thrown again.
+      const isOwnCause =
+        this.#failure?.isCancellation === false && this.#failure.error === causeOf(this.#ctx);
+      return isDueToCancel(error, isOwnCause ? [ended] : reasonsOf(this.#ctx));
+    }
     try {
-      return this.#isCancellation.call(undefined, error) ? "cancellation" : "failure";
+      return Boolean(this.#isCancellation.call(undefined, error));
     } catch (ofTest) {
       suppress(ofTest);
-      return "failure";
+      return false;
     }
   }
 
-  #judgeByDefault(error: unknown, ended: Error, cause: unknown): Verdict {
-    const isOwnFailure = this.#failure?.isCancellation === false && this.#failure.error === cause;
-    const verdict = judge(error, [ended]);
-    if (isOwnFailure || verdict === "cancellation") return verdict;
-    const byCause = judge(error, [ended, cause]);
-    // The error matches the context's cause. If the program has read `cause(ctx)`, the goroutine presumably rethrew
-    // that. Otherwise it may have really failed, and cancelled the parent with its own error before throwing it.
-    return verdict === "failure" && byCause !== "failure" && !wasTaken(cause)
-      ? "doubtful"
-      : byCause;
-  }
-
-  #settleAmbiguous(isDropped: boolean): void {
-    if (this.#ambiguous === null) return;
-    noteWait(this.#ambiguous);
-    if (isDropped) warnOfDropped(this.#ambiguous.error);
-    this.#ambiguous = null;
+  /** Replaces a client's own words for a cancellation, which the caller's `errorIs` would not recognise. */
+  #forCaller(failure: GroupFailure): GroupFailure {
+    const ctx = this.#ctx;
+    if (ctx === null || !failure.isCancellation) return failure;
+    const isKnown = failure.error === causeOf(ctx) || errorIs(failure.error, ctx.err());
+    return isKnown ? failure : { error: ctx.err(), isCancellation: true };
   }
 
   #takeUnhandled(): GroupFailure | null {
@@ -363,7 +354,6 @@ export class Group<R = void> implements WaitedOn, AsyncDisposable {
     if (this.#failure !== null) {
       const later = this.#takeUnhandled();
       if (later !== null && later.error !== this.#failure.error) this.#suppress(later.error);
-      this.#settleAmbiguous(this.#ambiguous?.error !== this.#failure.error);
       throw this.#failure.error;
     }
     this.#cancel?.();
@@ -391,9 +381,7 @@ export function withContext(
   // `valueOf` admits the index that `parents.map(...)` passes. Overloads would break wrappers typed with `typeof`.
   options?: GroupOptions & { valueOf?: unknown },
 ): [group: Group, ctx: Context] {
-  const isCancellation = testOf("errgroup.withContext", options, arguments);
-  const [ctx, cancel] = withCancelCause(parent);
-  return [new Group(cancel, null, ctx, isCancellation), ctx];
+  return newGroup(parent, null, testOf("errgroup.withContext", options, arguments));
 }
 
 /**
@@ -413,9 +401,7 @@ export function withResults<T>(
   parent: Context | Cancel,
   options?: GroupOptions & { valueOf?: unknown },
 ): [group: Group<T[]>, ctx: Context] {
-  const isCancellation = testOf("errgroup.withResults", options, arguments);
-  const [ctx, cancel] = withCancelCause(parent);
-  return [new Group<T[]>(cancel, [], ctx, isCancellation), ctx];
+  return newGroup(parent, [], testOf("errgroup.withResults", options, arguments));
 }
 
 function testOf(
@@ -425,7 +411,7 @@ function testOf(
 ): GroupOptions["isCancellation"] {
   if (options === undefined || options === null) return undefined;
   // `parents.map(withContext)` passes an index and the array.
-  if (!isKeyOfIteration(caller, args, 1)) warnOfUnknown(caller, options, { isCancellation: true });
+  if (!isKeyOfIteration(caller, args, 1)) checkKnown(caller, options, { isCancellation: true });
   const { isCancellation } = options;
   if (isCancellation === undefined || typeof isCancellation === "function") return isCancellation;
   throw new NotAFunctionError(caller, isCancellation, "isCancellation");

@@ -2,11 +2,14 @@
  * Tells errors that only report a cancellation or a deadline from real failures. It compares names instead of classes,
  * so it also recognises the errors of the platform, of other realms, and of other threads and copies of this package.
  *
+ * An error counts as a cancellation only if it says that its caller gave up, or that its stream was closed without an
+ * error. A reset connection, a broken pipe, an aborted transaction and a timeout that the context did not cause say no
+ * such thing, so they are failures.
+ *
  * There are two tests:
- * - `endingOf` and `isCancellation` are strict. They know only a few names, such as AbortError, and suit any error.
- * - `judge` is lenient, and is only for work that is known to have been cancelled. Suppose that an errgroup cancels a
- *   database query or a download. The library may then throw an error of its own, which should not be reported as one
- *   more failure. So `judge` also goes by the codes and messages of Node and of well-known libraries.
+ * - `endingOf` and `isCancellation` know only the names of this package and of the platform, and suit any error.
+ * - `isDueToCancel` is only for work that is known to have been cancelled. A database or an HTTP client may then throw
+ *   an error of its own, so this test also has a short list of their exact names, codes and messages.
  */
 
 /** The message of `retry`'s own AbortError, which means "give up" and, despite its name, is not a cancellation. */
@@ -71,68 +74,31 @@ export function isCancellation(error: unknown): boolean {
   return consistsOf(error, (each) => endingOf(each) !== undefined);
 }
 
-/**
- * The codes of Node's errors for a connection or a stream that was cut off. They count because work is often cancelled
- * by destroying its socket or stream, and then fails with one of these.
- */
-const CUT_OFF =
-  /^(ECONNRESET|EPIPE|UND_ERR_(SOCKET|CLOSED|DESTROYED)|ERR_(STREAM_(PREMATURE_CLOSE|DESTROYED)|SOCKET_CLOSED\w*|HTTP2_INVALID_S(TREAM|ESSION)))$/;
+/** The whole names, classes and codes of clients and frameworks, such as axios, got, openai, undici and Next.js. */
+const CANCEL_NAMES =
+  /^((Abort|APIUserAbort|RequestAborted|Cancel|Cancell?ed)Error|ResponseAborted|ABORT_ERR|ERR_CANCELED)$/;
 
-/**
- * The code of PostgreSQL for a query that was cancelled on request, or by the server's own timeout. Only the message
- * tells the two apart, and it may be translated. `hasCancelMessage` recognises the English one for a request, and
- * `judge` deals with the others.
- */
-const QUERY_CANCELED = "57014";
-
-function codeOf(error: unknown): unknown {
-  try {
-    return (error as { code?: unknown }).code;
-  } catch {
-    return undefined;
-  }
-}
+/** Node's codes for a stream that was closed without an error: by `destroy()`, or as the response to a client that left. */
+const CLOSED_STREAM = /^ERR_(STREAM_(PREMATURE_CLOSE|DESTROYED)|HTTP2_INVALID_STREAM)$/;
 
 /** A whole message that says nothing but that the work was cancelled, unlike "transaction aborted". */
 const ONLY_CANCELLED =
   /^((the|this) )?((operation|request|call|context) )?((was|has been) )?(aborted|cancell?ed)( by (the )?(user|caller|client))?[.!]?$/i;
 
 /**
- * The meaning of an error that cancelled work has thrown:
- * - "cancellation": it only says that the work was cancelled, in the words of this package or of another library.
- * - "doubtful": it is ambiguous. It counts as a cancellation, but also contains a timeout that the context did not
- *   cause, or a part that may be a real failure. An errgroup prints a warning if it drops such an error.
- * - "failure": anything else.
- */
-export type Verdict = "cancellation" | "doubtful" | "failure";
-
-/**
- * Judges an error that work has thrown after it was cancelled.
+ * Reports whether every part of `error` only says that the work which has thrown it was cancelled.
  *
- * @param reasons the values with which the work was cancelled, and which it may simply have rethrown: the error of its
- *   context, and that context's cause. The caller leaves the cause out if it is a failure of this same work, which must
- *   not pass for a cancellation.
+ * @param reasons the values with which the work was cancelled, and which it may simply have rethrown. If there are none,
+ *   the work was not cancelled. A timeout counts only if one of them is a timeout.
  */
-export function judge(error: unknown, reasons: readonly unknown[]): Verdict {
-  if (reasons.includes(error)) return "cancellation";
-  if (!isDueToCancel(error, reasons)) {
-    // If the message does not mention a timeout, it may be the translation of a cancellation on request.
-    const mayBeRequested = codeOf(error) === QUERY_CANCELED && !/timeout/.test(String(error));
-    return mayBeRequested || containsCancellation(error) ? "doubtful" : "failure";
-  }
-  // ECONNABORTED is the timeout of axios.
-  const isTimeout = (part: unknown) => isDeadline(part) || codeOf(part) === "ECONNABORTED";
-  const hasDeadline = (each: unknown) => someCause(each, isTimeout);
-  return hasDeadline(error) && !reasons.some(hasDeadline) ? "doubtful" : "cancellation";
-}
-
-/** Reports whether every part of `error` can be explained by a cancellation or a timeout. `reasons` are as for `judge`. */
 export function isDueToCancel(error: unknown, reasons: readonly unknown[]): boolean {
-  const isReason = (part: unknown) => part !== undefined && reasons.includes(part);
-  return consistsOf(
-    error,
-    (part) => isReason(part) || hasCancelNameOrCode(part) || hasCancelMessage(part),
-  );
+  if (reasons.length === 0) return false;
+  const hasTimedOut = reasons.some((reason) => endingOf(reason) === "deadline");
+  return consistsOf(error, (part) => {
+    if (part !== undefined && reasons.includes(part)) return true;
+    const ending = endingOf(part);
+    return ending === undefined ? saysCancelled(part) : ending === "cancel" || hasTimedOut;
+  });
 }
 
 /**
@@ -154,44 +120,25 @@ function consistsOf(error: unknown, test: (error: unknown) => boolean): boolean 
   return hasPassed;
 }
 
-/**
- * Reports whether `error` is or wraps an error with the name or code of a cancellation, perhaps among real failures.
- * One such part is enough, except in a SuppressedError.
- */
-function containsCancellation(error: unknown): boolean {
-  const parts = new Set([error]);
-  for (const part of parts) {
-    // A SuppressedError joins the error of a cleanup with the original error, so both must contain a cancellation.
-    if (isSuppressedError(part)) parts.add(part.error).add(part.suppressed);
-    else if (!someCause(part, hasCancelNameOrCode)) return false;
-  }
-  return true;
-}
-
-/**
- * Reports whether the name, class or code of `error` itself suggests a cancellation, a deadline or a cut connection.
- */
-function hasCancelNameOrCode(error: unknown): boolean {
-  if (isDeadline(error)) return true;
+/** Reports whether `error` itself, which may be a plain string, says in a client's words that the work was cancelled. */
+function saysCancelled(error: unknown): boolean {
   try {
-    const { name, message, code, constructor: kind } = error as Error & { code?: unknown };
+    const {
+      message = error,
+      code,
+      name,
+      constructor: kind,
+    } = error as Partial<Error> & { code?: unknown };
     if (message === GIVEN_UP) return false;
-    const saysSo = (text: unknown) => typeof text === "string" && /abort|cancel/i.test(text);
-    return [name, kind?.name, code].some(saysSo) || CUT_OFF.test(String(code));
-  } catch {
-    return false;
-  }
-}
-
-/** Reports whether the message of `error` itself, which may be a plain string, says that the work was cancelled. */
-function hasCancelMessage(error: unknown): boolean {
-  try {
-    const { message = error, code } = error as { message?: unknown; code?: unknown };
+    if ([name, kind?.name, code].some((each) => CANCEL_NAMES.test(String(each)))) return true;
+    if (CLOSED_STREAM.test(String(code))) return true;
     if (typeof message !== "string") return false;
     // The status CANCELLED of gRPC and Connect. The exit status of a child process may be a code of 1 too.
     if (code === 1) return /^(1 CANCELLED|\[canceled\])/.test(message);
-    if (code === QUERY_CANCELED) return message.includes("user request");
-    return ONLY_CANCELLED.test(message);
+    // PostgreSQL has one code for a query that was cancelled on request and for one that has timed out.
+    if (code === "57014") return message.includes("user request");
+    // In `new Error("aborted", { cause })`, the cause says why.
+    return wrappedBy(error).length === 0 && ONLY_CANCELLED.test(message);
   } catch {
     return false;
   }

@@ -11,13 +11,13 @@
  * - An error that a real run would report fails a simulation instead.
  */
 
-import { fullStackOf } from "../error-text.ts";
-import { failLater, onExit, type Report, reportAtExitOfMain } from "../platform/exit.ts";
+import { isSuppressedError, someCause } from "../cancellation/cancel-errors.ts";
+import { fullStackOf, wrappedLines } from "../error-text.ts";
+import { failLater, onCrash, onExit, type Report, reportAtExitOfMain } from "../platform/exit.ts";
 import { type DiagnosticsChannel, diagnosticsChannel } from "../platform/host.ts";
 import { writeReport } from "../platform/output.ts";
 import { sched } from "../running.ts";
 import { isMainThread } from "../threads.ts";
-import { warnOfDropped } from "./hidden-failures.ts";
 import { observed } from "./observer.ts";
 
 /** A thrown value, which may be undefined. */
@@ -68,13 +68,6 @@ function watch(holder: object, failure: Failure, pending: Report): void {
   holders.register(holder, failure, failure);
 }
 
-/** Like `noteFailure`, for an error that only deserves `warnOfDropped`. */
-export function noteAmbiguousError(holder: object, failure: Failure): void {
-  if (sched.simulated || typeof FinalizationRegistry !== "function") return;
-  fullStackOf(failure.error); // see noteFailure
-  watch(holder, failure, { print: () => warnOfDropped(failure.error), withdraw() {} });
-}
-
 /** Records that somebody gets the error, so that it need not be reported. */
 export function noteWait(failure: Failure): void {
   if (sched.simulated) unreportedInSimulation.delete(failure);
@@ -103,6 +96,21 @@ export function noteTaken(error: unknown): void {
 
 function report(failure: Failure): void {
   take(failure)?.print();
+}
+
+let isWatchingCrashes = false;
+
+/**
+ * Call this before a disposal throws. `await using` may join that error with another in a SuppressedError, of which
+ * Node's crash report shows neither. From now on, both are printed above such a report.
+ */
+export function explainSuppressedErrors(): void {
+  if (isWatchingCrashes || sched.simulated) return;
+  isWatchingCrashes = true;
+  onCrash((error) => {
+    const isHidden = wrappedLines(error) !== "" && someCause(error, isSuppressedError);
+    if (isHidden) writeReport(fullStackOf(error));
+  });
 }
 
 let suppressions: DiagnosticsChannel | undefined;

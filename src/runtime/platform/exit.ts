@@ -33,6 +33,12 @@ export function onExit(listener: () => void): void {
   node?.on("exit", listener);
 }
 
+/** Calls `listener` with an uncaught error that is about to end the process. It does not handle the error. */
+export function onCrash(listener: (error: unknown) => void): void {
+  if (isMainThread)
+    node?.on("uncaughtExceptionMonitor", (error) => isUncaughtFatal() && listener(error));
+}
+
 /** Like `onExit`, but ahead of the program's own listeners, which may end the process immediately. */
 export function onExitFirst(listener: () => void): void {
   node?.prependListener("exit", listener);

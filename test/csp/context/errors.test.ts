@@ -19,7 +19,6 @@ import {
   withCancel,
   withTimeout,
 } from "../../../src/index.ts";
-import { captureStderr } from "../../threading/capture-stderr.ts";
 
 const thrownBy = (promise: Promise<unknown>) => promise.catch((error: unknown) => error);
 const verdicts = (error: unknown) => [errorIs(error, Canceled), errorIs(error, DeadlineExceeded)];
@@ -47,10 +46,17 @@ describe("errorIs", () => {
     Object.assign(new Error(), { name: "SuppressedError", error, suppressed: other });
   const wrappers: ((inner: unknown) => unknown)[] = [
     (inner) => new Error("wrapped", { cause: inner }),
+    (inner) => new AggregateError([inner, inner]),
+    (inner) => suppressed(inner, inner),
+  ];
+  const withFailure: typeof wrappers = [
     (inner) => new AggregateError([new Error(), inner]),
     (inner) => suppressed(inner, null),
     (inner) => suppressed(new Error(), inner),
   ];
+  const chains = fc.array(fc.constantFrom(...wrappers));
+  const wrap = (chain: typeof wrappers, error: unknown) =>
+    chain.reduce((inner, each) => each(inner), error);
 
   it.each<[string, unknown, boolean[]]>([
     ["Canceled", Canceled, [true, false]],
@@ -61,12 +67,21 @@ describe("errorIs", () => {
     ["another error", new Error("context canceled"), [false, false]],
     ["null", null, [false, false]],
   ])("finds %s through any wrappers", (_name, error, expected) => {
-    captureStderr(); // some wrappers add a failure, of which errorIs warns
     fc.assert(
-      fc.property(fc.array(fc.constantFrom(...wrappers)), (chain) => {
-        const wrapped = chain.reduce((inner, wrap) => wrap(inner), error);
+      fc.property(chains, (chain) => {
+        const wrapped = wrap(chain, error);
         expect(verdicts(wrapped)).toEqual(expected);
         expect(errorIs(wrapped, error)).toBe(true);
+      }),
+    );
+  });
+
+  it("finds any error beside a failure, except a cancellation or a deadline", () => {
+    const own = new Error("own");
+    fc.assert(
+      fc.property(chains, fc.constantFrom(...withFailure), chains, (inner, join, outer) => {
+        const isFound = (error: Error) => errorIs(wrap([...inner, join, ...outer], error), error);
+        expect([own, Canceled, DeadlineExceeded].map(isFound)).toEqual([true, false, false]);
       }),
     );
   });

@@ -12,7 +12,7 @@ const SET_UP = `
   import { map } from "goroutine-kit/pipeline";
   import { fromReadableStream } from "goroutine-kit/streams";
   const error = () => new Error("un" + "plugged");
-  const failAtEnd = (ctx) => ctx.done().recv().then(() => { throw Object.assign(error(), { code: "EPIPE" }); });
+  const failAtEnd = (ctx) => ctx.done().recv().then(() => { throw Object.assign(error(), { code: "ERR_STREAM_DESTROYED" }); });
   observe({ suppressed: ({ message }) => console.log("suppressed:", message) });`;
 const COLLECT = `
   for (let n = 0; n < 4; n++) { await kit.sleep(1); gc(); }

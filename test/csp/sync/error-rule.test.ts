@@ -1,4 +1,4 @@
-// The rule for the errors of groups and sources (`GroupOptions` in docs/api.md), as one table. Each program runs in a process, on
+// The rule for the errors of groups, sources and futures (`GroupOptions` in docs/api.md), as one table. Each program runs in a process, on
 // a worker thread and in a simulation, which must all agree.
 
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
@@ -11,6 +11,7 @@ import { runModule } from "../../conformance/process.ts";
 const HELPERS = `
   import { background, cause, errgroup, recv, select, sleep, withCancel, withCancelCause } from "goroutine-kit";
   import { fromAsyncIterable } from "goroutine-kit/events";
+  import { ThreadPoolExecutor } from "goroutine-kit/threading";
   const coded = (code) => Object.assign(new Error(code), { code });
   const full = () => coded("ENOSPC");
   const atOnce = (error) => () => Promise.reject(error);
@@ -116,9 +117,25 @@ const rule: [situation: string, Fate, program: string][] = [
     await group.go(atOnce(full()));`,
   ],
   [
-    "the parent's cancellation cuts a connection, and nobody waits",
+    "the parent's cancellation closes a stream, and nobody waits",
     "quiet",
-    `await group.go(atEnd(ctx, coded("ECONNRESET"))); cancel();`,
+    `await group.go(atEnd(ctx, coded("ERR_STREAM_PREMATURE_CLOSE"))); cancel();`,
+  ],
+  [
+    "a connection is reset after the parent's cancellation, and nobody waits",
+    "reported",
+    `await group.go(atEnd(ctx, Object.assign(full(), { code: "ECONNRESET" }))); cancel();`,
+  ],
+  [
+    "a future is not read",
+    "reported",
+    "const pool = new ThreadPoolExecutor(); pool.submit(atOnce(full())); await pool.shutdown();",
+  ],
+  [
+    "the connection of a stopped source is reset",
+    "reported",
+    `fromAsyncIterable((async function* () { await atEnd(ctx, Object.assign(full(), { code: "ECONNRESET" }))(); })(), { cancel: ctx });
+    await sleep(1); cancel();`,
   ],
   [
     "the done of a source is awaited",

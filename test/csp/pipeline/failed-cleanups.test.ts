@@ -1,0 +1,242 @@
+// A cancelled chain of stages throws a failed cleanup, and otherwise its cancellation, wherever the context is passed.
+
+import fc from "fast-check";
+import { beforeEach, describe, expect, it } from "vitest";
+import {
+  type Attempt,
+  batch,
+  broadcast,
+  debounce,
+  idleTimeout,
+  map,
+  mapUnordered,
+  merge,
+  type RetryOptions,
+  retry,
+  type Source,
+  type Stream,
+  throttle,
+} from "../../../src/csp/pipeline/index.ts";
+import {
+  background,
+  Canceled,
+  type Context,
+  chan,
+  DeadlineExceeded,
+  range,
+  sleep,
+  withCancel,
+  withCancelCause,
+  withTimeout,
+} from "../../../src/index.ts";
+import { observe } from "../../../src/observe/index.ts";
+import { allBlocked, simulate } from "../../../src/testing/index.ts";
+
+const failure = Object.assign(new Error("read ECONNRESET"), { code: "ECONNRESET" });
+const ofClient = Object.assign(new Error("1 CANCELLED: Cancelled on client"), { code: 1 });
+
+let told: unknown[] = [];
+beforeEach(() => {
+  told = [];
+  return observe({ suppressed: (error) => told.push(error) });
+});
+
+type Stage = (source: Source<unknown>, ctx?: Context) => Stream<unknown>;
+
+const stages: Record<string, Stage> = {
+  map: (source, ctx) => map(source, (value) => value, { limit: 2 }, ctx),
+  mapUnordered: (source, ctx) => mapUnordered(source, (value) => value, { limit: 2 }, ctx),
+  batch: (source, ctx) => batch(source, 10, 1, ctx),
+  merge: (source, ctx) => merge([chan(), source], ctx),
+  "merge with a cancelled sibling": (source, ctx) => merge([merge([chan()], ctx), source]),
+  throttle: (source, ctx) => throttle(source, 1, ctx),
+  debounce: (source, ctx) => debounce(source, 1, ctx),
+  idleTimeout: (source, ctx) => idleTimeout(source, 60_000, ctx),
+  broadcast: (source, ctx) => broadcast(source, {}, ctx).subscribe(),
+  subscribe: (source, ctx) => broadcast(source).subscribe(ctx),
+};
+
+/** A call that waits until it is cancelled, and throws `error` a little later. */
+const endingWith = (error: unknown) => (_: unknown, ctx: Context) =>
+  sleep(60_000, ctx).catch(() => sleep(1).then(() => Promise.reject(error)));
+
+/** The stages whose cleanup throws `error`. */
+const cleanups: Record<string, (error: unknown, ctx?: Context) => Stream<unknown>> = {
+  "a call": (error, ctx) => map([1], endingWith(error), { limit: 1 }, ctx),
+  "a call after the cancelled stage": (error, ctx) =>
+    map(merge([[1], chan()], ctx), endingWith(error), { limit: 2 }),
+  "a source": (error, ctx) => {
+    const source: IterableIterator<Promise<never>> = {
+      [Symbol.iterator]: () => source,
+      next: () => ({ value: new Promise(() => {}) }),
+      return() {
+        throw error;
+      },
+    };
+    return merge([source], ctx);
+  },
+};
+
+async function drain(values: AsyncIterable<unknown>): Promise<void> {
+  for await (const _ of values);
+}
+
+const readers: Record<string, (stream: Stream<unknown>, ctx: Context) => PromiseLike<unknown>> = {
+  await: (stream) => stream,
+  loop: drain,
+  range: (stream, ctx) => drain(range(stream, ctx)),
+  until: (stream, ctx) => drain(stream.until(ctx)).then(() => Promise.reject(ctx.err())),
+};
+
+const nameIn = (table: object) => fc.constantFrom(...Object.keys(table));
+
+it.each([
+  ["throws a failed cleanup", failure],
+  ["throws the cancellation in place of a client's words for it", ofClient],
+])("a cancelled chain %s", (_name, error) => {
+  const chains = fc
+    .record({
+      seed: fc.nat(),
+      isDeadline: fc.boolean(),
+      // Each stage, with whether it gets the context.
+      first: fc.tuple(nameIn(cleanups), fc.boolean()),
+      rest: fc.array(fc.tuple(nameIn(stages), fc.boolean()), { maxLength: 3 }),
+      reader: nameIn(readers),
+    })
+    .filter(
+      ({ first, rest, reader }) =>
+        /range|until/.test(reader) || [first, ...rest].some(([, gets]) => gets),
+    );
+  return fc.assert(
+    fc.asyncProperty(chains, ({ seed, isDeadline, first, rest, reader }) =>
+      simulate(seed, async () => {
+        told = [];
+        const [ctx, cancel] = withTimeout(background(), isDeadline ? 10 : 60_000);
+        const stream = rest.reduce(
+          (source, [name, gets]) => stages[name]!(source, gets ? ctx : undefined),
+          cleanups[first[0]]!(error, first[1] ? ctx : undefined),
+        );
+        const ended = readers[reader]!(stream, ctx).then(undefined, (thrown) => thrown);
+        await sleep(20);
+        cancel();
+        expect(await ended).toBe(error === failure ? failure : ctx.err());
+        if (error === ofClient) expect(told).toContain(ofClient);
+      }),
+    ),
+    { numRuns: 400 },
+  );
+});
+
+describe("a failed cleanup", () => {
+  const failingMap = (ctx?: Context) =>
+    map(
+      [0, 1],
+      (n, own) => (n === 0 ? Promise.resolve() : endingWith(failure)(n, own)),
+      { limit: 2 },
+      ctx,
+    );
+
+  it("is thrown although its call has cancelled the context with it", async () => {
+    const [ctx, cancel] = withCancelCause(background());
+    const call = () => (cancel(failure), Promise.reject(failure));
+    await expect(map([1], call, { limit: 1 }, ctx)).rejects.toBe(failure);
+  });
+
+  it("is thrown by the disposal of a cancelled stream, once", () =>
+    simulate(1, async () => {
+      const [ctx, cancel] = withCancel(background());
+      const stream = failingMap(ctx);
+      await stream.recv();
+      await allBlocked();
+      cancel();
+      await expect(stream[Symbol.asyncDispose]()).rejects.toBe(failure);
+      await stream[Symbol.asyncDispose]();
+      expect(told).toEqual([]);
+    }));
+
+  it("is published if the body of the loop throws the cancellation", () =>
+    simulate(1, async () => {
+      const [ctx] = withTimeout(background(), 10);
+      const loop = async () => {
+        for await (const _ of merge([failingMap(ctx)])) await sleep(20, ctx);
+      };
+      await expect(loop()).rejects.toBe(DeadlineExceeded);
+      expect(told).toEqual([failure]);
+    }));
+
+  it("is only published if the loop is left, and nothing is cancelled", () =>
+    simulate(1, async () => {
+      for await (const _ of merge([failingMap()])) {
+        await allBlocked();
+        break;
+      }
+      expect(told).toEqual([failure]);
+    }));
+
+  it("is published if nobody waits for the stopped stream", async () => {
+    cleanups["a source"]!(failure).stop();
+    await expect.poll(() => told).toEqual([failure]);
+  });
+
+  it("is published if the stream has failed before", async () => {
+    const source = new ReadableStream({
+      start: (controller) => controller.enqueue(1),
+      cancel: () => Promise.reject(failure),
+    });
+    const stream = map(source, () => Promise.reject(DeadlineExceeded), { limit: 1 });
+    await expect(stream).rejects.toBe(DeadlineExceeded);
+    expect(told).toEqual([failure]);
+  });
+});
+
+it("a map that collects its errors throws the cancellation of the stage before it", async () => {
+  const [ctx, cancel] = withCancel(background());
+  const call = () => (cancel(), Promise.reject(failure));
+  const stream = map(merge([[1], chan()], ctx), call, { limit: 1, stopOnError: false });
+  await expect(stream).rejects.toBe(Canceled);
+  expect(told).toEqual([failure]);
+});
+
+describe.each(Object.entries(stages))(
+  "a source that %s leaves in the middle of a read",
+  (_, stage) => {
+    it.each(["read", "cleanup"])("has the error of its %s published", (where) =>
+      simulate(1, async () => {
+        async function* source() {
+          try {
+            await sleep(10);
+            if (where === "read") throw failure;
+            yield 1;
+          } finally {
+            if (where === "cleanup") await Promise.reject(failure);
+          }
+        }
+        await expect(stage(source(), withTimeout(background(), 5)[0])).rejects.toBe(
+          DeadlineExceeded,
+        );
+        await sleep(10);
+        expect(told).toEqual([failure]);
+      }),
+    );
+  },
+);
+
+describe("a cancelled retry publishes its last failure", () => {
+  const hang = endingWith(ofClient);
+  const failOnce = (n: number, ctx: Context) => (n === 1 ? Promise.reject(failure) : hang(n, ctx));
+
+  it.each<[string, Attempt<unknown>, RetryOptions]>([
+    ["during a delay", failOnce, { delayMs: () => 100 }],
+    ["during a later attempt", failOnce, { delayMs: () => 1 }],
+    ["during its last attempt", failOnce, { delayMs: () => 1, attempts: 2 }],
+    ["if that is a cleanup", endingWith(failure), {}],
+  ])("%s", (_name, attempt, options) =>
+    simulate(1, async () => {
+      const [ctx, cancel] = withCancel(background());
+      const ended = retry(attempt, options, ctx).catch((error) => error);
+      await sleep(10);
+      cancel();
+      expect([await ended, told]).toEqual([Canceled, [failure]]);
+    }),
+  );
+});
