@@ -132,6 +132,7 @@ describe("a done callback", () => {
     expect(calls).toEqual([[1, true, true], 2]);
     future.addDoneCallback(() => calls.push(3));
     expect(calls).toEqual([[1, true, true], 2, 3]);
+    future.cancel(); // gives up its error
   });
 
   it("is called once if a future is cancelled repeatedly", () => {

@@ -24,9 +24,11 @@ export function notified(): Future<number> {
   return future;
 }
 
+/** Its error is given up, so it is not reported. */
 export function failed(): Future<number> {
   const future = new Future<number>();
   future.setException(new RangeError("failed"));
+  future.cancel();
   return future;
 }
 

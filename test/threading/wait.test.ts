@@ -75,6 +75,7 @@ describe("wait", () => {
       const slow = pool.submit(sleep, 3000);
       const { done, notDone } = await wait([quick, failing, slow], { returnWhen: FIRST_EXCEPTION });
       expect(done).toEqual(set<Future<unknown>>(quick, failing));
+      await expect(failing.result()).rejects.toThrow("this is an exception");
       expect(notDone).toEqual(set(slow));
     }),
   );
@@ -89,6 +90,7 @@ describe("wait", () => {
         returnWhen: FIRST_EXCEPTION,
       });
       expect(done).toEqual(set<Future<unknown> | undefined>(completed[0], completed[2], failing));
+      await expect(failing.result()).rejects.toThrow(RangeError);
       expect(notDone).toEqual(set<Future<unknown> | undefined>(completed[1], slow));
     }),
   );
@@ -127,6 +129,7 @@ describe("wait", () => {
         expect(done).toEqual(new Set(all));
         expect(notDone).toEqual(set());
       }
+      await expect(all[3]?.result()).rejects.toThrow(RangeError);
     }),
   );
 

@@ -6,15 +6,10 @@
  */
 
 import { hasMethod } from "../../runtime/argument-kinds.ts";
-import { checkInteger } from "../../runtime/arguments.ts";
+import { checkInteger, mustBe } from "../../runtime/arguments.ts";
 import { printAs } from "../../runtime/diagnostics/printing.ts";
-import {
-  isKeyOfIteration,
-  type Known,
-  warnOfArgument,
-  warnOfUnknown,
-} from "../../runtime/options.ts";
-import { warnOfTimeout } from "../timeout.ts";
+import { checkKnown, isKeyOfIteration, type Known } from "../../runtime/options.ts";
+import { checkTimeoutType } from "../timeout.ts";
 import "../../runtime/dispose.ts";
 import { now } from "../../runtime/clock.ts";
 import { describeAs } from "../../runtime/describe.ts";
@@ -72,6 +67,7 @@ export abstract class Executor implements AsyncDisposable {
    * The results come in the order of the calls: `for await (const
    * result of pool.map(fn, values))`. The last argument may be options.
    *
+   * @throws {TypeError} if an input is not a synchronous iterable.
    * @throws {ValueError} if `buffersize` is not a positive integer.
    * @throws (from the loop) the error of a call, in place of its result.
    * @throws {TimeoutError} (from the loop) if a result does not come in time. After either error, or if the loop is left
@@ -91,11 +87,11 @@ export abstract class Executor implements AsyncDisposable {
   ): AsyncIterableIterator<Awaited<R>> {
     const iterables = rest.filter(isIterable);
     const options: MapOptions = rest.find(isOptions) ?? {};
-    warnOfIgnored(rest);
+    checkInputs(rest);
     const { timeoutMs, buffersize } = options;
     if (buffersize !== undefined)
       checkInteger("Executor.map: buffersize", buffersize, 1, Number.POSITIVE_INFINITY, ValueError);
-    warnOfTimeout("Executor.map: timeoutMs", timeoutMs);
+    checkTimeoutType("Executor.map: timeoutMs", timeoutMs);
     const endMs = isEndless(timeoutMs) ? undefined : now() + timeoutMs;
     const submit = (args: unknown[]) => this.submit(fn, ...(args as unknown as A));
     const rows = buffersize === undefined ? [...zip(iterables)] : zip(iterables);
@@ -115,24 +111,29 @@ function isOptions(value: Iterable<unknown> | MapOptions): value is MapOptions {
   return !isIterable(value);
 }
 
-/** Warns of the arguments of `map` that are neither iterables nor known options. */
-function warnOfIgnored(rest: readonly (Iterable<unknown> | MapOptions)[]): void {
-  const subject = "Executor.map: each input";
+const MAP_OPTIONS: Known<MapOptions> = { timeoutMs: true, buffersize: true };
+
+/** Checks the arguments of `map` that are not iterable. Only options may be. */
+function checkInputs(rest: readonly (Iterable<unknown> | MapOptions)[]): void {
   for (const [at, value] of rest.entries()) {
     if (isIterable(value)) continue;
-    if (hasMethod(value, "then")) warnOfArgument(subject, "an iterable", value, "await it first");
-    else if (hasMethod(value, Symbol.asyncIterator))
-      warnOfArgument(
-        subject,
-        "a synchronous iterable",
-        value,
-        "collect its values in an array first",
+    const hint = hintFor(value, at);
+    if (hint !== undefined)
+      throw new TypeError(
+        mustBe("Executor.map: each input", "a synchronous iterable", value, hint),
       );
-    else if (at === 0 && (typeof value !== "object" || value === null))
-      warnOfArgument(subject, "an iterable", value, "write map(fn, values)");
-    else if (!isKeyOfIteration("Executor.map", rest, at))
-      warnOfUnknown("Executor.map", value, { timeoutMs: true, buffersize: true });
+    if (!isKeyOfIteration("Executor.map", rest, at)) checkKnown("Executor.map", value, MAP_OPTIONS);
   }
+}
+
+/** Returns the advice for an argument that was meant as an input; undefined if it may be options. */
+function hintFor(value: object, at: number): string | undefined {
+  if (hasMethod(value, "then")) return "await it first";
+  if (hasMethod(value, Symbol.asyncIterator)) return "collect its values in an array first";
+  if (at > 0) return undefined;
+  const areOptions =
+    value?.constructor === Object && Object.keys(value).every((key) => key in MAP_OPTIONS);
+  return areOptions ? undefined : "write map(fn, values)";
 }
 
 /** Python's zip: yields the first value of each, then the second of each, until one of them ends. */

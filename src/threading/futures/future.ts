@@ -9,10 +9,18 @@
  *   called when it is finished, or when its executor has noticed the cancellation.
  * - Callbacks are called once, in the order in which they were added, by the thread that completed or
  *   cancelled the future.
+ * - A failure is read, or published as suppressed if the program has given the future up, or else reported
+ *   (runtime/diagnostics/unreported-errors.ts).
  */
 
 import { printWithFields } from "../../runtime/diagnostics/printing.ts";
-import { warnOfAnyExtra } from "../../runtime/options.ts";
+import {
+  type Failure,
+  noteFailure,
+  noteWait,
+  suppress,
+} from "../../runtime/diagnostics/unreported-errors.ts";
+import { refuseExtra } from "../../runtime/options.ts";
 import { writeReport } from "../../runtime/platform/output.ts";
 import { completed, fail, parkAsync, READY, ready } from "../../runtime/scheduler.ts";
 import { VALUE, type WaitedOn, type Waiter, WaitQueue } from "../../runtime/waiter.ts";
@@ -23,7 +31,7 @@ import {
   RuntimeError,
   TimeoutError,
 } from "../errors.ts";
-import { mayWait, parkFor, warnOfTimeout } from "../timeout.ts";
+import { checkTimeoutType, mayWait, parkFor } from "../timeout.ts";
 import { traceback } from "../traceback.ts";
 
 /** The state of a Future; `cancelled and notified` if its executor has noticed the cancellation. */
@@ -45,6 +53,8 @@ export let unobserve: (future: Future<unknown>, observer: Observer) => void;
 export let isCompleted: (future: Future<unknown>) => boolean;
 /** Reports whether the call has thrown an error. */
 export let hasFailed: (future: Future<unknown>) => boolean;
+/** Records whether the future has lost a race, in which case its failure is not reported. */
+export let setLost: (future: Future<unknown>, hasLost: boolean) => void;
 /** Reports whether `value` is a future of this copy of the package. */
 export let isFuture: (value: unknown) => boolean;
 
@@ -60,21 +70,32 @@ class Label implements WaitedOn {
   }
 }
 
-/** The result of a call that may not have ended, or not even begun. */
+const UNREAD = "a call has failed, and nobody read its future";
+
+/**
+ * The result of a call that may not have ended, or not even begun.
+ *
+ * Unlike in Python, a failure that nobody reads with `result` or `exception` is printed when the future is garbage-collected
+ * or the process exits. That sets the exit status to 1, and fails a simulation. If you do not need the outcome, call `cancel`.
+ * The losers of a race count as read; see `wait` and `asCompleted`.
+ */
 export class Future<T> implements WaitedOn {
   readonly #label: Label = new Label();
   readonly #waiting: WaitQueue = new WaitQueue("Future.result", this.#label);
   #state: State = "pending";
   #result: T | undefined = undefined;
   /** The error of the call, wrapped in an object because it may be undefined. */
-  #failure: { readonly error: unknown } | undefined = undefined;
+  #failure: Failure | undefined = undefined;
+  /** True once the program has got the outcome, or has given it up by `cancel`. */
+  #isHandled = false;
+  #hasLost = false;
   // Made on demand, since most futures have neither.
   #callbacks: (() => void)[] | null = null;
   #observers: Set<Observer> | null = null;
 
   constructor() {
     if (arguments.length > 0 && new.target === Future)
-      warnOfAnyExtra("Future", arguments[0], "call setResult, or submit a function to an executor");
+      refuseExtra("Future", arguments[0], "call setResult, or submit a function to an executor");
   }
 
   // ----------------------------------------------------------------------------------- for callers
@@ -88,7 +109,7 @@ export class Future<T> implements WaitedOn {
    * @throws {TimeoutError} if it is not done in time.
    */
   result(timeoutMs?: number): Promise<T> {
-    warnOfTimeout("Future.result: timeoutMs", timeoutMs);
+    checkTimeoutType("Future.result: timeoutMs", timeoutMs);
     if (timeoutMs === undefined && !this.done())
       return parkAsync(this.#waiting, VALUE, WANTS_OUTCOME);
     return this.#resultWithin(timeoutMs);
@@ -108,14 +129,18 @@ export class Future<T> implements WaitedOn {
    * @throws {TimeoutError} (as a rejection) if it is not done in time.
    */
   async exception(timeoutMs?: number): Promise<unknown> {
-    warnOfTimeout("Future.exception: timeoutMs", timeoutMs);
+    checkTimeoutType("Future.exception: timeoutMs", timeoutMs);
     await this.#waitWithin(timeoutMs);
     this.#requireDone(timeoutMs);
     return this.#failure?.error;
   }
 
   #waitWithin(timeoutMs: number | undefined): Promise<void> {
-    if (this.done()) return completed();
+    if (this.done()) {
+      this.#isHandled = true;
+      if (this.#failure !== undefined) noteWait(this.#failure);
+      return completed();
+    }
     if (timeoutMs === undefined) return parkAsync(this.#waiting, VALUE);
     if (!mayWait(timeoutMs)) return READY;
     return parkFor<void>(this.#waiting, undefined, timeoutMs, undefined);
@@ -126,8 +151,13 @@ export class Future<T> implements WaitedOn {
     if (!this.done()) throw new TimeoutError(`the future is ${this.#state} after ${timeoutMs} ms`);
   }
 
-  /** Cancels the call if it has not begun. Returns whether the future is cancelled. */
+  /**
+   * Cancels the call if it has not begun. Returns whether the future is cancelled. Even if it is not, a failure of the call
+   * is no longer reported, and goes to the diagnostics channel `goroutine-kit:suppressed`.
+   */
   cancel(): boolean {
+    this.#setLost(true);
+    this.#isHandled = true;
     if (this.#state === "running" || this.#state === "finished") return false;
     if (this.#state === "pending") this.#becomeDone("cancelled");
     return true;
@@ -203,7 +233,21 @@ export class Future<T> implements WaitedOn {
   setException(error: unknown): void {
     this.#refuseIfDone();
     this.#failure = { error };
+    this.#isHandled ||= !this.#waiting.empty;
+    if (this.#waiting.empty) this.#noteUnread(this.#failure);
     this.#becomeDone("finished");
+  }
+
+  #setLost(hasLost: boolean): void {
+    if (this.#isHandled || this.#hasLost === hasLost) return;
+    this.#hasLost = hasLost;
+    if (this.#failure !== undefined) this.#noteUnread(this.#failure);
+  }
+
+  #noteUnread(failure: Failure): void {
+    if (!this.#hasLost) return noteFailure(this, failure, UNREAD);
+    noteWait(failure);
+    suppress(failure.error);
   }
 
   #refuseIfDone(): void {
@@ -256,6 +300,7 @@ export class Future<T> implements WaitedOn {
     isCompleted = (future) =>
       future.#state === "finished" || future.#state === "cancelled and notified";
     hasFailed = (future) => future.#failure !== undefined;
+    setLost = (future, hasLost) => future.#setLost(hasLost);
     isFuture = (value) => #state in Object(value);
   }
 

@@ -7,20 +7,14 @@
  * - The loop returns each future once: completed ones first, then the others as they complete.
  */
 
-import {
-  hasMethod,
-  isContext,
-  isMissing,
-  requireOptions,
-  requireThat,
-} from "../../runtime/argument-kinds.ts";
+import { hasMethod, isContext, requireOptions, requireThat } from "../../runtime/argument-kinds.ts";
 import { mustBe } from "../../runtime/arguments.ts";
 import { now } from "../../runtime/clock.ts";
-import { isKeyOfIteration, warnOfAnyExtra, warnOfArgument } from "../../runtime/options.ts";
+import { isKeyOfIteration, warnOfAnyExtra } from "../../runtime/options.ts";
 import { Empty, TimeoutError, ValueError } from "../errors.ts";
 import { Event } from "../event.ts";
 import { SimpleQueue } from "../queue/simple-queue.ts";
-import { isEndless, onBehalfOf, warnOfTimeout } from "../timeout.ts";
+import { checkTimeoutType, isEndless } from "../timeout.ts";
 import {
   type Future,
   hasFailed,
@@ -28,6 +22,7 @@ import {
   isFuture,
   type Observer,
   observe,
+  setLost,
   unobserve,
 } from "./future.ts";
 
@@ -61,6 +56,10 @@ export interface DoneAndNotDone<F> {
  * Waits for futures, which may come from different executors. It throws neither the errors of their calls nor
  * an error when the time runs out: futures that have not completed by then are in `notDone`.
  *
+ * Read the futures afterwards, or their failures are reported. `FIRST_COMPLETED` and `FIRST_EXCEPTION` are races, whose losers
+ * count as read. The winner of `FIRST_EXCEPTION` is the first failure in `done`. That of `FIRST_COMPLETED` is the first
+ * success, or else the first failure.
+ *
  * @throws {ValueError} (as a rejection) if `returnWhen` is none of the three constants.
  */
 export async function wait<F extends Future<unknown>>(
@@ -70,6 +69,7 @@ export async function wait<F extends Future<unknown>>(
   if (!isKeyOfIteration("wait", arguments, 1))
     requireOptions("wait", options, { timeoutMs: true, returnWhen: true });
   const { timeoutMs, returnWhen = ALL_COMPLETED } = options;
+  checkTimeoutType("wait: timeoutMs", timeoutMs);
   if (!Object.hasOwn(ENOUGH, returnWhen)) {
     throw new ValueError(`Invalid return condition: ${returnWhen}`);
   }
@@ -83,7 +83,23 @@ export async function wait<F extends Future<unknown>>(
   const progress = { total: all.size, pending: pending.length, failed };
   if (!enough(progress)) await untilEnough(pending, progress, enough, timeoutMs);
   const done = new Set([...all].filter(isCompleted));
+  const winner = winnerOf([...done], returnWhen);
+  if (winner !== undefined) for (const future of all) setLost(future, future !== winner);
   return { done, notDone: new Set([...all].filter((future) => !done.has(future))) };
+}
+
+/** Returns the future that has ended a race; undefined if the wait was none, or has timed out. */
+function winnerOf(
+  done: readonly Future<unknown>[],
+  returnWhen: ReturnWhen,
+): Future<unknown> | undefined {
+  if (returnWhen === ALL_COMPLETED) return undefined;
+  if (returnWhen === FIRST_EXCEPTION) return done.find(hasFailed);
+  return (
+    done.find((future) => !hasFailed(future) && !future.cancelled()) ??
+    done.find(hasFailed) ??
+    done[0]
+  );
 }
 
 /** The progress of a set of futures. */
@@ -116,12 +132,13 @@ async function untilEnough(
     },
   };
   for (const future of pending) observe(future, observer);
-  await onBehalfOf("wait: timeoutMs", () => event.wait(timeoutMs));
+  await event.wait(timeoutMs);
   for (const future of pending) unobserve(future, observer);
 }
 
 /**
- * Returns futures as they complete: `for await (const future of asCompleted(futures))`.
+ * Returns futures as they complete: `for await (const future of asCompleted(futures))`. If you leave the loop, the
+ * other futures count as read, so their failures are not reported.
  *
  * @param futures may come from different executors. Duplicates are ignored.
  * @throws {TimeoutError} from the loop, if not all have completed within `timeoutMs` milliseconds of this
@@ -134,14 +151,17 @@ export function asCompleted<F extends Future<unknown>>(
   if (!isKeyOfIteration("asCompleted", arguments, 1) && !isContext(options))
     requireOptions("asCompleted", options, { timeoutMs: true });
   const { timeoutMs } = options;
-  warnOfTimeout("asCompleted: timeoutMs", timeoutMs);
+  checkTimeoutType("asCompleted: timeoutMs", timeoutMs);
   return take(setOf("asCompleted", futures), isEndless(timeoutMs) ? undefined : now() + timeoutMs);
 }
 
 function setOf<F>(caller: string, futures: Iterable<F>): Set<F> {
-  const [subject, expected] = [`${caller}: futures`, "an iterable of futures"];
-  if (isMissing(futures)) warnOfArgument(subject, expected, futures);
-  else requireThat(hasMethod(futures, Symbol.iterator), subject, expected, futures);
+  requireThat(
+    hasMethod(futures, Symbol.iterator),
+    `${caller}: futures`,
+    "an iterable of futures",
+    futures,
+  );
   return new Set(futures);
 }
 
@@ -167,6 +187,7 @@ async function* take<F extends Future<unknown>>(
     if (isCompleted(future)) completed.put(future);
     else observe(future, observer);
   }
+  let isTimedOut = false;
   try {
     while (left.size > 0) {
       const leftMs = endMs === undefined || !completed.empty() ? undefined : endMs - now();
@@ -177,8 +198,12 @@ async function* take<F extends Future<unknown>>(
     }
   } catch (error) {
     if (!(error instanceof Empty)) throw error;
+    isTimedOut = true;
     throw new TimeoutError(`${left.size} (of ${total}) futures unfinished`);
   } finally {
-    for (const future of left) unobserve(future, observer);
+    for (const future of left) {
+      unobserve(future, observer);
+      if (!isTimedOut) setLost(future, true);
+    }
   }
 }

@@ -1,0 +1,112 @@
+// What becomes of the failure of a future. A simulation fails where a process would print it and exit with 1.
+
+import { expect, it, onTestFinished } from "vitest";
+import { observe } from "../../src/observe/index.ts";
+import { simulate } from "../../src/testing/index.ts";
+import {
+  asCompleted,
+  FIRST_COMPLETED,
+  FIRST_EXCEPTION,
+  type Future,
+  sleep,
+  ThreadPoolExecutor,
+  wait,
+} from "../../src/threading/index.ts";
+import { resultsOf } from "./futures.ts";
+
+const failure = new Error("disk full");
+const ignore = () => {};
+const fail = (ms: number) => sleep(ms).then(() => Promise.reject(failure));
+
+/** Submits a call that takes `ms` milliseconds. */
+type Submit = (ms: number) => Future<unknown>;
+type Program = (failing: Submit, working: Submit, pool: ThreadPoolExecutor) => unknown;
+
+const race = (...futures: Future<unknown>[]) => wait(futures, { returnWhen: FIRST_COMPLETED });
+
+it.each<[string, fate: "read" | "reported" | "suppressed", Program]>([
+  ["nobody asks for", "reported", (failing) => failing(1)],
+  ["is only waited for", "reported", (failing) => wait([failing(1)])],
+  [
+    "a loop returns, but does not read",
+    "reported",
+    (failing) => resultsOf(asCompleted([failing(1)])),
+  ],
+  ["a callback does not read", "reported", (failing) => failing(1).addDoneCallback(ignore)],
+  ["comes after result has timed out", "reported", (failing) => failing(2).result(1).catch(ignore)],
+  [
+    "comes after a loop has timed out",
+    "reported",
+    (failing) => resultsOf(asCompleted([failing(2)], { timeoutMs: 1 })).catch(ignore),
+  ],
+  ["wins a race", "reported", (failing, working) => race(failing(1), working(2))],
+  [
+    "ends a wait for it",
+    "reported",
+    (failing) => wait([failing(1)], { returnWhen: FIRST_EXCEPTION }),
+  ],
+  ["is in a map without a loop", "reported", (_, __, pool) => void pool.map(fail, [1])],
+  ["result waits for", "read", (failing) => failing(1).result().catch(ignore)],
+  ["exception waits for", "read", (failing) => failing(1).exception(5)],
+  [
+    "is asked for later",
+    "read",
+    (failing) => wait([failing(1)]).then(({ done }) => [...done][0]?.exception(0)),
+  ],
+  [
+    "a callback reads",
+    "read",
+    (failing) => failing(1).addDoneCallback((done) => void done.result().catch(ignore)),
+  ],
+  ["a map throws", "read", (_, __, pool) => resultsOf(pool.map(fail, [1])).catch(ignore)],
+  ["loses a race", "suppressed", (failing, working) => race(failing(2), working(1))],
+  [
+    "ties with a success",
+    "suppressed",
+    async (failing, working) => race(...(await wait([failing(1), working(1)])).done),
+  ],
+  [
+    "comes after the first exception",
+    "suppressed",
+    async (failing) => {
+      const { done } = await wait([failing(1), failing(2)], { returnWhen: FIRST_EXCEPTION });
+      for (const future of done) await future.exception();
+    },
+  ],
+  [
+    "comes after a loop was left",
+    "suppressed",
+    async (failing, working) => {
+      for await (const _ of asCompleted([failing(2), working(1)])) break;
+    },
+  ],
+  [
+    "comes after the error of a map",
+    "suppressed",
+    (_, __, pool) => resultsOf(pool.map(fail, [1, 2])).catch(ignore),
+  ],
+  ...[1, 3].map((ms): [string, "suppressed", Program] => [
+    `comes ${ms < 2 ? "before" : "after"} a cancel that is too late`,
+    "suppressed",
+    async (failing) => {
+      const future = failing(ms);
+      await sleep(2);
+      expect([future.cancel(), future.cancel()]).toEqual([false, false]);
+    },
+  ]),
+])("a failure that %s is %s", async (_name, fate, program) => {
+  const told: unknown[] = [];
+  onTestFinished(observe({ suppressed: (error) => told.push(error) }));
+  const reported = await simulate(1, async () => {
+    await using pool = new ThreadPoolExecutor({ maxWorkers: 4 });
+    await program(
+      (ms) => pool.submit(fail, ms),
+      (ms) => pool.submit(sleep, ms),
+      pool,
+    );
+  }).catch((error: Error) => error.cause);
+  expect({ reported, told }).toEqual({
+    reported: fate === "reported" ? failure : undefined,
+    told: fate === "suppressed" ? [failure] : [],
+  });
+});
