@@ -84,7 +84,7 @@ it("lets requests finish after SIGTERM, and cancels those that outlast the grace
     "503",
     "broken",
   ]);
-  expect(await ended).toEqual({ status: 0, stderr: "" });
+  expect(await ended).toEqual({ status: 1, stderr: "" });
 });
 
 it("has types that need only the library of the DOM", async () => {
