@@ -89,8 +89,8 @@ export interface RecvChan<out T> extends AsyncIterable<T> {
   /** Like `recvOk`, but returns undefined instead of waiting. */
   tryRecvOk(): Received<T> | undefined;
   /**
-   * Iterates until `cancel` ends or the channel is closed and drained: `for await (const job of
-   * jobs.until(ctx))`. Cancelling ends the loop without an error; `ctx.err()` tells whether that happened.
+   * Iterates until `cancel` ends or the channel is closed and drained: `for await (const time of
+   * ticks.until(ctx))`. Cancelling ends the loop without an error, so use `range` for work that must be complete.
    *
    * @throws {NotACancelError} if `cancel` is neither a Context nor an AbortSignal.
    */
