@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { once } from "node:events";
 import { after, test } from "node:test";
-import { background, Canceled, errgroup, sleep, withCancel } from "goroutine-kit";
+import { background, Canceled, errgroup, errorIs, sleep, withCancel } from "goroutine-kit";
 import { map, retry } from "goroutine-kit/pipeline";
 import { clients, close, openStream, servers } from "./clients.mjs";
 
@@ -30,6 +30,15 @@ for (const [name, { hang }] of Object.entries(clients)) {
       await group.wait();
     });
     assert.equal(error, Canceled);
+  });
+
+  test(`${name}: errorIs accepts the error of wait if the client's own comes first`, async () => {
+    const error = await errorAtShutdown(async (running) => {
+      const [group, ctx] = errgroup.withContext(running);
+      await group.go(() => hang(ctx.signal));
+      await group.wait();
+    });
+    assert.ok(errorIs(error, Canceled));
   });
 
   test(`${name}: the disposal of an errgroup throws nothing`, async () => {
