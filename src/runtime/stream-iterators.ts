@@ -2,14 +2,17 @@
  * Iterators over Node and Web streams that can be left at any time. With a stream's own iterator, `return` waits for a
  * pending `next`, so a stream that delivers no data would never be released.
  *
- * Invariant: `return` releases the stream at once, and a pending `next` then ends without an error.
+ * Invariant: `return` releases the stream at once, and a pending `next` then ends without an error. If a Node
+ * stream fails while it is destroyed, that error is published as suppressed.
  */
 
+import { isDueToCancel } from "./cancellation/cancel-errors.ts";
+import { suppress } from "./diagnostics/unreported-errors.ts";
 import { END } from "./iterators.ts";
 
 interface NodeReadable<T> extends AsyncIterable<T> {
   readonly method?: unknown;
-  on(event: "error", listener: () => void): unknown;
+  on(event: "error", listener: (error: unknown) => void): unknown;
   destroy(): unknown;
 }
 
@@ -53,7 +56,7 @@ function nodeIterator<T>(stream: NodeReadable<T>): AsyncIterator<T> {
       // Like Node's own iterator, this spares the socket of a server's request, which the response still needs.
       if ("httpVersion" in stream && typeof stream.method === "string")
         Reflect.set(stream, "socket", null);
-      stream.on("error", () => {});
+      stream.on("error", (error) => isDueToCancel(error, [END]) || suppress(error));
       stream.destroy();
       await inner.return?.();
       return END;
