@@ -183,16 +183,10 @@ export class ScheduleError extends Error {
 /** A program ran differently under the same seed or schedule, or `from` is not a schedule of it. */
 export class NotRepeatableError extends Error {
   override readonly name = "NotRepeatableError";
-  constructor(difference: string, options?: ErrorOptions);
-  constructor(at: number, chosen: number, count: number);
-  constructor(at: number | string, chosen?: number | ErrorOptions, count?: number) {
-    const difference =
-      typeof at === "string"
-        ? at
-        : `exploreAll: choice ${at + 1} of the schedule is ${chosen as number}, but there are ${count} alternatives`;
+  constructor(difference: string, options?: ErrorOptions) {
     super(
       `${difference}. The program does not replay: it depends on state that an earlier run has left, on random numbers of crypto, or on real I/O. Create all state inside the program, and give external() only calls whose results stay the same. ${SAVED_TIMERS}`,
-      typeof chosen === "object" ? chosen : undefined,
+      options,
     );
   }
 }

@@ -103,7 +103,9 @@ export class Path {
     choice.count ||= count;
     if (choice.count === count && choice.chosen < count) return choice.chosen;
     // Not thrown here, where the program could catch it.
-    this.#mismatch ??= new NotRepeatableError(this.#at - 1, choice.chosen, count);
+    this.#mismatch ??= new NotRepeatableError(
+      `exploreAll: choice ${this.#at} of the schedule is ${choice.chosen}, but there are ${count} alternatives`,
+    );
     return 0;
   };
 
