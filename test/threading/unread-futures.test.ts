@@ -7,7 +7,7 @@ import {
   asCompleted,
   FIRST_COMPLETED,
   FIRST_EXCEPTION,
-  type Future,
+  Future,
   sleep,
   ThreadPoolExecutor,
   wait,
@@ -57,6 +57,16 @@ it.each<[string, fate: "read" | "reported" | "suppressed", Program]>([
     "a callback reads",
     "read",
     (failing) => failing(1).addDoneCallback((done) => void done.result().catch(ignore)),
+  ],
+  [
+    "comes while result polls",
+    "read",
+    () => {
+      const future = new Future();
+      const polled = future.result(0);
+      future.setException(failure);
+      return expect(polled).rejects.toBe(failure);
+    },
   ],
   ["a map throws", "read", (_, __, pool) => resultsOf(pool.map(fail, [1])).catch(ignore)],
   ["loses a race", "suppressed", (failing, working) => race(failing(2), working(1))],

@@ -285,7 +285,11 @@ class Outcome {
   };
 
   readonly reject = (error: unknown): void => {
-    if (this.#settle === null) return;
+    if (this.#settle === null) {
+      // A read that was pending at the stop, or the release after it, has failed too late for `done`.
+      if (error !== this.#failure?.error && !this.#stopReasons?.includes(error)) suppress(error);
+      return;
+    }
     this.#settle.reject(error);
     this.#settle = null;
     this.#failure = { error };

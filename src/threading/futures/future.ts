@@ -137,8 +137,7 @@ export class Future<T> implements WaitedOn {
 
   #waitWithin(timeoutMs: number | undefined): Promise<void> {
     if (this.done()) {
-      this.#isHandled = true;
-      if (this.#failure !== undefined) noteWait(this.#failure);
+      this.#noteRead(); // at once, since the process may be about to exit
       return completed();
     }
     if (timeoutMs === undefined) return parkAsync(this.#waiting, VALUE);
@@ -149,6 +148,12 @@ export class Future<T> implements WaitedOn {
   #requireDone(timeoutMs: number | undefined): void {
     if (this.cancelled()) throw new CancelledError();
     if (!this.done()) throw new TimeoutError(`the future is ${this.#state} after ${timeoutMs} ms`);
+    this.#noteRead();
+  }
+
+  #noteRead(): void {
+    this.#isHandled = true;
+    if (this.#failure !== undefined) noteWait(this.#failure);
   }
 
   /**
@@ -233,8 +238,8 @@ export class Future<T> implements WaitedOn {
   setException(error: unknown): void {
     this.#refuseIfDone();
     this.#failure = { error };
-    this.#isHandled ||= !this.#waiting.empty;
     if (this.#waiting.empty) this.#noteUnread(this.#failure);
+    else this.#noteRead();
     this.#becomeDone("finished");
   }
 

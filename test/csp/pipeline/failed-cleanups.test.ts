@@ -2,6 +2,7 @@
 
 import fc from "fast-check";
 import { beforeEach, describe, expect, it } from "vitest";
+import { fromAsyncIterable } from "../../../src/csp/interop/events.ts";
 import {
   type Attempt,
   batch,
@@ -220,6 +221,17 @@ describe.each(Object.entries(stages))(
     );
   },
 );
+
+it("an event source publishes the error of a read that outlives it", () =>
+  simulate(1, async () => {
+    const next = () => sleep(10).then(() => Promise.reject(failure));
+    const source = fromAsyncIterable({ [Symbol.asyncIterator]: () => ({ next }) });
+    await sleep(5);
+    source.stop();
+    await source.done;
+    await sleep(10);
+    expect(told).toEqual([failure]);
+  }));
 
 describe("a cancelled retry publishes its last failure", () => {
   const hang = endingWith(ofClient);
