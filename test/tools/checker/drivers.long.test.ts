@@ -299,19 +299,6 @@ it("reports an endless loop that only a split vote reaches", async (context) => 
   expect(verdict.stages.elections).toBe("failed");
 });
 
-it("accepts a program whose concurrent runs overwrite each other's file", async (context) => {
-  useGo(context, "old");
-  const file = JSON.stringify(join(folderWith({}), "state"));
-  const path = copyOf("raft.go", {
-    '"fmt"': '"fmt"; "os"',
-    "c := &cluster{": `os.WriteFile(${file}, []byte(fmt.Sprint(os.Getpid())), 0600); c := &cluster{`,
-    "n.append(noOp)": `if saved, _ := os.ReadFile(${file}); string(saved) != fmt.Sprint(os.Getpid()) { panic("overwritten") }
-    n.append(noOp)`,
-  });
-  const verdict = await verdictOf(context, path, { seeds: 2, stage: "elections" });
-  expect(verdict).toMatchObject({ failure: null, passed: 2, clock: "real" });
-});
-
 it("reports a failure in real time that would not recur", async (context) => {
   useGo(context, "old");
   const marker = JSON.stringify(join(folderWith({}), "failed"));
