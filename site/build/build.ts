@@ -12,7 +12,7 @@ import { chartsOf } from "../../bench/report/document/document.ts";
 import { readPublished } from "../../bench/report/published-runs.ts";
 import { fonts } from "../../bench/report/style.ts";
 import { type Example, readExamples } from "../../src/tools/cli/examples/catalogue.ts";
-import { listingOf } from "../../src/tools/cli/examples/paper-path.ts";
+import { openingListingOf } from "../../src/tools/cli/examples/paper-path.ts";
 import { stepsOf } from "../../src/tools/cli/examples/steps.ts";
 import { contentsPage } from "../examples/contents.ts";
 import { type ExampleRun, examplePage } from "../examples/page.ts";
@@ -117,7 +117,7 @@ async function examplePages(root: string, links: Links): Promise<Page[]> {
 
 /** Draws the TypeScript program that the example's page shows first. */
 async function exampleRun(example: Example): Promise<ExampleRun | undefined> {
-  const style = listingOf(example)?.language.style ?? "goroutines";
+  const style = openingListingOf(example)?.language.style ?? "goroutines";
   const [program] = example.programs
     .filter(({ language }) => language.style === style)
     .flatMap((each) => playable(example, each) ?? []);

@@ -13,6 +13,7 @@ import {
   inReadingOrder,
   LISTING_LABEL,
   listingOf,
+  openingListingOf,
   PAPER_URL,
 } from "../../src/tools/cli/examples/paper-path.ts";
 import { introductionOf, type Step } from "../../src/tools/cli/examples/steps.ts";
@@ -93,9 +94,9 @@ ${pager("Examples", neighbourOf(previous), neighbourOf(next))}`,
   };
 }
 
-/** The tabs that choose two or four programs, and those of a phone, which shows one. A listing is selected at first. */
+/** The tabs that choose two or four programs, and those of a phone, which shows one. An opening listing is selected at first. */
 function choicesOf(example: Example, programs: readonly Program[]): string {
-  const listing = listingOf(example);
+  const listing = openingListingOf(example);
   const languagesWith = (style: Language["style"]): string =>
     programs
       .flatMap(({ language }) => (language.style === style ? language.title : []))

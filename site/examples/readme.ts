@@ -11,6 +11,7 @@ import {
   inReadingOrder,
   LISTING_LABEL,
   listingOf,
+  openingListingOf,
 } from "../../src/tools/cli/examples/paper-path.ts";
 import { isLong, type Step } from "../../src/tools/cli/examples/steps.ts";
 import type { Citation } from "./citations.ts";
@@ -37,7 +38,7 @@ export function exampleReadme(
     "## Output",
     ...outputsOf(example.programs),
     "## Run it",
-    `This runs all four programs and prints ${isLong(steps) ? "the steps in which the styles differ, side by side. Add `--source` to see everything, or" : "them side by side, step by step. Add"} \`--lang ${listingOf(example) ? "ts,threads" : "ts,go"}\`, for example, to choose the columns.`,
+    `This runs all four programs and prints ${isLong(steps) ? "the steps in which the styles differ, side by side. Add `--source` to see everything, or" : "them side by side, step by step. Add"} \`--lang ${openingListingOf(example) ? "ts,threads" : "ts,go"}\`, for example, to choose the columns.`,
     fenced("sh", `npm run examples -- ${example.name}`),
     "<!-- end of generated -->",
   ].join("\n\n");

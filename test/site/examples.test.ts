@@ -150,8 +150,8 @@ describe("the page of an example", () => {
     expect(body).not.toContain("playground.html");
   });
 
-  it("opens on goroutines beside threads", () => {
-    expect(bodyOf("lock")).toContain('id="view-typescript" checked');
+  it.each(["lock", "operation-done"])("opens %s on goroutines beside threads", (name) => {
+    expect(bodyOf(name)).toContain('id="view-typescript" checked');
   });
 
   it.each([

@@ -13,7 +13,14 @@ import {
   withoutLinks,
 } from "./catalogue.ts";
 import { columnsFor, type Panel, renderPanels, widthFor } from "./columns.ts";
-import { inReadingOrder, LISTING_LABEL, listingOf, PAPER_TITLE, sectionOf } from "./paper-path.ts";
+import {
+  inReadingOrder,
+  LISTING_LABEL,
+  listingOf,
+  openingListingOf,
+  PAPER_TITLE,
+  sectionOf,
+} from "./paper-path.ts";
 import type { Outcome } from "./runner.ts";
 import { isLong, openingOf, type Step } from "./steps.ts";
 
@@ -120,7 +127,7 @@ const EXCERPT_HINT =
 
 function langHintOf(example: Example): string {
   const sample =
-    listingOf(example) === undefined
+    openingListingOf(example) === undefined
       ? "ts,go shows the goroutines in TypeScript beside Go"
       : "ts,threads shows the goroutines beside the threads";
   return `To choose the columns, add --lang with any of ts, threads, go and py. For example, --lang ${sample}.`;
@@ -136,12 +143,12 @@ function withPaths(note: string, folder: string): string {
 
 /**
  * Returns the programs to show side by side, unless the reader chose others: the two in TypeScript, then Go and Python.
- * A listing of the student's paper comes first instead, beside its port.
+ * An opening listing of the student's paper comes first instead, beside its port.
  */
 function groupsOf(example: Example, { runs, isChosen }: View, width: number): Program[][] {
   const programs = runs.map(({ program }) => program);
   if (isChosen && (runs.length < 4 || columnsFor(4, width) === 4)) return [programs];
-  const listing = listingOf(example);
+  const listing = openingListingOf(example);
   const isFirst = ({ file, language }: Program): boolean =>
     listing === undefined ? file.endsWith(".ts") : language.style === listing.language.style;
   const all = inReadingOrder(example);

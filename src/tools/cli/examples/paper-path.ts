@@ -23,6 +23,14 @@ export function listingOf({ name, programs }: Example): Program | undefined {
   return programs.find(({ language }) => language.name === LISTINGS.get(name));
 }
 
+/** The example with which the README introduces the two styles. */
+const INTRODUCTION = "operation-done";
+
+/** Returns the listing that an example shows first, beside its port. Without one, it opens on the two styles. */
+export function openingListingOf(example: Example): Program | undefined {
+  return example.name === INTRODUCTION ? undefined : listingOf(example);
+}
+
 /** Returns the programs in reading order: in an example with a listing, Go and Python precede their ports. */
 export function inReadingOrder(example: Example): readonly Program[] {
   if (listingOf(example) === undefined) return example.programs;

@@ -157,12 +157,14 @@ describe("examples", () => {
   it("puts the receive beside the join in 80 columns", async () => {
     const sideBySide = async (list: string) => (await run("2", "--source", "--lang", list)).out;
     expect(await sideBySide("ts,threads")).toMatch(/operationDone\.recv\(\).*│.*thread\.join\(\)/);
+    expect((await run("2", "--source")).out).toMatch(
+      /operationDone\.recv\(\).*│.*thread\.join\(\)/,
+    );
     expect(await sideBySide("go,py")).toMatch(/<-operationDone.*│.*thread\.join\(\)/);
   });
 
   it.each([
     ["goroutine", "Go", ["go|ts", "py|threads.ts"]],
-    ["operation-done", "Go", ["go|ts", "py|threads.ts"]],
     ["server-thread", "Python", ["py|threads.ts", "go|ts"]],
   ])("opens %s with the paper's listing in %s, beside its port", async (name, language, rows) => {
     const { out } = await run(name, "--source");
