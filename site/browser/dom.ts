@@ -51,13 +51,15 @@ export function set(element: Element, name: string, value: string): void {
 
 /** Copies `text`, and tells on the button whether it worked. */
 export async function copy(text: string, button: HTMLElement, refusal: string): Promise<void> {
-  button.dataset["usual"] ??= button.textContent ?? "";
   // Browsers offer the clipboard only to secure pages.
   const copying = "clipboard" in navigator ? navigator.clipboard.writeText(text) : Promise.reject();
-  button.textContent = await copying.then(
-    () => "Copied",
-    () => refusal,
-  );
+  tell(button, await copying.then(() => "Copied").catch(() => refusal));
+}
+
+/** Shows a message on a button for a moment. */
+export function tell(button: HTMLElement, message: string): void {
+  button.dataset["usual"] ??= button.textContent ?? "";
+  button.textContent = message;
   setTimeout(() => {
     button.textContent = button.dataset["usual"] ?? "";
   }, 2_000);

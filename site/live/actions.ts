@@ -58,6 +58,14 @@ export function toHash({ seed, actions, atMs }: Scene): string {
   return `#${[seed, ...words, ...moment].join("/")}`;
 }
 
+/** Says why a URL cannot hold the scene; undefined if it can. */
+export function whyNoLink({ actions, atMs }: Scene): string | undefined {
+  if (Math.max(atMs ?? 0, actions.at(-1)?.atMs ?? 0) > LAST_MS)
+    return `Not copied: a link holds only the first ${LAST_MS / 1000} seconds`;
+  if (actions.length > MAX_ACTIONS) return `Not copied: a link holds only ${MAX_ACTIONS} actions`;
+  return undefined;
+}
+
 /** Decodes a URL and ignores invalid parts. */
 export function fromHash(hash: string): Scene {
   const [first = "", ...words] = hash.replace(/^#/, "").split("/");

@@ -4,10 +4,11 @@
  * When the reader acts, for example by cutting a link, the action joins a shared list, and both clusters are
  * simulated again from the start.
  *
- * Invariant: the URL contains the seed and the actions, so a copied link shows the same run.
+ * Invariant: the URL contains the seed and the actions, so a copied link shows the same run. The page refuses to
+ * copy a link to a run that is too long for one.
  */
 
-import { byId, copy, set } from "../browser/dom.ts";
+import { byId, copy, set, tell } from "../browser/dom.ts";
 import {
   type Action,
   type ActionKind,
@@ -18,6 +19,7 @@ import {
   linkOf,
   linksAt,
   toHash,
+  whyNoLink,
 } from "./actions.ts";
 import { eventLogOf, type LoggedEvent } from "./event-log.ts";
 import { History, sameUntilMs, sentUntil } from "./history.ts";
@@ -277,7 +279,7 @@ class Clusters {
     this.#isStale = false;
     const [one, other] = this.#histories;
     if (one === undefined || other === undefined) return;
-    this.#events = eventLogOf(one.moments(), this.#actions);
+    this.#events = eventLogOf(one.moments(), this.#actions, one.unanswered);
     if (this.#playback.knownMs > 0) this.#sameUntilMs = sameUntilMs(one, other);
     this.#timeLine.mark(this.#events, this.#playback.knownMs);
   }
@@ -316,6 +318,11 @@ class Clusters {
       // In the paper, a hash may also name a heading.
       if (/^#?(\d|$)/.test(location.hash)) this.#open();
     });
+    // A link to the address that is already shown causes no hashchange.
+    for (const link of document.querySelectorAll<HTMLAnchorElement>(".stories a"))
+      link.addEventListener("click", () => {
+        if (link.hash === location.hash) this.#open();
+      });
     addEventListener("keydown", (event) => this.#pressed(event, commands));
     for (const style of FULL_RAFTS) onClick(`show-${style}`, () => this.#showSide(style));
     matchMedia("(prefers-color-scheme: dark)").addEventListener("change", () => this.#recolour());
@@ -343,7 +350,9 @@ class Clusters {
     const isAlone = document.body.classList.contains("live");
     if (!isAlone && !byId("clusters").contains(target)) return;
     if (event.metaKey || event.ctrlKey || event.altKey) return;
-    if (target.matches("input, select, textarea")) return;
+    // The slider and the menu need only the arrows and the space bar.
+    const isForControl = target.matches("#time, #pace") ? !/^\w$/.test(event.key) : true;
+    if (isForControl && target.matches("input, select, textarea")) return;
     if (event.key === " " && target.matches("button, a")) return;
     const keys: Readonly<Record<string, () => void>> = {
       " ": commands.play,
@@ -371,7 +380,10 @@ class Clusters {
   async #share(): Promise<void> {
     // URLs have whole milliseconds, so show exactly what the link will show.
     this.#playback.moveTo(Math.floor(this.#playback.ms));
-    this.#writeAddress(this.#playback.ms);
+    const { ms: atMs } = this.#playback;
+    const obstacle = whyNoLink({ seed: this.#seed, actions: this.#actions, atMs });
+    if (obstacle !== undefined) return tell(byId("share"), obstacle);
+    this.#writeAddress(atMs);
     await copy(location.href, byId("share"), "Copy it from the address bar");
   }
 

@@ -1,7 +1,7 @@
 /** Describes the events of a run in sentences, and lists the prepared scenarios that the page offers. */
 
 import { type Action, EVERYONE, type Links, linkOf, linksAt } from "./actions.ts";
-import type { Moment } from "./recording.ts";
+import type { Moment, Unanswered } from "./recording.ts";
 
 export interface LoggedEvent {
   readonly t: number;
@@ -34,7 +34,11 @@ export const SCENARIOS: readonly Scenario[] = [
 
 const START = "Five nodes start without a leader. Each waits a random time to hear from one.";
 
-export function eventLogOf(moments: readonly Moment[], actions: readonly Action[]): LoggedEvent[] {
+export function eventLogOf(
+  moments: readonly Moment[],
+  actions: readonly Action[],
+  unanswered: readonly Unanswered[],
+): LoggedEvent[] {
   const events: LoggedEvent[] = [{ t: 0, node: 0, mark: null, text: START }];
   const eventLog = new EventLog(events, actions);
   for (const moment of moments.toSorted((a, b) => a.t - b.t)) eventLog.add(moment);
@@ -46,6 +50,8 @@ export function eventLogOf(moments: readonly Moment[], actions: readonly Action[
     const text = partitionChangeOf(action, actions) ?? labelOf(action);
     events.push({ t: action.atMs, node: action.node, mark: "click", text });
   }
+  for (const { t, action } of unanswered)
+    events.push({ t, node: action.node, mark: null, text: givingUpOf(action) });
   return events.sort((one, other) => one.t - other.t);
 }
 
@@ -79,6 +85,8 @@ class EventLog {
 
   #changesRole(moment: Moment, before: Moment | undefined): void {
     const { node, role, term } = moment;
+    if (moment.isRemoved)
+      this.#say(moment, `Node ${node} learns that it is no longer a member, and shuts down.`);
     if (role === "preCandidate")
       this.#say(
         moment,
@@ -181,6 +189,11 @@ function groupsOf({ cut }: Links): number[][] {
 function nodesIn(nodes: readonly number[]): string {
   if (nodes.length === 1) return `node ${nodes[0]}`;
   return `nodes ${nodes.slice(0, -1).join(", ")} and ${nodes.at(-1)}`;
+}
+
+function givingUpOf({ kind, node, text }: Action): string {
+  const request = kind === "write" ? `write “${text}”` : `${kind} node ${node}`;
+  return `The client that asked to ${request} gives up without a confirmation. It cannot know whether its request will still take effect.`;
 }
 
 function labelOf({ kind, node, peer, text }: Action): string {

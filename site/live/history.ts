@@ -5,7 +5,7 @@
  */
 
 import type { Action } from "./actions.ts";
-import type { Beat, Chunk, Flight, Moment, Style } from "./recording.ts";
+import type { Beat, Chunk, Flight, Moment, Style, Unanswered } from "./recording.ts";
 import type { Report, WorkerRequest } from "./worker.ts";
 
 /** A beat with the number of steps and lock acquisitions of its node so far. */
@@ -24,6 +24,7 @@ class Recording {
   readonly moments: Moment[][] = [];
   readonly beats: CountedBeat[][] = [];
   readonly flights: Flight[] = [];
+  readonly unanswered: Unanswered[] = [];
 
   take(chunk: Chunk): void {
     for (const moment of chunk.moments) listOf(this.moments, moment.node).push(moment);
@@ -41,6 +42,7 @@ class Recording {
       if (arrived) flight.arrivesMs = ms;
       else flight.goneMs = ms;
     }
+    this.unanswered.push(...chunk.unanswered);
     this.untilMs = chunk.untilMs;
   }
 }
@@ -88,6 +90,10 @@ export class History {
 
   get flights(): readonly Flight[] {
     return this.#shown.flights;
+  }
+
+  get unanswered(): readonly Unanswered[] {
+    return this.#shown.unanswered;
   }
 
   /** The end of the computed run; 0 until a new run has caught up. */

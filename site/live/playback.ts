@@ -13,6 +13,8 @@ import { beatsUntil, type History } from "./history.ts";
 
 /** The factor by which the playback speeds up while only heartbeats are sent. */
 const IDLE_SPEED = 5;
+/** The pace of real time, which the playback never exceeds. */
+const REAL_PACE = 1_000;
 
 /** The playback slows down this long before a message is sent, and this long before and after an action. */
 const AHEAD_MS = 18;
@@ -67,7 +69,7 @@ export class Playback {
     const wanted = this.#isBusy(actions) ? 1 : IDLE_SPEED;
     const easeMs = wanted < this.#speed ? SLOWING_MS : SPEEDING_MS;
     this.#speed += (wanted - this.#speed) * Math.min(1, realMs / easeMs);
-    const next = this.ms + (realMs / 1000) * this.pace * this.#speed;
+    const next = this.ms + (realMs / 1000) * Math.min(this.pace * this.#speed, REAL_PACE);
     this.moveTo(Math.min(next, Math.max(this.ms, this.knownMs)));
   }
 

@@ -4,6 +4,8 @@
  * threads).
  */
 
+import type { Action } from "./actions.ts";
+
 export type Style = "go" | "threads";
 
 export type NodeRole = "follower" | "preCandidate" | "candidate" | "leader" | "down";
@@ -20,6 +22,8 @@ export interface Moment {
   readonly log: readonly LogCell[];
   /** The voters in its latest configuration. */
   readonly voters: readonly number[];
+  /** Set if it is down because it has learnt of its removal. */
+  readonly isRemoved?: true;
 }
 
 export interface LogCell {
@@ -75,6 +79,7 @@ export interface Chunk {
   readonly moments: readonly Moment[];
   readonly flights: readonly Flight[];
   readonly landings: readonly Landing[];
+  readonly unanswered: readonly Unanswered[];
 }
 
 /** The arrival or loss of a message. */
@@ -82,4 +87,10 @@ export interface Landing {
   readonly id: number;
   readonly ms: number;
   readonly arrived: boolean;
+}
+
+/** A request whose client has given up. */
+export interface Unanswered {
+  readonly t: number;
+  readonly action: Action;
 }

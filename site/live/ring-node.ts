@@ -87,6 +87,7 @@ export function drawNode(
 }
 
 function termOf(moment: Moment | undefined, member: boolean): string {
+  if (moment?.isRemoved && !member) return "not a member";
   if (moment === undefined || moment.role === "down") return "";
   if (!member) return "not a member";
   return moment.role === "leader" ? `leads term ${moment.term}` : `term ${moment.term}`;
@@ -96,7 +97,7 @@ function inWords(node: number, moment: Moment | undefined, member: boolean): str
   if (moment === undefined) return `Node ${node}`;
   const { role, term, log, commit } = moment;
   const name = member ? `Node ${node}` : `Node ${node}, which is not a member,`;
-  if (role === "down") return `${name} ${ROLES.down}`;
+  if (role === "down") return `${name} ${moment.isRemoved ? "has shut down" : ROLES.down}`;
   const entries = log.length === 1 ? "1 entry" : `${log.length} entries`;
   return `${name} ${ROLES[role]}, term ${term}, ${entries}, ${commit} committed`;
 }

@@ -14,6 +14,7 @@ import {
   currentConfiguration,
   type Message,
   type Raft,
+  RemovedError,
   votersOf,
 } from "../../src/raft/rules/index.ts";
 import { entryAt, lastIndex } from "../../src/raft/rules/replication/log.ts";
@@ -26,7 +27,7 @@ import { external, simulate } from "../../src/testing/index.ts";
 import { Recorder } from "../trace/recorder.ts";
 import { type Action, EVERYONE, linkOf, linksAt, linksOf, NODES } from "./actions.ts";
 import { BeatRecorder } from "./beats.ts";
-import type { Chunk, Flight, Landing, LogCell, Moment, Style } from "./recording.ts";
+import type { Chunk, Flight, Landing, LogCell, Moment, Style, Unanswered } from "./recording.ts";
 
 const ELECTION_MS = 300;
 const HEARTBEAT_MS = 100;
@@ -69,6 +70,7 @@ class ClusterRun {
   #moments: Moment[] = [];
   #flights: Flight[] = [];
   #landings: Landing[] = [];
+  #unanswered: Unanswered[] = [];
   #flightCount = 0;
   readonly #recorder = new Recorder<Flight>({
     turned: (raft) => {
@@ -84,6 +86,8 @@ class ClusterRun {
   readonly #timeouts: Map<number, number> = new Map();
   /** The nodes without power. One may still end the turn that it had begun, which the page must not show. */
   readonly #down: Set<number> = new Set();
+  /** Those of them that have shut down because they were removed. */
+  readonly #removed: Set<number> = new Set();
 
   constructor(options: RunOptions) {
     this.#options = options;
@@ -95,9 +99,11 @@ class ClusterRun {
     const cluster = this.#newCluster();
     this.#wire(cluster);
     for (const node of EVERYONE) this.#note(followerOf(node));
-    spawn(async function start() {
+    const start = async (): Promise<void> => {
       await cluster.startAll();
-    }, []);
+      for (const node of EVERYONE) this.#watchForRemoval(cluster, node);
+    };
+    spawn(start, []);
     // A paused page can switch a node off and on at one instant, so one goroutine does that, in order.
     const switches = actions
       .filter(({ kind }) => kind === "kill" || kind === "start")
@@ -125,8 +131,9 @@ class ClusterRun {
       moments: this.#moments,
       flights: this.#flights,
       landings: this.#landings,
+      unanswered: this.#unanswered,
     };
-    [this.#moments, this.#flights, this.#landings] = [[], [], []];
+    [this.#moments, this.#flights, this.#landings, this.#unanswered] = [[], [], [], []];
     return chunk;
   }
 
@@ -171,17 +178,12 @@ class ClusterRun {
   async #act(cluster: Cluster, action: Action): Promise<void> {
     const { kind, node, text } = action;
     switch (kind) {
-      case "kill": {
-        const latest = this.#latest.get(node);
-        if (cluster.member(node).life === null || latest === undefined) return;
-        this.#note({ ...latest, t: now(), role: "down", due: 0 });
-        this.#down.add(node);
-        this.#lose(({ to }) => to === node);
+      case "kill":
+        if (cluster.member(node).life === null) return;
+        this.#showDown(node);
         return cluster.crash(node);
-      }
       case "start":
-        this.#down.delete(node);
-        return cluster.start(node);
+        return this.#start(cluster, node);
       case "cut":
       case "join":
       case "slow": {
@@ -191,24 +193,53 @@ class ClusterRun {
       }
       case "write": {
         const command = encodeCommand({ kind: "set", key: "x", value: text });
-        return this.#ask(cluster, node, (id, signal) => cluster.node(id).propose(command, signal));
+        return this.#ask(cluster, action, (id, signal) =>
+          cluster.node(id).propose(command, signal),
+        );
       }
       case "remove":
       case "add": {
         const changes = [{ kind: kind === "add" ? ("addVoter" as const) : kind, node }];
-        return this.#ask(cluster, 0, (id, signal) =>
-          cluster.node(id).changeMembership(changes, signal),
-        );
+        return this.#ask(cluster, action, async (id, signal) => {
+          // An operator starts a server before adding it. It may shut down again until the leader has heard of that.
+          if (kind === "add" && this.#removed.has(node)) await this.#start(cluster, node);
+          return cluster.node(id).changeMembership(changes, signal);
+        });
       }
     }
   }
 
-  /** Asks `node`, or the current leader if it is 0, until it answers. */
+  async #start(cluster: Cluster, node: number): Promise<void> {
+    if (cluster.member(node).life !== null) return;
+    this.#down.delete(node);
+    this.#removed.delete(node);
+    await cluster.start(node);
+    this.#watchForRemoval(cluster, node);
+  }
+
+  #watchForRemoval(cluster: Cluster, node: number): void {
+    const { life } = cluster.member(node);
+    life?.node.ended().catch((error: unknown) => {
+      if (!(error instanceof RemovedError) || this.#down.has(node)) return;
+      this.#showDown(node, { isRemoved: true });
+      this.#removed.add(node);
+    });
+  }
+
+  #showDown(node: number, reason?: Pick<Moment, "isRemoved">): void {
+    const latest = this.#latest.get(node) ?? followerOf(node);
+    this.#note({ ...latest, t: now(), role: "down", due: 0, ...reason });
+    this.#down.add(node);
+    this.#lose(({ to }) => to === node);
+  }
+
+  /** Asks the node to which a write is addressed, or else the current leader, until it answers. */
   async #ask(
     cluster: Cluster,
-    node: number,
+    action: Action,
     question: (id: number, signal: AbortSignal) => Promise<unknown>,
   ): Promise<void> {
+    const node = action.kind === "write" ? action.node : 0;
     const endMs = now() + CLIENT_MS;
     while (now() < endMs) {
       const asked = node > 0 ? node : cluster.leaderNow();
@@ -218,11 +249,12 @@ class ClusterRun {
           return;
         } catch {
           // The node may have lost its leadership or its majority. Only a request to the leader is retried.
-          if (node > 0) return;
+          if (node > 0) break;
         }
       }
       await pause(RETRY_MS);
     }
+    this.#unanswered.push({ t: now(), action });
   }
 
   // ------------------------------------------------------------------------------- what is recorded
@@ -238,7 +270,8 @@ class ClusterRun {
     const latest = this.#latest.get(node);
     if (latest !== undefined && latest.role !== "leader") {
       const role = latest.role === "down" ? "follower" : latest.role;
-      this.#note({ ...latest, t: now(), role, due: now() + timeoutMs });
+      const { isRemoved: _, ...state } = latest;
+      this.#note({ ...state, t: now(), role, due: now() + timeoutMs });
     }
     return drawn;
   }

@@ -66,6 +66,28 @@ describe.runIf(hasBrowser)("the clusters page", () => {
     await Promise.all([page.close(), shared.page.close()]);
   });
 
+  it("starts a story again, and takes keys while the speed menu has the focus", async () => {
+    const { page } = await site.open("clusters.html#7", { reducedMotion: "reduce" });
+    await page.fill("#time", "900");
+    await page.waitForSelector('#clock:text-is("900 ms")');
+    await page.click(".stories a[aria-current]");
+    await page.waitForSelector('#clock:text-is("0 ms")');
+    await page.press("#pace", "w");
+    await page.waitForURL(/#7\/0w$/);
+    await page.close();
+  });
+
+  it("says that a link cannot hold the run", async () => {
+    const { page } = await site.open(`clusters.html#7${"/0j1".repeat(60)}/@0`);
+    await page.click("#write");
+    const label = await page.$eval("#share", (button: HTMLElement) => {
+      button.click();
+      return button.textContent;
+    });
+    expect(label).toBe("Not copied: a link holds only 60 actions");
+    await page.close();
+  });
+
   it("is paused at first if the reader prefers reduced motion, and steps with the keyboard", async () => {
     const { page, faults } = await site.open("clusters.html", { reducedMotion: "reduce" });
     const count = (pattern: string) =>

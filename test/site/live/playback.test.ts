@@ -39,7 +39,14 @@ function twoSides() {
     });
     history.start(1, [], 2_500);
     const compute = (untilMs: number, ...times: number[]) => {
-      const chunk = { untilMs, beats: times.map(beat), moments: [], flights: [], landings: [] };
+      const chunk = {
+        untilMs,
+        beats: times.map(beat),
+        moments: [],
+        flights: [],
+        landings: [],
+        unanswered: [],
+      };
       worker.onmessage?.(new MessageEvent("message", { data: { run: 1, chunk } }));
     };
     return { history, compute };
@@ -84,4 +91,13 @@ describe("a step forward", () => {
     playback.pass(16, []);
     expect(playback.ms).toBe(100);
   });
+});
+
+it("keeps to real time at that speed, even while the clusters are idle", () => {
+  const { go, threads, playback } = twoSides();
+  for (const side of [go, threads]) side.compute(20_000);
+  playback.pace = 1_000;
+  playback.play();
+  for (let frame = 0; frame < 100; frame++) playback.pass(20, []);
+  expect(playback.ms).toBeCloseTo(2_000);
 });

@@ -2,7 +2,7 @@
 
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { type Action, fromHash, NODES, toHash } from "../../../site/live/actions.ts";
+import { type Action, fromHash, NODES, toHash, whyNoLink } from "../../../site/live/actions.ts";
 import { eventLogOf, SCENARIOS } from "../../../site/live/event-log.ts";
 import type { Beat, Chunk, Style } from "../../../site/live/recording.ts";
 import { runCluster } from "../../../site/live/run-cluster.ts";
@@ -32,9 +32,14 @@ function messagesOf(chunks: readonly Chunk[]): string[] {
     .sort();
 }
 
-async function storyText(hash: string): Promise<string> {
-  const moments = (await chunksOf("go", hash)).flatMap((chunk) => chunk.moments);
-  return eventLogOf(moments, fromHash(hash).actions)
+async function storyText(hash: string, untilMs = END_MS): Promise<string> {
+  const chunks = await chunksOf("go", hash, untilMs);
+  const moments = chunks.flatMap((chunk) => chunk.moments);
+  return eventLogOf(
+    moments,
+    fromHash(hash).actions,
+    chunks.flatMap((chunk) => chunk.unanswered),
+  )
     .map(({ text }) => text)
     .join("\n");
 }
@@ -106,6 +111,26 @@ describe("the two clusters", () => {
     expect(await storyText(retried)).toMatch(/“a” is on the disks[^]*“a” commits again/);
   });
 
+  it.for(["go", "threads"] as const)("take a removed node back at any time: %s", async (style) => {
+    // Node 3 leads.
+    for (const node of [2, 3])
+      for (const ms of [905, 950, 1000, 1050, 1100, 1200, 1300, 1400, 1500, 1600, 6000]) {
+        const hash = `#7/700w/900x${node}/${ms}m${node}/${ms + 1500}w`;
+        const moments = (await chunksOf(style, hash, ms + 2500)).flatMap((chunk) => chunk.moments);
+        const last = moments.findLast((moment) => moment.node === node);
+        const committed = last?.log.slice(0, last.commit).at(-1)?.text;
+        expect([last?.voters.length, committed], hash).toEqual([NODES, "b"]);
+      }
+  });
+
+  it("say that a removed node shuts down, and that a client gives up", async () => {
+    expect(await storyText("#7/900x2/2500s2", 4_000)).toMatch(
+      /Node 2 learns .* shuts down[^]*Node 2 restarts[^]*Node 2 learns .* shuts down/,
+    );
+    expect(await storyText("#7/800k1/800k2/800k4/900w", 5_000)).toMatch(/write “a” gives up/);
+    expect(await storyText("#7/900w", 5_000)).not.toMatch(/gives up/);
+  });
+
   it("do not take the 27th write, which is “a” again, for a retry", async () => {
     const story = await storyText(`#7${"/700w".repeat(26)}/900w`);
     expect(story.match(/“a” is on the disks/g)).toHaveLength(2);
@@ -135,6 +160,18 @@ describe("a URL", () => {
           expect(scene.actions).toHaveLength(actions.length);
         },
       ),
+    );
+  });
+
+  it("is refused exactly if it would lose a part of the scene", () => {
+    const late = fc.integer({ min: 59_990, max: 60_001 });
+    fc.assert(
+      fc.property(late, late, fc.integer({ min: 59, max: 61 }), (atMs, lastMs, length) => {
+        const kill: Action = { atMs: lastMs, kind: "kill", node: 1, peer: 0, text: "" };
+        const scene = { seed: 7, actions: Array.from({ length }, () => kill), atMs };
+        const isWhole = toHash(fromHash(toHash(scene))) === toHash(scene);
+        expect(whyNoLink(scene) === undefined).toBe(isWhole);
+      }),
     );
   });
 
