@@ -84,7 +84,6 @@ export async function runInBrowser(
   isIsolated: boolean,
   programs: Readonly<Record<string, unknown>>,
 ): Promise<{ readonly passed: boolean; readonly output: string }> {
-  const profile = await mkdtemp(join(tmpdir(), "goroutine-kit-browser-"));
   const imports = await importMap(folder);
   const page = `<!doctype html><title>smoke</title>
 <script>addEventListener("error", (e) => post({ failed: 1, lines: [String(e.error ?? e.message)] }));
@@ -103,8 +102,22 @@ post(all);
 </script>`;
   await writeFile(join(folder, "index.html"), page);
   await resolveImports(join(folder, "threads.mjs"), imports);
+  const silence = { failed: 1, lines: ["the browser exited without a report"] };
+  const { failed, lines } =
+    (await reportOfPage<PageOutcome>(browser, folder, "", isIsolated)) ?? silence;
+  return { passed: failed === 0, output: lines.join("\n") };
+}
+
+/** Serves `folder`, opens a page of it, and returns the JSON that it posts; undefined if the browser exits first. */
+export async function reportOfPage<T>(
+  browser: Browser,
+  folder: string,
+  page: string,
+  isIsolated: boolean = false,
+): Promise<T | undefined> {
+  const profile = await mkdtemp(join(tmpdir(), "goroutine-kit-browser-"));
   const posts = new EventEmitter();
-  const report = once(posts, "post").then(([request]) => json(request) as Promise<PageOutcome>);
+  const report = once(posts, "post").then(([request]) => json(request) as Promise<T>);
   const server = await serveFolder(folder, {
     isIsolated,
     onPost: (request) => posts.emit("post", request),
@@ -113,19 +126,14 @@ post(all);
   const env = { ...process.env, JSC_useSharedArrayBuffer: isIsolated ? "1" : undefined };
   const [program = "", ...args] = commandOf(browser, profile);
   const detached = process.platform !== "win32";
-  const child = spawn(program, [...args, server.url], { stdio: "ignore", env, detached });
+  const child = spawn(program, [...args, server.url + page], { stdio: "ignore", env, detached });
   // An X server removes its lock file only if it is asked to end.
   const stop = () => endGroup(child.pid, "SIGTERM");
   process.once("exit", stop);
   const exited = once(child, "exit");
   const overdue = setTimeout(() => endGroup(child.pid), limitMs);
   try {
-    const failure = exited.then(() => ({
-      failed: 1,
-      lines: ["the browser exited without a report"],
-    }));
-    const { failed, lines } = await Promise.race([report, failure]);
-    return { passed: failed === 0, output: lines.join("\n") };
+    return await Promise.race([report, exited.then(() => undefined)]);
   } finally {
     clearTimeout(overdue);
     process.off("exit", stop);

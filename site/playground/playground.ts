@@ -13,7 +13,7 @@ import { labelOf } from "./labels.ts";
 import type { ReadyProgram } from "./programs.ts";
 import type { Recorded } from "./run.ts";
 import { runInSandbox } from "./sandbox.ts";
-import type { Counted } from "./search.ts";
+import type { Counted, Search } from "./search.ts";
 import { fromHash, toHash } from "./share.ts";
 import { drawTimeline, MAX_DRAWN } from "./timeline.ts";
 import type { Answer } from "./worker.ts";
@@ -24,6 +24,9 @@ declare const PROGRAMS: readonly ReadyProgram[];
 const SEEDS = 100;
 const MAX_OUTCOMES = 12;
 const TYPING_MS = 350;
+
+/** The ids of the elements that show the results of a program. */
+const RESULTS = ["outcomes", "output", "timeline"];
 
 /** Scrolls to an element unless it starts in the upper three quarters of the window. */
 function reveal(element: HTMLElement): void {
@@ -39,6 +42,8 @@ class Playground {
   /** The id of the program whose lesson is shown; empty if there is none. */
   #lesson = "";
   #recorded: Recorded | null = null;
+  /** The program whose run is shown. */
+  #shownSource = "";
   #stopRun = (): void => {};
   #typing = 0;
   /** Set by the Run button. On a phone, the answer is below the first screen. */
@@ -87,11 +92,9 @@ class Playground {
   async #writeAddress(): Promise<void> {
     const code = this.#editor.text;
     const example = PROGRAMS.find(({ source }) => source === code)?.id ?? "";
-    history.replaceState(
-      null,
-      "",
-      await toHash({ example, code, seed: this.#seed, lesson: this.#lesson }),
-    );
+    const hash = await toHash({ example, code, seed: this.#seed, lesson: this.#lesson });
+    if (code !== this.#editor.text) return;
+    history.replaceState(null, "", hash);
     this.#markCurrent(example);
   }
 
@@ -117,7 +120,7 @@ class Playground {
     [this.#seed, this.#recorded] = [seed, null];
     this.#markCurrent("");
     this.#refuse("");
-    for (const id of ["outcomes", "output", "timeline", "cut"]) byId(id).replaceChildren();
+    for (const id of [...RESULTS, "cut"]) byId(id).replaceChildren();
     byId("sum").textContent = "Outcomes";
     byId("run").textContent = `Seed ${seed}`;
     for (const id of ["shared", "results"]) byId(id).hidden = true;
@@ -125,7 +128,10 @@ class Playground {
 
   #typed(): void {
     this.#stop();
-    if (byId("shared").hidden) this.#typing = window.setTimeout(() => this.#show(0), TYPING_MS);
+    this.#typing = window.setTimeout(() => {
+      if (byId("shared").hidden) this.#show(this.#seed);
+      else this.#writeAddress().catch(reportError);
+    }, TYPING_MS);
   }
 
   #stop(): void {
@@ -141,12 +147,22 @@ class Playground {
     byId("results").hidden = false;
     this.#writeAddress().catch(reportError);
     const order = { source: this.#editor.text, seed, seeds: SEEDS };
+    if (order.source !== this.#shownSource) {
+      this.#shownSource = order.source;
+      this.#refuse("");
+      byId("sum").textContent = "Running…";
+      for (const id of RESULTS) byId(id).ariaBusy = "true";
+    }
     this.#stopRun = runInSandbox(order, (answer) => this.#take(answer));
   }
 
   #take(answer: Answer): void {
-    if (answer.kind === "refused") this.#refuse(answer.reason, answer.line);
-    if (answer.kind === "outcomes") this.#showOutcomes(answer.outcomes, answer.seeds);
+    if (answer.kind === "started") return;
+    if (answer.kind === "refused") {
+      this.#refuse(answer.reason, answer.line);
+      byId("sum").textContent = "Outcomes";
+    }
+    if (answer.kind === "outcomes") this.#showOutcomes(answer);
     if (answer.kind === "recorded") this.#showRun(answer.recorded);
     if (this.#scrollsToAnswer) reveal(byId(answer.kind === "refused" ? "refused" : "results"));
     this.#scrollsToAnswer = false;
@@ -162,12 +178,14 @@ class Playground {
     document.body.classList.toggle("stale", reason !== "");
   }
 
-  #showOutcomes(outcomes: readonly Counted[], seeds: number): void {
+  #showOutcomes({ outcomes, seeds, isNodeCertain }: Search): void {
+    const inNode = isNodeCertain ? "what Node prints" : "possible in Node";
+    byId("outcomes").ariaBusy = null;
     const count = outcomes.length === 1 ? "one outcome" : `${outcomes.length} outcomes`;
     byId("sum").textContent = `${seeds} seeds, ${count}`;
     const shown = outcomes
-      .filter(({ isReal }, i) => isReal || i < MAX_OUTCOMES)
-      .map((outcome, _, listed) => this.#outcome(outcome, labelOf(outcome, listed), seeds));
+      .filter(({ isReal }, i) => (isReal && isNodeCertain) || i < MAX_OUTCOMES)
+      .map((outcome, _, listed) => this.#outcome(outcome, labelOf(outcome, listed), seeds, inNode));
     const left = outcomes.length - shown.length;
     if (left > 0) shown.push(html("li", { class: "more" }, `and ${left} more`));
     byId("outcomes").replaceChildren(...shown);
@@ -177,13 +195,14 @@ class Playground {
     { text, failed, seed, count, isReal }: Counted,
     label: string,
     seeds: number,
+    inNode: string,
   ): HTMLElement {
     const button = html(
       "button",
       { type: "button", class: failed ? "failed" : "", style: `--part:${(count / seeds) * 100}%` },
       html("b", {}, String(count)),
       html("code", { title: text }, label),
-      html("small", {}, `${isReal ? "what Node prints · " : ""}show seed ${seed}`),
+      html("small", {}, `${isReal ? `${inNode} · ` : ""}show seed ${seed}`),
     );
     button.addEventListener("click", () => this.#show(seed));
     return html("li", {}, button);
@@ -192,8 +211,13 @@ class Playground {
   #showRun(recorded: Recorded): void {
     const { seed, lines, failure, failedAt } = recorded;
     this.#recorded = recorded;
+    if (seed !== this.#seed) {
+      this.#seed = seed;
+      this.#writeAddress().catch(reportError);
+    }
+    for (const id of ["output", "timeline"]) byId(id).ariaBusy = null;
     this.#refuse("");
-    this.#editor.mark(failure, failedAt);
+    this.#editor.mark(failure || "An exception ended a thread here.", failedAt);
     byId("run").textContent = `Seed ${seed}`;
     const output = byId("output");
     output.replaceChildren(lines.map((line) => `${line}\n`).join(""));

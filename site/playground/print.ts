@@ -1,4 +1,44 @@
-/** Values as a program's `console.log` prints them: like JSON, extended to the values that JSON would lose. */
+/** A program's `console`. It prints values like JSON, extended to the values that JSON would lose. */
+
+import { now } from "../../src/runtime/clock.ts";
+
+/** Returns a console whose timers measure virtual time. */
+export function consoleOf(print: (line: string) => void): object {
+  const write = (...values: readonly unknown[]): void => print(formatted(values));
+  const startsMs = new Map<string, number>();
+  const timeLog = (label = "default"): void => {
+    const startMs = startsMs.get(label);
+    print(startMs === undefined ? `No such label '${label}'` : `${label}: ${now() - startMs}ms`);
+  };
+  return {
+    ...Object.fromEntries(["log", "info", "warn", "error", "debug"].map((name) => [name, write])),
+    time: (label = "default"): void => void startsMs.set(label, now()),
+    timeLog,
+    timeEnd(label = "default"): void {
+      timeLog(label);
+      startsMs.delete(label);
+    },
+  };
+}
+
+const FORMATS: Readonly<Record<string, (value: unknown) => string>> = {
+  "%d": (value) => textOf(typeof value === "bigint" ? value : Number(value)),
+  "%i": (value) => textOf(Number.parseInt(textOf(value), 10)),
+  "%f": (value) => textOf(Number.parseFloat(textOf(value))),
+  "%j": (value) => JSON.stringify(value),
+  "%c": () => "",
+};
+
+/** As in Node, a first string may have placeholders such as `%d` for the values that follow. */
+function formatted(values: readonly unknown[]): string {
+  const [first, ...rest] = values;
+  if (typeof first !== "string" || rest.length === 0) return values.map(textOf).join(" ");
+  const text = first.replace(/%[sdifjoOc%]/g, (format) => {
+    if (format === "%%") return "%";
+    return rest.length === 0 ? format : (FORMATS[format] ?? textOf)(rest.shift());
+  });
+  return [text, ...rest.map(textOf)].join(" ");
+}
 
 export function textOf(value: unknown): string {
   return typeof value === "string" ? value : nested(value, []);

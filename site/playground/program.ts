@@ -7,18 +7,28 @@ import * as sync from "../../src/csp/sync/index.ts";
 import * as time from "../../src/csp/time/index.ts";
 import * as gen from "../../src/gen.ts";
 import * as kit from "../../src/index.ts";
+import { now } from "../../src/runtime/clock.ts";
 import { randomUnit } from "../../src/testing/index.ts";
+import { EPOCH_MS } from "../../src/testing/virtual-clock.ts";
+import { runExitHooks } from "../../src/threading/exit.ts";
 import * as threading from "../../src/threading/index.ts";
-import { textOf } from "./print.ts";
+import { consoleOf } from "./print.ts";
 
-/**
- * Runs the program once and calls `print` for each line of output. A program without `main` never returns: it calls
- * `detach(true)` after its last statement, and its goroutines run on. A later call of `main` revokes that.
- */
-export type Program = (
-  print: (line: string) => void,
-  detach: (isDetached: boolean) => void,
-) => unknown;
+/** Runs the program once. */
+export type Program = (host: Host) => unknown;
+
+/** What a running program reports to the playground. */
+export interface Host {
+  /** Receives each line of output. */
+  readonly print: (line: string) => void;
+  /**
+   * A program without `main` never returns: it calls `detach(true)` after its last statement, and its goroutines run
+   * on. A later call of `main` revokes that.
+   */
+  readonly detach: (isDetached: boolean) => void;
+  /** Called if it uses the `main` of goroutine-kit/threading, whose reports speak of threads. */
+  readonly onThreadsMain: () => void;
+}
 
 type Main = Parameters<typeof kit.main>[0];
 /** The compiled program, which takes the result of `globalsOf`. */
@@ -58,8 +68,19 @@ const REAL_TIME: Readonly<Record<string, string>> = {
   process: "a web page has no process",
 };
 
-/** `Math` with random numbers from the seed, so that a seed repeats its run. */
-const SEEDED_MATH: unknown = Object.create(Math, { random: { value: randomUnit } });
+const wallMs = (): number => EPOCH_MS + Math.floor(now());
+
+/** Random numbers from the seed, and clocks that show virtual time. A simulation replaces these only in Node. */
+const SIMULATED: Readonly<Record<string, unknown>> = {
+  Math: Object.create(Math, { random: { value: randomUnit } }),
+  performance: { now, timeOrigin: EPOCH_MS },
+  Date: new Proxy(Date, {
+    get: (real, key) => (key === "now" ? wallMs : Reflect.get(real, key)),
+    apply: () => new Date(wallMs()).toString(),
+    construct: (real, args, target) =>
+      Reflect.construct(real, args.length > 0 ? args : [wallMs()], target),
+  }),
+};
 
 /** The number of lines that `new Function` puts before the program. */
 export const HEADER_LINES = 2;
@@ -90,17 +111,17 @@ export function compile(source: string): Program {
     );
   }
   const module = moduleOf(code);
-  return (print, detach) => start((hooks) => module(globalsOf(print, hooks)), detach);
+  return (host) => start((hooks) => module(globalsOf(host, hooks)), host.detach);
 }
 
 /** The names that the program sees in place of the browser's. */
-function globalsOf(print: (line: string) => void, hooks: Hooks): Record<string, unknown> {
+function globalsOf(host: Host, hooks: Hooks): Record<string, unknown> {
   return {
     $evaluated: hooks.onEvaluated,
-    require: requirer(hooks.onMain),
+    require: requirer(hooks.onMain, host),
     exports: {},
-    console: consoleOf(print),
-    Math: SEEDED_MATH,
+    console: consoleOf(host.print),
+    ...SIMULATED,
     ...Object.fromEntries(Object.keys(REAL_TIME).map((name) => [name, explained(name)])),
   };
 }
@@ -141,7 +162,13 @@ const AsyncFunction = (async () => {}).constructor as new (...parts: string[]) =
 
 /** The module as a function. It calls `$evaluated` after its last statement. */
 function moduleOf(body: string): Module {
-  const names = ["$evaluated", "require", "exports", "console", "Math", ...Object.keys(REAL_TIME)];
+  const names = [
+    "$evaluated",
+    "require",
+    "exports",
+    "console",
+    ...Object.keys({ ...SIMULATED, ...REAL_TIME }),
+  ];
   // The block lets a program declare a `fetch` or `process` of its own.
   const build = (code: string): Module =>
     new AsyncFunction(
@@ -171,9 +198,11 @@ function supportsUsing(): boolean {
   }
 }
 
-function requirer(main: (fn: Main) => void): (name: string) => object {
+function requirer(main: (fn: Main) => void, host: Host): (name: string) => object {
   return (name) => {
     const found = MODULES[name];
+    if (found === threading)
+      return { ...found, main: (fn: () => unknown) => main(withThreads(fn, host)) };
     if (found !== undefined) return "main" in found ? { ...found, main } : found;
     throw new ProgramError(
       `no module ${name} in the playground; use ${Object.keys(MODULES).join(", ")}`,
@@ -181,9 +210,16 @@ function requirer(main: (fn: Main) => void): (name: string) => object {
   };
 }
 
-function consoleOf(print: (line: string) => void): object {
-  const write = (...values: readonly unknown[]) => print(values.map(textOf).join(" "));
-  return { log: write, info: write, warn: write, error: write, debug: write };
+/** Like the `main` of goroutine-kit/threading, the returned function waits for every thread that is not a daemon. */
+function withThreads(fn: () => unknown, host: Host): Main {
+  host.onThreadsMain();
+  const isAwaited = (thread: threading.Thread): boolean =>
+    !thread.daemon && thread !== threading.mainThread();
+  return async function main() {
+    await fn();
+    runExitHooks();
+    for (let left; (left = threading.enumerate().find(isAwaited)); ) await left.join();
+  };
 }
 
 /** Returns a fake of a real-time function, which throws an explanation when it is used. */

@@ -1,17 +1,26 @@
 /**
  * Runs a program under a seed and records what each goroutine did at each step.
  *
- * Invariant: a run depends only on the program and the seed.
+ * Invariants:
+ * - A run depends only on the program and the seed.
+ * - A run counts only if the program could have run like that in Node (`isFaithful`).
  */
 
 import type { GoroutineInfo, Observer, Passage, WaitInfo } from "../../src/observe/index.ts";
 import { observe } from "../../src/observe/index.ts";
 import { now } from "../../src/runtime/clock.ts";
-import { DeadlockError, simulate } from "../../src/testing/index.ts";
-import { lineOf, type Program } from "./program.ts";
+import { DeadlockError, StepLimitError, simulate } from "../../src/testing/index.ts";
+import { orderOf, streamOf } from "../../src/testing/schedule.ts";
+import { lacksTracking } from "../../src/threading/identity.ts";
+import { SystemExit, setExcepthook } from "../../src/threading/index.ts";
+import { textOf } from "./print.ts";
+import { type Host, lineOf, type Program } from "./program.ts";
 
 /** The limit for programs that never end. */
 const MAX_STEPS = 20_000;
+
+/** The failure of a run that has reached the limit. In Node, the program would go on. */
+export const STOPPED: string = `The playground stopped the program after ${MAX_STEPS.toLocaleString("en")} steps. Does it have a loop that never ends?`;
 
 /** The state of a goroutine between two of its steps. */
 export type Doing = "ready" | "channel" | "select" | "sleep" | "lock";
@@ -36,10 +45,11 @@ export interface Pass {
 }
 
 export interface Outcome {
+  /** The output, including the exceptions that have ended threads. */
   readonly lines: readonly string[];
-  /** The error; empty if there was none. */
+  /** The error that ended the program; empty if there was none. */
   readonly failure: string;
-  /** The lines of the program that threw it or, in a recorded deadlock, that wait. */
+  /** The lines of the program that threw an error or, in a recorded deadlock, that wait. */
   readonly failedAt: readonly number[];
 }
 
@@ -61,53 +71,95 @@ export interface Recorded extends Outcome {
 /** Runs `program` once and returns its output and any failure. */
 export async function run(program: Program, seed: number, onDetach?: () => void): Promise<Outcome> {
   const lines: string[] = [];
-  let isDetached = false;
+  const errors: unknown[] = [];
+  let failure = "";
+  let [isDetached, hasThreadsMain] = [false, false];
   const detach = (value: boolean): void => {
     isDetached = value;
     if (value) onDetach?.();
   };
-  const start = (): Promise<void> => program((line) => lines.push(line), detach) as Promise<void>;
+  const host: Host = {
+    print: (line) => lines.push(line),
+    detach,
+    onThreadsMain: () => (hasThreadsMain = true),
+  };
+  const usualHook = setExcepthook(({ excValue, thread }) => {
+    if (excValue instanceof SystemExit) return;
+    const line = lineOf(excValue);
+    const where = line === undefined ? "" : `, at line ${line}`;
+    lines.push(`Exception in thread ${thread?.name}${where}:`, textOf(excValue));
+    errors.push(excValue);
+  });
   try {
-    await simulate(seed, start, { maxSteps: MAX_STEPS, leaks: "abandon" });
-    return { lines, failure: "", failedAt: [] };
+    await simulate(seed, () => program(host) as Promise<void>, {
+      maxSteps: MAX_STEPS,
+      leaks: "abandon",
+    });
   } catch (error) {
     // As in Node, a program without `main` simply exits when nothing is left to run.
-    if (isDetached && error instanceof DeadlockError) return { lines, failure: "", failedAt: [] };
-    const line = lineOf((error as Error).cause);
-    return {
-      lines,
-      failure: describeFailure(error as Error),
-      failedAt: line === undefined ? [] : [line],
-    };
+    if (!(isDetached && error instanceof DeadlockError)) failure = describeFailure(error as Error);
+    if (hasThreadsMain && error instanceof DeadlockError)
+      failure = failure.replace(/\bgoroutine(?=s are asleep| \d+ \[)/g, "thread");
+    errors.push((error as Error).cause);
+  } finally {
+    setExcepthook(usualHook);
   }
+  return { lines, failure, failedAt: [...new Set(errors.flatMap((error) => lineOf(error) ?? []))] };
 }
 
-/** Runs `program` once and records it. */
+/**
+ * Reports whether the run of `seed` that has just ended is one that Node could have. An RLock, a Condition or a `local`
+ * must know which thread is calling. A browser can tell that only if the goroutines take their steps one at a time.
+ */
+export function isFaithful(seed: number): boolean {
+  return orderOf(seed) === "steps" || !lacksTracking();
+}
+
+/** Runs `program` once and records it. If the seed's run is not faithful, the recording has another seed. */
 export async function record(program: Program, seed: number): Promise<Recorded> {
   const recorder = new Recorder();
   const stop = observe(recorder);
-  try {
-    const outcome = await run(program, seed, () => recorder.endRow(0));
-    return { seed, ...withWaitingLines(outcome, recorder), ...recorder.finish() };
-  } finally {
-    stop();
-  }
+  const outcome = await run(program, seed, () => recorder.endRow(0)).finally(stop);
+  if (!isFaithful(seed)) return record(program, streamOf(seed));
+  return { seed, ...withWaitingLines(outcome, recorder.waits()), ...recorder.finish() };
 }
 
+/** A wait that has not ended, with its line of the program if the stack names one. */
+type OpenWait = readonly [wait: WaitInfo, line: number | undefined];
+
 /** Adds to a deadlock report the line at which each goroutine waits, which the library can find only in Node. */
-function withWaitingLines(outcome: Outcome, recorder: Recorder): Outcome {
+function withWaitingLines(outcome: Outcome, waits: readonly OpenWait[]): Outcome {
   const failedAt = new Set(outcome.failedAt);
-  const failure = outcome.failure.replace(/^goroutine (\d+) \[.*/gm, (heading, id: string) => {
-    const line = recorder.waitingLine(Number(id));
-    if (line === undefined) return heading;
+  const withLine = (text: string, line: number | undefined): string => {
+    if (line === undefined) return text;
     failedAt.add(line);
-    return `${heading}\n    at line ${line}`;
+    return `${text}\n    at line ${line}`;
+  };
+  // Unless goroutines take their steps one at a time, a browser cannot tell to which of them a wait belongs.
+  const ownerless = waits.filter(([{ goroutine }]) => goroutine === null);
+  const [report = "", list] = outcome.failure.split(/\n\nwaits of the .*/);
+  const blocks = report.replace(/^(?:goroutine|thread) (\d+) \[.*/gm, (heading, id: string) => {
+    const own = waits.findLast(([{ goroutine }]) => goroutine?.id === Number(id));
+    // The library attributes a lone wait by elimination.
+    const isLone = list === undefined && ownerless.length === 1;
+    return withLine(heading, (own ?? (isLone ? ownerless[0] : undefined))?.[1]);
   });
+  const rest = list === undefined ? [] : ownerless;
+  const failure = [
+    blocks,
+    ...rest.map(([{ reason, on }, line]) =>
+      withLine(
+        `one of those waiting [${[reason, on.join(", ")].filter(Boolean).join(" on ")}]`,
+        line,
+      ),
+    ),
+  ].join("\n\n");
   return { ...outcome, failure, failedAt: [...failedAt] };
 }
 
 /** The full report of a deadlock, or the name and message of another error. */
 function describeFailure(error: Error): string {
+  if (error instanceof StepLimitError) return STOPPED;
   if (error.name === "DeadlockError") {
     // Leaves out the hints in parentheses, which apply only to terminals.
     const paragraphs = error.message.split("\n\n").filter((text) => !text.startsWith("("));
@@ -129,8 +181,8 @@ class Recorder implements Observer {
   readonly #current: Map<number, Stretch> = new Map();
   /** The sender and step of each buffered value, by channel. */
   readonly #buffers: Map<object, { readonly row: number; readonly step: number }[]> = new Map();
-  /** The stack of each parked goroutine, by its id. */
-  readonly #parkedAt: Map<number, Error> = new Map();
+  /** The stack of each wait that has not ended. */
+  readonly #parkedAt: Map<WaitInfo, Error> = new Map();
 
   started(goroutine: GoroutineInfo): void {
     this.#become(this.#rowOf(goroutine), "ready", "ready");
@@ -143,21 +195,19 @@ class Recorder implements Observer {
     if (row >= 0) this.#become(row, "ready", "ready");
   }
 
-  parked({ goroutine, reason }: WaitInfo): void {
-    if (goroutine === null) return;
-    this.#become(this.#rowOf(goroutine), doingOf(reason), reason);
-    this.#parkedAt.set(goroutine.id, new Error("parked"));
+  parked(wait: WaitInfo): void {
+    const { goroutine, reason } = wait;
+    this.#parkedAt.set(wait, new Error("parked"));
+    if (goroutine !== null) this.#become(this.#rowOf(goroutine), doingOf(reason), reason);
   }
 
-  woken({ goroutine }: WaitInfo): void {
-    if (goroutine === null) return;
-    this.#become(this.#rowOf(goroutine), "ready", "ready");
-    this.#parkedAt.delete(goroutine.id);
+  woken(wait: WaitInfo): void {
+    this.#parkedAt.delete(wait);
+    if (wait.goroutine !== null) this.#become(this.#rowOf(wait.goroutine), "ready", "ready");
   }
 
-  /** The line of the program at which a goroutine is parked, if its stack names one. */
-  waitingLine(id: number): number | undefined {
-    return lineOf(this.#parkedAt.get(id));
+  waits(): OpenWait[] {
+    return [...this.#parkedAt].map(([wait, stack]) => [wait, lineOf(stack)]);
   }
 
   ended(goroutine: GoroutineInfo): void {

@@ -1,9 +1,9 @@
-/** Searches for the outcomes of a program. It tries the seeds that `explore` would, but continues after a failure. */
+/** Searches for the outcomes of a program. It tries the seeds that `explore` would and a few more, past any failure. */
 
 import { furtherSeeds } from "../../src/testing/explore.ts";
-import { orderOf } from "../../src/testing/schedule.ts";
+import { orderOf, seedIn } from "../../src/testing/schedule.ts";
 import type { Program } from "./program.ts";
-import { run } from "./run.ts";
+import { isFaithful, run, STOPPED } from "./run.ts";
 
 /** An outcome with a seed that produces it. */
 export interface Counted {
@@ -12,7 +12,7 @@ export interface Counted {
   /** The lowest one, since the lower ranges of seeds give the more detailed timelines. */
   readonly seed: number;
   readonly count: number;
-  /** Whether a run in the real scheduler's order produced it. */
+  /** Whether a run in the real scheduler's order produced it, so that Node can print it. */
   readonly isReal: boolean;
 }
 
@@ -21,10 +21,16 @@ export interface Search {
   readonly seeds: number;
   /** The most frequent first. */
   readonly outcomes: readonly Counted[];
+  /** Whether enough runs in the real order agree to call their outcome the one that Node prints. */
+  readonly isNodeCertain: boolean;
 }
 
 /** No further seeds are tried after this time. */
 const TIMEOUT_MS = 2000;
+
+/** Even in the real order, a `select` or `Math.random` can vary the outcome, so that order is tried this often. */
+const SEEDS_PER_REAL_RUN = 4;
+const LEAST_REAL_RUNS = 10;
 
 export async function search(
   program: Program,
@@ -35,23 +41,30 @@ export async function search(
   const all = Array.from({ length: seeds }, (_, seed) => [
     seed,
     ...furtherSeeds(seed, seed),
+    ...(seed % SEEDS_PER_REAL_RUN === 1 ? [seedIn("real", seed)] : []),
   ]).flat();
   const outcomes = new Map<string, Counted>();
   const begun = performance.now();
-  let tried = 0;
+  let [tried, realRuns] = [0, 0];
   for (const seed of all) {
     if (performance.now() - begun >= timeoutMs) break;
-    const { lines, failure } = await run(program, seed);
+    const { lines, failure, failedAt } = await run(program, seed);
+    if (!isFaithful(seed)) continue;
+    const isReal = orderOf(seed) === "real" && failure !== STOPPED;
     const text = [...lines, failure.split("\n")[0] ?? ""].filter((line) => line !== "").join("\n");
     const known = outcomes.get(text);
     outcomes.set(text, {
       text,
-      failed: failure !== "",
+      failed: failure !== "" || failedAt.length > 0,
       seed: Math.min(seed, known?.seed ?? seed),
       count: (known?.count ?? 0) + 1,
-      isReal: known?.isReal === true || orderOf(seed) === "real",
+      isReal: known?.isReal === true || isReal,
     });
     tried++;
+    if (isReal) realRuns++;
   }
-  return { seeds: tried, outcomes: [...outcomes.values()].sort((a, b) => b.count - a.count) };
+  const sorted = [...outcomes.values()].sort((a, b) => b.count - a.count);
+  const isNodeCertain =
+    realRuns >= LEAST_REAL_RUNS && sorted.filter(({ isReal }) => isReal).length === 1;
+  return { seeds: tried, outcomes: sorted, isNodeCertain };
 }

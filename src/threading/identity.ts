@@ -55,6 +55,11 @@ export function track(): void {
   followGoroutines(local);
 }
 
+/** Reports whether something has needed tracking, on a platform that does not support it. */
+export function lacksTracking(): boolean {
+  return tracking && sched.ambient === null;
+}
+
 function isUntrackedThread(goroutine: AnyGoroutine): boolean {
   return goroutine instanceof Activity && goroutine.untracked;
 }

@@ -228,6 +228,91 @@ describe.runIf(hasBrowser)("the playground", () => {
     await page.close();
   });
 
+  it("keeps the edits to a linked program that has not been run", async () => {
+    const hash = await toHash({ example: "", code: program("// first"), seed: 3 });
+    const { page } = await site.open(`playground.html${hash}`);
+    await page.waitForSelector("#shared");
+    await type(page, program("// second"));
+    await page.waitForURL((url) => url.hash !== hash);
+    await page.reload();
+    await page.waitForSelector("#shared");
+    expect(await page.textContent("#code")).toContain("// second");
+    await page.close();
+  });
+
+  it("keeps the seed through an edit", async () => {
+    const { page } = await site.open("playground.html#example=philosophers&seed=1");
+    await outcomes(page, /outcomes$/);
+    await page.press("#code", "ControlOrMeta+End");
+    await page.keyboard.insertText("// a comment");
+    await page.waitForURL(/#code=.*&seed=1$/);
+    await outcomes(page, /outcomes$/);
+    expect(await page.textContent("#output")).toContain("deadlock!");
+    await page.close();
+  });
+
+  it("marks the results of the previous program as outdated while another runs", async () => {
+    const { page } = await site.open("playground.html");
+    await outcomes(page, /outcomes$/);
+    await type(page, program("for (;;);"));
+    await page.waitForSelector('#sum:has-text("Running")');
+    expect(await page.locator("#results [aria-busy=true]").count()).toBe(3);
+    await type(page, program(""));
+    await outcomes(page, /one outcome$/);
+    expect(await page.locator("#results [aria-busy=true]").count()).toBe(0);
+    await page.close();
+  });
+
+  it("scrolls to a syntax error when Run is pressed on a phone", async () => {
+    const { page } = await site.open("playground.html", {
+      viewport: { width: 390, height: 664 },
+      reducedMotion: "reduce",
+    });
+    await outcomes(page, /outcomes$/);
+    await type(page, program(")"));
+    await page.click("#start");
+    await page.waitForSelector("#refused");
+    const { top, bottom } = await page.$eval("#refused", (line) =>
+      line.getBoundingClientRect().toJSON(),
+    );
+    expect([top > -1, bottom <= 664]).toEqual([true, true]);
+    await page.close();
+  });
+
+  it("replays a program with a Condition under a seed that a browser can follow", async () => {
+    const { page } = await site.open(
+      "playground.html#example=17-readers-and-writers.threads&seed=20000000002",
+    );
+    await outcomes(page, /one outcome$/);
+    expect(await page.textContent("#output")).not.toMatch(/deadlock|Exception/);
+    await page.waitForURL(/&seed=2$/);
+    await page.close();
+  });
+
+  it("names the line of every wait in a deadlock of the real scheduler", async () => {
+    const { page } = await site.open("playground.html#example=tutorial-3&seed=20000000000");
+    await outcomes(page, /one outcome$/);
+    const lines = (await page.textContent("#output"))?.match(/chan receive.*\n +at line \d+/g);
+    expect(lines?.map((text) => Number(/\d+$/.exec(text)?.[0])).sort((a, b) => a - b)).toEqual([
+      8, 15,
+    ]);
+    await page.close();
+  });
+
+  it("shows virtual time on the clocks of the platform", async () => {
+    const { page } = await site.open("playground.html");
+    await type(
+      page,
+      `import { sleep } from "goroutine-kit";
+      const read = () => [performance.now(), Date.now(), +new Date()];
+      const before = read();
+      await sleep(5000);
+      console.log(read().map((ms, i) => ms - before[i]).join());`,
+    );
+    expect(await outcomes(page, /one outcome$/)).toEqual(["5000,5000,5000"]);
+    await page.close();
+  });
+
   it("numbers and indents lines", async () => {
     const { page } = await site.open("playground.html");
     await type(page, "if (true) {");

@@ -1,6 +1,8 @@
 // Outcomes, failures and recordings of programs in the playground.
 
 import { readFileSync } from "node:fs";
+import { format } from "node:util";
+import { runInNewContext } from "node:vm";
 import { describe, expect, it } from "vitest";
 import { compile } from "../../../site/playground/program.ts";
 import { starters } from "../../../site/playground/programs.ts";
@@ -52,6 +54,65 @@ describe("a program of the playground", () => {
     expect((await run(main(`console.log(${value});`), 0)).lines).toEqual([text]);
   });
 
+  it.for([
+    [`"%d items, %s", 3, "all", "done"`],
+    [`"%i%% of %f, %j and %s", 7.9, "1.5 s", { a: 1 }`],
+    [`"100%% %d"`],
+    [`1, "%d", 2`],
+  ])("formats %s as Node does", async ([values]) => {
+    const expected = format(...runInNewContext(`[${values}]`));
+    expect((await run(main(`console.log(${values});`), 0)).lines).toEqual([expected]);
+  });
+
+  it("measures virtual time with console.time", async () => {
+    const program = main(`console.time("nap"); await sleep(250); console.timeEnd("nap");`);
+    expect((await run(program, 0)).lines).toEqual(["nap: 250ms"]);
+  });
+
+  it("shows the exception that ends a thread, and goes on", async () => {
+    const program = compile(`import { main, Thread } from "goroutine-kit/threading";
+      main(async () => {
+        const thread = new Thread({ name: "adder", target: () => cuont++ });
+        thread.start();
+        await thread.join();
+        console.log("joined");
+      });`);
+    expect(await run(program, 0)).toEqual({
+      lines: [
+        "Exception in thread adder, at line 3:",
+        "ReferenceError: cuont is not defined",
+        "joined",
+      ],
+      failure: "",
+      failedAt: [3],
+    });
+  });
+
+  it("waits for its threads and executors after main, but not for daemons", async () => {
+    const program = compile(`import * as threading from "goroutine-kit/threading";
+      const { main, sleep, Thread, ThreadPoolExecutor } = threading;
+      const say = async (ms) => { await sleep(ms); console.log(ms); };
+      main(() => {
+        new Thread({ target: say, args: [1] }).start();
+        new ThreadPoolExecutor().submit(say, 2);
+        new Thread({ target: say, args: [3], daemon: true }).start();
+      });`);
+    for (const seed of [0, 1, 2])
+      expect(await run(program, seed)).toMatchObject({ lines: ["1", "2"], failure: "" });
+  });
+
+  it("is not disturbed by an executor that an earlier run has left open", async () => {
+    const withPool = (rest: string) =>
+      compile(`import { Event, main, ThreadPoolExecutor } from "goroutine-kit/threading";
+        main(async () => { await new ThreadPoolExecutor().submit(() => 1).result(); ${rest} });`);
+    expect((await run(withPool("await new Event().wait();"), 0)).failure).toContain("deadlock");
+    expect(await run(withPool("console.log(1);"), 0)).toEqual({
+      lines: ["1"],
+      failure: "",
+      failedAt: [],
+    });
+  });
+
   it.for(["// using a channel", "using held = null;"])(
     "has its own mistake named after %s",
     (line) => {
@@ -76,7 +137,7 @@ describe("a program of the playground", () => {
     ["setTimeout(() => {}, 5);", /^ProgramError: setTimeout: .* use sleep\(ms\)/],
     [`await fetch("/");`, /^ProgramError: fetch: .* simulate the response/],
     ["console.log(process.argv);", /^ProgramError: process: /],
-    ["for (;;) await sleep(1);", /^StepLimitError: /],
+    ["for (;;) await sleep(1);", /^The playground stopped the program after 20,000 steps\./],
   ] as const)("reports how it failed: %s", async ([body, failure]) => {
     expect((await run(main(body), 0)).failure).toMatch(failure);
   });

@@ -41,6 +41,15 @@ it.each([
   expect(await outcomesOf(header + body)).toMatchObject([{ text: expect.stringMatching(text) }]);
 });
 
+it.each([
+  ["log(1);", true],
+  ["log(Math.random() < 0.5);", false],
+  ["for (;;) await sleep(100);", false],
+])("knows whether Node always prints the same for %s", async (body, isNodeCertain) => {
+  const header = 'import { sleep } from "goroutine-kit"; const { log } = console;';
+  expect(await search(compile(header + body), 40, Infinity)).toMatchObject({ isNodeCertain });
+});
+
 const tutorial = readText("docs/tutorial.md");
 const programs = tutorialPrograms(() => tutorial);
 
