@@ -73,7 +73,7 @@ describe.runIf(hasBrowser)("the clusters page", () => {
     await page.click(".stories a[aria-current]");
     await page.waitForSelector('#clock:text-is("0 ms")');
     await page.press("#pace", "w");
-    await page.waitForURL(/#7\/0w$/);
+    expect(await page.evaluate("location.hash")).toBe("#7/0w");
     await page.close();
   });
 
