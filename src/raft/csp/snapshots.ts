@@ -21,7 +21,7 @@ export async function saveSnapshots(
 ): Promise<void> {
   for await (const snapshot of toSave) {
     // site: snapshots
-    if (!(await saveSnapshot(storage, snapshot))) continue;
+    await saveSnapshot(storage, snapshot);
     const report: SnapshotReport = { kind: "saved", description: snapshot.description };
     await select({ sent: send(reports, report), stopped: recv(ctx.done()) });
   }

@@ -20,8 +20,8 @@ import {
   stateChunks,
 } from "../storage/storage.ts";
 import { WorkSlice } from "../storage/work-slice.ts";
-import { explainThrow, warnIfAsync } from "./apply-mistakes.ts";
-import { copyForApply } from "./commands.ts";
+import { explainThrow, refusePromise } from "./apply-mistakes.ts";
+import { type CommandCopier, plainCopy } from "./commands.ts";
 import { OutcomeUnknownError } from "./errors.ts";
 import type { StateMachine } from "./node.ts";
 import type { CheckedNodeOptions } from "./options.ts";
@@ -66,7 +66,7 @@ export class Application<Answer> {
   readonly #stateMachine: StateMachine<Answer>;
   readonly #storage: Storage;
   readonly #options: SnapshotOptions;
-  readonly #copiesCommands: boolean;
+  readonly #copy: CommandCopier | null;
   readonly #slice: TurnSlice = new TurnSlice();
   #index = 0;
   #capturedIndex = 0;
@@ -77,12 +77,12 @@ export class Application<Answer> {
     stateMachine: StateMachine<Answer>,
     storage: Storage,
     options: SnapshotOptions,
-    copiesCommands = false,
+    copy: CommandCopier | null = null,
   ) {
     this.#stateMachine = stateMachine;
     this.#storage = storage;
     this.#options = options;
-    this.#copiesCommands = copiesCommands;
+    this.#copy = copy;
   }
 
   /** Carries out the work, yielding to the event loop now and then. Returns the progress. */
@@ -154,15 +154,15 @@ export class Application<Answer> {
     this.#index = index;
     if (kind !== "command") return;
     this.#bytesSinceCapture += data.length;
-    const command = this.#copiesCommands ? copyForApply(data) : data;
+    const command = this.#copy === null ? data : this.#copy(data);
     let answer: Answer;
     try {
       answer = this.#stateMachine.apply(command, index);
     } catch (error) {
-      explainThrow(error, index, this.#copiesCommands && command.constructor === Uint8Array);
+      explainThrow(error, index, this.#copy === plainCopy);
       throw error;
     }
-    warnIfAsync(answer);
+    refusePromise(answer, index);
     reply?.resolve(answer);
   }
 

@@ -6,14 +6,22 @@ const THREW = "Raft: the state machine's apply threw at log index";
 const NOT_A_BUFFER =
   "It is a plain Uint8Array even if a Buffer was proposed, so decode text with TextDecoder. ";
 
-/** Warns once per process if `answer` is a promise. */
-export function warnIfAsync(answer: unknown): void {
+const MUST_BE_SYNCHRONOUS =
+  "must be synchronous, or a snapshot could lose an acknowledged write. Update the state before apply returns. " +
+  "To answer with a promise, wrap it, as in { done: promise }.";
+
+/** @throws {TypeError} for an async function, before it can cost a committed command. */
+export function refuseAsyncApply({ apply }: { readonly apply: unknown }): void {
+  if (Object.prototype.toString.call(apply) === "[object AsyncFunction]")
+    throw new TypeError(`newNode: the state machine's apply is async, but ${MUST_BE_SYNCHRONOUS}`);
+}
+
+/** @throws {TypeError} if `answer` is a promise, since a snapshot would miss the changes that are still to come. */
+export function refusePromise(answer: unknown, index: number): void {
   if (typeof (answer as Partial<PromiseLike<unknown>> | undefined)?.then !== "function") return;
-  warnOnce(
-    "Raft: the state machine's apply returned a promise, but must be synchronous. The node does not wait for it, " +
-      "so a snapshot can lose an acknowledged write. Update the state before apply returns, and do asynchronous " +
-      "work before or after propose.",
-    "GOROUTINE_KIT_ASYNC_APPLY",
+  throw new TypeError(
+    `Raft: the state machine's apply returned a promise at log index ${index}, but ${MUST_BE_SYNCHRONOUS} ` +
+      "Then restart the nodes with their data.",
   );
 }
 

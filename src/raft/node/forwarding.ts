@@ -25,7 +25,7 @@ import {
   notLeader,
   packForward,
   type Raft,
-  unreachableVoters,
+  whyNoLeader,
 } from "../rules/index.ts";
 import { send } from "../rules/raft.ts";
 import { hasRoom } from "./batching.ts";
@@ -268,7 +268,7 @@ export function whyOverdue(raft: Raft, waitMs: number): string {
     liveLeader(raft) === null
       ? `no leader emerged within ${waitMs} ms`
       : `no answer came from node ${raft.leader} within ${waitMs} ms, or this node is still catching up with it`;
-  const causes = unreachableVoters(raft);
+  const causes = whyNoLeader(raft);
   return causes === "" ? what : `${what}; ${causes}`;
 }
 

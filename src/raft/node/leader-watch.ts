@@ -8,7 +8,7 @@
 
 import { fullStackOf } from "../../runtime/error-text.ts";
 import { warnOnce } from "../../runtime/options.ts";
-import { type NodeId, type Raft, unreachableVoters } from "../rules/index.ts";
+import { type NodeId, type Raft, whyNoLeader } from "../rules/index.ts";
 
 /** A node's view of the leader, as passed to `onLeaderChange`. */
 export interface LeaderChange {
@@ -59,10 +59,10 @@ export class LeaderWatch {
     notify?.({ leader, isLeader: role === "leader", term, stopped: false });
   }
 
-  /** Warns once if the node has long been without a leader, and its transport knows a cause. */
+  /** Warns once if the node has long been without a leader, and a cause is known. */
   warnIfOverdue(nowMs: number): void {
     if (this.#leader !== null || nowMs < this.#warnAtMs) return;
-    const causes = unreachableVoters(this.#raft);
+    const causes = whyNoLeader(this.#raft);
     if (causes === "") return;
     this.#warnAtMs = Number.POSITIVE_INFINITY;
     warnOnce(

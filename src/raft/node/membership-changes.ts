@@ -5,7 +5,7 @@
  * Invariants:
  * - A change is identified by the index and term of its log entry, because another leader may replace that
  *   entry.
- * - Voters change only if a majority of the new voters is alive and has not stalled (rules/stalls.ts).
+ * - Voters change only if a majority of the new voters is alive, can vote and has not stalled (rules/stalls.ts).
  * - The caller gets the resulting configuration once that is committed.
  * - A change waits for as long as the nodes that it needs advance, but no longer than MAX_STALLED_TIMEOUTS after that.
  */
@@ -92,6 +92,11 @@ function stallOf({ options }: Raft): string {
   return `answers without advancing: it has stored nothing for ${limit}`;
 }
 
+/** A follower without an entry of the leader's term may abstain (rules/election/abstention.ts). */
+function mayAbstain(raft: Raft, node: NodeId): boolean {
+  return node !== raft.options.id && termAt(raft.log, raft.matchOf(node)) !== raft.term;
+}
+
 class Change {
   readonly #changes: readonly MembershipChange[];
   readonly #reply: Reply<Configuration>;
@@ -167,7 +172,8 @@ class Change {
     const voters = votersAfter(currentConfiguration(raft), this.#changes);
     // A voter that has just begun to stall may only be slow, so the change waits until it has advanced once.
     const timeouts = Math.max(1, this.#age(raft));
-    if (hasLiveMajority(raft, voters, (node) => hasStalled(raft, node, timeouts))) return true;
+    const isUnready = (node: NodeId) => hasStalled(raft, node, timeouts) || mayAbstain(raft, node);
+    if (hasLiveMajority(raft, voters, isUnready)) return true;
     if (hasLiveMajority(raft, voters, (node) => this.#isOverdue(raft, node))) return false;
     // A new leader may not have heard from all live nodes yet.
     if (this.#age(raft) < 1) return false;

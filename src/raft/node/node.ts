@@ -40,7 +40,8 @@ export interface RaftNode<Answer> {
 
   /**
    * Waits until the node has ended, because it was stopped or on its own, and has closed its transport and
-   * storage. If the node has failed, `ended` rejects with the same error as `stop`.
+   * storage. If the node has failed, `ended` rejects with the same error as `stop`. If the program calls neither, the
+   * failure is printed when the node is garbage-collected or the process exits, and the exit status is 1.
    *
    * @throws {RemovedError} if the node was removed from the cluster.
    */
@@ -54,8 +55,7 @@ export interface RaftNode<Answer> {
    * elections and leadership transfers, and returns the answer of this node's own state machine. Each call is applied at
    * most once. A second call is a new command, so a client that repeats a request must give it an id.
    *
-   * If the transport or storage declares `maxCommandBytes`, as TcpTransport, WorkerTransport and DiskStorage do, the
-   * command is copied and you can reuse its buffer. Otherwise, or with `sharesCommands`, the cluster owns the buffer, and
+   * The command is copied, so you can reuse its buffer. With `sharesCommands`, the cluster owns the buffer instead, and
    * nobody may modify it.
    *
    * @throws {TypeError} if the command is not a Uint8Array and the transport or storage serializes it. Nothing has
@@ -223,16 +223,15 @@ export interface StateMachine<Answer> {
    * is the answer to the caller of `propose`.
    *
    * - It must be deterministic: the result may depend only on the state and the command, not on a clock or random numbers.
-   * - It must be synchronous. The node does not wait for a returned promise, and warns (`GOROUTINE_KIT_ASYNC_APPLY`).
+   * - It must be synchronous. `newNode` refuses an async function, and a returned promise fails the node. To answer
+   *   with a promise, wrap it in an object.
    * - It must not throw. To refuse a command, return the refusal as the answer. An exception stops every node that applies
    *   the command, and again after each restart until `apply` is fixed. `ended` rejects with it, and its stack names the
    *   log index.
    * - After a restart it is called again for each command since the last snapshot, so side effects are repeated.
    *
-   * If the transport or storage serializes commands, `command` is a plain Uint8Array on every node, even if a Buffer was
-   * proposed, and is yours to keep or modify. As an exception, a cluster of one with its log in memory copies a Buffer as a
-   * Buffer; members that join later do not. If neither serializes, or with `sharesCommands`, the command is shared with the
-   * log and must not be modified.
+   * `command` is yours to keep or modify, unless the node has `sharesCommands`. If the transport or storage serializes
+   * commands, it is a plain Uint8Array on every node, even if a Buffer was proposed.
    */
   apply(command: Uint8Array, index: number): Answer;
 
@@ -241,9 +240,8 @@ export interface StateMachine<Answer> {
    * captured state, while the state machine keeps applying commands. It may return the bytes in chunks, so that the
    * node can do other work in between.
    *
-   * The encoded state, or each chunk of it, must be a Uint8Array. MemoryStorage and DiskStorage copy it. They refuse a
-   * string, a Float64Array or another iterable that does not yield bytes: the node then skips the snapshot, keeps its log
-   * and warns (`GOROUTINE_KIT_SNAPSHOT_NOT_BYTES`). Any other value stops the node with a TypeError.
+   * The encoded state, or each chunk of it, must be a Uint8Array. MemoryStorage and DiskStorage copy it. Any other
+   * value, such as a string or a Float64Array, fails the node with a TypeError, and the log is kept.
    *
    * To save a Float64Array `a`, copy its bytes in `capture` itself, not in the returned function, with
    * `new Uint8Array(a.buffer, a.byteOffset, a.byteLength).slice()`. Restore it with

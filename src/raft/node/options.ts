@@ -24,6 +24,7 @@ import {
 } from "../rules/index.ts";
 import type { Storage } from "../storage/storage.ts";
 import type { Transport } from "../transport/transport.ts";
+import { refuseAsyncApply } from "./apply-mistakes.ts";
 import type { LeaderChange } from "./leader-watch.ts";
 import type { StateMachine } from "./node.ts";
 
@@ -91,12 +92,12 @@ export interface NodeOptions<Answer> {
   readonly limits?:
     | Partial<Omit<RaftOptions, "id" | "bootstrap" | "electionTimeoutMs" | "reader">>
     | undefined;
-  /** Observes every turn of the node. */
+  /** @internal Observes every turn of the node. */
   readonly observer?: NodeObserver | undefined;
-  /** The decisions of the Raft rules. Replace them only to plant a bug that a checker should find. */
+  /** @internal The decisions of the Raft rules. Replace them only to plant a bug that a checker should find. */
   readonly decisions?: Decisions | undefined;
   /**
-   * Skips the copies that protect each command if the transport or storage serializes it, for higher throughput. Neither the
+   * Skips the copies that protect each command, for higher throughput. Neither the
    * caller of `propose` nor `apply` may then modify a command, and `apply` must accept both a Buffer and a plain Uint8Array,
    * which may be a view of a larger buffer. Otherwise replicas diverge. Copy a command that you keep, or it retains
    * that whole buffer. Types and sizes are still checked. Default: false.
@@ -108,6 +109,8 @@ export interface NodeOptions<Answer> {
 export interface NodeObserver {
   /** Called in every turn, after the node has handled its input and before it carries out the effects. */
   turned(raft: Raft, effects: Effects): void;
+  /** Called when the node has ended. Unlike a call of its `ended`, this does not count as handling a failure. */
+  ended?(): void;
 }
 
 /**
@@ -168,33 +171,26 @@ export function checkNodeOptions<Answer>(options: NodeOptions<Answer>): CheckedN
   requireType("forwardProposals", checked.forwardProposals, "boolean");
   requireType("onLeaderChange", checked.onLeaderChange, "function");
   checkTiming(checked);
-  const { storage, transport, stateMachine, clock, random, observer } = checked;
-  return {
-    ...checked,
-    storage: requireMethods("newNode: storage", "a Storage", storage, [
-      "load",
-      "write",
-      "saveSnapshot",
-      "readSnapshot",
-      "readChunk",
-      "purge",
-      "close",
-    ]),
-    transport: requireMethods("newNode: transport", "a Transport", transport, [
-      "open",
-      "send",
-      "close",
-    ]),
-    stateMachine: requireMethods("newNode: stateMachine", "a StateMachine", stateMachine, [
-      "apply",
-      "capture",
-      "restoreFrom" in Object(stateMachine) && stateMachine.restoreFrom ? "restoreFrom" : "restore",
-    ]),
-    clock: requireMethods("newNode: clock", "a NodeClock", clock, ["now", "lastsMs"]),
-    random: requireFunction("newNode: random", random),
-    observer:
-      observer && requireMethods("newNode: observer", "a NodeObserver", observer, ["turned"]),
-  };
+  const { storage, transport, stateMachine, clock, random } = checked;
+  requireMethods("newNode: storage", "a Storage", storage, [
+    "load",
+    "write",
+    "saveSnapshot",
+    "readSnapshot",
+    "readChunk",
+    "purge",
+    "close",
+  ]);
+  requireMethods("newNode: transport", "a Transport", transport, ["open", "send", "close"]);
+  requireMethods("newNode: stateMachine", "a StateMachine", stateMachine, [
+    "apply",
+    "capture",
+    stateMachine?.restoreFrom ? "restoreFrom" : "restore",
+  ]);
+  refuseAsyncApply(stateMachine);
+  requireMethods("newNode: clock", "a NodeClock", clock, ["now", "lastsMs"]);
+  requireFunction("newNode: random", random);
+  return checked;
 }
 
 function checkTiming({ heartbeatMs, electionTimeoutMs }: NodeOptions<unknown>): void {

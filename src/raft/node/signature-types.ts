@@ -55,7 +55,7 @@ export type {
 export type { Installing, ReadRound, Transfer, WaitingRead } from "../rules/raft.ts";
 export type { Log, TermRun } from "../rules/replication/log.ts";
 export type { Inflight, Sending } from "../rules/replication/progress.ts";
-export type { StateBytes, Storage, StoredSnapshot } from "../storage/storage.ts";
+export type { StateBytes, Storage, StorageOwner, StoredSnapshot } from "../storage/storage.ts";
 export type { Receiver as MessageReceiver, Transport } from "../transport/transport.ts";
 export type { LeaderChange } from "./leader-watch.ts";
 export type { NodeStatus, RaftNode, ReadConsistency, StateMachine } from "./node.ts";

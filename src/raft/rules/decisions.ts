@@ -45,6 +45,11 @@ export interface Decisions {
    * their term.
    */
   hasRecentLeader(sinceLeaderMs: number, electionTimeoutMs: number): boolean;
+  /**
+   * Not in the paper: a node that may have lost its disk votes again only once it has an entry of the current term
+   * (election/abstention.ts).
+   */
+  isRefilled(lastTerm: number, currentTerm: number): boolean;
   /** 5.2, 6: an election takes a majority, in a joint configuration of both halves. */
   electionTally(
     configuration: Configuration,
@@ -91,6 +96,10 @@ export const decisions: Decisions = {
 
   hasRecentLeader(sinceLeaderMs, electionTimeoutMs) {
     return sinceLeaderMs < electionTimeoutMs;
+  },
+
+  isRefilled(lastTerm, currentTerm) {
+    return lastTerm === currentTerm;
   },
 
   electionTally(configuration, voteOf) {

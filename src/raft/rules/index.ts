@@ -27,7 +27,7 @@ export {
   enableForwarding,
   isReceiptOf,
 } from "./clients/forward.ts";
-export { notLeader, unreachableVoters, withCauses } from "./clients/not-leader.ts";
+export { notLeader, whyNoLeader, withCauses } from "./clients/not-leader.ts";
 export { propose } from "./clients/propose.ts";
 export { forgetRead, holdsLease, requestLeaseRead, requestRead } from "./clients/reads.ts";
 export {

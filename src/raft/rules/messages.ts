@@ -40,6 +40,8 @@ export interface PreVote extends Envelope {
 export interface PreVoteReply extends Envelope {
   readonly kind: "preVoteReply";
   readonly granted: boolean;
+  /** True if the sender may have lost its disk, and so does not vote yet. A transport may drop it: it only improves errors. */
+  readonly abstains?: true;
 }
 
 /** RequestVote (figure 2). */
@@ -377,6 +379,8 @@ function details(message: Message): string {
     case "vote":
       return `log ends at ${message.lastIndex} of term ${message.lastTerm}, by ${message.cause}`;
     case "preVoteReply":
+      if (message.abstains) return "abstains";
+      return message.granted ? "granted" : "denied";
     case "voteReply":
       return message.granted ? "granted" : "denied";
     case "append": {

@@ -7,12 +7,14 @@
  *   current term.
  * - A message from a later term makes this node a follower in that term. Exceptions are pre-votes, and vote
  *   requests while there is a working leader (thesis 4.2.3).
+ * - A blank node begins to abstain before it handles a message that shows a log (election/abstention.ts).
  * - A `removed` message is independent of terms, since it is about a committed entry.
  * - Forwarded commands never change the term, and count only in their own.
  */
 
 import { receiveForward } from "./clients/forward.ts";
 import { confirmReads, receiveReadReply, receiveReadRequest } from "./clients/reads.ts";
+import { isBlank, isFounding, noteAbstention } from "./election/abstention.ts";
 import {
   hasRecentLeader,
   receivePreVote,
@@ -33,7 +35,7 @@ import {
 } from "./replication/append-entries.ts";
 import { receiveHeartbeat, receiveHeartbeatReply } from "./replication/heartbeat.ts";
 import { lastIndex } from "./replication/log.ts";
-import { becomeFollower } from "./roles.ts";
+import { becomeFollower, beginAbstaining } from "./roles.ts";
 import { checkDescription, receiveChunk, receiveChunkAccepted } from "./snapshots.ts";
 import { isRollCall, joinRollCall, noteCaller } from "./stalls.ts";
 
@@ -64,6 +66,7 @@ export function receive(raft: Raft, message: Message, nowMs: number): void {
     return;
   }
   if (message.kind === "vote") notifyIfRemoved(raft, message.from);
+  if (message.kind === "preVoteReply") noteAbstention(raft, message);
   if (message.term < raft.term) {
     answerStale(raft, message);
     return;
@@ -78,6 +81,11 @@ export function receive(raft: Raft, message: Message, nowMs: number): void {
  */
 function enterTermOf(raft: Raft, message: Message): boolean {
   const { kind, from, term } = message;
+  if (isBlank(raft)) {
+    if (!isFounding(message)) beginAbstaining(raft);
+    // A refusal does not show whether its sender has a log, so the node stays blank.
+    else if (kind === "preVoteReply") return true;
+  }
   if (kind === "preVote" || (kind === "preVoteReply" && message.granted)) return true;
   if (kind === "vote" && message.cause === "timeout" && hasRecentLeader(raft)) return false;
   const isLeader = kind === "append" || kind === "heartbeat" || kind === "snapshotChunk";

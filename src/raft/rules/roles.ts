@@ -2,14 +2,15 @@
  * The only place where a node changes its role or term (Raft paper 5.1, figure 4).
  *
  * Invariants:
- * - The term never decreases. A new term starts without a vote. Both are on disk before any other node can
- *   see them.
+ * - The term never decreases. A new term starts without a vote, unless the node abstains. Both are on disk
+ *   before any other node can see them.
  * - A leader can only become a follower, and only a candidate can become leader.
  * - The state of a role ends with it: votes, progress of followers, waiting reads, and a leadership transfer.
  */
 
 import { leaveForwardingRole } from "./clients/forward.ts";
 import { appendOwn } from "./clients/propose.ts";
+import { abstains, NOBODY } from "./election/abstention.ts";
 import { BrokenSafetyError } from "./errors.ts";
 import { isVoter } from "./membership/configuration.ts";
 import { markAllDue, trackMembers } from "./membership/members.ts";
@@ -22,7 +23,7 @@ export function becomeFollower(raft: Raft, term: number, leader: number | null):
     throw new BrokenSafetyError(`node ${raft.options.id} would go back to term ${term}`);
   if (raft.role === "leader") raft.timerMs = raft.nowMs;
   leaveRole(raft);
-  if (term > raft.term) enterTerm(raft, term, null);
+  if (term > raft.term) enterTerm(raft, term, abstains(raft) ? NOBODY : null);
   enterRole(raft, "follower", leader);
 }
 
@@ -67,6 +68,13 @@ export function becomeLeader(raft: Raft): void {
   markAllDue(raft);
 }
 
+/** Becomes a follower that abstains, from the next term on; see election/abstention.ts. */
+export function beginAbstaining(raft: Raft): void {
+  leaveRole(raft);
+  enterTerm(raft, raft.term + 1, NOBODY);
+  enterRole(raft, "follower", null);
+}
+
 /** Votes for the candidate in this term, and restarts the election timer (figure 2). */
 export function castVote(raft: Raft, candidate: number): void {
   if (raft.votedFor !== candidate) raft.durability.hardStateChanged = true;
@@ -103,6 +111,7 @@ function enterRole(raft: Raft, role: Role, leader: number | null): void {
   raft.role = role;
   raft.leader = leader;
   raft.roleChanged = true;
+  if (leader !== null) raft.abstainers.clear();
 }
 
 function leaveRole(raft: Raft): void {

@@ -89,6 +89,7 @@ export function startRaft(
     advancedMs: nowMs,
     installedMs: nowMs,
     callersMs: new Map(),
+    abstainers: new Set(),
     installing: null,
     forwardedReads: new Set(),
     forwarding: null,
@@ -151,7 +152,10 @@ function recoverHistory(
   { snapshot, entries, founders }: Recovered,
   log: Log,
 ): History {
-  const bootstrap = founders === undefined ? options.bootstrap : configurationOf(founders);
+  const stored = founders === undefined ? options.bootstrap : configurationOf(founders);
+  // Only the bootstrap can name learners, so it stays in force if the storage agrees with it.
+  const bootstrap =
+    stored.voters.join() === options.bootstrap.voters.join() ? options.bootstrap : stored;
   const history: History = [
     snapshot === null
       ? { index: 0, configuration: bootstrap }

@@ -17,23 +17,11 @@ export function registerBuiltIn(part: object, isUnchanged: ViewCheck): void {
 }
 
 /** Returns the check for a transport or storage, or null if it never accepts views. */
-export function viewCheckOf(part: Declaring): ViewCheck | null {
-  const declared = declarationOf(part);
-  if (typeof declared === "boolean") return declared ? always : null;
-  return builtIns.get(part) ?? null;
-}
-
-interface Declaring {
+export function viewCheckOf(part: {
   readonly acceptsViews?: boolean | undefined;
+}): ViewCheck | null {
+  if (part.acceptsViews === undefined) return builtIns.get(part) ?? null;
+  return part.acceptsViews === true ? always : null;
 }
 
 const always: ViewCheck = () => true;
-
-// A Proxy that treats every property as a method returns a function here, or throws when it tries to bind the value.
-function declarationOf(part: Declaring): unknown {
-  try {
-    return part.acceptsViews;
-  } catch {
-    return undefined;
-  }
-}

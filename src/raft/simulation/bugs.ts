@@ -51,6 +51,7 @@ export const noFaults: FaultProfile["weights"] = {
   crashAll: 0,
   reboot: 0,
   deposeLeaders: 0,
+  wipe: 0,
   stop: 0,
   start: 1,
   isolate: 0,
@@ -161,6 +162,16 @@ function frequentReboots(profile: FaultProfile): FaultProfile {
   };
 }
 
+/** Disks are lost while other nodes are behind. */
+function lostDisks(profile: FaultProfile): FaultProfile {
+  return {
+    ...profile,
+    cluster: { ...profile.cluster, voters: 3, spares: 0 },
+    weights: { ...noFaults, wipe: 4, isolate: 6, heal: 4 },
+    intervalMs: [100, 900],
+  };
+}
+
 /** Followers fall far behind, and chunks of old snapshots arrive late. */
 function lateSnapshots(profile: FaultProfile): FaultProfile {
   const { cluster, weights } = profile;
@@ -212,6 +223,12 @@ export const bugs: readonly Bug[] = [
     },
     alter: frequentReboots,
     seeds: 1000,
+  },
+  {
+    name: "votes after it has lost its disk, before a leader has refilled it",
+    decisions: { isRefilled: () => true },
+    alter: lostDisks,
+    seeds: 100,
   },
   {
     name: "sends its vote before it is on disk (3.8)",

@@ -13,7 +13,7 @@ import type { Chunk, Recovered, SnapshotDescription, Write } from "../rules/inde
 import { DiskStorage } from "../storage/disk.ts";
 import { StorageGoneError } from "../storage/errors.ts";
 import { MemoryDisk, MemoryStorage } from "../storage/memory.ts";
-import type { StateBytes, Storage, StoredSnapshot } from "../storage/storage.ts";
+import type { StateBytes, Storage, StorageOwner, StoredSnapshot } from "../storage/storage.ts";
 import { FaultyDirectory } from "./faulty-directory.ts";
 import type { WatchedDisk } from "./invariants.ts";
 
@@ -112,8 +112,8 @@ class MirroredStorage implements Storage {
     this.#hasCrashed = true;
   }
 
-  async load(): Promise<Recovered> {
-    const recovered = await this.#ask("load", () => this.#storage.load());
+  async load(owner?: StorageOwner): Promise<Recovered> {
+    const recovered = await this.#ask("load", () => this.#storage.load(owner));
     const { hardState, snapshot, entries } = recovered;
     if (snapshot !== null) this.#mirror.save(snapshot, new Uint8Array());
     this.#mirror.write({ number: 0, hardState, chunks: [], entries });

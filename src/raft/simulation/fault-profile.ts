@@ -88,6 +88,7 @@ function drawWeights(): Weights {
     crashAll: pick([0, 0, 1]),
     reboot: weight(),
     deposeLeaders: pick([0, 0, 1, 3]),
+    wipe: pick([0, 0, 1, 3]),
     stop: weight(),
     start: 4,
     isolate: weight(),

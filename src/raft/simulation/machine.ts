@@ -25,6 +25,11 @@ export class Machine implements StateMachine<RegisterAnswer> {
     this.#observer = observer;
   }
 
+  /** The index of the last command that the registers include. */
+  get index(): number {
+    return this.#index;
+  }
+
   apply(command: Uint8Array, index: number): RegisterAnswer {
     if (index <= this.#index)
       throw new SafetyViolation(`command ${index} is applied after command ${this.#index}`);

@@ -5,14 +5,15 @@
  *
  * Invariants:
  * - The safety properties are checked at every step.
- * - At the end, every node is a voter, all state machines are equal, and the history of the clients is linearizable.
+ * - At the end, the history of the clients is linearizable. Every node is a voter and all state machines are equal, unless
+ *   lost disks have left the cluster without a majority that votes (wipes.ts).
  * - No command of a client is committed twice, or after it was refused.
  */
 
 import { randomBelow } from "../../runtime/random.ts";
 import { OutcomeUnknownError } from "../node/errors.ts";
 import type { RaftNode } from "../node/node.ts";
-import { jointTally, type NodeId, RefusedError } from "../rules/index.ts";
+import { type NodeId, RefusedError, votersOf } from "../rules/index.ts";
 import { type ClientReport, runClient } from "./clients.ts";
 import { Cluster, type ClusterOptions, type ClusterTally } from "./cluster.ts";
 import { pick, shuffled } from "./draws.ts";
@@ -23,7 +24,8 @@ import { LastingFaults } from "./lasting-faults.ts";
 import { checkLiveness, lastCommand } from "./liveness.ts";
 import type { Reached } from "./rare-states.ts";
 import type { RegisterAnswer } from "./registers.ts";
-import { pause, together, within } from "./waiting.ts";
+import { pause, together, WaitTimeoutError, within } from "./waiting.ts";
+import { canElect, canVote, checkSaysWhy, configurationsInUse } from "./wipes.ts";
 
 /** The options of a run that are not part of its fault profile: the implementation, a planted bug, a transcript. */
 export type RunOptions = Pick<
@@ -39,12 +41,16 @@ export interface RunReport extends RunCounts {
 export interface RunCounts extends ClusterTally, ClientReport {
   /** The last term. */
   readonly term: number;
+  /** 1 if the run has ended without a leader because wiped voters abstain, and otherwise 0. */
+  readonly stranded: number;
   /** The last committed index. */
   readonly committed: number;
 }
 
 /** The timeout of each step of the recovery, which takes place without faults. */
 const RECOVERY_MS = 60_000;
+/** The time within which a cluster without faults elects a leader, if it can. */
+const ELECTION_MS = 10_000;
 
 /**
  * Runs a cluster with the given fault profile. Rejects with the error of a node that fails. A safety violation ends
@@ -60,14 +66,19 @@ export async function runCluster(profile: FaultProfile, options: RunOptions): Pr
   const cluster = new Cluster({ ...profile.cluster, ...options, makeNode });
   await cluster.startAll();
   const counts = await runClientsWithFaults(cluster, profile);
-  await recoverMajority(cluster);
-  await outlastFaults(cluster, faults);
-  const term = await recoverAll(cluster);
+  const isStranded = cluster.tally.wipes > 0 && !(await refill(cluster));
+  if (!isStranded) {
+    await recoverMajority(cluster);
+    await outlastFaults(cluster, faults);
+    await recoverAll(cluster);
+  }
+  const term = Math.max(...cluster.members.map(({ raft }) => raft?.term ?? 0));
   checkAtMostOnce(cluster);
   cluster.check();
   await cluster.stopAll();
   const { tally, safety, states } = cluster;
-  return { ...counts, ...tally, term, committed: safety.committedIndex, reached: states.reached };
+  const [stranded, committed] = [Number(isStranded), safety.committedIndex];
+  return { ...counts, ...tally, term, stranded, committed, reached: states.reached };
 }
 
 /** Finds repeated commands even if no read has seen their effect. Each write of a client has a value of its own. */
@@ -81,6 +92,22 @@ function checkAtMostOnce({ history, safety }: Cluster): void {
         `entry ${entry.index} repeats a command or has a refused one: ${command}`,
       );
   }
+}
+
+/** Waits until a leader has refilled every wiped voter. Returns false if too many abstain for there to be a leader. */
+async function refill(cluster: Cluster): Promise<boolean> {
+  const abstains = (id: NodeId) => !canVote(cluster, id);
+  const isRefilled = () => !configurationsInUse(cluster).flatMap(votersOf).some(abstains);
+  const ids = cluster.members.map(({ id }) => id);
+  await withNodesUp(cluster, ids, async () => {
+    for (let ms = 0; !isRefilled(); ms += 100) {
+      if (ms >= ELECTION_MS && cluster.leaderNow() === null && !canElect(cluster, () => true))
+        return checkSaysWhy(cluster);
+      if (ms >= RECOVERY_MS) throw new WaitTimeoutError(RECOVERY_MS, "a voter still abstains");
+      await pause(100);
+    }
+  });
+  return isRefilled();
 }
 
 /** Checks that a bare majority can commit an entry while all other nodes are isolated, and some also crashed. */
@@ -117,28 +144,12 @@ async function outlastFaults(cluster: Cluster, faults: LastingFaults): Promise<v
   await faults.end(cluster);
 }
 
-/**
- * Returns a random minimal group of nodes that is a majority in every configuration that may be in use: the last one
- * known to be committed, and all later ones.
- */
+/** Returns a random minimal group of nodes that can elect a leader in every configuration in use. */
 function bareMajority(cluster: Cluster): readonly NodeId[] {
-  const nodes = cluster.members.flatMap(({ raft }) => raft ?? []);
-  const committed = nodes.flatMap(({ history, commitIndex }) =>
-    history.filter(({ index }) => index <= commitIndex).map(({ index }) => index),
-  );
-  const since = Math.max(...committed);
-  const configurations = nodes
-    .flatMap(({ history }) => history)
-    .filter(({ index }) => index >= since)
-    .map(({ configuration }) => configuration);
   let group = cluster.members.map(({ id }) => id);
   for (const id of shuffled(group)) {
     const rest = group.filter((other) => other !== id);
-    const isMajority = configurations.every(
-      ({ voters, outgoing }) =>
-        jointTally(voters, outgoing, (voter) => rest.includes(voter)) === "won",
-    );
-    if (isMajority) group = rest;
+    if (canElect(cluster, (voter) => rest.includes(voter))) group = rest;
   }
   return group;
 }
@@ -177,20 +188,20 @@ async function runClientsWithFaults(
   return total;
 }
 
-/** Makes every node a voter and waits until all have applied the same entries. Returns the final term. */
-async function recoverAll(cluster: Cluster): Promise<number> {
+/** Makes every node a voter and waits until all have applied the same entries. */
+async function recoverAll(cluster: Cluster): Promise<void> {
   const ids = cluster.members.map(({ id }) => id);
   const everyone = ids.map((node) => ({ kind: "addVoter", node }) as const);
-  let term = 0;
   // A node may learn only now that it was removed, and end. It must be started again.
   await withNodesUp(cluster, ids, async () => {
     await askLeader(cluster, (node, signal) => cluster.changeMembership(node, everyone, signal));
     await askLeader(cluster, (node) => node.propose(lastCommand));
-    term = (await cluster.leader(RECOVERY_MS)).term;
     await cluster.settle(ids, RECOVERY_MS);
   });
-  cluster.checkStates();
-  return term;
+  // `check` compares only the state machines that have applied the same commands.
+  const indexes = cluster.up().map(({ life }) => life?.machine.index);
+  if (new Set(indexes).size > 1)
+    throw new SafetyViolation(`the state machines end at different commands: ${indexes.join()}`);
 }
 
 /** Sends a request to the leader. Retries it if it is refused or its outcome is unknown: the leader may still change. */

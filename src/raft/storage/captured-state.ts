@@ -8,26 +8,21 @@ import { describe } from "../../runtime/describe.ts";
 import { isBytes } from "../rules/index.ts";
 import type { StateBytes } from "./storage.ts";
 
-/** A captured state has a chunk that is not bytes. Nothing was saved, and the storage is still usable. */
-export class StateNotBytesError extends TypeError {}
-
 /**
  * Yields a copy of each chunk of a state, as a plain Uint8Array.
  *
- * @throws {TypeError} if the state is not iterable.
- * @throws {StateNotBytesError} at the first chunk that is not bytes.
+ * @throws {TypeError} if the state is not iterable, or at the first chunk that is not bytes.
  */
 export async function* copiedChunks(
   state: Exclude<StateBytes, Uint8Array>,
 ): AsyncGenerator<Uint8Array, void, void> {
   const iterable = Object(state);
-  if (!iterable[Symbol.asyncIterator] && !iterable[Symbol.iterator])
+  const hasChunks = iterable[Symbol.asyncIterator] || iterable[Symbol.iterator];
+  if (!hasChunks || typeof state === "string" || ArrayBuffer.isView(state))
     throw new TypeError(notBytes(typeOf(state)));
   for await (const chunk of state) {
-    if (holdsBytes(chunk)) yield new Uint8Array(chunk);
-    else if (typeof state === "string" || ArrayBuffer.isView(state))
-      throw new StateNotBytesError(notBytes(typeOf(state)));
-    else throw new StateNotBytesError(notBytes(`a piece that is ${typeOf(chunk)}`));
+    if (!holdsBytes(chunk)) throw new TypeError(notBytes(`a piece that is ${typeOf(chunk)}`));
+    yield new Uint8Array(chunk);
   }
 }
 
@@ -45,7 +40,7 @@ export function copyOfState(state: Uint8Array, start = 0, end: number = state.le
 /** Reports whether `new Uint8Array(chunk)` loses nothing. */
 function holdsBytes(chunk: unknown): boolean {
   if (ArrayBuffer.isView(chunk)) return Reflect.get(chunk, "length") === chunk.byteLength;
-  return chunk === "" || (Array.isArray(chunk) && chunk.every(isByte));
+  return Array.isArray(chunk) && chunk.every(isByte);
 }
 
 function isByte(value: unknown): boolean {

@@ -10,7 +10,8 @@
  * - Each segment starts with the current hard state and snapshot, and gets its name only once that is
  *   durable. So the oldest segments can be removed once their entries are no longer needed.
  * - After a failure, nothing more is acknowledged. After a failed fsync the system may regard pages as clean
- *   that never reached the disk, so a retry proves nothing (PostgreSQL's lesson of 2018).
+ *   that never reached the disk, so a retry proves nothing (PostgreSQL's lesson of 2018). The write is cut off, or
+ *   the next start would read it from the cache and append behind a hole.
  */
 
 import { requireMethods } from "../../runtime/argument-kinds.ts";
@@ -31,7 +32,14 @@ import type { Directory, DiskFile } from "./directory.ts";
 import { type CheckedDiskOptions, checkDiskOptions, type DiskOptions } from "./disk-options.ts";
 import { DiskFailedError, StorageGoneError, StorageOrderError } from "./errors.ts";
 import { frameOf, segmentHeader } from "./frame.ts";
-import { claimDirectory, claimFounders, type Identity, writeIdentity } from "./identity.ts";
+import {
+  type Identity,
+  noIdentity,
+  readIdentity,
+  withFounders,
+  withOwner,
+  writeIdentity,
+} from "./identity.ts";
 import {
   dividedWrite,
   emptyRecord,
@@ -42,7 +50,13 @@ import {
 } from "./record.ts";
 import { noteEntries, recover, type Segment, segmentName } from "./recovery.ts";
 import { readState, type SnapshotFile, SnapshotWriter, snapshotName } from "./snapshot-file.ts";
-import type { ClusterMemory, StateBytes, Storage, StoredSnapshot } from "./storage.ts";
+import type {
+  ClusterMemory,
+  StateBytes,
+  Storage,
+  StorageOwner,
+  StoredSnapshot,
+} from "./storage.ts";
 
 export class DiskStorage implements Storage, ClusterMemory {
   /** The size of the largest command that fits in `maxWriteBytes`. */
@@ -71,7 +85,7 @@ export class DiskStorage implements Storage, ClusterMemory {
   #sealed = true;
   #framesWritten = 0;
   #sealTimer: ClockTimer | null = null;
-  #identity: Identity = { node: 0, clusterId: null, founders: null };
+  #identity: Identity = noIdentity;
 
   /** @throws {OptionError} if an option is out of range. */
   constructor(directory: Directory, options: DiskOptions = {}) {
@@ -96,23 +110,25 @@ export class DiskStorage implements Storage, ClusterMemory {
    * @throws {ForeignDirectoryError} if it belongs to another node.
    * @throws {FoundersError} if the cluster was founded by other nodes.
    * @throws {UnfinishedRestoreError} if its restore from a backup was interrupted.
-   * @throws {DamagedFileError} if a file is damaged.
+   * @throws {DamagedFileError} if a file is damaged or missing.
    */
-  async load(): Promise<Recovered> {
+  async load(owner?: StorageOwner): Promise<Recovered> {
     if (this.#state === "closed") throw new StorageGoneError("load", "closed");
     if (this.#loading !== null) throw new StorageOrderError("load", "was already loaded");
-    this.#loading = this.#load();
+    this.#loading = this.#load(owner);
     return this.#loading;
   }
 
-  async #load(): Promise<Recovered> {
+  async #load(owner: StorageOwner | undefined): Promise<Recovered> {
     this.#unlock = await this.#directory.lock();
     try {
-      const { node, founders } = this.#options;
-      if (node !== undefined) this.#identity = await claimDirectory(this.#directory, node);
-      const recovered = await recover(this.#directory);
+      const { node = owner?.node, founders = owner?.founders } = this.#options;
+      const { path } = this.#directory;
+      this.#identity = await readIdentity(this.#directory);
+      let identity = node === undefined ? this.#identity : withOwner(path, this.#identity, node);
+      const recovered = await recover(this.#directory, identity.lastSegment);
       if (node !== undefined && founders !== undefined)
-        this.#identity = await claimFounders(this.#directory, this.#identity, founders, recovered);
+        identity = withFounders(path, identity, founders, recovered);
       const { hardState, snapshot, entries, segments, tornTail, sealed } = recovered;
       [this.#hardState, this.#segments] = [hardState, segments];
       this.#snapshot = this.#newest = snapshot;
@@ -126,6 +142,7 @@ export class DiskStorage implements Storage, ClusterMemory {
         await this.#tail.sync();
         await this.#directory.sync();
       }
+      await this.#keepIdentity(identity);
       if (tornTail !== null) this.#options.onTornTail?.(tornTail);
       this.#state = "open";
       this.#sealed = sealed;
@@ -134,7 +151,7 @@ export class DiskStorage implements Storage, ClusterMemory {
       const remembered = this.#identity.founders;
       if (remembered === null) return state;
       // Not enumerable, since it is no part of the stored state.
-      const given = { givenFounders: { value: founders } };
+      const given = { givenFounders: { value: this.#options.founders } };
       return Object.defineProperties({ ...state, founders: remembered }, given);
     } catch (error) {
       this.#state = "closed";
@@ -185,14 +202,18 @@ export class DiskStorage implements Storage, ClusterMemory {
     return this.#identity.clusterId;
   }
 
-  /** Kept only in memory if the `node` option was not given. */
-  async keepClusterId(clusterId: string): Promise<void> {
-    this.#requireOpen("keepClusterId");
-    this.#identity = { ...this.#identity, clusterId };
-    if (this.#options.node === undefined) return;
-    await this.#outsideQueue(() =>
-      this.#orFail(() => writeIdentity(this.#directory, this.#identity)),
-    );
+  /** Kept only in memory if neither `load` nor the option `node` has named the owner. */
+  keepClusterId(clusterId: string): Promise<void> {
+    const keep = () => this.#keepIdentity({ ...this.#identity, clusterId });
+    return this.#ask("keepClusterId", 0, async () => [], keep);
+  }
+
+  /** Stores the identity with the current segment, if that changes it. */
+  async #keepIdentity(identity: Identity): Promise<void> {
+    const { number: lastSegment } = this.#segments.at(-1) as Segment;
+    if (identity === this.#identity && lastSegment === identity.lastSegment) return;
+    this.#identity = { ...identity, lastSegment };
+    if (identity.node !== noIdentity.node) await writeIdentity(this.#directory, this.#identity);
   }
 
   async #writeState(description: SnapshotDescription, state: StateBytes): Promise<SnapshotWriter> {
@@ -238,6 +259,7 @@ export class DiskStorage implements Storage, ClusterMemory {
       0,
       async () => [],
       async () => {
+        if (this.#snapshot === null) return;
         while (this.#segments.length > 1 && (this.#segments[0] as Segment).lastIndex <= index) {
           const { number } = this.#segments.shift() as Segment;
           await this.#directory.remove(segmentName(number));
@@ -347,11 +369,21 @@ export class DiskStorage implements Storage, ClusterMemory {
     const records: LogRecord[] = [];
     for (const { prepare } of steps) for (const record of await prepare()) records.push(record);
     if (records.length > 0) {
-      if (this.#tailBytes >= this.#options.segmentBytes) await this.#beginSegment();
+      // A segment begins with entries, so that the loss of the ones before it leaves a gap that recovery sees.
+      const isFull = this.#tailBytes >= this.#options.segmentBytes;
+      if (isFull && records.some(({ entries }) => entries.length > 0)) {
+        await this.#beginSegment();
+        await this.#keepIdentity(this.#identity);
+      }
       const frame = frameOf((this.#segments.at(-1) as Segment).number, records);
       const sinceMs = now();
       await this.#tail?.append(frame);
-      await this.#tail?.sync();
+      try {
+        await this.#tail?.sync();
+      } catch (error) {
+        await this.#tail?.truncate(this.#tailBytes).catch(doNothing);
+        throw error;
+      }
       this.#options.onSync?.(now() - sinceMs);
       this.#tailBytes += frame.length;
       this.#framesWritten++;

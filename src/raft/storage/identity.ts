@@ -1,10 +1,11 @@
 /**
- * The identity of a directory, in a file next to the log: the node it belongs to, the founders of the
- * cluster, and the id of the cluster once that is known. It protects against two mistakes: a directory that
- * was copied or moved to another node, and one node of several that is started as a cluster of its own and
- * would elect itself.
+ * The identity of a directory, in a JSON file next to the log. It protects against three mistakes: a directory that was
+ * copied or moved to another node, one node of several that is started as a cluster of its own and would elect itself,
+ * and a log that has lost its last file.
  *
- * Invariant: the file is written atomically. Directories of version 0.1 have none.
+ * Invariants:
+ * - The file is written atomically, and names only a segment that is durable. So a crash never leaves a damaged directory.
+ * - Older directories may lack the file, `founders` or `lastSegment`. They get them at their next start.
  */
 
 import type { NodeId } from "../rules/index.ts";
@@ -24,26 +25,26 @@ export interface Identity {
   readonly clusterId: string | null;
   /** Null if the founders were never given. */
   readonly founders: readonly NodeId[] | null;
+  /** The number of the log's last segment, or of an earlier one if that is new; 0 if it is unknown. */
+  readonly lastSegment: number;
 }
 
+/** The identity of a directory that has no owner, and so no file. */
+export const noIdentity: Identity = { node: 0, clusterId: null, founders: null, lastSegment: 0 };
+
 /**
- * Returns the identity of the directory, which is created if there is none.
+ * Returns the identity with `node` as its owner.
  *
  * @throws {ForeignDirectoryError} if the directory belongs to another node.
  */
-export async function claimDirectory(directory: Directory, node: NodeId): Promise<Identity> {
-  const known = await readIdentity(directory);
-  if (known === null) {
-    const identity = { node, clusterId: null, founders: null };
-    await writeIdentity(directory, identity);
-    return identity;
-  }
-  if (known.node !== node) throw new ForeignDirectoryError(directory.path, known.node, node);
-  return known;
+export function withOwner(path: string, identity: Identity, node: NodeId): Identity {
+  if (identity.node === node) return identity;
+  if (identity.node !== noIdentity.node) throw new ForeignDirectoryError(path, identity.node, node);
+  return { ...identity, node };
 }
 
 /**
- * Records the founders at the first start. They are the voters until the log or a snapshot has a
+ * Returns the identity with the founders of its first start. They are the voters until the log or a snapshot has a
  * configuration. They are kept even after that, because the only configuration in the log may be uncommitted
  * and could be removed again.
  *
@@ -51,41 +52,40 @@ export async function claimDirectory(directory: Directory, node: NodeId): Promis
  * @throws {UnfinishedRestoreError} if the cluster is known although no node has ever started here: the restore that
  *   recorded it was interrupted.
  */
-export async function claimFounders(
-  directory: Directory,
+export function withFounders(
+  path: string,
   identity: Identity,
   founders: readonly NodeId[],
   { snapshot, entries }: Pick<RecoveredLog, "snapshot" | "entries">,
-): Promise<Identity> {
+): Identity {
   const sorted = founders.toSorted((a, b) => a - b);
   if (identity.founders?.join() === sorted.join()) return identity;
   const isNew = snapshot === null && entries.length === 0;
   if (isNew && identity.founders === null && identity.clusterId !== null)
-    throw new UnfinishedRestoreError(directory.path);
+    throw new UnfinishedRestoreError(path);
   if (identity.founders !== null && !isNew) {
     const areFoundersVoters =
       snapshot === null && !entries.some(({ kind }) => kind === "configuration");
-    if (areFoundersVoters) throw new FoundersError(directory.path, identity.founders, sorted);
+    if (areFoundersVoters) throw new FoundersError(path, identity.founders, sorted);
     return identity;
   }
-  const changed = { ...identity, founders: sorted };
-  await writeIdentity(directory, changed);
-  return changed;
+  return { ...identity, founders: sorted };
 }
 
-async function readIdentity(directory: Directory): Promise<Identity | null> {
-  if (!(await directory.list()).includes(fileName)) return null;
+/** @throws {DamagedFileError} if the file is damaged. */
+export async function readIdentity(directory: Directory): Promise<Identity> {
+  if (!(await directory.list()).includes(fileName)) return noIdentity;
   const file = await directory.open(fileName);
   try {
     const text = new TextDecoder().decode(await file.read(0, await file.size()));
-    // Files of older versions have no founders.
-    const identity: Identity = {
-      founders: null,
-      ...(JSON.parse(text) as Omit<Identity, "founders">),
-    };
-    const { node, clusterId } = identity;
-    if (Number.isSafeInteger(node) && (clusterId === null || typeof clusterId === "string"))
-      return identity;
+    const { node, clusterId, founders = null, ...rest } = Object(JSON.parse(text));
+    // The id of the cluster is only ever stored after the first segment.
+    const { lastSegment = clusterId === null ? 0 : 1 } = rest;
+    const isValid =
+      [node, lastSegment].every(Number.isSafeInteger) &&
+      (clusterId === null || typeof clusterId === "string") &&
+      (founders === null || Array.isArray(founders));
+    if (isValid) return { node, clusterId, founders, lastSegment };
   } catch (error) {
     if (!(error instanceof SyntaxError)) throw error;
   } finally {

@@ -7,7 +7,13 @@ export * from "./errors.ts";
 export { MemoryDisk, MemoryStorage } from "./memory.ts";
 export { nodeDirectory } from "./node-directory.ts";
 export type { TornTail } from "./recovery.ts";
-export type { ClusterMemory, StateBytes, Storage, StoredSnapshot } from "./storage.ts";
+export type {
+  ClusterMemory,
+  StateBytes,
+  Storage,
+  StorageOwner,
+  StoredSnapshot,
+} from "./storage.ts";
 
 /** Types that these signatures mention. A project that emits declarations needs their names. */
 

@@ -62,9 +62,10 @@ export function noteEntries(segments: readonly Segment[], { log, entries }: LogR
 /**
  * Recovers the log. The directory must be locked.
  *
- * @throws {DamagedFileError} if a file is damaged.
+ * @param lastSegment the number of a segment that the log is known to have reached; 0 if none is known.
+ * @throws {DamagedFileError} if a file is damaged or missing.
  */
-export async function recover(directory: Directory): Promise<RecoveredLog> {
+export async function recover(directory: Directory, lastSegment: number): Promise<RecoveredLog> {
   const names = await directory.list();
   const numbers = numbersOf(names, "segment");
   const segments: Segment[] = [];
@@ -75,11 +76,12 @@ export async function recover(directory: Directory): Promise<RecoveredLog> {
   let sealed = true;
   const slice = new WorkSlice();
   if (numbers.length === 0 && numbersOf(names, "snapshot").length > 0)
-    throw new DamagedFileError(segmentName(1), 0, "it is missing, but there is a snapshot");
+    throw missing(segmentName(1));
+  if ((numbers.at(-1) ?? 0) < lastSegment) throw missing(segmentName(lastSegment));
   for (const number of numbers) {
     const file = segmentName(number);
     const expected = (segments.at(-1)?.number ?? number - 1) + 1;
-    if (number !== expected) throw new DamagedFileError(segmentName(expected), 0, "it is missing");
+    if (number !== expected) throw missing(segmentName(expected));
     segments.push({ number, lastIndex: 0 });
     const bytes = await readWhole(directory, file);
     const { payloads, end } = await readFrames(file, number, bytes);
@@ -107,10 +109,18 @@ export async function recover(directory: Directory): Promise<RecoveredLog> {
     }
   }
   if (snapshotNumber > 0 && !names.includes(snapshotName(snapshotNumber)))
-    throw new DamagedFileError(snapshotName(snapshotNumber), 0, "it is missing");
+    throw missing(snapshotName(snapshotNumber));
   const snapshot = snapshotNumber > 0 ? await checkSnapshot(directory, snapshotNumber) : null;
+  // A segment is purged only once the snapshot covers it.
+  const [first = 1] = numbers;
+  const hasGap = snapshot === null || (entries[0]?.index ?? 0) > snapshot.description.index + 1;
+  if (first > 1 && hasGap) throw missing(segmentName(first - 1));
   await tidy(directory, names, snapshotNumber, tornTail);
   return { hardState, snapshot, entries, segments, tornTail, sealed };
+}
+
+function missing(file: string): DamagedFileError {
+  return new DamagedFileError(file, 0, "it is missing");
 }
 
 /** Applies the entries of a record to the log (see `Write`). */

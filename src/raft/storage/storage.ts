@@ -6,11 +6,12 @@
  * - Once `write`, `saveSnapshot` or `purge` has resolved, its effect survives a crash. A crash before that
  *   preserves complete writes in order: never a later one without the earlier ones, and never part of a
  *   snapshot. Of a very large write, it may preserve only the first entries.
+ * - A vote for the id 0 is kept like any other. It marks a node that abstains.
  * - A snapshot is never replaced by an older one.
  * - There is no gap between the snapshot and the log.
  */
 
-import type { Chunk, Recovered, SnapshotDescription, Write } from "../rules/index.ts";
+import type { Chunk, NodeId, Recovered, SnapshotDescription, Write } from "../rules/index.ts";
 
 /** A complete snapshot. */
 export interface StoredSnapshot {
@@ -28,6 +29,14 @@ export interface ClusterMemory {
   keepClusterId(id: string): Promise<void>;
 }
 
+/** The node that loads a storage. */
+export interface StorageOwner {
+  /** Its id. */
+  readonly node: NodeId;
+  /** The voters of its `bootstrap`. */
+  readonly founders: readonly NodeId[];
+}
+
 /** An encoded state, as a whole or in chunks. */
 export type StateBytes = Uint8Array | AsyncIterable<Uint8Array>;
 
@@ -36,7 +45,7 @@ export type StateBytes = Uint8Array | AsyncIterable<Uint8Array>;
  * overlap each other; all other calls may overlap.
  *
  * If an operation rejects, the node stops. It does not retry, because after a failed sync the content of the
- * disk is unknown. The exception is a snapshot that a built-in storage refuses; see `StateMachine.capture`.
+ * disk is unknown.
  */
 export interface Storage {
   /**
@@ -51,8 +60,11 @@ export interface Storage {
    */
   readonly acceptsViews?: boolean | undefined;
 
-  /** Returns the durable state; `nothingRecovered` if the storage is new. */
-  load(): Promise<Recovered>;
+  /**
+   * Returns the durable state; if the storage is new, term 0 with no vote, no snapshot and no entries. A node passes its id
+   * and the voters of its `bootstrap`, with which DiskStorage notices mistakes. A wrapper should forward them.
+   */
+  load(owner?: StorageOwner): Promise<Recovered>;
 
   /**
    * Performs the writes in order, as described for `Write`, and resolves once all are durable. They can share

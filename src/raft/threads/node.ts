@@ -17,6 +17,7 @@ import { ElectionTiming } from "../node/election-timing.ts";
 import { NotRunningError, OutcomeUnknownError, StartedTwiceError } from "../node/errors.ts";
 import { type NodeStatus, type RaftNode, type ReadConsistency, statusOf } from "../node/node.ts";
 import { type CheckedNodeOptions, checkNodeOptions, type NodeOptions } from "../node/options.ts";
+import { Outcome } from "../node/outcome.ts";
 import { recover } from "../node/pending-work.ts";
 import { PendingReplies, type Reply } from "../node/replies.ts";
 import { ReplyPool } from "../node/reply-pool.ts";
@@ -51,10 +52,10 @@ class Node<Answer> implements RaftNode<Answer> {
   readonly #cancellations: Cancellations;
   readonly #intake: Intake;
   readonly #resources: Resources;
+  readonly #outcome: Outcome = new Outcome();
   readonly #ended: Event = new Event();
   #monitor: Monitor<Answer> | null = null;
   #state: "new" | "started" | "stopped" = "new";
-  #failure: { readonly error: unknown } | null = null;
 
   constructor(options: CheckedNodeOptions<Answer>) {
     this.#options = options;
@@ -129,11 +130,13 @@ class Node<Answer> implements RaftNode<Answer> {
 
   async #end(failure: { readonly error: unknown } | null, hasRun = true): Promise<void> {
     this.#state = "stopped";
-    this.#failure = failure;
+    this.#outcome.fail(failure);
     for (const each of await this.#resources.close(hasRun))
-      if (each.status === "rejected") this.#failure ??= { error: each.reason };
+      if (each.status === "rejected") this.#outcome.fail({ error: each.reason });
+    if (hasRun) this.#outcome.reportUnlessAwaited(this);
     this.#pendingReplies.rejectAll();
     this.#ended.set();
+    this.#options.observer?.ended?.();
   }
 
   async stop(): Promise<void> {
@@ -145,8 +148,9 @@ class Node<Answer> implements RaftNode<Answer> {
   }
 
   async ended(): Promise<void> {
+    this.#outcome.noteAwaited();
     await this.#ended.wait();
-    if (this.#failure !== null) throw this.#failure.error;
+    this.#outcome.throwIfFailed();
   }
 
   propose(command: Uint8Array, cancel?: Cancel): Promise<Answer> {
@@ -228,7 +232,7 @@ class Node<Answer> implements RaftNode<Answer> {
   readonly #notRunning = (): NotRunningError => {
     if (this.#state !== "stopped" && this.#monitor === null)
       return new NotRunningError(this.id, "not started");
-    const failure = this.#failure ?? this.#monitor?.failure;
-    return new NotRunningError(this.id, "stopped", failure?.error);
+    const cause = this.#outcome.error ?? this.#monitor?.failure?.error;
+    return new NotRunningError(this.id, "stopped", cause);
   };
 }

@@ -20,7 +20,7 @@ export async function saveSnapshots<Answer>(
   for (;;) {
     const snapshotToSave = await nextSnapshot(monitor);
     if (snapshotToSave === null) return;
-    if (!(await saveSnapshot(storage, snapshotToSave))) continue;
+    await saveSnapshot(storage, snapshotToSave);
     const { description } = snapshotToSave;
     await monitor.turn(() =>
       monitor.pending.noteSnapshot({ kind: "saved", description }, monitor.clock.now()),

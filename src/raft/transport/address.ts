@@ -37,6 +37,11 @@ export function describeAddress(address: Address): string {
   return host.includes(":") ? `[${host}]:${port}` : `${host}:${port}`;
 }
 
+/** Reports whether only this machine can reach the address. Without a host, Node listens at all addresses. */
+export function isLoopback(address: Address): boolean {
+  return /^(localhost|::1|127(\.\d{1,3}){3})$/i.test(address?.host ?? "");
+}
+
 const EXPECTED = "{ host, port }";
 const HINT = 'write parseAddress("host:port")';
 

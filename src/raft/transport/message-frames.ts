@@ -56,7 +56,8 @@ export function valueOfMessage(message: Message): unknown {
     const snapshot = [index, term, members, configurationIndex];
     value.push(snapshot, message.offset, message.data, message.done);
   } else for (const field of fields[kind]) value.push((message as unknown as Fields)[field]);
-  // Versions up to 0.9 ignore further fields.
+  // Optional fields come last, where a node that does not know them ignores them.
+  if (kind === "preVoteReply" && message.abstains) value.push(true);
   if (kind === "heartbeat" && message.forwarding !== undefined)
     value.push(message.forwarding.afterIndex, message.forwarding.maxCommandBytes);
   return value;
@@ -82,6 +83,7 @@ export function messageOf(value: unknown, from: NodeId, limits: MessageLimits): 
     fields[kind].forEach((field, at) => {
       message[field] = rest[at];
     });
+  if (kind === "preVoteReply" && rest[1] === true) message["abstains"] = true;
   if (kind === "heartbeat" && rest.length > fields.heartbeat.length)
     message["forwarding"] = { afterIndex: rest[3], maxCommandBytes: rest[4] };
   if (kind === "append") message["entries"] = entriesOf(message["entries"]);

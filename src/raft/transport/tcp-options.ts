@@ -11,7 +11,7 @@ import { checkInteger, mustBe } from "../../runtime/arguments.ts";
 import { warnOfArgument } from "../../runtime/options.ts";
 import { type NodeId, OptionError, withDefaults } from "../rules/index.ts";
 import type { Address } from "./address.ts";
-import { warnIfNotAnAddress } from "./address.ts";
+import { isLoopback, warnIfNotAnAddress } from "./address.ts";
 import type { FramedStream, ValueHandler } from "./framed-stream.ts";
 import { checkCertificates } from "./sockets.ts";
 
@@ -35,12 +35,14 @@ export interface TcpOptions {
    * Returns the id of this node's cluster, or null if it is not known yet. Nodes with another id are refused.
    */
   readonly clusterId?: (() => string | null) | undefined;
-  /**
-   * Encrypts all connections and authenticates nodes. Without it, anyone who can reach the port can send
-   * messages.
-   */
+  /** Encrypts all connections and authenticates nodes. It is required unless `listen` is a loopback address. */
   readonly tls?: TlsCertificates | undefined;
-  /** The token that clients must send. If undefined, they need none. */
+  /**
+   * "insecure" allows any address in `listen` without `tls`. Anyone who can reach the port can then act as a node, and
+   * rewrite the log. Default: "guarded".
+   */
+  readonly exposure?: "guarded" | "insecure" | undefined;
+  /** The token that the key-value store's clients must send. Nodes are never asked for it. */
   readonly token?: string | undefined;
   /** The address to listen at. */
   readonly listen: Address;
@@ -114,6 +116,7 @@ const knownOptions = {
   cluster: true,
   clusterId: true,
   tls: true,
+  exposure: true,
   token: true,
   listen: true,
   advertise: true,
@@ -128,7 +131,7 @@ const knownOptions = {
 /**
  * Returns the options with defaults filled in.
  *
- * @throws {OptionError} if an option is out of range.
+ * @throws {OptionError} if an option is out of range, or if other machines could connect without certificates.
  */
 export function checkTcpOptions(options: TcpOptions): CheckedTcpOptions {
   requireOptions("TcpTransport", options, knownOptions);
@@ -159,20 +162,26 @@ export function checkTcpOptions(options: TcpOptions): CheckedTcpOptions {
     'read a file with the encoding "utf8"',
   );
   if (checked.token?.trim() === "") throw new OptionError("the token is empty");
-  if (checked.tls !== undefined) checkCertificates(checked.tls);
+  if (checked.tls === undefined) checkExposure(checked);
+  else checkCertificates(checked.tls);
   const { cluster, listen, peers, clusterId, service, report, acceptClient } = checked;
   if (typeof cluster !== "string") warnOfArgument("TcpTransport: cluster", "a string", cluster);
   warnOfTypes("TcpTransport", "function", { clusterId, service, report, acceptClient });
   warnIfNotAnAddress("TcpTransport: listen", listen);
   if (peers instanceof Map)
     for (const address of peers.values()) warnIfNotAnAddress("TcpTransport: each peer", address);
-  return {
-    ...checked,
-    peers:
-      peers &&
-      requireMethods("TcpTransport: peers", "a Map from node ids to addresses", peers, [
-        "keys",
-        "get",
-      ]),
-  };
+  if (peers !== undefined)
+    requireMethods("TcpTransport: peers", "a Map from node ids to addresses", peers, [
+      "keys",
+      "get",
+    ]);
+  return checked;
+}
+
+function checkExposure({ exposure, listen }: TcpOptions): void {
+  if (exposure === "insecure" || isLoopback(listen)) return;
+  throw new OptionError(
+    `TcpTransport: ${listen?.host ?? "an address without a host"} can be reached from other machines, which requires ` +
+      'certificates (tls), or exposure: "insecure" if the network is trusted',
+  );
 }

@@ -3,8 +3,8 @@
  * on the stream that it opened. So a stream carries messages in one direction, and its failure does not
  * affect the other.
  *
- * With the `tls` option, streams are encrypted and nodes authenticate each other. Without it, use only
- * addresses in a network that you trust.
+ * With the `tls` option, streams are encrypted and nodes authenticate each other. Without it, the transport
+ * listens only at a loopback address, unless it is told that the network is trusted.
  *
  * Invariants:
  * - Each node has one incoming stream. A new one replaces the previous one, so its messages arrive in the
@@ -67,7 +67,7 @@ export class TcpTransport implements Transport {
   /**
    * Makes a transport. It does nothing until `open` is called.
    *
-   * @throws {OptionError} if an option is out of range.
+   * @throws {OptionError} if an option is out of range, or if other machines could connect without certificates.
    */
   constructor(options: TcpOptions) {
     this.#options = checkTcpOptions(options);

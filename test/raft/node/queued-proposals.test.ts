@@ -20,7 +20,7 @@ describe.each(bothRafts)("a node in %s", (_name, newNode) => {
   it("forgets cancelled commands while it cannot commit, even if no other command arrives", () =>
     simulate(1, async () => {
       const commands: WeakRef<Uint8Array>[] = [];
-      const { leader, follower } = await startPair(newNode, NARROW);
+      const { leader, follower } = await startPair(newNode, { ...NARROW, sharesCommands: true });
       await follower.stop();
       const controllers = Array.from({ length: 200 }, () => new AbortController());
       const outcomes = controllers.map(({ signal }) => {

@@ -73,6 +73,7 @@ describe.each(bothRafts)("a cluster in %s", (_name, newNode) => {
           return message;
         }),
       }));
+      kinds.clear(); // only a blank node asks for pre-votes all the same
       await leader.propose(command);
       await leader.changeMembership([{ kind: "remove", node: followers[0].id }]);
       await expect(Promise.race([followers[0].ended(), sleep(1_000)])).rejects.toThrow(

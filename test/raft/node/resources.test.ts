@@ -87,7 +87,7 @@ class Life {
       const load = () => new MemoryStorage(new MemoryDisk()).load();
       storage.load.mockImplementation(after(this.#loaded, "load", load));
       this.#node.start().catch(this.#noteEnd);
-      this.state = "loading";
+      this.state = fault === "limits" ? "ended" : "loading";
     } else if (this.state === "loading") {
       const snapshot = () => (fault === "restore" ? { description: { index: 1 } } : null);
       storage.readSnapshot.mockImplementation(after(this.#loaded, "readSnapshot", snapshot));

@@ -1,8 +1,12 @@
 // Mistakes in the parts of a node: snapshots or messages that are not bytes, ignored members, and ids of the wrong type.
 
 import { beforeEach, describe, expect, it, vi } from "vitest";
-import { sleep } from "../../../src/index.ts";
-import { configurationOf, noConfiguration } from "../../../src/raft/node/index.ts";
+import {
+  configurationOf,
+  noConfiguration,
+  OutcomeUnknownError,
+} from "../../../src/raft/node/index.ts";
+import type { Entry, Message } from "../../../src/raft/rules/index.ts";
 import { MemoryDisk, MemoryStorage } from "../../../src/raft/storage/index.ts";
 import { MemoryNetwork } from "../../../src/raft/transport/index.ts";
 import { spyOnWarnings } from "../../runtime/warnings.ts";
@@ -26,79 +30,90 @@ const capturing = (capture: () => unknown): Parts => ({
   limits: { keptEntries: 0 },
 });
 
-type Methods = Record<PropertyKey, (...values: unknown[]) => unknown>;
-const proxies: Record<string, (inner: Methods) => ProxyHandler<object>> = {
-  calls: (inner) => ({
-    get:
-      (_, name) =>
-      (...values: unknown[]) =>
-        inner[name]?.(...values),
-  }),
-  binds: (inner) => ({ get: (_, name) => (inner[name] as Methods[string]).bind(inner) }),
-};
-
 describe.each(bothRafts)("a node in %s", (_name, newNode) => {
-  it("warns and keeps its log until capture produces bytes", () =>
-    simulate(1, async () => {
-      let state: unknown = "text";
-      const disks = [1, 2, 3].map(() => new MemoryDisk());
-      const { leader } = await startTrio(newNode, (id) => ({
-        ...capturing(() => () => state),
-        storage: new MemoryStorage(disks[id - 1] as MemoryDisk),
-      }));
-      for (let count = 0; count < 5; count++) await leader.propose(command);
-      await sleep(10);
-      expect([...warnings]).toEqual(["SNAPSHOT_NOT_BYTES"]);
-      for (const disk of disks)
-        expect(disk.recovered()).toMatchObject({ snapshot: null, entries: { length: 6 } });
-      state = command;
-      for (let count = 0; count < 2; count++) await leader.propose(command);
-      await sleep(10);
-      for (const disk of disks) expect(disk.snapshot?.state).toEqual(command);
-    }));
-
   it.each([
     ["is async", async () => () => command],
     ["returns the bytes themselves", () => command],
     ["produces an object", () => () => ({ count: 1 })],
     ["produces nothing", () => () => {}],
-  ])("stops with an error that names capture if that %s", (_mistake, capture) =>
+    ["produces a string", () => () => "text"],
+    ["produces an empty string", () => () => ""],
+    ["produces a Float64Array", () => () => Float64Array.of(1)],
+    ["produces chunks of text", () => () => [command, "text"]],
+  ])("fails with an error that names capture, and keeps its log, if that %s", (_mistake, capture) =>
     simulate(1, async () => {
-      const { leader } = await startTrio(newNode, () => capturing(capture));
+      const disks = [1, 2, 3].map(() => new MemoryDisk());
+      const { leader, followers } = await startTrio(newNode, (id) => ({
+        ...capturing(capture),
+        storage: new MemoryStorage(disks[id - 1] as MemoryDisk),
+      }));
       await leader.propose(command);
       await expect(leader.ended()).rejects.toThrow("the state machine's capture");
+      expect(disks[leader.id - 1]?.recovered()).toMatchObject({
+        snapshot: null,
+        entries: { length: 2 },
+      });
+      await Promise.allSettled(followers.map((node) => node.stop()));
     }),
   );
 
   const asIs = (bytes: Uint8Array) => bytes;
+  const overJson = (encode: (bytes: Uint8Array) => unknown) => (message: Message) => {
+    const replacer = (_key: string, value: unknown) =>
+      value instanceof Uint8Array ? encode(value) : value;
+    return JSON.parse(JSON.stringify(message, replacer)) as Message;
+  };
   it.each([
-    ["a Uint8Array as JSON", command, asIs, undefined, true],
-    ["a Buffer as JSON", Buffer.of(42), asIs, undefined, true],
-    ["JSON under a declared limit", command, asIs, 100, true],
-    ["undecoded text", command, String, 100, true],
-    ["lists of numbers", command, Array.from, 100, false],
-    ["a proposed string", "text", asIs, undefined, false],
-    ["a proposed object", { add: 1 }, asIs, undefined, false],
+    ["a Uint8Array as JSON", command, asIs, undefined],
+    ["a Buffer as JSON", Buffer.of(42), asIs, undefined],
+    ["an empty command as JSON", new Uint8Array(), asIs, undefined],
+    ["JSON under a declared limit", command, asIs, 100],
+    ["undecoded text", command, String, undefined],
+    ["undecoded text under a declared limit", command, String, 100],
+    ["lists of numbers", command, Array.from, undefined],
+    ["lists of numbers under a declared limit", command, Array.from, 100],
   ])(
-    "warns only of lost bytes if a transport delivers %s",
-    (_form, proposed, encode, maxCommandBytes, isLost) =>
+    "fails before it stores or acknowledges a command if a transport delivers %s",
+    (_form, proposed, encode, maxCommandBytes) =>
       simulate(1, async () => {
-        const replacer = (_key: string, value: unknown) =>
-          value instanceof Uint8Array ? encode(value) : value;
-        const { leader } = await startTrio(newNode, (_id, endpoint) => ({
-          transport: {
-            ...altered(endpoint, (message) => JSON.parse(JSON.stringify(message, replacer))),
-            maxCommandBytes,
-          },
+        const disks = [1, 2, 3].map(() => new MemoryDisk());
+        const { leader, followers } = await startTrio(newNode, (id, endpoint) => ({
+          transport: { ...altered(endpoint, overJson(encode)), maxCommandBytes },
+          storage: new MemoryStorage(disks[id - 1] as MemoryDisk),
         }));
-        await leader.propose(proposed as Uint8Array);
-        expect([...warnings]).toEqual(isLost ? ["COMMAND_NOT_BYTES"] : []);
+        await expect(leader.propose(proposed)).rejects.toThrow(OutcomeUnknownError);
+        for (const node of followers) {
+          await expect(node.ended()).rejects.toThrow("no longer a Uint8Array");
+          expect(disks[node.id - 1]?.lastIndex()).toBeLessThan(2);
+        }
+        await leader.stop();
       }),
   );
 
   it.each([
+    ["values that are not bytes, by reference", "text", (entry: Entry) => entry],
+    [
+      "only the bytes of commands",
+      command,
+      (entry: Entry) => (entry.kind === "noop" ? { ...entry, data: {} } : entry),
+    ],
+  ])("accepts a transport that carries %s", (_what, proposed, change) =>
+    simulate(1, async () => {
+      const { leader, followers } = await startTrio(newNode, (_id, endpoint) => ({
+        transport: altered(endpoint, (message) =>
+          message.kind === "append"
+            ? { ...message, entries: message.entries.map(change) as Entry[] }
+            : message,
+        ),
+      }));
+      expect(await leader.propose(proposed as Uint8Array)).toBe(proposed[0]);
+      for (const node of [leader, ...followers]) await node.stop();
+    }),
+  );
+
+  it.each([
     ["other voters", configurationOf([1, 2]), true],
-    ["a learner", configurationOf([1, 2, 3], [4]), true],
+    ["a learner", configurationOf([1, 2, 3], [4]), false],
     ["the same voters", configurationOf([1, 2, 3]), false],
     ["nobody", noConfiguration, false],
   ])(
@@ -154,19 +169,6 @@ describe.each(bothRafts)("a node in %s", (_name, newNode) => {
       spyOnWarnings();
       expect(await remove("9")).toEqual(configurationOf([1, 2, 3], [4]));
     }));
-
-  it.each(Object.entries(proxies))(
-    "works through a Proxy that %s every property",
-    (_verb, handlerOf) =>
-      simulate(1, async () => {
-        const wrap = <T>(inner: T) => new Proxy({}, handlerOf(inner as Methods)) as T;
-        const { leader } = await startTrio(newNode, (_id, endpoint) => ({
-          transport: wrap(endpoint),
-          storage: wrap(new MemoryStorage(new MemoryDisk())),
-        }));
-        expect(await leader.propose(command)).toBe(42);
-      }),
-  );
 });
 
 function withFounders(disk: MemoryDisk, founders = [3, 2, 1]): MemoryStorage {

@@ -25,6 +25,7 @@ export const stoppedStatus: number | null = hasSignals ? 0 : null;
 export class NodeProcess {
   readonly id: number;
   readonly #args: readonly string[];
+  readonly #data: string;
   /** The disk counts as full while this file exists. */
   readonly #fullDisk: string;
   #child: ChildProcess | null = null;
@@ -41,6 +42,7 @@ export class NodeProcess {
     command: readonly string[] = store,
   ) {
     this.id = id;
+    this.#data = data;
     this.#fullDisk = `${data}.full`;
     const program = ["--import", fullDisk, ...command];
     this.#args = [...program, "--id", String(id), "--data", data, ...args];
@@ -119,6 +121,11 @@ export class NodeProcess {
 
   async freeDisk(): Promise<void> {
     await rm(this.#fullDisk, { force: true });
+  }
+
+  /** Deletes its directory. The process must have ended. */
+  async wipe(): Promise<void> {
+    await rm(this.#data, { recursive: true });
   }
 
   /** Waits until the process has exited and returns its status. */

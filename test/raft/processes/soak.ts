@@ -21,6 +21,14 @@ const faults = {
     await Promise.all(nodes.map((node) => node.kill()));
     await Promise.all(nodes.map((node) => node.start()));
   },
+  /** The node counts as down until it is refilled, so the next fault must wait for that. */
+  wipe: async ({ victim, answers, readFrom }: Context) => {
+    await victim.kill();
+    await victim.wipe();
+    await answers();
+    await victim.start();
+    await readFrom(victim);
+  },
   "restart all": async ({ nodes }: Context) => {
     const statuses = await Promise.all(nodes.map((node) => node.stop()));
     if (statuses.some((status) => status !== 0))
@@ -61,6 +69,8 @@ interface Context {
   readonly victim: NodeProcess;
   /** Waits until clients have received `answersBetween` more answers. */
   readonly answers: () => Promise<void>;
+  /** Waits until this node has served a linearizable read. */
+  readonly readFrom: (node: NodeProcess) => Promise<void>;
 }
 
 export interface SoakOptions {
@@ -129,12 +139,17 @@ class Soak {
     const { cluster, draw, answersBetween, onFault } = this.#options;
     const { nodes } = cluster;
     const answers = () => this.#answers(answersBetween);
+    const readFrom = async ({ id }: NodeProcess) => {
+      const client = this.#newClient(cluster.addresses.slice(id - 1, id));
+      while (typeof (await client.ask({ kind: "get", key: "unused" })) === "string");
+      client.close();
+    };
     await answers();
     let number = 0;
     for (const fault of this.#options.faults) {
       const victim = nodes[draw(nodes.length)] as NodeProcess;
       onFault?.(fault, ++number);
-      await faults[fault]({ cluster, nodes, victim, answers });
+      await faults[fault]({ cluster, nodes, victim, answers, readFrom });
       await answers();
     }
   }
@@ -158,11 +173,9 @@ class Soak {
     client.close();
   }
 
-  #newClient(): SoakClient {
+  #newClient(addresses = this.#options.cluster.addresses): SoakClient {
     const { cluster, draw } = this.#options;
-    return cluster.forwards
-      ? registerClient(cluster.addresses, draw)
-      : storeClient(cluster.addresses);
+    return cluster.forwards ? registerClient(addresses, draw) : storeClient(addresses);
   }
 
   #drawCall(value: string, lastSeen: ReadonlyMap<string, string | null>): Call {

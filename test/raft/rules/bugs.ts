@@ -128,8 +128,9 @@ const conditions: Readonly<Record<string, Pick<Bug, "profile" | "seeds">>> = {
 
 export const bugs: readonly Bug[] = [
   // A forgotten term ends in a RangeOfStateError here, so it says nothing about the safety checks.
+  // No disk is lost here, either; abstention.test.ts covers that rule.
   ...known
-    .filter(({ name }) => !name.startsWith("forgets its term"))
+    .filter(({ name }) => !/^forgets its term|has lost its disk/.test(name))
     .map((bug) => ({
       name: bug.name,
       faults: bug,

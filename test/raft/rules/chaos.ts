@@ -13,6 +13,7 @@ import {
   RefusedError,
   requestLeaseRead,
   requestRead,
+  termAt,
   transferLeadership,
 } from "../../../src/raft/rules/index.ts";
 import { Cluster, type Faults, type Node } from "./cluster.ts";
@@ -301,6 +302,10 @@ class Chaos {
       else voters.delete(node);
     }
     if (voters.size < 2) return;
+    // As a node does, it waits until a majority of the new voters cannot be abstaining.
+    const { log, term, matchOf } = leader.raft;
+    const ready = [...voters].filter((id) => id === leader.id || termAt(log, matchOf(id)) === term);
+    if (ready.length <= voters.size / 2) return;
     const changed = this.tryRequest(leader, "changes the membership", (raft) =>
       needsJoint(before, changes)
         ? changeJointly(raft, changes, "automatic", nowMs)

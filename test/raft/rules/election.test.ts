@@ -36,7 +36,7 @@ describe("section 5.1: terms and roles", () => {
     ["a candidate", (raft: ReturnType<typeof startNode>) => (makeCandidate(raft), raft)],
     ["a leader", (raft: ReturnType<typeof startNode>) => (makeLeader(raft), raft)],
   ])("%s that sees a later term adopts it and becomes a follower", (_who, prepare) => {
-    const raft = prepare(startNode());
+    const raft = prepare(startNode({ terms: [1] }));
     receive(raft, appendFrom(2, 1, 9), startMs);
     expect([raft.role, raft.term, raft.leader, raft.votedFor]).toEqual(["follower", 9, 2, null]);
   });

@@ -34,8 +34,8 @@ describe.each(["MemoryStorage", "DiskStorage"])("%s", (kind) => {
   it("refuses a state that is not bytes, and keeps its snapshot", async () => {
     const storage = await open(kind);
     await storage.saveSnapshot(at(1), Uint8Array.of(7));
-    const pieces = ["text", new ArrayBuffer(1), Float64Array.of(1), [256], [0.5], null];
-    const states = ["12", Float64Array.of(1), [1], new Map([["a", 1]]), {}];
+    const pieces = ["text", "", new ArrayBuffer(1), Float64Array.of(1), [256], [0.5], null];
+    const states = ["12", "", Float64Array.of(1), [1], new Map([["a", 1]]), {}];
     for (const state of [...states, ...pieces.map((piece) => [Uint8Array.of(1), piece])])
       await expect(storage.saveSnapshot(at(2), state as never)).rejects.toThrow("capture produced");
     expect(await stateIn(storage)).toEqual([7]);
@@ -47,7 +47,6 @@ describe.each(["MemoryStorage", "DiskStorage"])("%s", (kind) => {
       Buffer.of(0, 1).subarray(1),
       Int8Array.of(-1),
       [3],
-      "",
       Promise.resolve(Uint8ClampedArray.of(4)),
     ];
     await storage.saveSnapshot(at(1), pieces as never);

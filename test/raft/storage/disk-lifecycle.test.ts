@@ -241,8 +241,8 @@ describe("segments", () => {
     await storage.saveSnapshot(description(1, 1), new Uint8Array([1]));
     await storage.purge(1);
     const segments = [...directory.contents().keys()].filter((name) => name.startsWith("segment"));
-    // Only the segments with the new entry and with the snapshot remain.
-    expect(segments.length).toBe(2);
+    // Only the segment with the new entry remains.
+    expect(segments.length).toBe(1);
     await storage.close();
   });
 

@@ -110,18 +110,6 @@ describe("a node without a leader", () => {
     expect(other.whyUnreachable(1)).toContain(`unreachable at 127.0.0.1:${port}`);
   });
 
-  it("gives the plain error if a wrapper cannot ask its transport", async () => {
-    const inner = tcp(1);
-    const node = await start(
-      1,
-      Object.setPrototypeOf(
-        altered(inner, (message) => message),
-        inner,
-      ),
-    );
-    await expect(node.propose(Uint8Array.of(1))).rejects.toThrow(/the leader is not known$/);
-  });
-
   it("does not warn of the address of a former member", async () => {
     const warnings = collectWarnings();
     const left = vi.fn<() => void>();

@@ -2,7 +2,7 @@
 
 import { readFileSync } from "node:fs";
 import { connect as connectTls } from "node:tls";
-import { afterEach, expect, it } from "vitest";
+import { afterEach, describe, expect, it } from "vitest";
 import type { Message, NodeId } from "../../../src/raft/rules/index.ts";
 import { FramedStream } from "../../../src/raft/transport/framed-stream.ts";
 import { frameOf } from "../../../src/raft/transport/frames.ts";
@@ -148,4 +148,26 @@ it("closes while a connection has not finished its TLS handshake", async () => {
     silent.handleWith({ received: () => {}, closed: () => {} });
   });
   await expect(closed).resolves.toBeUndefined();
+});
+
+describe("a transport without certificates", () => {
+  // The constructor opens nothing.
+  const make = (options: Partial<TcpOptions>) => () =>
+    new TcpTransport({ id: 1, cluster: "test", listen: { host: "0.0.0.0", port: 0 }, ...options });
+
+  it.each(["0.0.0.0", "::", "", "raft-1", "127.0.0.1.example", undefined])(
+    "refuses to listen at %j, even with a token",
+    (host) => {
+      const listen = { host: host as string, port: 0 };
+      expect(make({ listen, token: "secret" })).toThrow(
+        /certificates \(tls\), or exposure: "insecure"/,
+      );
+      expect(make({ listen, exposure: "trusted" as never })).toThrow("certificates");
+      expect(make({ listen, exposure: "insecure" })).not.toThrow();
+    },
+  );
+
+  it.each(["127.0.0.1", "127.3.2.1", "::1", "LocalHost"])("listens at %s", (host) => {
+    expect(make({ listen: { host, port: 0 } })).not.toThrow();
+  });
 });

@@ -99,6 +99,8 @@ describe("simulate", () => {
       changes: 8,
       transfers: 9,
       removals: 10,
+      wipes: 11,
+      stranded: 0,
       reached: nothingReached(),
     };
     addSeed(seedRun, { seed: 1, report, steps: 10, virtualMs: 11 });

@@ -1,7 +1,7 @@
 /** The checks of an HTTP request: its query, its right to use the node, and its preconditions. */
 
 import { OptionError, type SessionCommand } from "../../../raft/rules/index.ts";
-import type { Address } from "../../../raft/transport/address.ts";
+import { type Address, isLoopback } from "../../../raft/transport/address.ts";
 import { areDifferentClusters, isToken } from "../../../raft/transport/handshake.ts";
 import { requireThat } from "../../../runtime/argument-kinds.ts";
 import { KvBusyError, KvInputError } from "../errors.ts";
@@ -142,22 +142,14 @@ export function checkExposure(
   addresses: readonly (Address | undefined)[],
   isGuarded: boolean,
 ): void {
-  for (const address of addresses)
-    if (address !== undefined && !isGuarded && !isLoopback(address))
-      throw new OptionError(
-        `${address.host} can be reached from other machines, which requires certificates (tls) and a token, or "insecure" if the network is trusted`,
-      );
-}
-
-function isLoopback(address: Address): boolean {
-  requireThat(
-    typeof address?.host === "string",
-    "KvServer: listen and http",
-    "{ host, port }",
-    address,
-  );
-  const { host } = address;
-  return host.toLowerCase() === "localhost" || host === "::1" || /^127(\.\d{1,3}){3}$/.test(host);
+  for (const address of isGuarded ? [] : addresses) {
+    if (address === undefined || isLoopback(address)) continue;
+    const isAddress = typeof address?.host === "string";
+    requireThat(isAddress, "KvServer: listen and http", "{ host, port }", address);
+    throw new OptionError(
+      `${address.host} can be reached from other machines, which requires certificates (tls) and a token, or "insecure" if the network is trusted`,
+    );
+  }
 }
 
 // ------------------------------------------------------------------------------------- preconditions

@@ -1,5 +1,6 @@
-/** Errors that name the peers which the transport cannot reach, such as the refusal of a request that needs the leader. */
+/** Errors that name the voters which are unreachable or abstain, such as the refusal of a request that needs the leader. */
 
+import { describeAbstentions } from "../election/abstention.ts";
 import { NotLeaderError } from "../errors.ts";
 import { type NodeId, votersOf } from "../membership/configuration.ts";
 import { currentConfiguration, type Raft } from "../raft.ts";
@@ -9,9 +10,14 @@ const MAX_NAMED_PEERS = 4;
 
 export function notLeader(
   raft: Raft,
-  reason: string = raft.leader === null ? unreachableVoters(raft) : "",
+  reason: string = raft.leader === null ? whyNoLeader(raft) : "",
 ): NotLeaderError {
   return new NotLeaderError(raft.options.id, raft.role, raft.leader, reason);
+}
+
+/** Returns the known reasons why there is no leader, or "" if there are none. */
+export function whyNoLeader(raft: Raft): string {
+  return [describeAbstentions(raft), unreachableVoters(raft)].filter(Boolean).join("; ");
 }
 
 /** Adds `unreachableVoters` to the message of a new error. */
@@ -22,7 +28,7 @@ export function withCauses(error: Error, raft: Raft, voters?: readonly NodeId[])
 }
 
 /** Names those of `voters` that the transport cannot reach, each with the cause. Returns "" if there are none. */
-export function unreachableVoters(
+function unreachableVoters(
   raft: Raft,
   voters: readonly NodeId[] = votersOf(currentConfiguration(raft)),
 ): string {

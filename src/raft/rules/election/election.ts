@@ -7,6 +7,7 @@
  * - A node votes once per term, and its vote is on disk before the reply leaves (3.8).
  * - A node increments its term only after a majority has granted its pre-vote, or when the leader tells it to
  *   take over or to hold a roll call (stalls.ts), unless the option `preVote` is false.
+ * - A node that abstains grants no vote and no pre-vote (abstention.ts).
  * - A vote is granted to any candidate, whether or not it is a member: only the candidate's configuration
  *   counts (thesis 4.1).
  */
@@ -29,6 +30,7 @@ import {
   becomePreCandidate,
   castVote,
 } from "../roles.ts";
+import { abstains, isBlank } from "./abstention.ts";
 import { majorityTally } from "./quorum.ts";
 
 /**
@@ -45,7 +47,8 @@ export function electionTimeout(raft: Raft, nowMs: number): void {
   // term, and so spoil those of healthy nodes.
   if (raft.durability.held.some(({ message }) => message.kind === "vote")) return;
   const isCandidate = isPromotable(raft);
-  if (isCandidate && !raft.options.preVote) {
+  // A blank node always asks first, since the answers may show that it must abstain.
+  if (isCandidate && !raft.options.preVote && !isBlank(raft)) {
     startElection(raft, "timeout");
     return;
   }
@@ -73,6 +76,15 @@ export function hasRecentLeader(raft: Raft): boolean {
 export function receivePreVote(raft: Raft, message: PreVote): void {
   notifyIfRemoved(raft, message.from);
   if (hasRecentLeader(raft)) return;
+  const { id: from } = raft.options;
+  const to = message.from;
+  // The sender may be about to found the cluster again. A pre-vote shows every blank voter that there is a log.
+  if (message.term === 1 && lastIndex(raft.log) > 0 && message.lastIndex === 0)
+    askForPreVotes(raft);
+  if (abstains(raft)) {
+    send(raft, { kind: "preVoteReply", from, to, term: raft.term, granted: false, abstains: true });
+    return;
+  }
   const granted =
     message.term > raft.term &&
     raft.decisions.wouldVote(
@@ -83,8 +95,7 @@ export function receivePreVote(raft: Raft, message: PreVote): void {
     );
   if (granted) deferTo(raft, message.from);
   const term = granted ? message.term : raft.term;
-  const from = raft.options.id;
-  send(raft, { kind: "preVoteReply", from, to: message.from, term, granted });
+  send(raft, { kind: "preVoteReply", from, to, term, granted });
 }
 
 /**

@@ -10,12 +10,13 @@
  */
 
 import { noteOffer } from "../clients/forward.ts";
+import { NOBODY } from "../election/abstention.ts";
 import { expireTransfer, handOver, isHeard } from "../election/election.ts";
 import { BrokenSafetyError } from "../errors.ts";
 import { followerOf, markDue } from "../membership/members.ts";
 import type { Heartbeat, HeartbeatReply } from "../messages.ts";
 import { observeTime, type Raft, send } from "../raft.ts";
-import { becomeFollower, hearLeader } from "../roles.ts";
+import { becomeFollower, beginAbstaining, hearLeader } from "../roles.ts";
 import { resumeSnapshot } from "../snapshots.ts";
 import { excuseIdle, isQuorum, makeWayIfBlocked } from "../stalls.ts";
 import { commitTo } from "./commit.ts";
@@ -76,18 +77,24 @@ export function sendHeartbeat(raft: Raft, { node, matchIndex }: Progress, round:
 }
 
 /**
- * Handles a heartbeat.
+ * Handles a heartbeat. Its commit index may show that the leader counts on entries which this node no longer has. A node
+ * that has started with an empty log then moves to the next term. That deposes the leader, and the next one refills the node.
  *
- * @throws {BrokenSafetyError} if this node has acknowledged entries that it does not have. Its disk has lost
- *   them, and the cluster may have lost committed entries with them.
+ * @throws {BrokenSafetyError} if the node has lost only a part of its log. Its files are then an old copy, or those of
+ *   another cluster.
  */
 export function receiveHeartbeat(raft: Raft, message: Heartbeat): void {
   const { id: from } = raft.options;
-  if (message.commit > lastIndex(raft.log))
-    throw new BrokenSafetyError(
-      `node ${from} has acknowledged entry ${message.commit}, but its log ends at ` +
-        `${lastIndex(raft.log)}: its disk has lost entries`,
-    );
+  const last = lastIndex(raft.log);
+  if (message.commit > last) {
+    if (last > 0 && raft.votedFor !== NOBODY)
+      throw new BrokenSafetyError(
+        `node ${from} has acknowledged entry ${message.commit}, but its log ends at ${last}: its disk has lost entries; ` +
+          "restart it with an empty directory, and the leader will refill it",
+      );
+    beginAbstaining(raft);
+    return;
+  }
   hearLeader(raft, message.from);
   commitTo(raft, message.commit);
   if (raft.forwarding !== null) noteOffer(raft, raft.forwarding, message.forwarding);

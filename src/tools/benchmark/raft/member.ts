@@ -13,7 +13,8 @@ import {
   nodeDirectory,
   type Storage,
 } from "../../../raft/storage/index.ts";
-import { type Receiver, type Transport, weightOf } from "../../../raft/transport/index.ts";
+import type { Receiver, Transport } from "../../../raft/transport/index.ts";
+import { weightOf } from "../../../raft/transport/message-frames.ts";
 import { AppliedCommands } from "./applied-commands.ts";
 import {
   type ClusterSettings,
@@ -49,6 +50,8 @@ export async function newMember(
     snapshotEveryEntries: snapshotIntervalOf(settings.seed),
     storage: storageOf(settings, id),
     transport: counted,
+    // In memory, etcd's harness passes its commands by reference too.
+    sharesCommands: settings.storage === "memory" && transport.maxCommandBytes === undefined,
     stateMachine: appliedCommands,
     ...(batching === "on" ? {} : UNBATCHED),
   });

@@ -125,8 +125,6 @@ export function serve(
     const log = loggerFor(id, output.out);
     try {
       const storage = new DiskStorage(nodeDirectory(data), {
-        node: id,
-        founders: values.join ? [] : [...options.peers.keys()],
         onSync: (tookMs) => server.service.metrics.syncs.observe(tookMs),
         onTornTail: ({ file, offset, bytesCut }) =>
           log(

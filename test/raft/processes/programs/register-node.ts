@@ -37,7 +37,7 @@ const applied = new Set<string>();
 const node = (values.style === "threads" ? newThreadNode : newGoroutineNode)({
   id,
   bootstrap: configurationOf(founders),
-  storage: new DiskStorage(nodeDirectory(values.data), { node: id, founders }),
+  storage: new DiskStorage(nodeDirectory(values.data)),
   transport: new TcpTransport({ id, cluster: "soak", listen: peers.get(id) as Address, peers }),
   stateMachine: {
     apply(command) {
