@@ -24,7 +24,7 @@ async function expectContentOf(name: string): Promise<void> {
   const { entries, session, answer, firstUndone } = JSON.parse(
     await readFile(fixture(`${name}.json`), "utf8"),
   );
-  const storage = new DiskStorage(nodeDirectory(folder), { node: 1, founders: [1] });
+  const storage = new DiskStorage(nodeDirectory(folder));
   const cluster = await ServerCluster.start(newNode, 1, { storage });
   try {
     const { httpAddress } = await cluster.leader();
@@ -85,6 +85,8 @@ const withBackups = [
   "6957ca01/restored-data",
   "ec52e607/data",
   "ec52e607/restored-data",
+  "274945cf/data",
+  "274945cf/restored-data",
 ];
 
 it.each(["6f71040/data", "6f71040/marked-data", ...withBackups])(
