@@ -9,7 +9,8 @@ import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { keyOf } from "../bench/suites/operations/store-node.ts";
-import { KvClient, type KvStatus, QuotaError } from "../src/extras/kv/index.ts";
+import { KvClient, QuotaError } from "../src/extras/kv/index.ts";
+import { type KvStatus } from "../src/extras/kv/server/status.ts";
 import { readArguments, wholeNumber } from "../src/tools/cli/command-line.ts";
 import { freePorts } from "../test/free-ports.ts";
 

@@ -47,7 +47,14 @@ const PACKAGE: Part = {
 
 const PROGRAMS: Part = {
   stamp: "programs.stamp",
-  inputs: ["src/tools", "bench/harness", "bench/suites", "bench/tsconfig.json", ...SETTINGS],
+  inputs: [
+    "src/tools",
+    "src/raft/transport",
+    "bench/harness",
+    "bench/suites",
+    "bench/tsconfig.json",
+    ...SETTINGS,
+  ],
   outputs: ["bench", "src"],
   build: compilePrograms,
 };

@@ -52,7 +52,6 @@ function itemOf(tag: string): string {
   return `- ${tag.replace(/\s+/g, " ").trim()}`
     .replace(/^- (?:param|typeParam) ([\w.]+)/, "- `$1`:")
     .replace(/^- `cancel`:/, "- `cancel`") // its text continues the sentence
-    .replace(/^- deprecated/, "- Deprecated.")
     .replace(
       /\{([A-Z][\w, ]*)\}/g,
       (_, names: string) => `\`${names.replace(/, (?=\w+$)/, "` or `").replaceAll(", ", "`, `")}\``,

@@ -5,15 +5,15 @@
 import ts from "typescript-6";
 import { anchorOf } from "../../bench/report/document/document.ts";
 import { commentOf, hasComment, paragraphsOf } from "./comments.ts";
-import { type Export, isClass, isLeaked } from "./exports.ts";
+import { type Export, isClass } from "./exports.ts";
 import { callableInterfaceOf, isCallable, signatureOf } from "./signatures.ts";
 import { isPublic } from "./surface.ts";
 
 /** The start of a member that only the scheduler calls, or that exists to refuse `await`. */
 const INTERNAL = /^(abstract )?(describe\(|perform\(|then\(this: never)/;
 
-/** Marks an overload that only improves the compiler's messages, or that the package calls itself. */
-const UNCALLED = /LastResort<|SharedLocation/;
+/** Marks an overload that the package calls itself. */
+const UNCALLED = /SharedLocation/;
 
 /** The names of the types whose properties are listed with the function that takes them. */
 const OPTIONS = /(Options|Settings)$/;
@@ -99,10 +99,8 @@ export class Entries {
     return bases.length === 0 ? [] : [`Extends ${listOf(bases)}.`];
   }
 
-  #members({ entryPoint, name, symbol }: Export, heading: string): string[] {
-    const all = this.#membersOf(symbol).filter(
-      (member) => !isLeaked(entryPoint, `${name}.${member.name}`),
-    );
+  #members({ name, symbol }: Export, heading: string): string[] {
+    const all = this.#membersOf(symbol);
     const { fresh, links } = this.#claim(all, heading);
     const methods = fresh.filter((member) => isCallable(declarationOf(member)));
     const main = MAIN_METHODS.flatMap((each) => methods.filter((method) => method.name === each));

@@ -1,9 +1,7 @@
-// Reads the exports of entry points with the compiler. It leaves out the internals that a release has exported, which
-// leaked.json lists as patterns of their full names, and the types that are exported only for the compiler.
+// Reads the exports of entry points with the compiler. It leaves out the types that are exported only for the compiler.
 
 import { join } from "node:path";
 import ts from "typescript-6";
-import leaked from "./leaked.json" with { type: "json" };
 import { isSignatureType } from "./signature-types.ts";
 import { entryPoints } from "./surface.ts";
 
@@ -36,7 +34,7 @@ export function readLibrary(root: string, names: readonly string[]): Library {
       const isAlias = exported.flags & ts.SymbolFlags.Alias;
       const symbol = isAlias ? checker.getAliasedSymbol(exported) : exported;
       if (symbol.flags & ts.SymbolFlags.Module) return exportsOf(symbol, entryPoint, `${name}.`);
-      return isLeaked(entryPoint, name) ? [] : [{ entryPoint, name, symbol }];
+      return [{ entryPoint, name, symbol }];
     });
   const exports = files.flatMap(([name, file]) => {
     const source = program.getSourceFile(file);
@@ -47,17 +45,8 @@ export function readLibrary(root: string, names: readonly string[]): Library {
   return { checker, exports };
 }
 
-export function isLeaked(entryPoint: string, name: string): boolean {
-  return leaked.some((pattern) => new RegExp(pattern).test(`${entryPoint}.${name}`));
-}
-
 export function isClass({ symbol }: Export): boolean {
   return (symbol.flags & ts.SymbolFlags.Class) !== 0;
-}
-
-export function isDeprecated({ symbol }: Export): boolean {
-  const isMarked = (each: ts.Declaration): boolean => ts.getJSDocDeprecatedTag(each) !== undefined;
-  return symbol.declarations?.every(isMarked) === true;
 }
 
 /** Some of Python's errors have names like `Empty`, so this looks at the class and not at its name. */

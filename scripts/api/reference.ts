@@ -1,5 +1,5 @@
 // The reference pages of the manual, in Markdown. A page has the exports of its entry points in the order of topics.json.
-// Options, errors and deprecated names need no topic: options stand with their function, and the others at the end.
+// Options and errors need no topic: options stand with their function, and errors at the end.
 // Corner cases that would crowd an editor's hover are in notes/, which has the closing chapters of a page under its name.
 
 import { existsSync } from "node:fs";
@@ -9,7 +9,7 @@ import { type EntryPoint, REFERENCE_PAGES, type ReferencePage } from "../../site
 import { readText } from "../../src/tools/root.ts";
 import { commentOf } from "./comments.ts";
 import { declarationOf, Entries, headingOf, isDocumented, linkTo } from "./entries.ts";
-import { type Export, isDeprecated, isErrorClass, type Library, readLibrary } from "./exports.ts";
+import { type Export, isErrorClass, type Library, readLibrary } from "./exports.ts";
 import { UNLISTED_TYPES } from "./pages.ts";
 import topics from "./topics.json" with { type: "json" };
 
@@ -51,9 +51,8 @@ function textOf(page: ReferencePage, notes: readonly string[], library: Library)
   const rest = own.filter(
     (each) => !listed.includes(each) && !entries.optionTypes.has(each.symbol),
   );
-  const deprecated = rest.filter(isDeprecated);
-  const errors = rest.filter((each) => !isDeprecated(each) && isErrorClass(each, checker));
-  const unlisted = rest.filter((each) => !deprecated.includes(each) && !errors.includes(each));
+  const errors = rest.filter((each) => isErrorClass(each, checker));
+  const unlisted = rest.filter((each) => !errors.includes(each));
   if (unlisted.length > 0)
     throw new Error(
       `add ${unlisted.map(({ name }) => name).join(", ")} to scripts/api/topics.json`,
@@ -70,9 +69,6 @@ function textOf(page: ReferencePage, notes: readonly string[], library: Library)
     ...notes,
     "## Types in the signatures",
     table(["Name", "Meaning"], typeRows(entries.signatures, own, library)),
-    ...(deprecated.length === 0
-      ? []
-      : ["## Deprecated names", deprecated.map(deprecation).join("\n")]),
   ].join("\n\n")}\n`;
 }
 
@@ -178,12 +174,6 @@ function typeRows(
         summaryOf(core.symbol).replace(/(?<=\.)\s.*/s, ""),
       ];
     });
-}
-
-function deprecation({ name, symbol }: Export): string {
-  return commentOf(declarationOf(symbol))
-    .tags.join(" ")
-    .replace("Deprecated. Use", `\`${name}\`: use`);
 }
 
 function table(header: readonly string[], rows: readonly (readonly string[])[]): string {

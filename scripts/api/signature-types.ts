@@ -1,5 +1,5 @@
 // An entry point ends with a list of the other types that its signatures mention, which unnamed-types.ts requires. These
-// exports exist for the compiler. Their names stay like all others, but the references and API reports leave them out.
+// exports exist for the compiler. The references and API reports leave them out.
 
 import type ts from "typescript-6";
 

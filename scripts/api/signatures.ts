@@ -10,7 +10,6 @@ const SIMPLIFICATIONS: readonly (readonly [pattern: RegExp, replacement: string]
   [/\(([^&]+)\) & CheckedWith<.*?>/g, "$1"], // rejects arguments that cannot cross to another thread
   [/SelectCase<".*?">/g, "SelectCase"], // the text is for the compiler's message
   [/Readonly<\s+(.*)\s+>/g, "Readonly<$1>"], // fits on one line without that text
-  [/ & Readonly<Record<string, any>>/g, ""], // makes a CaseList assignable to Cases
   [/^at\?: SharedLocation$| \| SharedLocation/g, ""], // attaches to an existing shared object
   [/^(\w+): (.+?)(?: \| undefined)? = (?:\{\}|this\..*)$/g, "$1?: $2"],
   [/: \| \[/g, ": ["],

@@ -7,7 +7,6 @@
 import { readFileSync, realpathSync } from "node:fs";
 import { join, resolve, sep } from "node:path";
 import ts from "typescript-6";
-import { isLeaked } from "./exports.ts";
 
 /** The machinery that only the library passes to its own methods and constructors. A program never holds these. */
 const MACHINERY = new Set([
@@ -68,7 +67,7 @@ export function unnamedTypes(folder: string): UnnamedType[] {
         const found = checker.getSymbolAtLocation(name);
         const symbol = found && targetOf(found, checker);
         if (symbol === undefined || symbol.flags & ts.SymbolFlags.TypeParameter) continue;
-        if (!isOurs(symbol) || MACHINERY.has(symbol.name) || isLeaked(entryPoint, place)) continue;
+        if (!isOurs(symbol) || MACHINERY.has(symbol.name)) continue;
         reached.add(symbol);
         const hasName = exported.has(symbol) || isBase || isInlined(symbol);
         if (!hasName && !unnamed.has(symbol)) unnamed.set(symbol, place);

@@ -3,7 +3,6 @@
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { anchorOf } from "../../bench/report/document/document.ts";
-import { isLeaked } from "../../scripts/api/exports.ts";
 import { referencesOf } from "../../scripts/api/reference.ts";
 import { parseNames, readSurface } from "../../scripts/api/surface.ts";
 import { REFERENCE_PAGES } from "../../site/api/pages.ts";
@@ -47,7 +46,7 @@ describe("the reference pages", () => {
   it("leave out what only the package or the compiler uses", () => {
     const all = REFERENCE_PAGES.map(({ name }) => read(name)).join("\n");
     expect(
-      all.match(/SharedLocation|LastResort|Checked\w*<|this\.#|`address|`replay`|\binfer [A-Z]/g),
+      all.match(/SharedLocation|Checked\w*<|this\.#|`address|`replay`|\binfer [A-Z]/g),
     ).toBeNull();
   });
 });
@@ -56,8 +55,7 @@ describe.each(REFERENCE_PAGES)("docs/$name.md", ({ name: page, entryPoints }) =>
   it.each(entryPoints)("has every export of %s", (entryPoint) => {
     const exported = [...names.keys()]
       .filter((key) => key.startsWith(`${entryPoint} `) && !signatureTypes.has(key))
-      .map((key) => key.slice(entryPoint.length + 1))
-      .filter((name) => !isLeaked(entryPoint, name));
+      .map((key) => key.slice(entryPoint.length + 1));
     const isListed = (name: string): boolean =>
       new RegExp(`^(### |\\| |- |\\*\\*Options\\*\\* \\()\`${name}[.\`]`, "m").test(read(page));
     expect(exported).not.toEqual([]);

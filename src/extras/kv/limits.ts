@@ -5,7 +5,7 @@ import { checkInteger, mustBe } from "../../runtime/arguments.ts";
 import { setting } from "../../runtime/describe.ts";
 import { KvInputError } from "./errors.ts";
 import { consistencies, type KvConsistency } from "./protocol.ts";
-import { byteLength, byteOrderMark, type Condition, type Operation } from "./store/commands.ts";
+import { byteOrderMark, type Condition, type Operation } from "./store/commands.ts";
 
 /** The limits of a node, which should be the same on all nodes of a cluster. */
 export interface KvLimits {
@@ -70,7 +70,7 @@ export function checkOperation(operation: Operation, limits: KvLimits): void {
   if (operation.condition !== null) checkCondition(operation.condition, limits);
   if (operation.kind === "delete") return;
   checkValue("the value", operation.value, limits);
-  // Nodes of version 0.1 would lose the mark in a snapshot. Such keys that they have stored can still be deleted.
+  // The stored format treats a leading mark specially (`writtenKey`). Such keys in old data can still be deleted.
   if (operation.key.startsWith(byteOrderMark))
     throw new KvInputError(
       `the key starts with a byte order mark (U+FEFF) before ${JSON.stringify(operation.key.slice(1, 80))}; remove the mark`,
@@ -91,7 +91,7 @@ function checkChoice(what: string, choice: unknown, choices: readonly unknown[])
 /** Throws KvInputError unless a key could start with this text. */
 export function checkPrefix(what: string, prefix: string, { maxKeyBytes }: KvLimits): void {
   checkText(what, prefix);
-  const bytes = byteLength(prefix);
+  const bytes = Buffer.byteLength(prefix);
   if (bytes > maxKeyBytes)
     throw new KvInputError(`${what} of ${bytes} bytes exceeds the limit of ${maxKeyBytes}`);
 }

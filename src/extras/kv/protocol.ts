@@ -51,8 +51,6 @@ export type Request = { readonly id: number } & (
       readonly from: string;
       readonly limit: number;
       readonly consistency: KvConsistency;
-      /** True if the client requests the next page itself. Clients of version 0.1 do not. */
-      readonly inPages: boolean;
     }
   | {
       readonly kind: "watch";
@@ -98,8 +96,9 @@ export function valueOfRequest(request: Request): unknown {
     case "get":
       return [...head, request.key, consistencies.indexOf(request.consistency)];
     case "list": {
-      const { prefix, from, limit, consistency, inPages } = request;
-      return [...head, prefix, from, limit, consistencies.indexOf(consistency), inPages];
+      const { prefix, from, limit, consistency } = request;
+      // Without the last field, a node of 0.16.0 refuses a list that needs several pages.
+      return [...head, prefix, from, limit, consistencies.indexOf(consistency), true];
     }
     case "watch": {
       const { keys, after, clusterId = null } = request;
@@ -114,7 +113,7 @@ export function valueOfRequest(request: Request): unknown {
 
 /** Decodes a request. Throws FrameError if the value is not one. */
 export function requestOf(value: unknown): Request {
-  const [given, number, first, second, third, fourth, fifth] = listOf(value, "request");
+  const [given, number, first, second, third, fourth] = listOf(value, "request");
   const kind = requestKinds[wholeOf(number, "kind")];
   if (kind === undefined) throw new FrameError(`${String(number)} is not a kind of request`);
   const id = wholeOf(given, "id");
@@ -127,7 +126,7 @@ export function requestOf(value: unknown): Request {
       const [prefix, from] = [textOf(first), textOf(second)];
       const limit = wholeOf(third, "limit");
       const consistency = consistencyOf(fourth);
-      return { id, kind, prefix, from, limit, consistency, inPages: fifth === true };
+      return { id, kind, prefix, from, limit, consistency };
     }
     case "watch": {
       const keys = second === true ? { prefix: textOf(first) } : { key: textOf(first) };

@@ -33,11 +33,10 @@ export function expectsMore(raft: Raft, commands: number, maxTurnInputs: number)
 /**
  * Reports whether the leader should broadcast a new commit index instead of leaving it to the next heartbeat. Any
  * append carries that index too, so the leader first yields to the callers that it has just answered, who may propose
- * again. Once a follower has forwarded commands, the notice is always prompt, because its callers wait for it.
+ * again.
  */
-export function needsCommitBroadcast({ commitUnsent, options, forwarding }: Raft): boolean {
-  if (!commitUnsent) return false;
-  return options.commitNotice === "prompt" || (forwarding !== null && forwarding.appended.size > 0);
+export function needsCommitBroadcast(raft: Raft): boolean {
+  return raft.commitUnsent;
 }
 
 /**

@@ -273,7 +273,7 @@ export function whyOverdue(raft: Raft, waitMs: number): string {
 }
 
 const NO_OFFER =
-  "that node does not support forwarding: it lacks the option forwardProposals, runs version 0.9 or older, " +
+  "that node does not support forwarding: it lacks the option forwardProposals, " +
   'or has a transport that drops the field "forwarding" of heartbeats';
 
 const EMPTY_RECEIPT =

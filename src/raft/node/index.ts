@@ -26,7 +26,7 @@ export {
 export * from "./errors.ts";
 export type { LeaderChange } from "./leader-watch.ts";
 export type { NodeStatus, RaftNode, ReadConsistency, StateMachine } from "./node.ts";
-export type { NodeClock, NodeObserver, NodeOptions } from "./options.ts";
+export type { NodeClock, NodeOptions } from "./options.ts";
 
 /** Types that these signatures mention. A project that emits declarations needs their names. */
 

@@ -64,12 +64,6 @@ export interface RaftOptions {
   /** The maximum size of these entries, in bytes. */
   readonly keptBytes?: number | undefined;
   /**
-   * The time at which followers learn of a commit. "prompt", the default, sends a message if no append follows at
-   * once. "withNext" saves that message: they learn of it from the next append or heartbeat. A leader that has taken
-   * forwarded commands is always prompt.
-   */
-  readonly commitNotice?: "prompt" | "withNext" | undefined;
-  /**
    * Whether each election begins with a pre-vote (thesis 9.6). Without one, votes split more often, and a node that
    * returns from a partition deposes the leader. Turn it off only for experiments. Default: true.
    */
@@ -95,7 +89,6 @@ const defaults = {
   maxWaitingReads: 65_536,
   keptEntries: 1024,
   keptBytes: 32 * 1024 * 1024,
-  commitNotice: "prompt",
   preVote: true,
 } as const satisfies Partial<RaftOptions>;
 
@@ -139,8 +132,6 @@ export function checkOptions(options: RaftOptions): CheckedOptions {
     throw wrong("electionTimeoutMs", "a positive finite number");
   if (!Number.isFinite(checked.clockDriftBound) || checked.clockDriftBound < 1)
     throw wrong("clockDriftBound", "a finite number of at least 1");
-  if (!["prompt", "withNext"].includes(checked.commitNotice))
-    throw wrong("commitNotice", '"prompt" or "withNext"');
   if (typeof checked.preVote !== "boolean") throw wrong("preVote", "a boolean");
   checkBootstrap(checked.bootstrap);
   return checked;

@@ -10,7 +10,7 @@
  * Invariants:
  * - A node stalls only while it lacks entries of the leader's log. Each entry or chunk that it stores ends the stall.
  * - A slow disk looks like a hung one, so a leader gives up its place only to a majority that is alive without it.
- * - A roll call casts no vote and ends no lease, so safety does not depend on it. Version 0.11 and earlier ignore it.
+ * - A roll call casts no vote and ends no lease, so safety does not depend on it.
  */
 
 import { askForPreVotes, hasRecentLeader, isHeard } from "./election/election.ts";

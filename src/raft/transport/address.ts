@@ -32,7 +32,7 @@ export function parseAddress(text: string): Address {
 }
 
 export function describeAddress(address: Address): string {
-  requireThat(typeof address?.host === "string", "an address", EXPECTED, address, HINT);
+  requireThat(typeof address?.host === "string", "an address", EXPECTED, address);
   const { host, port } = address;
   return host.includes(":") ? `[${host}]:${port}` : `${host}:${port}`;
 }
@@ -43,10 +43,8 @@ export function isLoopback(address: Address): boolean {
 }
 
 const EXPECTED = "{ host, port }";
-const HINT = 'write parseAddress("host:port")';
 
 /** Warns of a string or a port in place of an address. */
 export function warnIfNotAnAddress(subject: string, address: unknown): void {
-  if (typeof address !== "object" || address === null)
-    warnOfArgument(subject, EXPECTED, address, HINT);
+  if (typeof address !== "object" || address === null) warnOfArgument(subject, EXPECTED, address);
 }

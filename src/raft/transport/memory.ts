@@ -129,7 +129,7 @@ export class MemoryNetwork {
   }
 
   /**
-   * Connects an endpoint.
+   * @internal Connects an endpoint.
    *
    * @throws {EndpointInUseError} if the node already has one.
    */
@@ -138,12 +138,12 @@ export class MemoryNetwork {
     this.#endpoints.set(endpoint.id, endpoint);
   }
 
-  /** Disconnects an endpoint. */
+  /** @internal Disconnects an endpoint. */
   detach(endpoint: Endpoint): void {
     if (this.#endpoints.get(endpoint.id) === endpoint) this.#endpoints.delete(endpoint.id);
   }
 
-  /** Transports a message from a connected endpoint. */
+  /** @internal Transports a message from a connected endpoint. */
   carry(message: Message): void {
     this.#observer?.sent(message);
     const { dropRate, duplicateRate } = this.faults;

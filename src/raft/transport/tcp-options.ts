@@ -32,7 +32,7 @@ export interface TcpOptions {
   /** The name of the cluster, which must be the same on all nodes and clients. */
   readonly cluster: string;
   /**
-   * Returns the id of this node's cluster, or null if it is not known yet. Nodes with another id are refused.
+   * @internal Returns the id of this node's cluster, or null if it is not known yet. Nodes with another id are refused.
    */
   readonly clusterId?: (() => string | null) | undefined;
   /** Encrypts all connections and authenticates nodes. It is required unless `listen` is a loopback address. */
@@ -42,18 +42,18 @@ export interface TcpOptions {
    * rewrite the log. Default: "guarded".
    */
   readonly exposure?: "guarded" | "insecure" | undefined;
-  /** The token that the key-value store's clients must send. Nodes are never asked for it. */
+  /** @internal The token that the key-value store's clients must send. Nodes are never asked for it. */
   readonly token?: string | undefined;
   /** The address to listen at. */
   readonly listen: Address;
   /** The address for other nodes, as `host:port`, if it differs from `listen`. */
   readonly advertise?: string | undefined;
   /**
-   * Returns the address at which this node serves clients, as `host:port`. Other nodes redirect clients to it
+   * @internal Returns the address at which this node serves clients, as `host:port`. Other nodes redirect clients to it
    * while this node is leader.
    */
   readonly service?: (() => string | null) | undefined;
-  /** Returns this node's report, which is sent to each connected node about every `pingMs`. */
+  /** @internal Returns this node's report, which is sent to each connected node about every `pingMs`. */
   readonly report?: (() => Promise<unknown>) | undefined;
   /** The addresses of the other nodes, as far as they are known. `setPeer` adds more. */
   readonly peers?: ReadonlyMap<NodeId, Address> | undefined;
@@ -82,7 +82,7 @@ export interface TcpOptions {
    * Default: 4,096.
    */
   readonly maxStreams?: number | undefined;
-  /** Handles connections of clients. If undefined, they are refused. */
+  /** @internal Handles connections of clients. If undefined, they are refused. */
   readonly acceptClient?: ((stream: FramedStream) => ValueHandler) | undefined;
   /** Observes connections. */
   readonly observer?: TcpObserver | undefined;

@@ -209,7 +209,7 @@ export class TcpTransport implements Transport {
   }
 
   /**
-   * Call this when the id of this node's cluster becomes known. Closes the streams of nodes that belong to
+   * @internal Call this when the id of this node's cluster becomes known. Closes the streams of nodes that belong to
    * another cluster.
    */
   clusterIdKnown(): void {
@@ -222,17 +222,17 @@ export class TcpTransport implements Transport {
       if (this.#streamFrom(link.node) === null) link.announceClusterId();
   }
 
-  /** Returns the HTTP address of a node, or null if it is unknown. */
+  /** @internal Returns the HTTP address of a node, or null if it is unknown. */
   serviceOf(node: NodeId): string | null {
     return this.#services.get(node) ?? null;
   }
 
-  /** Returns the last report of a node, or null if there has been none since it was last connected. */
+  /** @internal Returns the last report of a node, or null if there has been none since it was last connected. */
   reportOf(node: NodeId): unknown {
     return this.#links.get(node)?.report ?? null;
   }
 
-  /** Returns the state of the connections to all other nodes. */
+  /** @internal Returns the state of the connections to all other nodes. */
   peers(): readonly PeerStatus[] {
     return [...this.#links.values()].map(({ node, address, connected, traffic }) => ({
       node,

@@ -29,7 +29,8 @@ import {
 import { registerBuiltIn } from "../rules/views.ts";
 import { FrameError } from "./errors.ts";
 import { packed } from "./frames.ts";
-import { messageOf, valueOfMessage } from "./message-frames.ts";
+import { valueOfMessage } from "./message-frames.ts";
+import { messageOf } from "./message-reader.ts";
 import { type Receiver, type Transport, warnIfNotAnId } from "./transport.ts";
 import { valueOf } from "./unpack.ts";
 

@@ -20,7 +20,8 @@ import {
   retry,
   type Stream,
 } from "../../../src/csp/pipeline/index.ts";
-import { KvClient, KvServer, KvStore } from "../../../src/extras/kv/index.ts";
+import { KvClient, KvServer } from "../../../src/extras/kv/index.ts";
+import { KvStore } from "../../../src/extras/kv/store/store.ts";
 import {
   background,
   Canceled,

@@ -3,9 +3,10 @@
 import { buffer } from "node:stream/consumers";
 import fc from "fast-check";
 import { expect, it } from "vitest";
-import { type Change, type Keys, KvStore, WatchLaggedError } from "../../../src/extras/kv/index.ts";
+import { type Change, type Keys, WatchLaggedError } from "../../../src/extras/kv/index.ts";
 import { Changes } from "../../../src/extras/kv/store/changes.ts";
 import { encodeCommand } from "../../../src/extras/kv/store/commands.ts";
+import { KvStore } from "../../../src/extras/kv/store/store.ts";
 
 function set(store: KvStore, key: string, bytes = 1): void {
   const operation = { kind: "set", key, value: new Uint8Array(bytes), condition: null } as const;

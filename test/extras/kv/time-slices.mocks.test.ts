@@ -4,9 +4,9 @@
 
 import { buffer } from "node:stream/consumers";
 import { expect, it, onTestFinished, vi } from "vitest";
-import { KvStore } from "../../../src/extras/kv/index.ts";
 import { sendChanges } from "../../../src/extras/kv/server/watches.ts";
 import { encodeCommand, type KvAnswer } from "../../../src/extras/kv/store/commands.ts";
+import { KvStore } from "../../../src/extras/kv/store/store.ts";
 import { newNode } from "../../../src/raft/csp/index.ts";
 import { Application, emptyWork } from "../../../src/raft/node/application.ts";
 import { MemoryDisk, MemoryStorage, wholeState } from "../../../src/raft/storage/memory.ts";

@@ -36,7 +36,6 @@ const requests: fc.Arbitrary<Request> = fc.oneof(
     from: keys,
     limit: whole,
     consistency,
-    inPages: fc.boolean(),
   }),
   fc.record({
     id: whole,

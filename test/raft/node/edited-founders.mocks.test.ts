@@ -1,7 +1,8 @@
 // A restart with an edited list of founders changes no members, so the node warns unless the list is right.
 
 import { beforeEach, describe, expect, it, vi } from "vitest";
-import { KvServer, KvStore } from "../../../src/extras/kv/index.ts";
+import { KvServer } from "../../../src/extras/kv/index.ts";
+import { KvStore } from "../../../src/extras/kv/store/store.ts";
 import { configurationOf } from "../../../src/raft/node/index.ts";
 import { encodeConfiguration } from "../../../src/raft/rules/index.ts";
 import { FaultyDirectory } from "../../../src/raft/simulation/faulty-directory.ts";

@@ -212,15 +212,12 @@ describe.each(bothRafts)("with forwardProposals, a node in %s", (_name, newNode)
     );
   });
 
-  it("does not wait for a heartbeat if commit notices are deferred", () =>
-    run(
-      async ({ followers: [one] }) => {
-        const sinceMs = now();
-        for (let count = 0; count < 5; count++) await one.propose(seven);
-        expect(now() - sinceMs).toBeLessThan(30);
-      },
-      () => ({ limits: { commitNotice: "withNext" } }),
-    ));
+  it("does not wait for a heartbeat", () =>
+    run(async ({ followers: [one] }) => {
+      const sinceMs = now();
+      for (let count = 0; count < 5; count++) await one.propose(seven);
+      expect(now() - sinceMs).toBeLessThan(30);
+    }));
 
   it.each([
     ["gets its answer from the leader that took the command", false],

@@ -14,7 +14,7 @@ import {
 } from "../../../src/raft/transport/index.ts";
 import { freePorts } from "../../free-ports.ts";
 import { collectWarnings } from "../../runtime/warnings.ts";
-import { altered, type Parts } from "../node/trio.ts";
+import type { Parts } from "../node/trio.ts";
 
 const ids = [1, 2, 3];
 const MAX_BYTES = 4096;

@@ -5,7 +5,8 @@ import { describe, expect, it } from "vitest";
 import { configurationOf, type Message, MessageError } from "../../../src/raft/rules/index.ts";
 import { FrameError, FrameTooLargeError } from "../../../src/raft/transport/errors.ts";
 import { FrameReader, frameOf } from "../../../src/raft/transport/frames.ts";
-import { messageOf, valueOfMessage } from "../../../src/raft/transport/message-frames.ts";
+import { valueOfMessage, weightOf } from "../../../src/raft/transport/message-frames.ts";
+import { messageOf } from "../../../src/raft/transport/message-reader.ts";
 import { valueOf } from "../../../src/raft/transport/unpack.ts";
 
 const limits = { maxEntries: 100, maxBytes: 1_000 };
@@ -151,6 +152,23 @@ describe("FrameReader", () => {
 });
 
 describe("messageOf", () => {
+  it.each([{}, { abstains: true } as const])(
+    "reads a refused pre-vote with %j, of the size that weightOf gives",
+    (more) => {
+      const message = {
+        kind: "preVoteReply",
+        from: 2,
+        to: 1,
+        term: 3,
+        granted: false,
+        ...more,
+      } as const;
+      const limits = { maxEntries: 1, maxBytes: 1 };
+      expect(messageOf(valueOfMessage(message), 2, limits)).toStrictEqual(message);
+      expect(weightOf(message)).toBe(frameOf(valueOfMessage(message)).length);
+    },
+  );
+
   it("refuses a message with another sender's id, or of an unknown kind", () => {
     const value = valueOfMessage({ kind: "timeoutNow", from: 2, to: 1, term: 3 });
     expect(() => messageOf(value, 3, limits)).toThrow(MessageError);

@@ -217,12 +217,10 @@ export class KvClient {
         prefix,
         ...page,
         consistency,
-        inPages: true,
       });
       const answer: Page = await this.#read(`list ${prefix}`, request, consistency, cancel);
       found.push(...answer.entries);
-      // Nodes of release 0.1 send no version with a list. The latest of its entries is early enough for a watch.
-      version ??= answer.version ?? Math.max(0, ...answer.entries.map((entry) => entry.version));
+      version ??= answer.version;
       next = answer.next;
     }
     // Not enumerable, so that the result still equals a plain array.

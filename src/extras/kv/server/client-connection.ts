@@ -16,7 +16,6 @@
 
 import { clientWork, WorkQueue } from "../../../raft/storage/work-slice.ts";
 import type { FramedStream, ValueHandler } from "../../../raft/transport/framed-stream.ts";
-import { KvInputError } from "../errors.ts";
 import {
   frameOfChange,
   type Request,
@@ -26,7 +25,7 @@ import {
   valueOfResponse,
 } from "../protocol.ts";
 import type { ChangeFeed } from "../store/change-feed.ts";
-import { type KvService, MAX_PAGE_BYTES } from "./service.ts";
+import { type KvService } from "./service.ts";
 import { sendChanges } from "./watches.ts";
 
 const MAX_OUTSTANDING = 1_024;
@@ -127,15 +126,9 @@ export class ClientConnection implements ValueHandler {
         return { id, kind: "entries", entries: entry === null ? [] : [entry], next: null };
       };
     }
-    const { prefix, from, limit, inPages } = request;
+    const { prefix, from, limit } = request;
     const readPage = this.#service.pageQuery(prefix, from, limit);
-    return () => {
-      const page = readPage();
-      if (page.next === null || page.entries.length >= limit || inPages)
-        return { id, kind: "entries", ...page };
-      const message = `the entries have more than ${MAX_PAGE_BYTES} bytes; request fewer at once`;
-      return this.#refusal(id, new KvInputError(message));
-    };
+    return () => ({ id, kind: "entries", ...readPage() });
   }
 
   #pauseUntilNextSlice(): void {
@@ -184,7 +177,7 @@ export class ClientConnection implements ValueHandler {
   }
 
   async #watch({ id, keys, after, clusterId }: Extract<Request, { kind: "watch" }>): Promise<void> {
-    // Older clients may send a request twice.
+    // A second feed under the same id could never be ended.
     if (this.#feeds.has(id)) return;
     this.#feeds.set(id, null);
     try {

@@ -12,8 +12,8 @@ import type { KvService } from "./service.ts";
 export const utf8 = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
 
 /**
- * The query of a request, whose parameters are returned exactly or refused with KvInputError. `URLSearchParams` does not
- * serve here, because it replaces bytes that are not UTF-8.
+ * The query of a request, whose parameters are returned exactly or refused with KvInputError. `URLSearchParams` only splits
+ * it, because its decoding replaces bytes that are not UTF-8.
  */
 export class Query {
   /** The decoded names and values, with one character for each byte. */
@@ -21,11 +21,8 @@ export class Query {
 
   /** @param search the query as it was sent, with its question mark. */
   constructor(search: string) {
-    const parts = search.slice(1).split("&").filter(Boolean);
-    this.#pairs = parts.map((part) => {
-      const [name = "", ...rest] = part.split("=");
-      return [unescaped(name), unescaped(rest.join("="))];
-    });
+    const escaped = new URLSearchParams(search.replaceAll("%", "%25"));
+    this.#pairs = Array.from(escaped, ([name, value]) => [unescaped(name), unescaped(value)]);
   }
 
   /** Throws if a parameter is repeated or unknown. `_` is always allowed, since scripts add it to bypass caches. */
@@ -57,9 +54,9 @@ export class Query {
 }
 
 function unescaped(text: string): string {
-  return text
-    .replaceAll("+", " ")
-    .replace(/%([\da-f]{2})/gi, (_, hex: string) => String.fromCharCode(Number.parseInt(hex, 16)));
+  return text.replace(/%([\da-f]{2})/gi, (_, hex: string) =>
+    String.fromCharCode(Number.parseInt(hex, 16)),
+  );
 }
 
 // -------------------------------------------------------------------------------------------- access
@@ -156,7 +153,7 @@ export function checkExposure(
 //
 // If-Match and If-None-Match (RFC 9110, section 13). The entity tag of a key is its version.
 //
-// A command can only require one version, or that the key is absent: nodes of version 0.1 would not apply another
+// A command can only require one version, or that the key is absent: older nodes would not apply another
 // kind of condition, and so diverge. Any other precondition is decided on the version that a read returns.
 //
 // Invariant: the command then requires the version that was read, so the check and the change are atomic. Suppose that

@@ -165,7 +165,7 @@ export class KvService {
       const command = decodeCommand(bytes);
       if (command.kind === "change") {
         checkOperation(command.operation, this.limits);
-        // Clients of release 0.1 can send a key that overflows its length field. The command would then change another key.
+        // A faulty client can send a key that overflows its length field. The command would then change another key.
         if (changeLength(command.session, command.operation) !== bytes.length)
           throw new KvInputError(
             "the key starts with a byte order mark (U+FEFF), or has more than 65535 bytes",

@@ -128,18 +128,16 @@ export function writtenKey(key: string): string {
   return key.startsWith(byteOrderMark) ? byteOrderMark + key : key;
 }
 
-/** Returns the size in UTF-8. Most keys are ASCII and need not be encoded to know it. */
-export function byteLength(key: string): number {
-  for (let at = 0; at < key.length; at++)
-    if (key.charCodeAt(at) > 0x7f) return encoder.encode(key).length;
-  return key.length;
-}
-
 /** Returns the size of an encoded change. */
 export function changeLength(session: SessionCommand | null, operation: Operation): number {
   const head = 1 + (session === null ? 0 : SESSION_BYTES) + OPERATION_HEAD_BYTES;
   const value = operation.kind === "set" ? operation.value.length : 0;
-  return head + byteLength(writtenKey(operation.key)) + conditionBytes(operation.condition) + value;
+  return (
+    head +
+    Buffer.byteLength(writtenKey(operation.key)) +
+    conditionBytes(operation.condition) +
+    value
+  );
 }
 
 /** Encodes a command. Throws KvInputError if its key is too long for the format. */

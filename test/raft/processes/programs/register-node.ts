@@ -10,7 +10,8 @@ import { configurationOf } from "../../../../src/raft/node/index.ts";
 import { Registers } from "../../../../src/raft/simulation/registers.ts";
 import { DiskStorage, nodeDirectory } from "../../../../src/raft/storage/index.ts";
 import { newNode as newThreadNode } from "../../../../src/raft/threads/index.ts";
-import { type Address, parseAddress, TcpTransport } from "../../../../src/raft/transport/index.ts";
+import { parseAddress } from "../../../../src/raft/transport/address.ts";
+import { type Address, TcpTransport } from "../../../../src/raft/transport/index.ts";
 
 const names = [
   "id",
