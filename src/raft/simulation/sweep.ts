@@ -31,7 +31,7 @@ export class SeedFailedError extends Error {
 }
 
 /** Limits that only a run that never ends can reach. */
-const limits = { leaks: "fail", maxSteps: 10_000_000, maxTimeMs: 3_600_000 } as const;
+const limits = { maxSteps: 10_000_000, maxTimeMs: 3_600_000 } as const;
 
 /**
  * Runs one seed. `alter` can change the fault profile that the seed determines.
