@@ -28,7 +28,7 @@ export interface Suite extends Presentation {
   readonly rows?: readonly string[];
   /** Returns the rows to measure without `--only`. Default: all. */
   readonly defaultRows?: (runLength: RunLength) => readonly string[] | undefined;
-  /** Further names for `--only` and `--peers`, and the rows or programs that they stand for. */
+  /** Further names for `--only`, and the rows that they stand for. */
   readonly aliases?: Readonly<Record<string, readonly string[]>>;
   /** Returns the reason why a selected row cannot be measured in its setting, which ends the command with status 2. */
   readonly refuse?: (row: RowPlan) => string | undefined;

@@ -126,7 +126,7 @@ export async function runCommand<const K extends Kinds>(
 }
 
 /** Returns the first paragraph of a help text, and refers to the rest. */
-export function usageOf(help: string): string {
+function usageOf(help: string): string {
   return help.replace(/\n\n.*/s, "\nAdd --help to list the options.\n");
 }
 

@@ -50,7 +50,7 @@ export function selectRows(
   );
   const missing = missingFrom(planned);
   if (missing !== undefined) throw missingRowError(suite, planned, missing);
-  const programs = peers?.split(",").flatMap((name) => suite.aliases?.[name] ?? name);
+  const programs = peers?.split(",");
   const known = programNames(suite, settings);
   const unknown = programs?.find((name) => !known.includes(name));
   if (unknown !== undefined) throw unknownChoice("--peers", unknown, known);

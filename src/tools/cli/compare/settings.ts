@@ -61,25 +61,6 @@ export function readSettings(
   return productOf(parameters, lists);
 }
 
-/** A unit at the start of a word, alone or followed by the rest of a list. */
-const UNIT = /^(?:[mµu]?s|%|[kM]?i?B|k|M)(?:,|$)/i;
-
-/** Returns the correction for a value such as `--delay 5 ms`, whose unit the shell passes as a separate argument. */
-export function adviceOnUnits(options: Kinds, args: readonly string[]): string | undefined {
-  const words = args.flatMap((arg) => /^(--\w+)=(.*)$/.exec(arg)?.slice(1) ?? arg);
-  for (const [i, flag] of words.entries()) {
-    if (!flag.startsWith("--") || options[flag.slice(2)] !== "string") continue;
-    const parts = words.slice(i + 1, i + 2);
-    for (const word of words.slice(i + 2)) {
-      if (!(/\d$/.test(parts.join("")) && UNIT.test(word))) break;
-      parts.push(word);
-    }
-    if (parts.length > 1)
-      return `${flag} ${parts.join(" ")} has a space before its unit; write ${flag} ${parts.join("")}`;
-  }
-  return undefined;
-}
-
 function readList(
   { option, read, readings, expected, choices }: Parameter,
   list: string,
