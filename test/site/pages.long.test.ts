@@ -316,7 +316,7 @@ describe.runIf(hasBrowser)("the site", () => {
       permissions,
       reducedMotion: "reduce",
     });
-    for (const [i, fence] of ["sh", "ts fragment", "sh", "ts"].entries()) {
+    for (const [i, fence] of ["sh", "sh", "ts"].entries()) {
       const button = page.locator(".actions button").nth(i);
       await button.click();
       await button.getByText("Copied", { exact: true }).waitFor();
