@@ -14,12 +14,13 @@ export interface Codec {
 }
 
 /**
- * JSON in UTF-8, the default: readable by clients in every language. It has the losses of `JSON.stringify`; for example,
- * `NaN` becomes `null`.
+ * JSON in UTF-8, the default: readable by clients in every language. `encode` throws a TypeError for a value with a part that
+ * JSON would empty, such as a Map, a Set, an Error or NaN. Otherwise it works like `JSON.stringify`: it calls `toJSON`, so a
+ * Date arrives as a string, and it leaves out properties that are functions or `undefined`.
  */
 export const json: Codec = {
   encode(value) {
-    const text = JSON.stringify(value) as string | undefined;
+    const text = JSON.stringify(value, refuseEmptied) as string | undefined;
     if (text === undefined) throw new TypeError(`${describe(value)} has no JSON form`);
     return new TextEncoder().encode(text);
   },
@@ -27,6 +28,31 @@ export const json: Codec = {
     return JSON.parse(new TextDecoder("utf-8", { fatal: true }).decode(bytes));
   },
 };
+
+/** A replacer for `JSON.stringify`, which has called `toJSON` already. */
+function refuseEmptied(this: Record<string, unknown>, key: string, value: unknown): unknown {
+  // The `toJSON` of an invalid Date returns null.
+  const part = value === null && tagOf(this[key]) === "Date" ? Number.NaN : value;
+  if (!isEmptied(part)) return value;
+  const place = key === "" ? "the value" : `the part ${JSON.stringify(key)} of the value`;
+  throw new TypeError(
+    `json.encode: ${place} is ${describe(this[key])}, which JSON would store without its content; convert it first, give it a toJSON method, or use another codec`,
+  );
+}
+
+function isEmptied(value: unknown): boolean {
+  if (typeof value === "number") return !Number.isFinite(value);
+  if (typeof value !== "object" || value === null) return false;
+  const tag = tagOf(value);
+  if (tag === "Number") return isEmptied(value.valueOf());
+  if (["Object", "Array", "String", "Boolean"].includes(tag)) return false;
+  // The platform's other objects have their content in internal slots, and seldom a property.
+  return ["Map", "Set", "Error"].includes(tag) || Object.keys(value).length === 0;
+}
+
+function tagOf(value: unknown): string {
+  return Object.prototype.toString.call(value).slice("[object ".length, -1);
+}
 
 /** Bytes as they are, for queues of `Uint8Array`. */
 export const bytes: Codec = {

@@ -13,7 +13,7 @@
 
 import { type JetStreamClient, type JetStreamManager, jetstream } from "@nats-io/jetstream";
 import type { NatsConnection } from "@nats-io/transport-node";
-import { expectMethods, requireOptions } from "../../runtime/argument-kinds.ts";
+import { requireMethods, requireOptions } from "../../runtime/argument-kinds.ts";
 import { type Cancel, signalOf } from "../../runtime/cancellation/cancel.ts";
 import { textOf } from "../../runtime/error-text.ts";
 import type { Known } from "../../runtime/options.ts";
@@ -141,7 +141,7 @@ export class NatsQueue<In, Out = In> {
     this.#client = client;
     this.#manager = manager;
     this.#options = options;
-    this.#codec = expectMethods("NatsQueue.open: codec", "a Codec", options.codec ?? json, [
+    this.#codec = requireMethods("NatsQueue.open: codec", "a Codec", options.codec ?? json, [
       "encode",
       "decode",
     ]);

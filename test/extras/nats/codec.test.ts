@@ -1,0 +1,47 @@
+// The default codec refuses what JSON would empty, and is JSON otherwise.
+
+import fc from "fast-check";
+import { expect, it } from "vitest";
+import { json } from "../../../src/extras/nats/codec.ts";
+
+const decoded = (value: unknown) => json.decode(json.encode(value));
+
+it.each<[string, unknown]>([
+  ["a Set", new Set([1])],
+  ["a Map with a property", Object.assign(new Map([[1, 2]]), { name: "sizes" })],
+  ["an Error with a code", Object.assign(new Error("why"), { code: 7 })],
+  ["a DOMException", new DOMException("why")],
+  ["a RegExp", /a/],
+  ["an ArrayBuffer", new ArrayBuffer(1)],
+  ["a promise", Promise.resolve(1)],
+  ["URLSearchParams", new URLSearchParams("a=1")],
+  ["NaN", Number.NaN],
+  ["a boxed NaN", Object(Number.NaN)],
+  ["an infinity", -Infinity],
+  ["an invalid Date", new Date(Number.NaN)],
+  ["a Set from toJSON", { toJSON: () => new Set([1]) }],
+])("refuses %s at any depth", (_name, part) => {
+  expect(() => json.encode(part)).toThrow(/^json.encode: the value is .*without its content/);
+  expect(() => json.encode([{ tags: part }])).toThrow('the part "tags" of the value');
+  expect(() => json.encode({ list: [1, part] })).toThrow(TypeError);
+});
+
+it("keeps every JSON value", () => {
+  fc.assert(
+    fc.property(fc.jsonValue(), (value) => {
+      expect(new TextDecoder().decode(json.encode(value))).toBe(JSON.stringify(value));
+    }),
+  );
+});
+
+it("calls toJSON, and accepts instances and optional properties", () => {
+  class Ping {}
+  const tags = Object.assign(new Set(["a"]), { toJSON: () => ["a"] });
+  const value = { at: new Date(0), url: new URL("a:b"), tags, ping: new Ping(), note: undefined };
+  expect(decoded(value)).toEqual({
+    at: "1970-01-01T00:00:00.000Z",
+    url: "a:b",
+    tags: ["a"],
+    ping: {},
+  });
+});
