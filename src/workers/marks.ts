@@ -6,10 +6,12 @@
  * Invariants:
  * - Variables, which come from a search of the source, count only if the file has changed.
  * - A mark identifies a function only if no other has it, in either version.
+ * - In a changed file, a position alone identifies nothing. Nor does the text of an anonymous function without a variable, which
+ *   may be that of a wrapper around any function.
  * - If two marks point to different functions, neither is chosen, unless a named function is unedited and unmoved.
  */
 
-import { type Declaration, hasOnlyGrown, type Outline } from "./outline.ts";
+import { type Declaration, type Outline } from "./outline.ts";
 import { type CallSite, matchSites } from "./variables.ts";
 
 /** The marks of one function. An unknown one is empty. */
@@ -33,16 +35,16 @@ const stemOf = (name: string): string => name.replace(/(?:\$\d+|(?<!\d)\d)(?= |$
 /**
  * Returns the position in `ours` of the function at `index` in `theirs`, or -1.
  *
- * @param content reads our file.
+ * @param hasChanged whether different declarations mean that the file has changed.
  */
 export function positionOf(
   index: number,
   theirs: Outline,
   ours: Outline,
-  content: () => string,
+  hasChanged: boolean = theirs.version !== ours.version,
 ): number {
-  const hasChanged = theirs.version !== ours.version;
-  if (!hasChanged && isEqual(theirs.declarations, ours.declarations)) return index;
+  if (theirs.version === ours.version && isEqual(theirs.declarations, ours.declarations))
+    return index;
   const [before, after] = marksOf(theirs, ours);
   const wanted = before[index];
   if (wanted === undefined) return NOWHERE;
@@ -58,23 +60,19 @@ export function positionOf(
     return (byName ?? named) === named && (byText ?? named) === named ? named : NOWHERE;
 
   // 2. Otherwise it must be at its old position, under its old name. The same text confirms that.
-  if (theirs.declarations[index]?.[0] !== ours.declarations[index]?.[0]) return NOWHERE;
+  const name = theirs.declarations[index]?.[0];
+  if (name !== ours.declarations[index]?.[0]) return NOWHERE;
+  if (hasChanged && !name && !wanted.variable) return NOWHERE;
   if (byText === index) return index;
   // So does the name of a wrapper, if the call gives it. A name that the wrapper always has would fit any function.
   const isGiven = [wanted, after[index]].every((marks) => spellsOut(marks?.text ?? "", keptName));
   if (keptName && isGiven && byText === undefined) return index;
 
-  // 3. It was edited, or looks like another. Trust the position if nothing suggests a replacement or a shift.
-  const now = after[index]?.variable;
-  if (wanted.variable && now && stemOf(now) !== stemOf(wanted.variable)) return NOWHERE;
-  if (hasChanged && hasOnlyGrown(theirs, ours, content())) return index;
-  if (hasAnyMoved(before, after)) return NOWHERE;
-  // In an unchanged file, the numbers differ only if the caller is still evaluating it.
-  if (!hasChanged || before.length === after.length) return index;
-  const isLaterInPlace = before.some(
-    (marks, at) => at > index && KINDS.some((kind) => follow(kind, marks, before, after) === at),
-  );
-  return isLaterInPlace ? index : NOWHERE;
+  // 3. Its text differs, or looks like another. In an unchanged file, a compiler has done that. In a changed one, its variable
+  // must be the same but for a bundler's number.
+  const isSame =
+    wanted.variable && stemOf(after[index]?.variable ?? "") === stemOf(wanted.variable);
+  return (isSame || !hasChanged) && !hasAnyMoved(before, after) ? index : NOWHERE;
 }
 
 function isEqual(theirs: readonly Declaration[], ours: readonly Declaration[]): boolean {

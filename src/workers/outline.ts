@@ -24,24 +24,13 @@ const MAX_SEARCHED_BYTES = 256 * 1024;
 export function outlineOf(content: string): Outline {
   let sites: readonly CallSite[] | string = content.length > MAX_SEARCHED_BYTES ? [] : content;
   return {
-    version: versionOf(content),
+    version: content && `${content.length} ${hashOfText(content)}`,
     declarations: [],
     get sites() {
       if (typeof sites === "string") sites = attempt(() => callSitesIn(sites as string)) ?? [];
       return sites;
     },
   };
-}
-
-/** Returns the version of a file with this content. */
-function versionOf(content: string): string {
-  return content && `${content.length} ${hashOfText(content)}`;
-}
-
-/** Reports whether our version of a file, which now has this content, begins with the whole of theirs. */
-export function hasOnlyGrown(theirs: Outline, ours: Outline, content: string): boolean {
-  const start = content.slice(0, Number.parseInt(theirs.version, 10));
-  return start !== "" && versionOf(start) === theirs.version && versionOf(content) === ours.version;
 }
 
 export function hashOf(fn: object): number {

@@ -128,7 +128,9 @@ export async function find(place: Place): Promise<PortableFunction> {
   await (isId || isInScript ? workerScriptLoaded() : importOnce(module));
   if (isId && !modules.has(module)) throw new NotLoadedError(module);
   const here = modules.get(module) ?? emptyModule(module);
-  const position = isId ? 0 : positionOf(index, outline, here.outline, () => contentOf(module));
+  // Where files cannot be read, as in a browser, only a worker script compiles a module differently from its caller.
+  const hasChanged = outline.version !== here.outline.version || (!outline.version && !isInScript);
+  const position = isId ? 0 : positionOf(index, outline, here.outline, hasChanged);
   const fn = here.functions[position];
   if (fn !== undefined) return fn;
   throw new NotDeclaredError(place, here.functions, outline.version !== here.outline.version);

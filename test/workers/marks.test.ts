@@ -20,36 +20,35 @@ function outlineOf(words: string, version = words): Outline {
 }
 
 function accepted(before: Outline, after: Outline): number[] {
-  return [...before.declarations.keys()].filter(
-    (at) => positionOf(at, before, after, () => "") === at,
-  );
+  return [...before.declarations.keys()].filter((at) => positionOf(at, before, after) === at);
 }
 
 it.each([
-  ["edits", "a b", "A B", [0, 1]],
-  ["an edit that copies a neighbour", "a b", "b b", [0, 1]],
-  ["an addition at the end", "a b", "a b n", [0, 1]],
-  ["an addition, and an edit above an unchanged function", "a b", "A b n", [0, 1]],
-  ["an addition, and an edit of a named function", "f:a", "f:A n", [0]],
-  ["an insertion", "a b", "a n b", [0]],
-  ["an insertion and an edit", "a", "n A", []],
-  ["a deletion and an edit", "a b", "B", []],
-  ["a swap and an edit", "a b c", "B a c", [2]],
-  ["an insertion, an edit and a deletion", "a b c", "n a B", []],
+  ["edits", "a b", "A B", []],
+  ["edits of named functions", "f:a g:b", "f:A g:B", [0, 1]],
+  ["an addition at the end", "a b", "a b n", []],
+  ["an addition, and an edit of a named function", "f:a b", "f:A b n", [0]],
+  ["an insertion among functions of one name", "f:a f:b", "f:a f:n f:b", [0]],
+  ["an edit among functions of one name", "f:a f:b", "f:a f:B", [0]],
   ["a swap of functions of one name", "f:a f:b", "f:b f:a", []],
   ["one more function from a wrapper", "f:a f:a", "f:a f:a f:a", []],
 ])("after %s, from %j to %j, accepts %j", (_, before, after, positions) => {
   expect(accepted(outlineOf(before), outlineOf(after))).toEqual(positions);
 });
 
+it("takes different texts for a change if the platform cannot read the file", () => {
+  const found = (after: string) => positionOf(0, outlineOf("a b", ""), outlineOf(after, ""), true);
+  expect([found("a b"), found("n b")]).toEqual([0, -1]);
+});
+
 it("accepts a caller that has evaluated part of the same file, with another compiler", () => {
   expect(accepted(outlineOf("a", "1"), outlineOf("A B", "1"))).toEqual([0]);
 });
 
-it("accepts exactly the functions that a deletion or a reordering leaves in place", () => {
-  const before = ["a", "b", "c", "d", "e"];
+it("among functions of one name, accepts exactly those that a deletion or a reordering leaves in place", () => {
+  const before = ["f:a", "f:b", "f:c", "f:d", "f:e"];
   fc.assert(
-    fc.property(fc.shuffledSubarray(before, { minLength: 1 }), (after) => {
+    fc.property(fc.shuffledSubarray(before, { minLength: 2 }), (after) => {
       const inPlace = [...before.keys()].filter((at) => before[at] === after[at]);
       expect(accepted(outlineOf(before.join(" ")), outlineOf(after.join(" ")))).toEqual(inPlace);
     }),
@@ -78,9 +77,7 @@ function load(source: string) {
 /** Returns the letter of the function that each call reaches after a deploy. */
 function reached(before: string, after: string) {
   const [theirs, ours] = [load(before), load(after)];
-  return theirs.letters.map(
-    (_, at) => ours.letters[positionOf(at, theirs.outline, ours.outline, () => after)],
-  );
+  return theirs.letters.map((_, at) => ours.letters[positionOf(at, theirs.outline, ours.outline)]);
 }
 
 /** Every order of any of a, b and c, each edited or not, and of a new function. */
@@ -106,6 +103,18 @@ it.each([
       deploy.toLowerCase().includes(id) ? id : undefined,
     );
     expect(reached(fileOf(line, "abc"), fileOf(line, deploy)), deploy).toEqual(remaining);
+  }
+});
+
+it.each([
+  "[() => TEXT].map((fn) => parallel(__filename, fn));",
+  "[() => TEXT].map((fn) => parallel(__filename, () => fn()));",
+  "parallel(__filename, () => TEXT);",
+])("refuses every function that has only its position, after any deploy of %j", (line) => {
+  for (const before of ["a", "abc"]) {
+    const found = (deploy: string) => reached(fileOf(line, before), fileOf(line, deploy));
+    for (const deploy of deploys)
+      expect(found(deploy).join(""), deploy).toBe(deploy === before ? before : "");
   }
 });
 
@@ -156,7 +165,7 @@ it("does not follow the numbers that a bundler gives to equal variables", () => 
   expect(reached(job("job", "a"), job("job$1", "A") + job("job", "n"))).toEqual([undefined]);
   expect(reached(job("job", "a"), job("job2", "A"))).toEqual(["a"]);
   const both = job("job", "a") + job("job2", "b");
-  expect(reached(both, job("job2", "A") + job("job3", "B"))).toEqual(["a", "b"]);
+  expect(reached(both, job("job2", "A") + job("job3", "B"))).toEqual([undefined, undefined]);
   const sizes = job("hash32", "a") + job("hash64", "b");
   expect(reached(sizes, job("hash64", "B") + job("hash32", "A"))).toEqual(["a", "b"]);
   const steps = job("step1", "a") + job("step2", "b");
@@ -167,7 +176,7 @@ it("does not follow the names that a minifier has dealt out", () => {
   const line = "const job_ID = parallel(__filename, () => TEXT); exports.ID = [job_ID, job_ID];";
   const build = (deploy: string) =>
     transformSync(fileOf(line, deploy), { minify: true, format: "iife" }).code;
-  expect(reached(build("ab"), build("AB"))).toEqual(["a", "b"]);
+  expect(reached(build("ab"), build("AB"))).toEqual([undefined, undefined]);
   expect(reached(build("ab"), build("nAB"))).toEqual([undefined, undefined]);
 });
 
