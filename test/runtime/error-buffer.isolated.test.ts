@@ -26,3 +26,12 @@ it("takes back one of several equal texts for each that is printed, and none tha
   withdrawPrinted(errorBuffer, "disk full\ndisk full\n");
   expect(postedTexts(errorBuffer)).toHaveLength(1);
 });
+
+it("keeps any characters, and recognises the beginning of a text that was too long", () => {
+  const errorBuffer = newErrorBuffer();
+  const text = `é${"😀".repeat(5000)}`;
+  post(errorBuffer, text).handOver();
+  expect(postedTexts(errorBuffer)).toEqual([`é${"😀".repeat(2046)}`]);
+  withdrawPrinted(errorBuffer, Buffer.from(text));
+  expect(postedTexts(errorBuffer)).toEqual([]);
+});

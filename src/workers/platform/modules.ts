@@ -30,7 +30,7 @@ function readFile(fs: NonNullable<ReturnType<typeof builtIn.fs>>, url: string): 
   const file = fs.openSync(new URL(url), "r");
   try {
     const bytes = new Uint8Array(fs.fstatSync(file).size);
-    return stringOf(bytes, 0, fs.readSync(file, bytes));
+    return stringOf(bytes, 0, fs.readSync(file, bytes), "latin1");
   } finally {
     fs.closeSync(file);
   }

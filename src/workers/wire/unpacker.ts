@@ -8,7 +8,7 @@
  */
 
 import { restoreClass } from "../../runtime/error-classes.ts";
-import { asNodeBuffer, copyOf, stringOf, wideStringOf } from "../platform/bytes.ts";
+import { asNodeBuffer, copyOf, stringOf } from "../platform/bytes.ts";
 import { makeError, sentinelOf, setPart } from "./error-parts.ts";
 import { ERRORS, TAG as IMPORTED_TAG, VIEWS } from "./tags.ts";
 import { ALIGNED } from "./writer.ts";
@@ -230,7 +230,7 @@ function text(tag: number): string {
   const from = input.bytes;
   const begin = (input.next + 1) & ~1;
   input.next = begin + 2 * length;
-  if (length > SHORT) return wideStringOf(from, begin, input.next);
+  if (length > SHORT) return stringOf(from, begin, input.next, "utf16le");
   const codes = codesByLength[length] as number[];
   for (let i = 0; i < length; i++)
     codes[i] = (from[begin + 2 * i] as number) | ((from[begin + 2 * i + 1] as number) << 8);
@@ -242,7 +242,7 @@ function latin1(): string {
   const from = input.bytes;
   const begin = input.next;
   input.next += length;
-  if (length > SHORT) return stringOf(from, begin, input.next);
+  if (length > SHORT) return stringOf(from, begin, input.next, "latin1");
   const codes = codesByLength[length] as number[];
   for (let i = 0; i < length; i++) codes[i] = from[begin + i] as number;
   return String.fromCharCode.apply(null, codes);

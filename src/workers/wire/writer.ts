@@ -8,7 +8,7 @@
  *   if both ends are aligned, and otherwise by single bytes, which takes longer than hashing them.
  */
 
-import { copyBytes, writeString, writeWideString } from "../platform/bytes.ts";
+import { copyBytes, writeString } from "../platform/bytes.ts";
 import { Shapes } from "./shapes.ts";
 import * as tags from "./tags.ts";
 
@@ -81,8 +81,7 @@ export class Writer {
       copy(this.#buffer, copied, at, target, into);
       into += at - copied;
       if (typeof source !== "string") copyBytes(source, target, into);
-      else if (encoding === "latin1") writeString(source, target.subarray(into, into + size), 0);
-      else writeWideString(source, target.subarray(into, into + size), 0);
+      else writeString(source, target, into, encoding === "latin1" ? encoding : "utf16le");
       into += size;
       copied = at;
     }
@@ -154,7 +153,7 @@ export class Writer {
     if ((this.size & 1) === 1) this.byte(0);
     if (length >= LONG) return this.#addLong(value, "utf16");
     this.#reserve(length * 2);
-    writeWideString(value, this.#buffer, this.#length);
+    writeString(value, this.#buffer, this.#length, "utf16le");
     this.#length += length * 2;
   }
 
@@ -168,7 +167,7 @@ export class Writer {
     const at = putVarint(length, bytes, this.#length + 1);
     if (length > SHORT) {
       if (BEYOND_LATIN1.test(value)) return false;
-      writeString(value, bytes, at);
+      writeString(value, bytes, at, "latin1");
       this.#length = at + length;
       return true;
     }
