@@ -71,7 +71,7 @@ export function kindOf(error: Error): number {
   return ERRORS.findLastIndex((kind) =>
     SENTINELS.includes(kind)
       ? error === sentinelOf(kind)
-      : error instanceof Reflect.get(globalThis, kind),
+      : kind in globalThis && error instanceof Reflect.get(globalThis, kind),
   );
 }
 
@@ -89,10 +89,10 @@ export function makeError(kind: string, name: string, message: string): Error {
   let error: Error;
   if (kind === "DOMException") error = new DOMException(message, name);
   else if (kind === "AggregateError") error = new AggregateError([], message);
-  else
-    error = new (SENTINELS.includes(kind) ? Error : Reflect.get(globalThis, kind))(
-      message || undefined,
-    );
+  else if (SENTINELS.includes(kind) || !(kind in globalThis))
+    error = new Error(message || undefined);
+  else if (kind === "SuppressedError") error = new SuppressedError(undefined, undefined, message);
+  else error = new (Reflect.get(globalThis, kind))(message || undefined);
   Reflect.deleteProperty(error, "stack");
   if (error.name !== name) setPart(error, ["name", name, false]);
   return error;
@@ -108,7 +108,8 @@ export function setPart(error: Error, [key, value, enumerable]: Part): void {
  * Returns the parts of an error besides its name and message.
  *
  * @param describesCause whether a cause that cannot cross is replaced. If not, it is left as it is.
- * @param remainsOf returns the replacement for such a cause, or for one of the errors of an AggregateError.
+ * @param remainsOf returns the replacement for such a cause, or for one of the errors of an AggregateError or a
+ *   SuppressedError.
  */
 export function partsOf(
   error: Error,
@@ -126,7 +127,8 @@ export function partsOf(
       const value: unknown = Reflect.get(error, key);
       if ((key === "cause" && !describesCause) || canCross(value))
         parts.push([key, value, enumerable]);
-      else if (key === "cause") parts.push([key, remainsOf(value), enumerable]);
+      else if (key === "cause" || isHalf(error, key))
+        parts.push([key, remainsOf(value), enumerable]);
       else if (key === "errors" && Array.isArray(value)) {
         const errors = value.map((each) => (canCross(each) ? each : remainsOf(each)));
         parts.push([key, errors, enumerable]);
@@ -136,6 +138,11 @@ export function partsOf(
     }
   }
   return parts;
+}
+
+/** Where the class is missing, compilers make an Error of that name. */
+function isHalf(error: Error, key: string): boolean {
+  return (key === "error" || key === "suppressed") && error.name === "SuppressedError";
 }
 
 /** Returns a copy of an error that has the nearest standard class, and another message. */

@@ -83,6 +83,7 @@ export const ERRORS: readonly string[] = [
   "TypeError",
   "URIError",
   "AggregateError",
+  "SuppressedError",
   "DOMException",
   "Canceled",
   "DeadlineExceeded",

@@ -111,6 +111,19 @@ describe("a thrown value keeps its name, its message and the properties that can
     expect([errors, cause]).toEqual([[{ a: 1 }, "text"], { status: 1 }]);
   });
 
+  it("if it is either half of a SuppressedError", async () => {
+    const error = await thrown("a SuppressedError");
+    for (const each of [error, error.error]) {
+      expect(each.constructor).toBe(globalThis.SuppressedError ?? Error);
+      expect(each).toMatchObject({ name: "SuppressedError", message: "in a clean-up" });
+    }
+    expect(error.suppressed).toEqual({ message: "full" });
+    expect([error.error.error, error.error.suppressed]).toEqual([
+      { code: 1 },
+      new TypeError("first"),
+    ]);
+  });
+
   it("if only the platform can copy them", async () => {
     expect(await (await thrown("an error with a Blob")).body.text()).toBe("text");
   });

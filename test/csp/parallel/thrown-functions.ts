@@ -27,6 +27,14 @@ const throwers = {
     transfer(Object.assign(new Error("bad"), { code: 7 }), [{}]),
   "an error with such objects inside": () =>
     new AggregateError([{ a: 1, retry() {} }, "text"], "all", { cause: { status: 1, retry() {} } }),
+  "a SuppressedError"() {
+    const halves = { error: { code: 1, close() {} }, suppressed: new TypeError("first") };
+    const suppress = ({ error, suppressed }: { error: unknown; suppressed: unknown }) =>
+      "SuppressedError" in globalThis
+        ? new SuppressedError(error, suppressed, "in a clean-up")
+        : Object.assign(new Error("in a clean-up"), { name: "SuppressedError", error, suppressed });
+    return suppress({ error: suppress(halves), suppressed: { message: "full", retry() {} } });
+  },
   "a promise": () => Promise.resolve(),
 };
 
