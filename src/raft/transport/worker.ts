@@ -13,6 +13,7 @@ import { mustBe } from "../../runtime/arguments.ts";
 import { SendOnClosedError } from "../../runtime/channel-errors.ts";
 import { describe, setting } from "../../runtime/describe.ts";
 import { warnOfArgument } from "../../runtime/options.ts";
+import type { CrossThreadChannel } from "../../workers/channel/cross-thread-channel.ts";
 import {
   recvBatch,
   type SharedChannel,
@@ -38,7 +39,7 @@ import { valueOf } from "./unpack.ts";
  * The inbox of a node, which any thread can send to. Make it with `sharedChan`, with a capacity of at least
  * 1.
  */
-export type Inbox = SharedChannel<Uint8Array>;
+export type Inbox = CrossThreadChannel<Uint8Array>;
 
 /** The maximum number of messages received at once. */
 const MAX_BATCH = 64;
@@ -121,10 +122,12 @@ export class WorkerTransport implements Transport {
   async #receive(inbox: Inbox, receiver: Receiver): Promise<void> {
     const { signal } = this.#closing;
     for (;;) {
-      const batch = await recvBatch(inbox, MAX_BATCH, signal).catch((error: unknown) => {
-        if (signal.aborted) return [];
-        throw error;
-      });
+      const batch = await recvBatch(inbox as SharedChannel<Uint8Array>, MAX_BATCH, signal).catch(
+        (error: unknown) => {
+          if (signal.aborted) return [];
+          throw error;
+        },
+      );
       if (batch.length === 0) return;
       for (const bytes of batch) {
         const message = messageIn(bytes, this.#limits);

@@ -33,7 +33,7 @@ import { canTakeMessages } from "../platform/node.ts";
 import { BlockingOp, type OpRules } from "../sync/blocking-op.ts";
 import { attempt, begin, DONE, enter, leave, type Step } from "../sync/monitor.ts";
 import { DIED, entryOf, VALUE } from "../waiting/shared-waiter.ts";
-import { ADDRESS, type Handle, registerKind } from "../wire/handles.ts";
+import { ADDRESS, registerKind } from "../wire/handles.ts";
 import { copySlot } from "../wire/slot-layout.ts";
 import {
   bufferWords,
@@ -47,11 +47,9 @@ import {
   receiveIf,
   send,
 } from "./channel.ts";
+import type { CrossThreadChannel, SharedReceived } from "./cross-thread-channel.ts";
 import { channelIterator } from "./iterator.ts";
 import { sendWhenRoom } from "./room.ts";
-
-/** The outcome of a receive. `ok` is false once the channel is closed and drained. */
-export type SharedReceived<T> = { value: T; ok: true } | { value: undefined; ok: false };
 
 /** The largest capacity of a shared channel. */
 const MAX_SHARED_CAPACITY: number = 1 << 20;
@@ -194,20 +192,18 @@ function takeValue({ slots, thread }: Agent, waiter: WaiterAddress): unknown {
   }
 }
 
-export class SharedChannel<T> implements WaitedOn, Handle, AsyncIterable<T> {
+export class SharedChannel<T> implements WaitedOn, CrossThreadChannel<T> {
   /** The address of the channel, which is the same on every thread. */
   readonly address: number;
-  /** The capacity of the buffer. */
   readonly cap: number;
-  /** The agent of this thread. @internal */
+  /** The agent of this thread. */
   readonly agent: Agent;
-  /** The goroutines of this thread that wait to send. @internal */
+  /** The goroutines of this thread that wait to send. */
   readonly sendq: WaitQueue = new WaitQueue("chan send", this);
-  /** The goroutines of this thread that wait to receive. @internal */
+  /** The goroutines of this thread that wait to receive. */
   readonly recvq: WaitQueue = new WaitQueue("chan receive", this);
-  /** Send and receive are made with the handle; other operations are made on first use. @internal */
+  /** Send and receive are made with the handle; other operations are made on first use. */
   readonly sending: BlockingOp<void>;
-  /** @internal */
   readonly receiving: BlockingOp<T | undefined>;
   #receivingOk: BlockingOp<SharedReceived<T>> | null = null;
   #iterating: BlockingOp<IteratorResult<T, undefined>> | null = null;
@@ -229,12 +225,10 @@ export class SharedChannel<T> implements WaitedOn, Handle, AsyncIterable<T> {
     return this.address;
   }
 
-  /** The number of values in the buffer. */
   get len(): number {
     return countOf(this.agent.heap.words, this.address);
   }
 
-  /** @internal */
   get [SPANS_THREADS](): boolean {
     return true;
   }
@@ -243,13 +237,13 @@ export class SharedChannel<T> implements WaitedOn, Handle, AsyncIterable<T> {
     return `shared chan ${this.address} (cap ${this.cap}${this.cap > 0 ? `, len ${this.len}` : ""})`;
   }
 
-  /** The operation behind `recvOk`. @internal */
+  /** The operation behind `recvOk`. */
   get receivingOk(): BlockingOp<SharedReceived<T>> {
     this.#receivingOk ??= this.#receives<SharedReceived<T>>(receivingOk);
     return this.#receivingOk;
   }
 
-  /** Packs `value` into a waiter, and returns the waiter for use with `sending`. @internal */
+  /** Packs `value` into a waiter, and returns the waiter for use with `sending`. */
   bring(value: T): WaiterAddress {
     const { slots, thread } = this.agent;
     const waiter = thread.waiter();
@@ -262,7 +256,7 @@ export class SharedChannel<T> implements WaitedOn, Handle, AsyncIterable<T> {
     return waiter;
   }
 
-  /** Like `bring`, for the packed value at `at`, which belongs to the waiter from now on. @internal */
+  /** Like `bring`, for the packed value at `at`, which belongs to the waiter from now on. */
   bringSlot(values: Int32Array, at: number): WaiterAddress {
     const { thread } = this.agent;
     const waiter = thread.waiter();
@@ -270,12 +264,6 @@ export class SharedChannel<T> implements WaitedOn, Handle, AsyncIterable<T> {
     return waiter;
   }
 
-  /**
-   * Sends `value` if that is possible without waiting. Returns whether it was sent.
-   *
-   * @throws {SendOnClosedError} if the channel is closed.
-   * @throws {CannotCrossError, SharedMemoryError} if `value` cannot be sent to another thread.
-   */
   trySend(value: T): boolean {
     const waiter = this.bring(value);
     return (
@@ -284,7 +272,6 @@ export class SharedChannel<T> implements WaitedOn, Handle, AsyncIterable<T> {
     );
   }
 
-  /** Receives a value if one is available without waiting, else returns undefined. */
   tryRecv(): T | undefined {
     if (!canTakeMessages) return this.tryRecvOk()?.value;
     const waiter = this.agent.thread.waiter();
@@ -292,18 +279,11 @@ export class SharedChannel<T> implements WaitedOn, Handle, AsyncIterable<T> {
     return this.receiving.tryNow(waiter, nothing);
   }
 
-  /** Like `recvOk`, but returns undefined instead of waiting. */
   tryRecvOk(): SharedReceived<T> | undefined {
     const { agent } = this;
     return this.receivingOk.tryNow(agent.thread.waiter(), nothing, immediateReceive(agent));
   }
 
-  /**
-   * Closes the channel. Buffered values can still be received. On every thread, waiting receivers get
-   * `undefined` and waiting senders throw.
-   *
-   * @throws {CloseOfClosedError} if the channel is already closed.
-   */
   close(): void {
     withinGate(() => {
       const outcome = attempt(this.agent.thread, this.address, close, 0);
@@ -315,13 +295,6 @@ export class SharedChannel<T> implements WaitedOn, Handle, AsyncIterable<T> {
 
   // ------------------------------------------------------------------------------ for threads that block
 
-  /**
-   * Sends `value`; blocks the thread until a receiver takes it or the buffer has room.
-   *
-   * @throws {MustNotBlockError} on a thread that must not block.
-   * @throws {SendOnClosedError} if the channel is closed, now or during the wait.
-   * @throws {CannotCrossError, SharedMemoryError} if `value` cannot be sent to another thread.
-   */
   sendSync(value: T): void {
     if (arguments.length === 2) warnOfCancel("sendSync", arguments[1]);
     const waiter = this.bring(value);
@@ -334,11 +307,6 @@ export class SharedChannel<T> implements WaitedOn, Handle, AsyncIterable<T> {
       this.sending.block("sendSync", waiter);
   }
 
-  /**
-   * Receives a value, or `undefined` once the channel is closed and drained; blocks the thread until then.
-   *
-   * @throws {MustNotBlockError} on a thread that must not block.
-   */
   recvSync(): T | undefined {
     if (arguments.length === 1) warnOfCancel("recvSync", arguments[0]);
     const { agent, address } = this;
@@ -352,12 +320,6 @@ export class SharedChannel<T> implements WaitedOn, Handle, AsyncIterable<T> {
     return this.receiving.block("recvSync", waiter);
   }
 
-  /**
-   * Receives a value and reports whether there was one, like Go's `v, ok := <-ch`; blocks the thread until
-   * then.
-   *
-   * @throws {MustNotBlockError} on a thread that must not block.
-   */
   recvOkSync(): SharedReceived<T> {
     if (arguments.length === 1) warnOfCancel("recvOkSync", arguments[0]);
     return this.receivingOk.block("recvOkSync", this.agent.thread.waiter());
@@ -365,15 +327,6 @@ export class SharedChannel<T> implements WaitedOn, Handle, AsyncIterable<T> {
 
   // --------------------------------------------------------------------------------- for async functions
 
-  /**
-   * Sends `value`. Waits until a receiver takes it or the buffer has room. If shared memory is full, it also waits up
-   * to ten seconds for room there, and copies the value only then.
-   *
-   * @param cancel ends the wait: the promise rejects with its reason, and nothing was sent.
-   * @throws {SendOnClosedError} (as a rejection, like the others) if the channel is closed, now or during the
-   *   wait.
-   * @throws {CannotCrossError, SharedMemoryError} if `value` cannot be sent to another thread.
-   */
   send(value: T, cancel?: Cancel): Promise<void> {
     if (cancel === null) throw new NotACancelError(cancel);
     const refused = cancel && rejectionIfAborted(cancel);
@@ -387,27 +340,16 @@ export class SharedChannel<T> implements WaitedOn, Handle, AsyncIterable<T> {
     return this.sending.enter(waiter, cancel && { cancel });
   }
 
-  /**
-   * Receives a value and reports whether there was one, like Go's `v, ok := <-ch`.
-   *
-   * @param cancel ends the wait: the promise rejects with its reason, and no value was taken.
-   */
   recvOk(cancel?: Cancel): Promise<SharedReceived<T>> {
     if (cancel === null) throw new NotACancelError(cancel);
     return this.receivingOk.enter(this.agent.thread.waiter(), cancel && { cancel });
   }
 
-  /**
-   * Receives a value, or `undefined` once the channel is closed and drained.
-   *
-   * @param cancel ends the wait: the promise rejects with its reason, and no value was taken.
-   */
   recv(cancel?: Cancel): Promise<T | undefined> {
     if (cancel === null) throw new NotACancelError(cancel);
     return this.receiving.enter(this.agent.thread.waiter(), cancel && { cancel });
   }
 
-  /** Iterates until `cancel` ends or the channel is closed and drained. */
   until(cancel: Cancel): ChannelIterator<T> {
     return iterateUntil<T>(this, cancel);
   }

@@ -16,7 +16,7 @@ import { sched } from "../../../runtime/running.ts";
 import { isMainThread } from "../../../runtime/threads.ts";
 import { KeepAlive, packThrown } from "../../../workers/index.ts";
 import { SimulatedWorldError } from "../errors.ts";
-import { sharedChan } from "../shared/chan.ts";
+import { type SharedChan, sharedChan } from "../shared/chan.ts";
 import { SharedMutex } from "../shared/mutex.ts";
 import type { WarmUpOptions } from "./controls.ts";
 import {
@@ -100,7 +100,10 @@ let dropped: FinalizationRegistry<Link> | undefined;
 
 /** Starts the call. Its callbacks are made here, so that they cannot keep a dropped generator alive. */
 function open(start: (link: Link) => Promise<unknown>): [Link, Promise<unknown>] {
-  const link = { channel: sharedChan(), caller: isMainThread ? undefined : new SharedMutex() };
+  const link = {
+    channel: sharedChan() as SharedChan<unknown>,
+    caller: isMainThread ? undefined : new SharedMutex(),
+  };
   link.caller?.tryLock();
   const ended = start(link);
   const close = (): void => {
