@@ -106,7 +106,7 @@ export function goroutineOf(w: Waiter): AnyGoroutine {
   return goroutine === null || isRoot(goroutine) ? mainActivity : goroutine;
 }
 
-function untrackedAlive(): readonly AnyGoroutine[] {
+export function untrackedAlive(): readonly AnyGoroutine[] {
   if (sched.ambient === null) return liveGoroutines().filter(isUntracked);
   if (untracked.length === 0) return untracked;
   const living = new Set(liveGoroutines());

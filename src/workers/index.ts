@@ -38,6 +38,7 @@ export {
   warnIfLimitsIgnored,
 } from "./platform/host.ts";
 export { KeepAlive, laterIfAlive, onLoopEmpty } from "./platform/keep-alive.ts";
+export { checkAdmitted, isPoisoned, repairLock } from "./poisoned-lock.ts";
 export {
   addressesIn,
   addressOf,
@@ -65,6 +66,7 @@ export { freeHolders, joinHolders } from "./sync/holders.ts";
 export { amountOf, attempt, begin, DONE, type Step, WAITS, withdraw } from "./sync/monitor.ts";
 export * as mutex from "./sync/mutex.ts";
 export * as once from "./sync/once.ts";
+export { DESPITE_POISON } from "./sync/poison.ts";
 export * as queue from "./sync/queue.ts";
 export * as rLock from "./sync/r-lock.ts";
 export * as rwMutex from "./sync/rw-mutex.ts";

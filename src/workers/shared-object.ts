@@ -6,7 +6,6 @@
  * that may wait use sync/blocking-op.ts.
  */
 
-import { warnOfAnyExtra } from "../runtime/options.ts";
 import { SPANS_THREADS } from "../runtime/spans-threads.ts";
 import type { WaitedOn } from "../runtime/waiter.ts";
 import type { Agent } from "./agent.ts";
@@ -63,7 +62,6 @@ export abstract class SharedObject implements Handle, WaitedOn {
       this.#location = at;
       return;
     }
-    if (at !== undefined) warnOfAnyExtra(new.target.name, at);
     this.#location = withinGate(() => make(plan, this));
   }
 
@@ -129,10 +127,10 @@ export class ImmediateOp {
    *
    * @throws {WorkerDiedError} if the death of a thread has broken the monitor.
    */
-  take(requester = 0, amount = 0): Outcome {
+  take(requester = 0, amount = 0, goroutine = 0): Outcome {
     const { thread } = this.#agent;
     const waiter = thread.waiter();
-    setRequest(thread.words, entryOf(waiter), requester, amount);
+    setRequest(thread.words, entryOf(waiter), requester, amount, goroutine);
     const outcome = attempt(thread, this.#monitor, this.#step, entryOf(waiter));
     thread.putBack(waiter);
     if (outcome === DIED) throw diedError();

@@ -135,7 +135,11 @@ async function cancelOne(state, random) {
   await within(`${state}, the cancelled call`, call);
   Atomics.store(count, 1, 1);
   Atomics.notify(count, 1);
-  await within(`${state}, the release of the worker's mutex`, countUnder(mutex, count, 20));
+  const counted = countUnder(mutex, count, 20).catch((error) => {
+    if (!mutex.repair()) throw error;
+    return countUnder(mutex, count, 20);
+  });
+  await within(`${state}, the release of the worker's mutex`, counted);
 }
 
 /** Cancelling a call that has not begun ends no thread, so this recycles workers that are starting. */

@@ -29,7 +29,10 @@ main(async () => {
   stop.abort();
   await call;
   const timer = setTimeout(() => Atomics.store(words, 1, 1), COUNTING_MS);
-  await mutex.lock();
+  await mutex.lock().catch((error) => {
+    if (!mutex.repair()) throw error;
+    return mutex.lock();
+  });
   const before = Atomics.load(words, 0);
   await sleep(200);
   if (Atomics.load(words, 0) !== before) throw new Error("two threads held one mutex");

@@ -4,6 +4,7 @@
 
 import { describe, expect, it } from "vitest";
 import {
+  PoisonedLockError,
   SharedCond,
   SharedMutex,
   SharedRWMutex,
@@ -97,29 +98,37 @@ it.each([
   ],
   ["SharedLock", use({ make: () => new SharedLock(), ...pythonLock })],
   ["SharedRLock", use({ make: () => new SharedRLock(), ...pythonLock })],
-])("%s passes on or breaks, whenever its owner dies while releasing it", async (_name, lock) => {
-  const here = currentAgent();
-  let passedOn = 0;
-  for (let step = 0, hasDied = true; hasDied; step++) {
-    const there = new Agent(here.heap.words.buffer as SharedArrayBuffer);
-    const mine = lock.make();
-    const theirs = handleOf(there, mine);
-    expect(lock.tryAcquire(theirs)).toBeTruthy();
-    const waiting = lock.acquire(mine);
-    hasDied = actUntil(step, () => lock.release(theirs));
-    recoverFromDeath(here, there.heap.threadNumber);
-    try {
-      await waiting;
-      passedOn++;
-      lock.release(mine);
-      expect(lock.tryAcquire(mine)).toBeTruthy();
-    } catch (error) {
-      expect(error).toBeInstanceOf(WorkerDiedError);
-      expect(() => lock.tryAcquire(mine)).toThrow(WorkerDiedError);
+])(
+  "%s passes on, is poisoned or breaks, whenever its owner dies while releasing it",
+  async (_name, lock) => {
+    const here = currentAgent();
+    let passedOn = 0;
+    for (let step = 0, hasDied = true; hasDied; step++) {
+      const there = new Agent(here.heap.words.buffer as SharedArrayBuffer);
+      const mine = lock.make();
+      const theirs = handleOf(there, mine);
+      expect(lock.tryAcquire(theirs)).toBeTruthy();
+      const waiting = lock.acquire(mine);
+      hasDied = actUntil(step, () => lock.release(theirs));
+      recoverFromDeath(here, there.heap.threadNumber);
+      try {
+        await waiting;
+        passedOn++;
+        lock.release(mine);
+        expect(lock.tryAcquire(mine)).toBeTruthy();
+      } catch (error) {
+        // Only a holder that has not begun to release the lock poisons it.
+        const Failure =
+          error instanceof PoisonedLockError && passedOn === 0
+            ? PoisonedLockError
+            : WorkerDiedError;
+        expect(error).toBeInstanceOf(Failure);
+        expect(() => lock.tryAcquire(mine)).toThrow(Failure);
+      }
     }
-  }
-  expect(passedOn).toBeGreaterThan(2);
-});
+    expect(passedOn).toBeGreaterThan(2);
+  },
+);
 
 it("a queue that is broken by a death can be collected", async () => {
   const { heap, thread } = currentAgent();
@@ -176,7 +185,7 @@ describe("a condition that is broken by a death", () => {
   );
 });
 
-it("a lock passes on even if its owner's parent dies while it cleans up after the owner", async () => {
+it("a wait for a lock ends even if its owner's parent dies while it cleans up after the owner", async () => {
   const here = currentAgent();
   const { words } = here.heap;
   // The steps up to the one in which the lock has passed on, and some more.
@@ -191,7 +200,9 @@ it("a lock passes on even if its owner's parent dies while it cleans up after th
     const waiting = mutex.lock();
     expect(actUntil(step, () => recoverFromDeath(parent, child.heap.threadNumber))).toBe(true);
     recoverFromDeath(here, parent.heap.threadNumber);
-    await waiting.catch((error) => expect(error).toBeInstanceOf(WorkerDiedError));
+    await expect(waiting).rejects.toMatchObject({
+      name: expect.stringMatching(/^(WorkerDied|PoisonedLock)Error$/),
+    });
   }
 });
 

@@ -9,6 +9,7 @@ export {
   MustNotBlockError,
   NoSharedMemoryError,
   NotPortableError,
+  PoisonedLockError,
   SharedMemoryError,
   WorkerDiedError,
 } from "../../workers/errors.ts";

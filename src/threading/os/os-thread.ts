@@ -12,7 +12,7 @@
  */
 
 import { isMissing, requireThat } from "../../runtime/argument-kinds.ts";
-import { warnOfAnyExtra } from "../../runtime/options.ts";
+import { refuseExtra } from "../../runtime/options.ts";
 import { asyncWaiter, park, ready } from "../../runtime/scheduler.ts";
 import { VALUE, type Waiter, WaitQueue } from "../../runtime/waiter.ts";
 import {
@@ -34,10 +34,10 @@ import {
   takeAnswer,
   WorkerDiedError,
 } from "../../workers/index.ts";
-import { warnOfArgs } from "../checks.ts";
+import { checkArgs } from "../checks.ts";
 import { RuntimeError, SystemExit } from "../errors.ts";
 import { callExcepthook } from "../excepthook.ts";
-import { reserveIdent, Thread, type ThreadOptions } from "../thread.ts";
+import { activityOf, reserveIdent, Thread, type ThreadOptions } from "../thread.ts";
 import { onBehalfOf } from "../timeout.ts";
 import { packArguments } from "./arguments.ts";
 import { startOsThread } from "./os-thread-role.ts";
@@ -79,8 +79,9 @@ export class OsThread<A extends readonly unknown[] = readonly unknown[]> extends
     requireThat(!isMissing(options), "OsThread: options", "an object", options);
     const { target, args, ...others } = options;
     super({ ...others, target });
-    warnOfArgs("OsThread: args", args);
-    if (arguments.length > 1 && new.target === OsThread) warnOfAnyExtra("OsThread", arguments[1]);
+    checkArgs("OsThread: args", args);
+    if (arguments.length > 1 && new.target === OsThread)
+      refuseExtra("OsThread", arguments[1], "write new OsThread({ target, args })");
     this.#target = placeOf(target);
     this.#args = args;
   }
@@ -109,6 +110,9 @@ export class OsThread<A extends readonly unknown[] = readonly unknown[]> extends
 
   /** Waits for the worker, and throws what the target threw. */
   override async run(): Promise<void> {
+    // It calls nothing after its await, so it is never the unknown caller of a lock.
+    if (this.run === OsThread.prototype.run)
+      activityOf(this as unknown as Thread).untracked = false;
     await (this.#worker as Worker).end();
   }
 

@@ -15,13 +15,13 @@ import { printWithFields } from "../../runtime/diagnostics/printing.ts";
 import { Fifo } from "../../runtime/fifo.ts";
 import { nextNumber } from "../../runtime/live.ts";
 import { cores, currentAgent, type HostEnd, KeepAlive, placeOf } from "../../workers/index.ts";
-import { checkCount, checkShutdown, warnOfArgs } from "../checks.ts";
+import { checkArgs, checkCount, checkShutdown } from "../checks.ts";
 import { BrokenProcessPool, NotCallableError, RuntimeError } from "../errors.ts";
 import { Event } from "../event.ts";
 import { atExit, notAtExit } from "../exit.ts";
 import { Executor, SHUTDOWN_OPTIONS, type ShutdownOptions } from "../futures/executor.ts";
 import { Future } from "../futures/future.ts";
-import { Thread } from "../thread.ts";
+import { activityOf, Thread } from "../thread.ts";
 import { packArguments } from "./arguments.ts";
 import { type Call, type Initializer, type PoolListener, PoolProcess } from "./pool-process.ts";
 import { checkBootstrapped } from "./portable.ts";
@@ -100,7 +100,7 @@ export class ProcessPoolExecutor<I extends readonly unknown[] = readonly []>
       1,
       "max_workers must be greater than 0",
     );
-    warnOfArgs("ProcessPoolExecutor: initargs", initargs);
+    checkArgs("ProcessPoolExecutor: initargs", initargs);
     if (initializer !== undefined && typeof initializer !== "function") {
       throw new NotCallableError("initializer", initializer);
     }
@@ -260,7 +260,11 @@ export class ProcessPoolExecutor<I extends readonly unknown[] = readonly []>
 
   #startManager(): void {
     if (this.#manager !== null) return;
-    const target = async () => void (await this.#gone.wait());
+    const target = async () => {
+      // It calls nothing after its await, so it is never the unknown caller of a lock.
+      activityOf(this.#manager as Thread).untracked = false;
+      await this.#gone.wait();
+    };
     this.#manager = new Thread({ target, name: `${this.#name}_manager`, daemon: false });
     this.#manager.start();
     atExit(this.#close);

@@ -24,7 +24,7 @@ import {
 } from "../../workers/index.ts";
 import { checkCount } from "../checks.ts";
 import { BrokenBarrierError, ValueError } from "../errors.ts";
-import { isEndless, warnOfTimeout } from "../timeout.ts";
+import { checkTimeoutType, isEndless } from "../timeout.ts";
 
 /** The default timeout of `wait` in milliseconds, or NO_TIMEOUT. */
 const TIMEOUT_MS = barrier.BARRIER_WORDS;
@@ -62,12 +62,8 @@ export class SharedBarrier extends SharedObject {
    * @throws {SharedMemoryError} if the process has no shared memory left for it.
    */
   constructor(parties: number | SharedLocation, timeoutMs?: number);
-  /** Also takes the arguments of a Barrier without an action. It lists both forms, for `ConstructorParameters`. */
-  constructor(
-    ...args:
-      | [parties: number | SharedLocation, timeoutMs?: number | undefined]
-      | [parties: number, action: undefined, timeoutMs: number | undefined]
-  );
+  /** Also takes the arguments of a Barrier without an action. */
+  constructor(parties: number, action: undefined, timeoutMs: number | undefined);
   constructor(parties: number | SharedLocation, second?: number, third?: number) {
     const timeoutMs = second === undefined ? third : second;
     if (!(parties instanceof SharedLocation)) check(parties, timeoutMs);
@@ -105,7 +101,7 @@ export class SharedBarrier extends SharedObject {
    *   wait.
    */
   wait(timeoutMs: number | undefined = this.#timeoutMs): Promise<number> {
-    warnOfTimeout("SharedBarrier.wait: timeoutMs", timeoutMs);
+    checkTimeoutType("SharedBarrier.wait: timeoutMs", timeoutMs);
     return this.#waiting.enter(this.#waiting.request(), { timeoutMs, onTimeout });
   }
 
@@ -116,7 +112,7 @@ export class SharedBarrier extends SharedObject {
    * @throws {BrokenBarrierError} like `wait`.
    */
   waitSync(timeoutMs: number | undefined = this.#timeoutMs): number {
-    warnOfTimeout("SharedBarrier.waitSync: timeoutMs", timeoutMs);
+    checkTimeoutType("SharedBarrier.waitSync: timeoutMs", timeoutMs);
     return this.#waiting.block("waitSync", this.#waiting.request(), { timeoutMs, onTimeout });
   }
 
@@ -161,6 +157,7 @@ function check(parties: number, timeoutMs: number | undefined): void {
       `SharedBarrier: action must be undefined, but got ${describe(timeoutMs)}; let the thread for which wait returns 0 do the work`,
     );
   }
+  checkTimeoutType("SharedBarrier: timeoutMs", timeoutMs);
   checkInteger("SharedBarrier: timeoutMs", timeoutMs, 0, MOST, ValueError);
 }
 

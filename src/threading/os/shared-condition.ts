@@ -33,9 +33,9 @@ import {
   RELEASE_SAVE,
 } from "../lockable.ts";
 import { isPromiseLike, waitFor } from "../predicate.ts";
-import { warnOfTimeout } from "../timeout.ts";
+import { checkTimeoutType } from "../timeout.ts";
 import { SharedLock } from "./shared-lock.ts";
-import { SharedLockable } from "./shared-lockable.ts";
+import { CHECK_MAY_BLOCK, SharedLockable } from "./shared-lockable.ts";
 
 /** The address of the lock. */
 const LOCK = condition.CONDITION_WORDS;
@@ -121,14 +121,21 @@ export class SharedCondition extends SharedObject {
     return this.#lock.locked();
   }
 
+  /** Makes the lock usable again after a thread has died while it held it; see {@link SharedLockable.repair}. */
+  repair(fix?: () => unknown): boolean | Promise<boolean> {
+    return this.#lock.repair(fix);
+  }
+
   /**
    * Releases the lock, waits for a notification for at most `timeoutMs` milliseconds, and acquires the lock
    * again, however long that takes. Returns whether it was notified.
    *
    * @throws {RuntimeError} (as a rejection) if the lock is not held.
+   * @throws {PoisonedLockError} (as a rejection) if a thread has died meanwhile while it held the lock. The lock is acquired
+   *   again then too, so release it before you call `repair`.
    */
   async wait(timeoutMs?: number): Promise<boolean> {
-    warnOfTimeout("SharedCondition.wait: timeoutMs", timeoutMs);
+    checkTimeoutType("SharedCondition.wait: timeoutMs", timeoutMs);
     const release = this.#makeRelease();
     const limits = { timeoutMs, onTimeout, queued: release };
     try {
@@ -145,8 +152,9 @@ export class SharedCondition extends SharedObject {
    * @throws {RuntimeError} if the lock is not held.
    */
   waitSync(timeoutMs?: number): boolean {
-    warnOfTimeout("SharedCondition.waitSync: timeoutMs", timeoutMs);
+    checkTimeoutType("SharedCondition.waitSync: timeoutMs", timeoutMs);
     const release = this.#makeRelease();
+    this.#lock[CHECK_MAY_BLOCK]("waitSync");
     const limits = { timeoutMs, onTimeout, queued: release };
     try {
       return this.#waiting.block("waitSync", this.#waiting.request(), limits);

@@ -9,6 +9,7 @@
  */
 
 import { printWithFields } from "../../runtime/diagnostics/printing.ts";
+import { refuseExtra } from "../../runtime/options.ts";
 import { WaitQueue } from "../../runtime/waiter.ts";
 import {
   BlockingOp,
@@ -17,11 +18,11 @@ import {
   KIND,
   locationOf,
   registerShared,
-  type SharedLocation,
+  SharedLocation,
   SharedObject,
   wordOf,
 } from "../../workers/index.ts";
-import { warnOfTimeout } from "../timeout.ts";
+import { checkTimeoutType } from "../timeout.ts";
 
 const plan = {
   kind: KIND.event,
@@ -46,6 +47,8 @@ export class SharedEvent extends SharedObject {
    * @throws {SharedMemoryError} if the process has no shared memory left for it.
    */
   constructor(at?: SharedLocation) {
+    if (new.target === SharedEvent && !(at instanceof SharedLocation))
+      refuseExtra("SharedEvent", at, "a new event is not set");
     super(at, plan);
     const { agent, address } = locationOf(this);
     this.#waiting = new BlockingOp(agent, address, new WaitQueue("Event.wait", this), {
@@ -75,7 +78,7 @@ export class SharedEvent extends SharedObject {
    * out. With a timeout of 0 or less it does not wait.
    */
   wait(timeoutMs?: number): Promise<boolean> {
-    warnOfTimeout("SharedEvent.wait: timeoutMs", timeoutMs);
+    checkTimeoutType("SharedEvent.wait: timeoutMs", timeoutMs);
     return this.#waiting.enter(this.#waiting.request(), { timeoutMs, onTimeout });
   }
 
@@ -85,7 +88,7 @@ export class SharedEvent extends SharedObject {
    * @throws {MustNotBlockError} if the calling thread must not block.
    */
   waitSync(timeoutMs?: number): boolean {
-    warnOfTimeout("SharedEvent.waitSync: timeoutMs", timeoutMs);
+    checkTimeoutType("SharedEvent.waitSync: timeoutMs", timeoutMs);
     return this.#waiting.block("waitSync", this.#waiting.request(), { timeoutMs, onTimeout });
   }
 

@@ -10,7 +10,6 @@
  */
 
 import {
-  DONE,
   KIND,
   locationOf,
   mutex,
@@ -18,14 +17,14 @@ import {
   type SharedLocation,
 } from "../../workers/index.ts";
 import { RuntimeError } from "../errors.ts";
-import { ACQUIRE_RESTORE, ACQUIRE_RESTORE_SYNC, IS_OWNED, RELEASE_SAVE } from "../lockable.ts";
+import { IS_OWNED, RELEASE_SAVE } from "../lockable.ts";
 import { SharedLockable } from "./shared-lockable.ts";
 
 const plan = { kind: KIND.lock, words: mutex.MUTEX_WORDS };
 const steps = {
   acquire: mutex.lockMutex,
   release: mutex.unlockMutex,
-  depth: 0,
+  callerId: () => 0,
   reason: "Lock.acquire",
 } as const;
 
@@ -54,21 +53,12 @@ export class SharedLock extends SharedLockable {
    * @throws {RuntimeError} if it is not locked.
    */
   override release(): void {
-    if (this.releasing.take() !== DONE) throw new RuntimeError("release unlocked lock");
+    if (!this.tryRelease(1)) throw new RuntimeError("release unlocked lock");
   }
 
   /** Reports whether the lock is held. */
   override locked(): boolean {
     return this.word(mutex.OWNER) !== 0;
-  }
-
-  /**
-   * True if a thread died while it held the lock, until the next release. The thread that acquires the lock
-   * next can see it, and should expect the guarded state to be inconsistent. (In Python, the lock of a
-   * process that died stays locked.)
-   */
-  override get ownerDied(): boolean {
-    return this.word(mutex.OWNER_DIED) === 1;
   }
 
   override toString(): string {
@@ -87,14 +77,6 @@ export class SharedLock extends SharedLockable {
   override [RELEASE_SAVE](): number {
     this.release();
     return 1;
-  }
-
-  override async [ACQUIRE_RESTORE](): Promise<void> {
-    await this.acquire();
-  }
-
-  override [ACQUIRE_RESTORE_SYNC](): void {
-    this.acquireSync();
   }
 }
 

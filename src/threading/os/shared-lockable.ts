@@ -6,42 +6,57 @@ import { printAs } from "../../runtime/diagnostics/printing.ts";
 import { WaitQueue } from "../../runtime/waiter.ts";
 import {
   BlockingOp,
+  checkAdmitted,
+  DESPITE_POISON,
+  DONE,
   ImmediateOp,
+  isPoisoned,
   locationOf,
   type Plan,
+  PoisonedLockError,
+  repairLock,
   type SharedLocation,
   SharedObject,
   type Step,
   wordOf,
 } from "../../workers/index.ts";
 import {
-  type ACQUIRE_RESTORE,
-  type ACQUIRE_RESTORE_SYNC,
+  ACQUIRE_RESTORE,
+  ACQUIRE_RESTORE_SYNC,
   Held,
-  type IS_OWNED,
+  IS_OWNED,
   type RELEASE_SAVE,
 } from "../lockable.ts";
-import { checkLockTimeout } from "../timeout.ts";
+import { checkLockTimeout, isEndless } from "../timeout.ts";
 
 /** The steps of a kind of lock, with its parameters. */
 export interface LockSteps {
   readonly acquire: Step;
   readonly release: Step;
-  /** The depth that each acquire adds. */
-  readonly depth: 0 | 1;
+  /** Returns the id of the calling Thread, if the lock has an owner. */
+  readonly callerId: () => number;
   /** The wait reason, for reports. */
   readonly reason: string;
 }
 
+export const CHECK_MAY_BLOCK: unique symbol = Symbol("checkMayBlock");
+
 const onTimeout = () => false as const;
 
-/** A lock that a SharedCondition can use: a SharedLock or a SharedRLock. */
+/**
+ * A lock that a SharedCondition can use: a SharedLock or a SharedRLock.
+ *
+ * If an OS thread dies while it holds the lock, the lock is *poisoned*: every way to acquire it throws a PoisonedLockError until
+ * `repair` has succeeded. (In Python, the lock of a process that has died stays locked.)
+ */
 export abstract class SharedLockable extends SharedObject {
-  protected readonly acquiring: BlockingOp<Held | false>;
-  protected readonly releasing: ImmediateOp;
-  /** The thread that uses this handle. */
+  /** The number of the OS thread that uses this handle. @internal */
   protected readonly thread: number;
-  readonly #depth: 0 | 1;
+  /** The Threads of this OS thread that wait for the lock. @internal */
+  protected readonly waiting: WaitQueue;
+  readonly #acquiring: BlockingOp<Held | false>;
+  readonly #releasing: ImmediateOp;
+  readonly #callerId: () => number;
 
   static {
     printAs(this, String);
@@ -51,20 +66,32 @@ export abstract class SharedLockable extends SharedObject {
     super(at, plan);
     const { agent, address } = locationOf(this);
     this.thread = agent.thread.threadNumber;
-    this.#depth = steps.depth;
-    const queue = new WaitQueue(steps.reason, this);
-    this.acquiring = new BlockingOp<Held | false>(agent, address, queue, {
+    this.#callerId = steps.callerId;
+    this.waiting = new WaitQueue(steps.reason, this);
+    this.#acquiring = new BlockingOp<Held | false>(agent, address, this.waiting, {
       step: steps.acquire,
-      conclude: () => new Held(this),
+      conclude: (outcome) => {
+        checkAdmitted(this, outcome);
+        return new Held(this);
+      },
     });
-    this.releasing = new ImmediateOp(agent, address, steps.release);
+    this.#releasing = new ImmediateOp(agent, address, steps.release);
   }
 
-  #request(): number {
-    return this.acquiring.request(this.thread, this.#depth);
+  #request(depth = 1): number {
+    return this.#acquiring.request(this.thread, depth, this.#callerId());
   }
 
-  /** Acquires the lock, waiting while another thread holds it. */
+  /** Releases the lock `depth` times. Returns false if the caller may not. @internal */
+  protected tryRelease(depth: number): boolean {
+    return this.#releasing.take(this.thread, depth, this.#callerId()) === DONE;
+  }
+
+  /**
+   * Acquires the lock, waiting while another thread holds it.
+   *
+   * @throws {PoisonedLockError} (as a rejection) if a thread has died while it held the lock; see `repair`.
+   */
   acquire(): Promise<Held>;
   /**
    * Acquires the lock within `timeoutMs` milliseconds, or returns false. With `undefined` it waits without
@@ -75,7 +102,7 @@ export abstract class SharedLockable extends SharedObject {
   acquire(timeoutMs: number | undefined): Promise<Held | false>;
   async acquire(timeoutMs?: number): Promise<Held | false> {
     if (timeoutMs !== undefined) checkLockTimeout("acquire: timeoutMs", timeoutMs);
-    return this.acquiring.enter(this.#request(), { timeoutMs, onTimeout });
+    return this.#acquiring.enter(this.#request(), { timeoutMs, onTimeout });
   }
 
   /**
@@ -88,23 +115,41 @@ export abstract class SharedLockable extends SharedObject {
   acquireSync(timeoutMs: number | undefined): Held | false;
   acquireSync(timeoutMs?: number): Held | false {
     if (timeoutMs !== undefined) checkLockTimeout("acquireSync: timeoutMs", timeoutMs);
-    return this.acquiring.block("acquireSync", this.#request(), { timeoutMs, onTimeout });
+    if (isEndless(timeoutMs) && !this[IS_OWNED]()) this[CHECK_MAY_BLOCK]("acquireSync");
+    return this.#acquiring.block("acquireSync", this.#request(), { timeoutMs, onTimeout });
   }
 
   /** Acquires the lock if that is possible without waiting; returns false otherwise. */
   tryAcquire(): Held | false {
-    return this.acquiring.tryNow(this.#request(), onTimeout);
+    return this.#acquiring.tryNow(this.#request(), onTimeout);
   }
 
   /** Undoes one acquire. */
   abstract release(): void;
   /** Reports whether the lock is held. */
   abstract locked(): boolean;
-  /** True if a thread died while it held the lock, until the next release. */
-  abstract get ownerDied(): boolean;
   abstract override toString(): string;
 
-  /** Reads a word of the lock's shared memory. */
+  /** Whether the lock is poisoned: a thread has died while it held it, and no `repair` has succeeded since. */
+  get ownerDied(): boolean {
+    return isPoisoned(this);
+  }
+
+  /**
+   * Makes a poisoned lock usable again. It takes the lock, calls `fix` to restore the guarded state, removes the poison and
+   * releases the lock. If `fix` returns a promise, so does `repair`, and it holds the lock until that settles. If `fix` fails,
+   * the lock stays poisoned, and the error is passed on. Omit `fix` if the state needs no change.
+   *
+   * It never waits for the lock. It returns false, without calling `fix`, if the lock is not poisoned or is held, as by another
+   * repair. Either way, take the lock as usual afterwards.
+   */
+  repair(fix?: () => unknown): boolean | Promise<boolean> {
+    return repairLock(this, fix, () =>
+      this.#acquiring.tryNow(this.#request(DESPITE_POISON), onTimeout),
+    );
+  }
+
+  /** Reads a word of the lock's shared memory. @internal */
   protected word(offset: number): number {
     return wordOf(this, offset);
   }
@@ -113,8 +158,19 @@ export abstract class SharedLockable extends SharedObject {
   abstract [IS_OWNED](): boolean;
   /** Releases the lock completely, and returns how often it was acquired. */
   abstract [RELEASE_SAVE](): number;
-  /** Acquires the lock `depth` times. */
-  abstract [ACQUIRE_RESTORE](depth: number): Promise<void>;
+
+  /** Throws if a blocked OS thread could never get the lock. @internal */
+  [CHECK_MAY_BLOCK](_caller: string): void {}
+
+  /** Acquires the lock `depth` times, even if it is poisoned, and only then throws for that. */
+  async [ACQUIRE_RESTORE](depth: number): Promise<void> {
+    await this.#acquiring.enter(this.#request(depth * DESPITE_POISON));
+    if (this.ownerDied) throw new PoisonedLockError(this.describe());
+  }
+
   /** The same, but blocks the calling thread. */
-  abstract [ACQUIRE_RESTORE_SYNC](depth: number): void;
+  [ACQUIRE_RESTORE_SYNC](depth: number): void {
+    this.#acquiring.block("waitSync", this.#request(depth * DESPITE_POISON));
+    if (this.ownerDied) throw new PoisonedLockError(this.describe());
+  }
 }

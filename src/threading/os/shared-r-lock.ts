@@ -3,11 +3,12 @@
  *
  * Invariants:
  * - It has an owner exactly while its depth is above 0. Only the owner may release it.
- * - The owner is an OS thread, with everything that runs on it.
+ * - The owner is one Thread of one OS thread. Making or receiving the lock starts to track Threads (../identity.ts).
  */
 
+import { currentGoroutine } from "../../runtime/running.ts";
+import { isMainThread } from "../../runtime/threads.ts";
 import {
-  DONE,
   KIND,
   locationOf,
   registerShared,
@@ -15,23 +16,32 @@ import {
   type SharedLocation,
 } from "../../workers/index.ts";
 import { RuntimeError } from "../errors.ts";
-import { ACQUIRE_RESTORE, ACQUIRE_RESTORE_SYNC, IS_OWNED, RELEASE_SAVE } from "../lockable.ts";
-import { SharedLockable } from "./shared-lockable.ts";
+import { caller, track, untrackedAlive } from "../identity.ts";
+import { IS_OWNED, RELEASE_SAVE } from "../lockable.ts";
+import { CHECK_MAY_BLOCK, SharedLockable } from "./shared-lockable.ts";
+
+/** Returns the id of the calling Thread, in 32 bits. */
+function callerId(): number {
+  // A worker may receive the lock too late to track its target. While no other Thread is untracked, that must be the caller.
+  const unknown = isMainThread || currentGoroutine() !== null ? [] : untrackedAlive();
+  return ((unknown.length === 1 && unknown[0]) || caller()).id | 0;
+}
 
 const plan = { kind: KIND.rLock, words: rLock.R_LOCK_WORDS };
 const steps = {
   acquire: rLock.acquireRLock,
   release: rLock.releaseRLock,
-  depth: 1,
+  callerId,
   reason: "RLock.acquire",
 } as const;
 
 /**
- * A reentrant lock: the OS thread that holds it can acquire it again, and must release it as often as it
- * acquired it.
+ * A reentrant lock: the Thread that holds it can acquire it again, and must release it as often as it acquired it. It keeps
+ * apart both OS threads and the Threads of one OS thread. Like an RLock, it throws a ThreadIdentityError if it cannot tell
+ * which Thread is calling.
  *
- * Unlike an RLock, it does not keep apart the Threads or async functions of one OS thread: while one of them holds it,
- * the others can acquire and release it too. Use a SharedLock if they must exclude each other.
+ * While an OS thread blocks, none of its Threads can run. So `acquireSync` without a timeout, and a condition's `waitSync`,
+ * throw a RuntimeError if another Thread of the same OS thread holds the lock or waits for it.
  */
 export class SharedRLock extends SharedLockable {
   /**
@@ -40,6 +50,7 @@ export class SharedRLock extends SharedLockable {
    */
   constructor(at?: SharedLocation) {
     super(at, plan, steps);
+    track();
   }
 
   /**
@@ -52,7 +63,7 @@ export class SharedRLock extends SharedLockable {
   }
 
   #release(depth: number): void {
-    if (this.releasing.take(this.thread, depth) !== DONE) {
+    if (!this.tryRelease(depth)) {
       throw new RuntimeError("cannot release un-acquired lock");
     }
   }
@@ -60,11 +71,6 @@ export class SharedRLock extends SharedLockable {
   /** Reports whether the lock is held. */
   override locked(): boolean {
     return this.word(rLock.OWNER) !== 0;
-  }
-
-  /** True if a thread died while it held the lock, until the next release. */
-  override get ownerDied(): boolean {
-    return this.word(rLock.OWNER_DIED) === 1;
   }
 
   override toString(): string {
@@ -78,7 +84,7 @@ export class SharedRLock extends SharedLockable {
   }
 
   override [IS_OWNED](): boolean {
-    return this.word(rLock.OWNER) === this.thread;
+    return this.word(rLock.OWNER) === this.thread && this.word(rLock.GOROUTINE) === callerId();
   }
 
   override [RELEASE_SAVE](): number {
@@ -87,12 +93,13 @@ export class SharedRLock extends SharedLockable {
     return depth;
   }
 
-  override async [ACQUIRE_RESTORE](depth: number): Promise<void> {
-    await this.acquiring.enter(this.acquiring.request(this.thread, depth));
-  }
-
-  override [ACQUIRE_RESTORE_SYNC](depth: number): void {
-    this.acquiring.block("waitSync", this.acquiring.request(this.thread, depth));
+  /** @internal */
+  override [CHECK_MAY_BLOCK](method: string): void {
+    const isSiblings = this.word(rLock.OWNER) === this.thread && !this[IS_OWNED]();
+    if (!isSiblings && this.waiting.empty) return;
+    throw new RuntimeError(
+      `${method} would never return: another Thread of this OS thread ${isSiblings ? "holds" : "waits for"} ${this.describe()}, and cannot run while this one blocks; await the method without Sync`,
+    );
   }
 }
 

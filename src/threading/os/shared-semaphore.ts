@@ -29,7 +29,7 @@ import {
 import { checkCount } from "../checks.ts";
 import { ValueError } from "../errors.ts";
 import { Held } from "../lockable.ts";
-import { warnOfTimeout } from "../timeout.ts";
+import { checkTimeoutType } from "../timeout.ts";
 
 const onTimeout = () => false as const;
 
@@ -94,7 +94,7 @@ abstract class AnySemaphore extends SharedObject {
    */
   acquire(timeoutMs: number | undefined): Promise<Held | false>;
   acquire(timeoutMs?: number): Promise<Held | false> {
-    warnOfTimeout("SharedSemaphore.acquire: timeoutMs", timeoutMs);
+    checkTimeoutType("SharedSemaphore.acquire: timeoutMs", timeoutMs);
     return this.#acquiring.enter(this.#request(), { timeoutMs, onTimeout });
   }
 
@@ -106,7 +106,7 @@ abstract class AnySemaphore extends SharedObject {
   acquireSync(): Held;
   acquireSync(timeoutMs: number | undefined): Held | false;
   acquireSync(timeoutMs?: number): Held | false {
-    warnOfTimeout("SharedSemaphore.acquireSync: timeoutMs", timeoutMs);
+    checkTimeoutType("SharedSemaphore.acquireSync: timeoutMs", timeoutMs);
     return this.#acquiring.block("acquireSync", this.#request(), { timeoutMs, onTimeout });
   }
 

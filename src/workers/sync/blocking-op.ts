@@ -123,10 +123,10 @@ export class BlockingOp<T> {
   /**
    * Returns a waiter that requests `amount` for `requester`. The meaning of both depends on the kind of monitor.
    */
-  request(requester = 0, amount = 0): WaiterAddress {
+  request(requester = 0, amount = 0, goroutine = 0): WaiterAddress {
     const { thread } = this.#agent;
     const waiter = thread.waiter();
-    setRequest(thread.words, entryOf(waiter), requester, amount);
+    setRequest(thread.words, entryOf(waiter), requester, amount, goroutine);
     return waiter;
   }
 

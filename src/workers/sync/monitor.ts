@@ -55,9 +55,10 @@ const LAST_WOKEN = 2;
 /** The offset of the words that belong to the kind of monitor. */
 export const MONITOR_WORDS = 3;
 
-/** The words of a request that is not a value: how much is requested, and by whom. */
+/** The words of a request that is not a value: how much is requested, by whom, and by which of its goroutines. */
 const AMOUNT: number = VALUE;
 const REQUESTER: number = VALUE + 1;
+const GOROUTINE: number = VALUE + 2;
 
 /**
  * The outcome of a completed request. Outcomes below it are refusals or results, depending on the kind of
@@ -104,9 +105,16 @@ export function setRequest(
   entry: EntryAddress,
   requester: number,
   amount: number,
+  goroutine = 0,
 ): void {
+  words[entry + GOROUTINE] = goroutine;
   words[entry + AMOUNT] = amount;
   words[entry + REQUESTER] = requester;
+}
+
+/** For steps: returns the goroutine in the request. */
+export function goroutineOf(words: Int32Array, entry: EntryAddress): number {
+  return words[entry + GOROUTINE] as number;
 }
 
 /** For steps: returns the requested amount. */

@@ -9,21 +9,20 @@
  *   holds it.
  * - READERS is the sum of the holders' amounts. The requester in a reader's request is the address of its holder;
  *   in a writer's, the number of its thread.
- * - OWNER_DIED is 1 from the death of a writer until the next one unlocks. A reader that dies has changed
- *   nothing.
+ * - The death of a writer poisons it (poison.ts), for readers too. A reader that dies has changed nothing.
  */
 
 import type { EntryAddress, HolderAddress, MonitorAddress } from "../memory/addresses.ts";
-import { dequeue, firstOf, QUEUE_WORDS } from "../waiting/wait-queue.ts";
+import { firstOf, QUEUE_WORDS } from "../waiting/wait-queue.ts";
 import { giveBack, hold, holderOf, takeAll } from "./holders.ts";
-import { DONE, MONITOR_WORDS, requesterOf, wake } from "./monitor.ts";
+import { DONE, requesterOf, wake } from "./monitor.ts";
+import { dequeueAdmitted, isRefused, LOCK_WORDS, POISONED } from "./poison.ts";
 
 /** The number of the thread that has locked it for writing, or 0. */
-export const WRITER: number = MONITOR_WORDS;
+export const WRITER: number = LOCK_WORDS;
 /** The number of readers that hold the lock. */
 export const READERS: number = WRITER + 1;
-export const OWNER_DIED: number = READERS + 1;
-export const HOLDERS: number = OWNER_DIED + 1;
+export const HOLDERS: number = READERS + 1;
 export const WAITING_WRITERS: number = HOLDERS + 1;
 export const WAITING_READERS: number = WAITING_WRITERS + QUEUE_WORDS;
 
@@ -34,6 +33,7 @@ export const NOT_LOCKED = -1;
 
 export function lockForWriting(words: Int32Array, rw: MonitorAddress, entry: EntryAddress): number {
   if (words[rw + WRITER] !== 0 || words[rw + READERS] !== 0) return rw + WAITING_WRITERS;
+  if (isRefused(words, rw, entry)) return POISONED;
   words[rw + WRITER] = requesterOf(words, entry);
   return DONE;
 }
@@ -41,13 +41,13 @@ export function lockForWriting(words: Int32Array, rw: MonitorAddress, entry: Ent
 /** Unlocks after writing. Waiting readers go on or, if there are none, the next writer. */
 export function unlockWriter(words: Int32Array, rw: MonitorAddress): number {
   if (words[rw + WRITER] === 0) return NOT_LOCKED;
-  words[rw + OWNER_DIED] = 0;
   endWriting(words, rw);
   return DONE;
 }
 
 export function lockForReading(words: Int32Array, rw: MonitorAddress, entry: EntryAddress): number {
   if (holdsBackReaders(words, rw)) return rw + WAITING_READERS;
+  if (isRefused(words, rw, entry)) return POISONED;
   admit(words, rw, requesterOf(words, entry));
   return DONE;
 }
@@ -75,7 +75,6 @@ export function recoverRWMutex(words: Int32Array, rw: MonitorAddress, dead: numb
     words[rw + READERS] = (words[rw + READERS] as number) - takeAll(words, holder);
   }
   if (words[rw + WRITER] === dead) {
-    words[rw + OWNER_DIED] = 1;
     endWriting(words, rw);
   } else if (words[rw + WRITER] === 0 && words[rw + READERS] === 0) {
     admitWriter(words, rw);
@@ -99,16 +98,18 @@ function admit(words: Int32Array, rw: MonitorAddress, holder: HolderAddress): vo
 }
 
 function admitReaders(words: Int32Array, rw: MonitorAddress): void {
-  const queue = rw + WAITING_READERS;
-  for (let entry = dequeue(words, queue); entry !== 0; entry = dequeue(words, queue)) {
+  for (;;) {
+    const entry = dequeueAdmitted(words, rw, rw + WAITING_READERS);
+    if (entry === 0) return;
     admit(words, rw, requesterOf(words, entry));
     wake(words, rw, entry, DONE);
   }
 }
 
 function admitWriter(words: Int32Array, rw: MonitorAddress): void {
-  const next = dequeue(words, rw + WAITING_WRITERS);
-  if (next === 0) return;
+  const next = dequeueAdmitted(words, rw, rw + WAITING_WRITERS);
+  // Readers may have waited only for writers that the poison has refused.
+  if (next === 0) return admitReaders(words, rw);
   words[rw + WRITER] = requesterOf(words, next);
   wake(words, rw, next, DONE);
 }

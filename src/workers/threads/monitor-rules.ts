@@ -22,6 +22,8 @@ export interface Rule {
   readonly queues: readonly number[];
   /** Called under the lock. Reports whether the thread numbered `thread` holds anything that `recover` would release. */
   readonly isHeld?: (words: Int32Array, monitor: MonitorAddress, thread: number) => boolean;
+  /** Called under the lock. Reports whether the thread holds it for writing, so that its death poisons it. */
+  readonly poisons?: Rule["isHeld"];
   /** Called under the lock, after the dead thread's waits were removed from `queues`. `waits` is how many there were. */
   readonly recover?: (
     words: Int32Array,
@@ -57,12 +59,14 @@ const ofQueue: Rule = {
 const ofMutex: Rule = {
   queues: [mutex.WAITING],
   isHeld: (words, at, thread) => words[at + mutex.OWNER] === thread,
+  poisons: (words, at, thread) => words[at + mutex.OWNER] === thread,
   recover: mutex.recoverMutex,
 };
 
 const ofRLock: Rule = {
   queues: [rLock.WAITING],
   isHeld: (words, at, thread) => words[at + rLock.OWNER] === thread,
+  poisons: (words, at, thread) => words[at + rLock.OWNER] === thread,
   recover: rLock.recoverRLock,
 };
 
@@ -70,6 +74,7 @@ const ofRWMutex: Rule = {
   queues: [rw.WAITING_READERS, rw.WAITING_WRITERS],
   isHeld: (words, at, thread) =>
     words[at + rw.WRITER] === thread || holdsAny(words, at + rw.HOLDERS, thread),
+  poisons: (words, at, thread) => words[at + rw.WRITER] === thread,
   recover: rw.recoverRWMutex,
 };
 

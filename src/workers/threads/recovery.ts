@@ -4,8 +4,9 @@
  * waiting/death.ts.
  *
  * Invariants:
- * - Afterwards, the dead thread is in no queue and has no locks and no references. Whatever it held has
- *   passed, in one step, to the waiter that has waited longest. Every other thread has been sent a notice, so
+ * - Afterwards, the dead thread is in no queue and has no locks and no references. Whatever it held was
+ *   released in one step, and the locks under which it may have written are poisoned (sync/poison.ts).
+ *   Every other thread has been sent a notice, so
  *   that it ends its own lost waits.
  * - Its waiters are freed, with the values of those that were parked. One that another thread is about to deliver comes to
  *   this thread instead, which frees it then. Those in the queues of a broken monitor are lost.
@@ -29,6 +30,7 @@ import {
   startedBy,
 } from "../memory/thread-records.ts";
 import { attempt, DONE, outcomeOf } from "../sync/monitor.ts";
+import { IS_POISONED } from "../sync/poison.ts";
 import { deliverNotice, forwardDeliveries } from "../waiting/parker.ts";
 import {
   ARMED,
@@ -91,6 +93,8 @@ function recoverAt(
     for (const offset of rule.queues)
       for (const entry of removeAllOf(words, monitor + offset, recordOf(words, dead)))
         removed.push([entry, offset]);
+    if (rule.poisons?.(words, monitor, dead) && !wasHandedUnseen(words, monitor, parked.keys()))
+      words[monitor + IS_POISONED] = 1;
     rule.recover?.(words, monitor, dead, removed.length);
     return DONE;
   };
@@ -98,6 +102,22 @@ function recoverAt(
   for (const [entry, offset] of removed)
     if (!parked.has(words[entry + WAITER] as number)) rule.discard?.(agent, entry, offset);
   return isIntact;
+}
+
+/**
+ * Reports whether the lock at `monitor` was handed to a waiter that its thread never resumed. That is usual for a cancelled
+ * call: its worker still waits in the queue until it has really stopped.
+ */
+function wasHandedUnseen(
+  words: Int32Array,
+  monitor: MonitorAddress,
+  parked: Iterable<WaiterAddress>,
+): boolean {
+  return [...parked].some((waiter) => {
+    const winner = winnerOf(words, waiter);
+    if (winner < 0 || outcomeOf(words, waiter) !== DONE) return false;
+    return lockOf(Math.abs(words[entryOf(waiter, winner) + QUEUE] as number)) === monitor;
+  });
 }
 
 function discardValues(

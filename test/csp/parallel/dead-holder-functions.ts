@@ -91,3 +91,8 @@ export const stayInsideOnChild = parallel(
     await thread.join();
   },
 );
+
+export const waitFor = parallel(import.meta.url, (mutex: SharedMutex) => {
+  mutex.lockSync();
+  for (;;);
+});

@@ -2,12 +2,19 @@
 // @module-tag slow-platform
 
 import { afterEach, expect, it, vi } from "vitest";
-import { SharedMutex, sharedChan, shutdown } from "../../../src/csp/parallel/index.ts";
-import { forgetLocks, KINDS, stayInsideOnChild } from "./dead-holder-functions.ts";
+import {
+  PoisonedLockError,
+  SharedMutex,
+  sharedChan,
+  shutdown,
+} from "../../../src/csp/parallel/index.ts";
+import { wordOf } from "../../../src/workers/index.ts";
+import { WAITING } from "../../../src/workers/sync/mutex.ts";
+import { forgetLocks, KINDS, stayInsideOnChild, waitFor } from "./dead-holder-functions.ts";
 
 afterEach(shutdown);
 
-it("releases each kind of lock, although the worker has collected its handle", async () => {
+it("releases or poisons each kind of lock, although the worker has collected its handle", async () => {
   const [channel, stop] = [sharedChan<unknown>(), new AbortController()];
   const call = forgetLocks.until(stop.signal, channel);
   const locks = Object.values(KINDS).map((kind) => [kind, kind.make()] as const);
@@ -15,7 +22,14 @@ it("releases each kind of lock, although the worker has collected its handle", a
   expect(await channel.recv()).toEqual(Object.keys(KINDS));
   stop.abort("enough");
   await expect(call).rejects.toBe("enough");
-  for (const [{ take, follow = take }, lock] of locks) await follow(lock);
+  const poisoned: string[] = [];
+  for (const [at, [{ take, follow = take }, lock]] of locks.entries()) {
+    await Promise.resolve(follow(lock)).catch((error) => {
+      expect(error).toBeInstanceOf(PoisonedLockError);
+      poisoned.push(Object.keys(KINDS)[at] as string);
+    });
+  }
+  expect(poisoned).toEqual(["mutex", "writer", "lock", "rLock"]);
 });
 
 it("lets a thread that the worker has started finish its operation", async () => {
@@ -30,4 +44,15 @@ it("lets a thread that the worker has started finish its operation", async () =>
   Atomics.notify(words, 1);
   await shutdown();
   expect(mutex.tryLock()).toBe(true);
+});
+
+it("does not poison a mutex that the worker only waits for, although it is handed over", async () => {
+  const [mutex, stop] = [new SharedMutex(), new AbortController()];
+  await mutex.lock();
+  const call = waitFor.until(stop.signal, mutex).catch(() => {});
+  await vi.waitUntil(() => wordOf(mutex, WAITING) !== 0, 50_000);
+  stop.abort();
+  mutex.unlock();
+  await Promise.all([call, mutex.lock()]);
+  expect(mutex.ownerDied).toBe(false);
 });

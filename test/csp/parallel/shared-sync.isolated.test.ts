@@ -7,6 +7,7 @@ import {
   AtomicInt64,
   GOMAXPROCS,
   NotAnIntegerError,
+  PoisonedLockError,
   SharedCond,
   SharedMutex,
   SharedOnce,
@@ -234,31 +235,24 @@ describe("sent to another thread and back,", () => {
 });
 
 describe("after the death of a thread", { tags: "slow-platform" }, () => {
-  it("its mutex passes to the next waiter, and ownerDied is true", async () => {
+  it("its mutex is poisoned until it is repaired", async () => {
     const mutex = new SharedMutex();
     await mutex.lock();
     const dying = worker.exitHoldingMutex(mutex);
     mutex.unlock();
     await expect(dying).rejects.toThrow(WorkerDiedError);
-    {
-      using _ = await mutex.lock();
-      expect(mutex.ownerDied).toBe(true);
-    }
+    await expect(mutex.lock()).rejects.toThrow(PoisonedLockError);
+    expect(mutex.repair()).toBe(true);
     using _ = await mutex.lock();
     expect(mutex.ownerDied).toBe(false);
   });
 
-  it("an RWMutex that it had locked for writing is free, and ownerDied is true", async () => {
+  it("an RWMutex that it had locked for writing is poisoned until it is repaired", async () => {
     const rw = new SharedRWMutex();
     await expect(worker.exitWriting(rw)).rejects.toThrow(WorkerDiedError);
-    {
-      using _ = await rw.rLock();
-      expect(rw.ownerDied).toBe(true);
-    }
-    {
-      using _ = await rw.lock();
-      expect(rw.ownerDied).toBe(true);
-    }
+    await expect(rw.rLock()).rejects.toThrow(PoisonedLockError);
+    await expect(rw.lock()).rejects.toThrow(PoisonedLockError);
+    expect(rw.repair()).toBe(true);
     expect(rw.ownerDied).toBe(false);
   });
 
@@ -345,8 +339,9 @@ describe("after the death of a thread", { tags: "slow-platform" }, () => {
       await shutdown();
       expect(await Promise.all(calls)).toEqual(Array(3).fill("ShutdownError"));
       for (const result of await settled) {
-        // The object is unusable if a worker held its internal lock.
-        if (result.status === "rejected") expect(result.reason).toBeInstanceOf(WorkerDiedError);
+        // The object is unusable if a worker held its internal lock, and poisoned if a worker held the mutex.
+        if (result.status === "rejected")
+          expect([WorkerDiedError, PoisonedLockError]).toContain(result.reason.constructor);
       }
     }
   });

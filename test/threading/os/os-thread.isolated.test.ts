@@ -17,6 +17,7 @@ import {
   CannotCrossError,
   NotPortableError,
   OsThread,
+  PoisonedLockError,
   portable,
   SharedBarrier,
   SharedBoundedSemaphore,
@@ -243,13 +244,11 @@ describe("when a thread dies", { tags: "slow-platform" }, () => {
   it.each([
     ["SharedLock", () => new SharedLock()],
     ["SharedRLock", () => new SharedRLock()],
-  ])("a %s that it held goes to the next waiter, which sees ownerDied", async (_name, make) => {
+  ])("a %s that it held is poisoned until it is repaired", async (_name, make) => {
     const lock = make();
     await runUntilDeath(new OsThread({ target: targets.exitHolding, args: [lock] }));
-    {
-      using _ = await lock.acquire();
-      expect(lock.ownerDied).toBe(true);
-    }
+    await expect(lock.acquire()).rejects.toThrow(PoisonedLockError);
+    expect(lock.repair()).toBe(true);
     using _ = lock.acquireSync();
     expect(lock.ownerDied).toBe(false);
   });

@@ -11,7 +11,6 @@ import {
   NotPortableError,
   ProcessPoolExecutor,
 } from "../../../src/threading/os/index.ts";
-import { spyOnWarnings } from "../../runtime/warnings.ts";
 import { captureStderr } from "../capture-stderr.ts";
 import * as calls from "./calls.ts";
 import { initializeLate } from "./slow-initializer.ts";
@@ -31,10 +30,9 @@ describe("a ProcessPoolExecutor", () => {
     expect(unsupported).toMatchObject({ name: "CannotCrossError" });
   });
 
-  it("warns that a signal is not shared without goroutine-kit/parallel", async () => {
-    const warn = spyOnWarnings();
-    await pool.submit(calls.resolveTo, new AbortController().signal).result();
-    expect(warn.mock.calls[0]?.[0]).toContain('import "goroutine-kit/parallel" on both threads');
+  it("shares a signal without goroutine-kit/parallel", async () => {
+    const { signal } = new AbortController();
+    expect(await pool.submit(calls.resolveTo, signal).result()).toBe(signal);
   });
 
   it("rejects a function or argument that cannot be sent", () => {

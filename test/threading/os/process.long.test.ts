@@ -31,6 +31,11 @@ describe("a process", () => {
     expect(await run("no-main")).toEqual({ status: 0, stdout: "went on\n", stderr: "" });
   });
 
+  it("passes signals on without goroutine-kit/parallel", async () => {
+    const stdout = "false false\nE_ENOUGH E_ENOUGH true\nE_EARLY\n";
+    expect(await run("signals")).toEqual({ status: 0, stdout, stderr: "" });
+  });
+
   it("ends if a thread dies while the main thread is blocked until its end", async () => {
     const { status, stdout, stderr } = await run("dies");
     expect([status, stdout]).toEqual([0, "alive: false\n"]);

@@ -1,22 +1,19 @@
 // The differences between local and shared objects that docs/shared-objects.md lists, and mixes of the two.
 
 import { expect, it } from "vitest";
+import { SharedOnce, SharedWaitGroup } from "../../../src/csp/parallel/index.ts";
 import { Condition, Lock, RLock, withLock } from "../../../src/threading/index.ts";
 import { packArguments } from "../../../src/threading/os/arguments.ts";
 import {
   SharedBarrier,
   SharedCondition,
+  SharedEvent,
   SharedLock,
+  SharedQueue,
   SharedRLock,
 } from "../../../src/threading/os/index.ts";
 import { spyOnWarnings } from "../../runtime/warnings.ts";
-import { Bunch } from "../bunch.ts";
 import { local } from "../variants.ts";
-
-it("a SharedRLock does not keep the Threads of one OS thread apart", async () => {
-  const lock = new SharedRLock();
-  await new Bunch(2, () => expect(lock.tryAcquire()).toBeTruthy()).join();
-});
 
 it("the default lock of a SharedCondition is not reentrant", async () => {
   const condition = new SharedCondition();
@@ -67,4 +64,17 @@ it.each([
   expect(warn.mock.calls.map(([text]) => text)).toEqual([
     expect.stringContaining(`use Shared${name} from`),
   ]);
+});
+
+it.each<[string, () => unknown]>([
+  ["SharedWaitGroup: an extra", () => new SharedWaitGroup(2 as never)],
+  ["SharedOnce: an extra", () => new SharedOnce((() => {}) as never)],
+  ["SharedEvent: an extra", () => new SharedEvent(true as never)],
+  ["SharedBarrier: timeoutMs", () => new SharedBarrier(2, true as never)],
+  ["acquireSync: timeoutMs", () => new SharedLock().acquireSync(true as never)],
+  ["waitSync: timeoutMs", () => new SharedEvent().waitSync(null as never)],
+  ["getSync: timeoutMs", () => new SharedQueue().getSync(false as never)],
+])("like its local twin, it refuses with a TypeError: %s", (subject, mistake) => {
+  expect(mistake).toThrow(TypeError);
+  expect(mistake).toThrow(subject);
 });

@@ -7,7 +7,9 @@ import {
   getIdent,
   RuntimeError,
   SystemExit,
+  sleep,
   Thread,
+  withLock,
 } from "../../../src/threading/index.ts";
 import {
   portable,
@@ -89,3 +91,25 @@ export const exitAtBarrier = portable(
 );
 
 export const nothing = portable(import.meta.url, () => {});
+
+/** Receives a lock after its first await, and counts to 20 under it together with another Thread. */
+export const countWithSibling = portable(
+  import.meta.url,
+  async (locks: SharedQueue<SharedRLock>, totals: SharedQueue<number>) => {
+    let total = 0;
+    await totals.put(total);
+    const lock = await locks.get();
+    const add = async () => {
+      const before = total;
+      await sleep(0);
+      total = before + 1;
+    };
+    const count = async () => {
+      for (let n = 0; n < 10; n++) await withLock(lock, add);
+    };
+    const sibling = new Thread({ target: count });
+    sibling.start();
+    await Promise.all([count(), sibling.join()]);
+    await totals.put(total);
+  },
+);

@@ -43,6 +43,13 @@ const mutations: Readonly<Record<string, Mutation>> = {
     replacement: "if (words[mutex + OWNER] === dead) return;",
     fault: /dead owner/,
   },
+  "a poisoned mutex is handed to a waiter": {
+    program: "a thread dies while it holds a mutex",
+    file: "sync/mutex.ts",
+    original: "dequeueAdmitted(words, mutex, mutex + WAITING)",
+    replacement: "dequeueAdmitted(words, 0, mutex + WAITING)",
+    fault: /dead owner's change/,
+  },
   "the waiters of a dead thread stay in the queue": {
     program: "a thread dies while it waits for a mutex",
     file: "waiting/wait-queue.ts",
@@ -197,7 +204,7 @@ const mutations: Readonly<Record<string, Mutation>> = {
   "a reentrant lock admits every thread": {
     program: "three threads acquire a reentrant lock",
     file: "sync/r-lock.ts",
-    original: "if (owner !== 0 && owner !== requesterOf(words, entry)) return lock + WAITING;",
+    original: "if (words[lock + OWNER] !== 0) return lock + WAITING;",
     replacement: "",
     fault: /counted|not owned/,
   },

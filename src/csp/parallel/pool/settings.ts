@@ -1,7 +1,7 @@
 /** `configureWorkers`, and the settings that it stores for the pool. */
 
 import { describe, setting } from "../../../runtime/describe.ts";
-import { type Known, warnOfUnknown } from "../../../runtime/options.ts";
+import { checkKnown, type Known } from "../../../runtime/options.ts";
 import { isMainThread, isPreloading } from "../../../runtime/threads.ts";
 import {
   type ResourceLimits,
@@ -91,5 +91,5 @@ function checkedLimits(limits: ResourceLimits | undefined): ResourceLimits | und
 export function checkOptions<T>(caller: string, name: string, options: T, known: Known<T>): void {
   if (typeof options !== "object" || options === null)
     throw new TypeError(`${caller}: ${name} must be an object, but got ${describe(options)}`);
-  warnOfUnknown(caller, options, known);
+  checkKnown(caller, options, known);
 }

@@ -2,7 +2,8 @@
  * Go's sync.Cond, shared between threads. Its algorithm is in workers/sync/condition.ts.
  *
  * Invariants:
- * - A goroutine holds the locker before it waits and when it goes on, however the wait ended.
+ * - A goroutine holds the locker before it waits and when it goes on, however the wait ended. So it takes even a poisoned
+ *   locker again, and only then throws.
  * - A waiter joins the queue before it unlocks the locker, so it misses no later signal.
  * - `signal` wakes the goroutine that has waited longest; one that begins to wait later never takes its
  *   place.
@@ -19,14 +20,15 @@ import {
   ImmediateOp,
   KIND,
   locationOf,
+  PoisonedLockError,
   registerShared,
   SharedLocation,
   SharedObject,
 } from "../../../workers/index.ts";
 import { steps } from "../../sync/call.ts";
 import { NotALockerError } from "../../sync/errors.ts";
-import { LOCKING, WAITING, type Waitable } from "../../sync/operations.ts";
-import { type SharedLocker, SharedMutex } from "./mutex.ts";
+import { WAITING, type Waitable } from "../../sync/operations.ts";
+import { RELOCKING, type Relocking, type SharedLocker, SharedMutex } from "./mutex.ts";
 import { ReadSide, SharedRWMutex } from "./rw-mutex.ts";
 
 /** The address of the locker, and whether it is the read side of an RWMutex. */
@@ -77,6 +79,8 @@ export class SharedCond extends SharedObject implements Waitable {
    *
    * @param cancel ends the wait: `L` is locked again, and then the promise rejects with the signal's reason.
    *   A `signal` never goes to a cancelled wait.
+   * @throws {PoisonedLockError} (as a rejection) if a thread has died meanwhile while it held `L`. `L` is locked again
+   *   then too, so unlock it before you call its `repair`.
    * @throws (as a rejection) what `L.unlock` throws if `L` is not locked.
    */
   async wait(cancel?: Cancel): Promise<void> {
@@ -86,7 +90,11 @@ export class SharedCond extends SharedObject implements Waitable {
     try {
       await this.#waiting.enter(this.#waiting.request(), { cancel, queued: unlock });
     } finally {
-      if (unlock.isDone) await this.L.lock();
+      if (unlock.isDone) {
+        const { op, request } = this.#relocking();
+        await op.enter(request());
+        this.#checkPoison();
+      }
     }
   }
 
@@ -102,7 +110,11 @@ export class SharedCond extends SharedObject implements Waitable {
     try {
       this.#waiting.block("waitSync", this.#waiting.request(), { queued: unlock });
     } finally {
-      if (unlock.isDone) this.L.lockSync();
+      if (unlock.isDone) {
+        const { op, request } = this.#relocking();
+        op.block("waitSync", request());
+        this.#checkPoison();
+      }
     }
   }
 
@@ -129,8 +141,21 @@ export class SharedCond extends SharedObject implements Waitable {
     try {
       yield* this.#waiting.operation(() => this.#waiting.request(), { cancel, queued: unlock });
     } finally {
-      if (unlock.isDone) yield* this.L[LOCKING]();
+      if (unlock.isDone) {
+        const { op, request } = this.#relocking();
+        yield* op.operation(request);
+        this.#checkPoison();
+      }
     }
+  }
+
+  #relocking(): Relocking {
+    return (this.L as SharedMutex | SharedRWMutex | ReadSide)[RELOCKING]();
+  }
+
+  #checkPoison(): void {
+    const { whole } = partOf(this.L);
+    if (whole.ownerDied) throw new PoisonedLockError(whole.describe());
   }
 
   /**

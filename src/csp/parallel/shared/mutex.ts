@@ -14,12 +14,16 @@ import type { Operation } from "../../../runtime/operation.ts";
 import { WaitQueue } from "../../../runtime/waiter.ts";
 import {
   BlockingOp,
+  checkAdmitted,
+  DESPITE_POISON,
   DONE,
   ImmediateOp,
+  isPoisoned,
   KIND,
   locationOf,
   mutex,
   registerShared,
+  repairLock,
   type SharedLocation,
   SharedObject,
   wordOf,
@@ -38,8 +42,18 @@ export interface SharedLocker extends Lockable {
   lockSync(): Guard;
   /** Unlocks, and hands the lock to the goroutine that has waited longest. */
   unlock(): void;
+  /** Makes the lock usable again after a thread has died while it held it; see {@link SharedMutex.repair}. */
+  repair(fix?: () => unknown): boolean | Promise<boolean>;
   /** Its name in reports. */
   describe(): string;
+}
+
+export const RELOCKING: unique symbol = Symbol("relocking");
+
+/** How a SharedCond takes its locker again after a wait, even if that is poisoned. */
+export interface Relocking {
+  readonly op: BlockingOp<Guard>;
+  readonly request: () => number;
 }
 
 const plan = { kind: KIND.mutex, words: mutex.MUTEX_WORDS };
@@ -47,6 +61,9 @@ const plan = { kind: KIND.mutex, words: mutex.MUTEX_WORDS };
 /**
  * A mutual exclusion lock for goroutines of all threads. Pass it to them as an argument or through a shared
  * channel. It is fair: goroutines get it in the order in which they came, whatever their thread.
+ *
+ * If a thread dies while it holds the mutex, as when `until` terminates it, the mutex is *poisoned*: every way to lock it throws a
+ * PoisonedLockError until {@link SharedMutex.repair} has succeeded.
  */
 export class SharedMutex extends SharedObject implements SharedLocker {
   readonly #locking: BlockingOp<Guard>;
@@ -67,13 +84,16 @@ export class SharedMutex extends SharedObject implements SharedLocker {
     this.#thread = agent.thread.threadNumber;
     this.#locking = new BlockingOp(agent, address, new WaitQueue("sync.Mutex.Lock", this), {
       step: mutex.lockMutex,
-      conclude: () => new Guard(this),
+      conclude: (outcome) => {
+        checkAdmitted(this, outcome);
+        return new Guard(this);
+      },
     });
     this.#unlocking = new ImmediateOp(agent, address, mutex.unlockMutex);
   }
 
-  #request(): number {
-    return this.#locking.request(this.#thread);
+  #request(amount = 0): number {
+    return this.#locking.request(this.#thread, amount);
   }
 
   /** Locks if that is possible without waiting. Returns whether it did. */
@@ -87,6 +107,7 @@ export class SharedMutex extends SharedObject implements SharedLocker {
    * `goroutine-kit/gen`.
    *
    * @param cancel ends the wait: the promise rejects with the signal's reason, and the lock is not held.
+   * @throws {PoisonedLockError} (as a rejection) if a thread has died while it held the lock; see `repair`.
    */
   lock(cancel?: Cancel): Promise<Guard> {
     return this.#locking.enter(this.#request(), { cancel });
@@ -114,12 +135,28 @@ export class SharedMutex extends SharedObject implements SharedLocker {
     if (this.#unlocking.take() !== DONE) throw new UnlockOfUnlockedMutexError();
   }
 
-  /**
-   * Whether a thread died while it held the lock. True until the next unlock, so the next holder can tell
-   * that the guarded state may be half changed. (POSIX reports EOWNERDEAD for robust mutexes.)
-   */
+  /** Whether the mutex is poisoned: a thread has died while it held it, and no `repair` has succeeded since. */
   get ownerDied(): boolean {
-    return wordOf(this, mutex.OWNER_DIED) === 1;
+    return isPoisoned(this);
+  }
+
+  /**
+   * Makes a poisoned lock usable again. It takes the lock, calls `fix` to restore the guarded state, removes the poison and
+   * releases the lock. If `fix` returns a promise, so does `repair`, and it holds the lock until that settles. If `fix` fails,
+   * the lock stays poisoned, and the error is passed on. Omit `fix` if the state needs no change.
+   *
+   * It never waits for the lock. It returns false, without calling `fix`, if the lock is not poisoned or is held, as by another
+   * repair. Either way, take the lock as usual afterwards.
+   */
+  repair(fix?: () => unknown): boolean | Promise<boolean> {
+    return repairLock(this, fix, () =>
+      this.#locking.tryNow(this.#request(DESPITE_POISON), () => false as const),
+    );
+  }
+
+  /** @internal */
+  [RELOCKING](): Relocking {
+    return { op: this.#locking, request: () => this.#request(DESPITE_POISON) };
   }
 
   describe(): string {

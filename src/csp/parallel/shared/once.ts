@@ -11,6 +11,7 @@
 import { warnOfCancel } from "../../../runtime/argument-kinds.ts";
 import { type Cancel, rejectionIfAborted } from "../../../runtime/cancellation/cancel.ts";
 import type { Operation, Parked } from "../../../runtime/operation.ts";
+import { refuseExtra } from "../../../runtime/options.ts";
 import { WaitQueue } from "../../../runtime/waiter.ts";
 import {
   BlockingOp,
@@ -19,7 +20,7 @@ import {
   locationOf,
   once,
   registerShared,
-  type SharedLocation,
+  SharedLocation,
   SharedObject,
 } from "../../../workers/index.ts";
 import { NotAFunctionError } from "../../errors.ts";
@@ -48,6 +49,8 @@ export class SharedOnce
    * @throws {SharedMemoryError} if the shared memory of the process is full.
    */
   constructor(at?: SharedLocation) {
+    if (new.target === SharedOnce && !(at instanceof SharedLocation))
+      refuseExtra("SharedOnce", at, "pass the function to do()");
     super(at, plan);
     const { agent, address } = locationOf(this);
     this.#thread = agent.thread.threadNumber;

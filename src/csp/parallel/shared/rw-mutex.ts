@@ -14,13 +14,17 @@ import type { Operation } from "../../../runtime/operation.ts";
 import { type WaitedOn, WaitQueue } from "../../../runtime/waiter.ts";
 import {
   BlockingOp,
+  checkAdmitted,
+  DESPITE_POISON,
   DONE,
   freeHolders,
   ImmediateOp,
+  isPoisoned,
   joinHolders,
   KIND,
   locationOf,
   registerShared,
+  repairLock,
   rwMutex,
   type SharedLocation,
   SharedObject,
@@ -29,11 +33,16 @@ import {
 import { RUnlockOfUnlockedRWMutexError, UnlockOfUnlockedRWMutexError } from "../../sync/errors.ts";
 import { Guard } from "../../sync/guard.ts";
 import { LOCKING, READ_LOCKING, type ReadLockable } from "../../sync/operations.ts";
-import type { SharedLocker } from "./mutex.ts";
+import { RELOCKING, type Relocking, type SharedLocker } from "./mutex.ts";
 
 const plan = { kind: KIND.rwMutex, words: rwMutex.RW_MUTEX_WORDS };
 
-/** A lock for many readers or one writer, for goroutines of all threads. As a locker it locks for writing. */
+/**
+ * A lock for many readers or one writer, for goroutines of all threads. As a locker it locks for writing.
+ *
+ * If a thread dies while it holds the lock for writing, the lock is poisoned like a {@link SharedMutex}, for readers too. The
+ * death of a reader only releases its share.
+ */
 export class SharedRWMutex extends SharedObject implements SharedLocker, ReadLockable {
   readonly #writing: BlockingOp<Guard>;
   readonly #unlocking: ImmediateOp;
@@ -59,14 +68,17 @@ export class SharedRWMutex extends SharedObject implements SharedLocker, ReadLoc
     this.#writing = new BlockingOp(agent, address, new WaitQueue("sync.RWMutex.Lock", this), {
       step: rwMutex.lockForWriting,
       withdrawn: rwMutex.writerWithdrawn,
-      conclude: () => new Guard(this),
+      conclude: (outcome) => {
+        checkAdmitted(this, outcome);
+        return new Guard(this);
+      },
     });
     this.#unlocking = new ImmediateOp(agent, address, rwMutex.unlockWriter);
     this.#readSide = new ReadSide(location, this);
   }
 
-  #request(): number {
-    return this.#writing.request(this.#thread);
+  #request(amount = 0): number {
+    return this.#writing.request(this.#thread, amount);
   }
 
   /** Locks for writing if that is possible without waiting. Returns whether it did. */
@@ -149,12 +161,21 @@ export class SharedRWMutex extends SharedObject implements SharedLocker, ReadLoc
     return this.#readSide;
   }
 
-  /**
-   * Whether a thread died while it held the lock for writing. True until the next `unlock`: the guarded state
-   * may be half changed.
-   */
+  /** Whether the lock is poisoned: a thread has died while it held it for writing, and no `repair` has succeeded since. */
   get ownerDied(): boolean {
-    return wordOf(this, rwMutex.OWNER_DIED) === 1;
+    return isPoisoned(this);
+  }
+
+  /** Makes a poisoned lock usable again, like {@link SharedMutex.repair}. It calls `fix` with the lock held for writing. */
+  repair(fix?: () => unknown): boolean | Promise<boolean> {
+    return repairLock(this, fix, () =>
+      this.#writing.tryNow(this.#request(DESPITE_POISON), () => false as const),
+    );
+  }
+
+  /** @internal */
+  [RELOCKING](): Relocking {
+    return { op: this.#writing, request: () => this.#request(DESPITE_POISON) };
   }
 
   describe(): string {
@@ -184,13 +205,16 @@ export class ReadSide implements SharedLocker, WaitedOn {
     this.#holder = joinHolders(agent, address, rwMutex.HOLDERS);
     this.#reading = new BlockingOp(agent, address, new WaitQueue("sync.RWMutex.RLock", this), {
       step: rwMutex.lockForReading,
-      conclude: () => new Guard(this),
+      conclude: (outcome) => {
+        checkAdmitted(rw, outcome);
+        return new Guard(this);
+      },
     });
     this.#unlocking = new ImmediateOp(agent, address, rwMutex.unlockReader);
   }
 
-  #request(): number {
-    return this.#reading.request(this.#holder);
+  #request(amount = 0): number {
+    return this.#reading.request(this.#holder, amount);
   }
 
   tryLock(): boolean {
@@ -207,6 +231,14 @@ export class ReadSide implements SharedLocker, WaitedOn {
 
   unlock(): void {
     if (this.#unlocking.take(this.#holder) !== DONE) throw new RUnlockOfUnlockedRWMutexError();
+  }
+
+  repair(fix?: () => unknown): boolean | Promise<boolean> {
+    return this.rw.repair(fix);
+  }
+
+  [RELOCKING](): Relocking {
+    return { op: this.#reading, request: () => this.#request(DESPITE_POISON) };
   }
 
   describe(): string {

@@ -10,6 +10,7 @@ import { warnOfCancel } from "../../../runtime/argument-kinds.ts";
 import type { Cancel } from "../../../runtime/cancellation/cancel.ts";
 import { printAs } from "../../../runtime/diagnostics/printing.ts";
 import type { Operation } from "../../../runtime/operation.ts";
+import { refuseExtra } from "../../../runtime/options.ts";
 import { GOEXIT } from "../../../runtime/panic.ts";
 import { WaitQueue } from "../../../runtime/waiter.ts";
 import {
@@ -20,7 +21,7 @@ import {
   KIND,
   locationOf,
   registerShared,
-  type SharedLocation,
+  SharedLocation,
   SharedObject,
   wordOf,
 } from "../../../workers/index.ts";
@@ -48,6 +49,8 @@ export class SharedWaitGroup extends SharedObject implements Waitable {
    * @throws {SharedMemoryError} if the shared memory of the process is full.
    */
   constructor(at?: SharedLocation) {
+    if (new.target === SharedWaitGroup && !(at instanceof SharedLocation))
+      refuseExtra("SharedWaitGroup", at, "call add(n) to set the counter");
     super(at, plan);
     const { agent, address } = locationOf(this);
     this.#waiting = new BlockingOp(agent, address, new WaitQueue("sync.WaitGroup.Wait", this), {

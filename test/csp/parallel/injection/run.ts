@@ -208,7 +208,13 @@ export class Run {
   /** Takes and releases each lock. Their holder must have stopped by then. */
   async takeLocks(): Promise<void> {
     const { mutex, rwMutex, semaphore } = this.locks;
-    const take = [() => mutex.lock(), () => rwMutex.lock(), () => semaphore.acquire()];
+    const lockMutex = () =>
+      mutex.lock().catch((error) => {
+        if (nameOf(error) !== "PoisonedLockError") throw error;
+        mutex.repair();
+        return mutex.lock();
+      });
+    const take = [lockMutex, () => rwMutex.lock(), () => semaphore.acquire()];
     const use = async (lock: () => Promise<Disposable>) => {
       const guard = await lock();
       for (const call of this.#calls)

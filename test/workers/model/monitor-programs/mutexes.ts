@@ -1,5 +1,6 @@
 // Programs on mutexes shared by threads.
 
+import { IS_POISONED } from "../../../../src/workers/sync/poison.ts";
 import {
   type Action,
   attempt,
@@ -48,6 +49,15 @@ function unlockedAndCounted(end: FinalState): string | null {
 const die: Action = ({ words }) => {
   Atomics.store(words, FLAG, 1);
 };
+const halfChange: Action = ({ words }) => {
+  Atomics.store(words, GUARDED, 1);
+};
+const lockAndLook: Action = (a) => {
+  if (lock(a) !== a.p.monitor.DONE) return "refused";
+  const seen = Atomics.load(a.words, GUARDED) === 0 ? "whole" : "half changed";
+  unlock(a);
+  return seen;
+};
 /** Waits in the queue, and dies before it is woken. */
 const waitAndDie: Action = (a) => {
   enqueue(a, a.p.mutex.lockMutex, a.t.threadNumber);
@@ -60,6 +70,7 @@ const recoverFromDeath: Action = (a) => {
     a,
     (words, monitor) => {
       a.p["wait-queue"].removeAllOf(words, monitor + a.p.mutex.WAITING, a.recordOf(1));
+      if (words[monitor + a.p.mutex.OWNER] === 1) words[monitor + IS_POISONED] = 1;
       a.p.mutex.recoverMutex(words, monitor, 1);
       return a.p.monitor.DONE;
     },
@@ -93,12 +104,13 @@ export const mutexes: Readonly<Record<string, Program>> = {
     check: unlockedAndCounted,
   },
   "a thread dies while it holds a mutex": {
-    threads: [[lock, die], [lockAndIncrement], [recoverFromDeath]],
+    threads: [[lock, halfChange, die], [lockAndLook], [recoverFromDeath]],
     maySleepAtEnd: true,
-    check: ({ results, asleep }) =>
-      results[2]?.[0] === "recovered" && asleep.length > 0
-        ? "a thread waits for the dead owner"
-        : null,
+    check({ results, asleep }) {
+      if (results[1]?.[0] === "half changed") return "a thread has seen the dead owner's change";
+      const isStuck = results[2]?.[0] === "recovered" && asleep.length > 0;
+      return isStuck ? "a thread waits for the dead owner" : null;
+    },
   },
   "a thread dies while it waits for a mutex": {
     threads: [[waitAndDie], [lockAndIncrement, lockAndIncrement], [recoverFromDeath]],
