@@ -7,6 +7,7 @@
  * - Any bytes give a value or a DamagedValueError, in time and memory proportional to their number.
  */
 
+import { explainSuppressedErrors } from "../../runtime/diagnostics/unreported-errors.ts";
 import { restoreClass } from "../../runtime/error-classes.ts";
 import { asNodeBuffer, copyOf, stringOf } from "../platform/bytes.ts";
 import { makeError, sentinelOf, setPart } from "./error-parts.ts";
@@ -415,6 +416,8 @@ class Graph {
       text(input.bytes[input.next++] as number),
       text(input.bytes[input.next++] as number),
     );
+    // Node's crash report shows neither half of such an error.
+    if (copy.name === "SuppressedError") explainSuppressedErrors();
     restoreClass(copy, text(input.bytes[input.next++] as number));
     const error = this.is(sentinelOf(kind) ?? copy);
     for (let left = count(); left > 0; left--)
