@@ -21,6 +21,11 @@ export function checkAdmitted(lock: SharedObject, outcome: Outcome): void {
  *
  * @param tryHold takes the lock despite the poison, if it is free.
  */
+export function repairLock<R>(
+  lock: SharedObject,
+  fix: (() => R) | undefined,
+  tryHold: () => Disposable | false,
+): R extends PromiseLike<unknown> ? Promise<boolean> | false : boolean;
 export function repairLock(
   lock: SharedObject,
   fix: (() => unknown) | undefined,

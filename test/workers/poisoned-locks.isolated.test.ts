@@ -41,7 +41,7 @@ function poisoned<L extends Lock>(lock: L): L {
   return lock;
 }
 
-function inGenerator(body: () => Iterable<never, unknown, unknown> | Generator<any>) {
+function inGenerator(body: () => unknown) {
   return new Promise((resolve, reject) => {
     go(function* () {
       try {
@@ -58,7 +58,7 @@ const waysToLock = (locker: SharedLocker) => [
   () => locker.lockSync(),
   () => locker.tryLock(),
   () => withLock(locker, () => expect.unreachable()),
-  () => inGenerator(() => gen.lock(locker) as never),
+  () => inGenerator(() => gen.lock(locker)),
 ];
 
 function waysToTake(lock: Lock): (() => unknown)[] {
@@ -99,7 +99,7 @@ describe.each<new () => Lock>([SharedMutex, SharedRWMutex, SharedLock, SharedRLo
       const lock = new Kind();
       const [theirs, die] = onOtherThread(lock);
       const held = await take(lock);
-      void take(theirs);
+      take(theirs).catch(expect.unreachable);
       held[Symbol.dispose]();
       expect(tryTake(lock)).toBe(false);
       die();
@@ -109,7 +109,7 @@ describe.each<new () => Lock>([SharedMutex, SharedRWMutex, SharedLock, SharedRLo
     it("is repaired once, under the lock, and others wait for that", async () => {
       const lock = poisoned(new Kind());
       const [theirs] = onOtherThread(lock);
-      const [late, finish] = [vi.fn(), vi.fn<() => void>()];
+      const [late, finish] = [vi.fn<() => void>(), vi.fn<() => void>()];
       const repaired = theirs.repair(
         () => new Promise<void>((resolve) => finish.mockImplementation(resolve)),
       );
@@ -133,7 +133,7 @@ describe.each<new () => Lock>([SharedMutex, SharedRWMutex, SharedLock, SharedRLo
         expect(take(lock)).rejects.toThrow(PoisonedLockError),
         expect(failing).rejects.toThrow("no backup"),
       ]);
-      void theirs.repair(() => new Promise(() => {}));
+      expect(theirs.repair(() => new Promise(() => {}))).toBeInstanceOf(Promise);
       die();
       expect(lock.repair()).toBe(true);
     });
@@ -148,7 +148,7 @@ describe("a wait for a condition takes its poisoned lock again, and then throws"
   };
   const forms = {
     await: (cond: SharedCond) => cond.wait(),
-    generator: (cond: SharedCond) => inGenerator(() => gen.wait(cond) as never),
+    generator: (cond: SharedCond) => inGenerator(() => gen.wait(cond)),
   };
 
   for (const [form, wait] of Object.entries(forms))

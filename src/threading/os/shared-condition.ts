@@ -122,7 +122,9 @@ export class SharedCondition extends SharedObject {
   }
 
   /** Makes the lock usable again after a thread has died while it held it; see {@link SharedLockable.repair}. */
-  repair(fix?: () => unknown): boolean | Promise<boolean> {
+  repair<R = void>(
+    fix?: () => R,
+  ): R extends PromiseLike<unknown> ? Promise<boolean> | false : boolean {
     return this.#lock.repair(fix);
   }
 

@@ -143,7 +143,9 @@ export abstract class SharedLockable extends SharedObject {
    * It never waits for the lock. It returns false, without calling `fix`, if the lock is not poisoned or is held, as by another
    * repair. Either way, take the lock as usual afterwards.
    */
-  repair(fix?: () => unknown): boolean | Promise<boolean> {
+  repair<R = void>(
+    fix?: () => R,
+  ): R extends PromiseLike<unknown> ? Promise<boolean> | false : boolean {
     return repairLock(this, fix, () =>
       this.#acquiring.tryNow(this.#request(DESPITE_POISON), onTimeout),
     );

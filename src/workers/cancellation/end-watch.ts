@@ -46,7 +46,7 @@ export class EndWatch {
     this.#address = address;
     this.#receiver = receiver;
     this.#waitFor(address);
-    collected ??= new FinalizationRegistry(EndWatch.#stop);
+    collected ??= new FinalizationRegistry((watch) => watch.#stop());
     collected.register(receiver() as Receiver, this, this);
   }
 
@@ -68,20 +68,20 @@ export class EndWatch {
     if (!this.#waits.delete(address)) return;
     const receiver = this.#receiver();
     if (receiver === undefined || endedOf(this.#agent, address) !== 0) {
-      EndWatch.#stop(this);
+      this.#stop();
       receiver?.catchUp();
       return;
     }
     for (const heir of heirsOf(this.#agent, address)) this.#waitFor(heir);
-    if (this.#waits.size === 0) EndWatch.#stop(this);
+    if (this.#waits.size === 0) this.#stop();
     else if (address === this.#address) this.listenersChanged(this.#kept !== undefined);
   }
 
-  static #stop(watch: EndWatch): void {
-    for (const stop of watch.#waits.values()) stop();
-    watch.#waits.clear();
-    watch.listenersChanged(false);
-    collected?.unregister(watch);
+  #stop(): void {
+    for (const stop of this.#waits.values()) stop();
+    this.#waits.clear();
+    this.listenersChanged(false);
+    collected?.unregister(this);
   }
 }
 

@@ -53,7 +53,10 @@ describe("while a sibling", () => {
   it("waits for it, the owner can enter again, but cannot block in a condition", async () => {
     const [lock, isWaiting] = [new SharedRLock(), new Event()];
     const held = await lock.acquire();
-    const sibling = new Bunch(1, () => Promise.all([withLock(lock, () => {}), isWaiting.set()]));
+    const sibling = new Bunch(1, () => {
+      isWaiting.set();
+      return withLock(lock, () => {});
+    });
     await isWaiting.wait();
     lock.acquireSync()[Symbol.dispose]();
     expect(() => new SharedCondition(lock).waitSync(1)).toThrow("this OS thread waits for");

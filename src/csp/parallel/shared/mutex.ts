@@ -43,7 +43,9 @@ export interface SharedLocker extends Lockable {
   /** Unlocks, and hands the lock to the goroutine that has waited longest. */
   unlock(): void;
   /** Makes the lock usable again after a thread has died while it held it; see {@link SharedMutex.repair}. */
-  repair(fix?: () => unknown): boolean | Promise<boolean>;
+  repair<R = void>(
+    fix?: () => R,
+  ): R extends PromiseLike<unknown> ? Promise<boolean> | false : boolean;
   /** Its name in reports. */
   describe(): string;
 }
@@ -148,7 +150,9 @@ export class SharedMutex extends SharedObject implements SharedLocker {
    * It never waits for the lock. It returns false, without calling `fix`, if the lock is not poisoned or is held, as by another
    * repair. Either way, take the lock as usual afterwards.
    */
-  repair(fix?: () => unknown): boolean | Promise<boolean> {
+  repair<R = void>(
+    fix?: () => R,
+  ): R extends PromiseLike<unknown> ? Promise<boolean> | false : boolean {
     return repairLock(this, fix, () =>
       this.#locking.tryNow(this.#request(DESPITE_POISON), () => false as const),
     );

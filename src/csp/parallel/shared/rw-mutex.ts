@@ -167,7 +167,9 @@ export class SharedRWMutex extends SharedObject implements SharedLocker, ReadLoc
   }
 
   /** Makes a poisoned lock usable again, like {@link SharedMutex.repair}. It calls `fix` with the lock held for writing. */
-  repair(fix?: () => unknown): boolean | Promise<boolean> {
+  repair<R = void>(
+    fix?: () => R,
+  ): R extends PromiseLike<unknown> ? Promise<boolean> | false : boolean {
     return repairLock(this, fix, () =>
       this.#writing.tryNow(this.#request(DESPITE_POISON), () => false as const),
     );
@@ -233,7 +235,9 @@ export class ReadSide implements SharedLocker, WaitedOn {
     if (this.#unlocking.take(this.#holder) !== DONE) throw new RUnlockOfUnlockedRWMutexError();
   }
 
-  repair(fix?: () => unknown): boolean | Promise<boolean> {
+  repair<R = void>(
+    fix?: () => R,
+  ): R extends PromiseLike<unknown> ? Promise<boolean> | false : boolean {
     return this.rw.repair(fix);
   }
 
