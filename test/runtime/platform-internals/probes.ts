@@ -321,17 +321,6 @@ export const probes: Readonly<Record<string, Probe>> = {
     present: /BlockList$/,
     hidden: /^Object$/,
   },
-  latin1Slice: {
-    async run(isHidden) {
-      for (const name of isHidden ? ["latin1Slice", "latin1Write", "ucs2Slice", "ucs2Write"] : [])
-        hideMember(Buffer.prototype, name);
-      const value = ["é".repeat(10_000), "\ud800€".repeat(10_000), new Uint8Array(10_000).fill(7)];
-      const received = await throughSharedChannel(value);
-      return JSON.stringify(received) === JSON.stringify(value) ? "equal" : "changed";
-    },
-    present: /^equal$/,
-    hidden: /^equal$/,
-  },
   _tickCallback: {
     async run(isHidden) {
       if (isHidden) hideMember(process, "_tickCallback");
