@@ -1,7 +1,14 @@
 /** The programs of worker pools. */
 
 import { fileURLToPath } from "node:url";
-import { callsOf, primesBy, programSetOf, splitSumBy, unevenBy } from "./program-set.ts";
+import {
+  type Abilities,
+  callsOf,
+  primesBy,
+  programSetOf,
+  splitSumBy,
+  unevenBy,
+} from "./program-set.ts";
 import { BATCH } from "./workload.ts";
 
 /** The options common to all pools. */
@@ -16,8 +23,8 @@ interface Pool {
   run(args: readonly unknown[]): Promise<number>;
 }
 
-/** Returns the programs of a library with such pools. */
-export function poolPrograms(makePool: (options: PoolOptions) => Pool) {
+/** Returns the programs of a library with such pools, and those of its `own`. */
+export function poolPrograms(makePool: (options: PoolOptions) => Pool, own: Abilities = {}) {
   const pools = new Map<number, Pool>();
   /**
    * Returns the pool with this many workers. A single worker takes several calls at once to avoid idle time. Several
@@ -41,6 +48,7 @@ export function poolPrograms(makePool: (options: PoolOptions) => Pool) {
       uneven: unevenBy((limit, part) => pool(2).run([limit, part])),
       splitSum: splitSumBy((numbers) => pool(1).run([numbers])),
       ...callsOf((n) => pool(1).run([n])),
+      ...own,
     },
     "a pool calls functions and has no channels",
   );

@@ -97,6 +97,10 @@ export function splitSumBy(onWorker: (numbers: Float64Array) => Promise<number>)
   };
 }
 
+export function numbersBelow(size: number): number[] {
+  return Array.from({ length: size }, (_, n) => n);
+}
+
 export function sumOf(numbers: readonly number[]): number {
   return numbers.reduce((sum, n) => sum + n, 0);
 }

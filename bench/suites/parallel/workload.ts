@@ -24,6 +24,7 @@ export interface Abilities {
   readonly cpu?: (workers: number) => Program;
   readonly uneven?: Program;
   readonly splitSum?: Program;
+  readonly mapped?: Program;
   readonly call?: Program;
   readonly calls?: Program;
 }
@@ -55,6 +56,11 @@ export const SELECT_CHANNELS = 4;
 export const CPU_PARTS = 16;
 /** In the uneven job, each long call is followed by this many short ones, whose limit is a tenth of its own. */
 export const SHORT_CALLS = 3;
+
+/** The number of concurrent calls of a map. */
+export const MAPPED_CALLS = 16;
+/** The first byte of the hash that each call of that map adds to its number. */
+const HASH_BYTE = 79;
 
 /** By default, a workload sends the numbers below its size, and finds that size itself. */
 function workload(
@@ -157,6 +163,13 @@ export const WORKLOADS = {
     unit: "ms",
     size: { kind: "fixed", full: 4_000_000, brief: 4_000_000, quick: 10_000, of: "numbers" },
     published: { rounds: 4, tables: { "fork-join": {} } },
+  }),
+  "map-context": workload("map on 2 workers, with a context for each call", {
+    programIn: ({ mapped }) => mapped,
+    isOfCalls: true,
+    programs: ["ours-async", "piscina"],
+    operation: `a map makes ${MAPPED_CALLS} calls at a time, each of which polls its own context and hashes 16 KiB; piscina runs under p-map, with a signal for each call`,
+    expected: (size) => sumBelow(size) + size * HASH_BYTE,
   }),
   call: workload("call to a warm worker", {
     programIn: ({ call }) => call,
