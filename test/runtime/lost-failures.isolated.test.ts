@@ -242,6 +242,7 @@ describe("a failure", () => {
     [[{ field: "name" }, new RangeError("age")], '[{field: "name"}, RangeError: age]'],
     [new Map([["name", new Set([1])]]), "Map {name: Set [1]}"],
     [new ApiFailure(), "ApiFailure {status: 429}"],
+    [new Proxy({}, { ownKeys: () => [0 as never] }), "an object without a text"],
     [new Response(null, { status: 503 }), "status: 503"],
     [cyclic, "{id: 7, self: {id: 7, self: {id: 7, self: ...}}}"],
     [Array.from({ length: 1e5 }, (_, n) => n), "10, 11, ...]"],

@@ -80,7 +80,7 @@ describe("an error that escapes a thread", () => {
   it.each([
     ["undefined", undefined, "thrown: undefined"],
     ["a string", "oops", "thrown: oops"],
-    ["an object without a prototype", Object.create(null), "thrown: an object without a text"],
+    ["an object without a prototype", Object.create(null), "thrown: {}"],
   ])("is reported if it is %s", async (_, thrown, text) => {
     await runToEnd(new FailingThread(thrown));
     expect(stderr()).toBe(`Exception in thread excepthook thread:\n${text}\n`);

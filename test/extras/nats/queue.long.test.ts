@@ -233,7 +233,7 @@ describe.skipIf(natsServer === null)("a queue on NATS", () => {
       ["{no JSON", 1, expect.stringContaining("SyntaxError")],
       ["1", 2, "AttemptsError: delivered 2 times and never acknowledged"],
       ["2", 1, "Error: no such account"],
-      ["3", 1, "an object without a text"],
+      ["3", 1, "{}"],
     ]);
     await emptied(queue);
   });
