@@ -99,5 +99,3 @@ export function requireMethods<T extends object>(
   const advice = hint ?? `it lacks ${missing.map(String).join("(), ")}()`;
   throw new TypeError(mustBe(subject, expected, value, advice));
 }
-
-export { requireFunction as expectFunction, requireMethods as expectMethods };

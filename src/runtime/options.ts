@@ -42,8 +42,6 @@ export function checkKnown<T>(caller: string, options: T, known: Known<T>): void
   }
 }
 
-export { checkKnown as warnOfUnknown };
-
 function reportUnknown(caller: string, options: object, name: string, known: object): void {
   // A user's own context may be passed as options, and its other fields are not misspelt options.
   if ("deadline" in options && "err" in options && "signal" in known) return;

@@ -36,8 +36,6 @@ export function checkArgs(subject: string, args: unknown): void {
   );
 }
 
-export { checkArgs as warnOfArgs };
-
 /** Checks the options of a `shutdown`. As a listener, it may also get a signal's name, an exit code, an event or an error. */
 export function checkShutdown<T>(
   caller: string,

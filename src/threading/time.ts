@@ -12,7 +12,7 @@ import { checkArgs } from "./checks.ts";
 import { NotCallableError, ValueError } from "./errors.ts";
 import { Event } from "./event.ts";
 import { Thread } from "./thread.ts";
-import { MILLISECONDS, onBehalfOf, parkFor } from "./timeout.ts";
+import { MILLISECONDS, parkFor } from "./timeout.ts";
 
 /**
  * Waits for `durationMs` milliseconds: Python's `time.sleep`. With 0 it only lets other threads run.
@@ -75,7 +75,7 @@ export class Timer<A extends readonly unknown[] = readonly []> extends Thread {
   }
 
   override async run(): Promise<void> {
-    await onBehalfOf("Timer: intervalMs", () => this.finished.wait(this.intervalMs));
+    await this.finished.wait(this.intervalMs);
     if (!this.finished.isSet()) await this.function(...(this.args as A));
     this.finished.set();
   }

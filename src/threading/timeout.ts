@@ -25,30 +25,17 @@ export function mayWait(timeoutMs: number): boolean {
 }
 
 export const MILLISECONDS = "a number of milliseconds";
-let outerSubject: string | undefined;
 
 /** Throws a TypeError for a timeout that is not a number, such as Python's `None` or `blocking`. `subject` is "function: argument". */
 export function checkTimeoutType(subject: string, timeoutMs: unknown): void {
   if (timeoutMs !== undefined && typeof timeoutMs !== "number")
-    requireNumber(outerSubject ?? subject, MILLISECONDS, timeoutMs, hintFor(timeoutMs));
+    requireNumber(subject, MILLISECONDS, timeoutMs, hintFor(timeoutMs));
 }
-
-export { checkTimeoutType as warnOfTimeout };
 
 function hintFor(timeoutMs: unknown): string | undefined {
   if (typeof timeoutMs === "boolean")
     return "there is no blocking argument, so pass only the timeout";
   return timeoutMs === null ? "omit it to wait without a limit" : undefined;
-}
-
-/** Calls `wait`, which passes a user's timeout on, so that an error names the argument that the user wrote. */
-export function onBehalfOf<T>(subject: string, wait: () => T): T {
-  outerSubject = subject;
-  try {
-    return wait();
-  } finally {
-    outerSubject = undefined;
-  }
 }
 
 /**

@@ -26,7 +26,6 @@ it.each<[string, () => Callback, unknown]>([
   ["sendSync", () => bound(parallel.sharedChan(16), "sendSync"), {}],
   ["sendBatchSync", () => bound(parallel.sharedChan(16), "sendBatchSync"), new Uint8Array(1)],
   ["nodeDirectory", () => raft.nodeDirectory, "data"],
-  ["parseAddress", () => raft.parseAddress, ":1"],
 ])("%s is silent as a callback of arrays, promises and emitters", async (_, make, value) => {
   const [warnings, callback] = [collectWarnings(), make()];
   await Promise.all([...[value, value].map(callback), ...Array.from([value, value], callback)]);

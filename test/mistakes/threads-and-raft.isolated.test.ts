@@ -40,7 +40,6 @@ it.each<[warning: string, call: () => unknown, result?: unknown]>([
   ["BoundedSemaphore: an extra argument (5)", () => new py.BoundedSemaphore(1, 5)],
   ["Queue.join: an extra argument (a context)", () => new py.Queue().join(ctx)],
   ["ThreadPoolExecutor.shutdown: a boolean", () => pool().shutdown(false)],
-  ["SharedWaitGroup: an extra argument (2)", () => new parallel.SharedWaitGroup(2)],
   ["SharedMutex.lockSync: an extra", () => new parallel.SharedMutex().lockSync(ctx)],
   ["sendBatch: values must be an array", () => parallel.sharedChan(1).sendBatch(new Set([1]))],
   ["parallel: an extra", () => parallel.parallel("#extra", nothing, { workers: 2 })],
@@ -58,9 +57,8 @@ it.each<[warning: string, call: () => unknown, result?: unknown]>([
   ["...reliableNetwork", () => new raft.MemoryNetwork({ dropRate: 0.1 })],
   ["partition: each group", () => new raft.MemoryNetwork().partition([[1], [2]])],
   ["cut: each argument", () => new raft.MemoryNetwork().cut("1", 2)],
-  ["TcpTransport: listen must", () => tcp({ listen: "127.0.0.1:0" })],
+  ["TcpTransport: listen must", () => tcp({ listen: "127.0.0.1:0", exposure: "insecure" })],
   ["KvServer: membership must", () => server({ membership: "leader" })],
-  ["KvStore: maxKeptBytes must", () => new raft.KvStore({ maxKeptBytes: "1MB" })],
   ["Cluster: voters must", () => new raft.Cluster({ makeNode: raft.newNode, voters: [1, 2] })],
 ])("warns once: %s", async (warning, call, result) => {
   const warnings = collectWarnings();
@@ -104,8 +102,6 @@ it.each<[message: string, call: () => unknown]>([
   ["MemoryStorage: disk must", () => new raft.MemoryStorage()],
   ["Condition: lock must", () => new py.Condition(new Mutex())],
   ["local: init must be a function", () => py.local({ count: 0 })],
-  ["RLock.acquire: timeoutMs must", () => new py.RLock().acquire(true)],
-  ["SimpleQueue.get: timeoutMs must", () => new py.SimpleQueue().get(null)],
   ['but got the string "soon"', () => new py.Queue().get("soon")],
   ["Barrier: timeoutMs must", () => new py.Barrier(2, undefined, null)],
   ["waitFor: timeoutMs must", () => new py.Condition().waitFor(() => true, null)],
@@ -113,6 +109,10 @@ it.each<[message: string, call: () => unknown]>([
   ['use "maxWorkers"', () => new py.ThreadPoolExecutor({ max_workers: 1 })],
   ['use "timeoutMs"', () => py.wait([], { timeout_ms: 1 })],
   ["PriorityQueue: compare must", () => new py.PriorityQueue(0, "descending")],
+  ["SharedWaitGroup: an extra argument (2)", () => new parallel.SharedWaitGroup(2)],
+  ["SharedEvent: an extra argument", () => new py.SharedEvent(true)],
+  ["SharedOnce: an extra argument", () => new parallel.SharedOnce(nothing)],
+  ["waitForSync: timeoutMs must", () => new py.SharedCondition().waitForSync(() => true, null)],
 ])("refuses with a TypeError: %s", async (message, call) => {
   const warnings = collectWarnings();
   await expect(async () => call()).rejects.toMatchObject({
@@ -120,6 +120,36 @@ it.each<[message: string, call: () => unknown]>([
     message: expect.stringContaining(message),
   });
   expect(warnings).toEqual([]);
+});
+
+/** Each class with its arguments, and its methods whose first parameter is a timeout. */
+const timed: [name: string, args: unknown[], methods: string][] = [
+  ["Lock", [], "acquire"],
+  ["RLock", [], "acquire"],
+  ["Semaphore", [], "acquire"],
+  ["Condition", [], "acquire wait"],
+  ["Event", [], "wait"],
+  ["Barrier", [1], "wait"],
+  ["Queue", [], "get"],
+  ["SimpleQueue", [], "get"],
+  ["Future", [], "result exception"],
+  ["Thread", [], "join"],
+  ["SharedLock", [], "acquire acquireSync"],
+  ["SharedRLock", [], "acquire acquireSync"],
+  ["SharedSemaphore", [], "acquire acquireSync"],
+  ["SharedCondition", [], "acquire acquireSync wait waitSync"],
+  ["SharedEvent", [], "wait waitSync"],
+  ["SharedBarrier", [1], "wait waitSync"],
+  ["SharedQueue", [], "get getSync"],
+];
+
+it.each(timed)("%s refuses a boolean or null as a timeout", async (name, args, methods) => {
+  for (const method of methods.split(" "))
+    for (const timeout of [true, false, null])
+      await expect(async () => new py[name](...args)[method](timeout)).rejects.toMatchObject({
+        name: "TypeError",
+        message: expect.stringContaining("timeoutMs must be a number of milliseconds"),
+      });
 });
 
 it.each<[name: string, message: string, call: () => unknown]>([

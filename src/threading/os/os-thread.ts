@@ -38,7 +38,7 @@ import { checkArgs } from "../checks.ts";
 import { RuntimeError, SystemExit } from "../errors.ts";
 import { callExcepthook } from "../excepthook.ts";
 import { activityOf, reserveIdent, Thread, type ThreadOptions } from "../thread.ts";
-import { onBehalfOf } from "../timeout.ts";
+import { checkTimeoutType } from "../timeout.ts";
 import { packArguments } from "./arguments.ts";
 import { startOsThread } from "./os-thread-role.ts";
 import { checkBootstrapped } from "./portable.ts";
@@ -133,7 +133,8 @@ export class OsThread<A extends readonly unknown[] = readonly unknown[]> extends
    */
   joinSync(timeoutMs?: number): void {
     if (this.ident === undefined) throw new RuntimeError("cannot join thread before it is started");
-    onBehalfOf("OsThread.joinSync: timeoutMs", () => this.#ended.waitSync(timeoutMs));
+    checkTimeoutType("OsThread.joinSync: timeoutMs", timeoutMs);
+    this.#ended.waitSync(timeoutMs);
   }
 
   override isAlive(): boolean {

@@ -195,7 +195,8 @@ export class SharedCondition extends SharedObject {
    */
   waitForSync<T>(predicate: () => T, timeoutMs: number = Number.POSITIVE_INFINITY): T {
     requireThat(typeof predicate === "function", "waitForSync: predicate", "a function", predicate);
-    const endMs = now() + timeoutMs;
+    checkTimeoutType("waitForSync: timeoutMs", timeoutMs);
+    const endMs = now() + Number(timeoutMs);
     let result = predicate();
     for (let leftMs = timeoutMs; !result; leftMs = endMs - now()) {
       this.waitSync(leftMs);
