@@ -77,6 +77,19 @@ describe.runIf(hasBrowser)("the playground", () => {
     await page.close();
   });
 
+  it("shows the whole first line of a deadlock on a phone", async () => {
+    const { page } = await site.open("playground.html#example=18-dining-philosophers-deadlock", {
+      viewport: { width: 390, height: 664 },
+    });
+    await outcomes(page, /one outcome$/);
+    const hidden = await page.$eval("#outcomes code", (code) => [
+      code.scrollWidth - code.clientWidth,
+      code.scrollHeight - code.clientHeight,
+    ]);
+    expect(hidden).toEqual([0, 0]);
+    await page.close();
+  });
+
   it("scrolls to the results when Run is pressed on a phone", async () => {
     const { page } = await site.open("playground.html", { viewport: { width: 390, height: 664 } });
     await outcomes(page, /outcomes$/);
