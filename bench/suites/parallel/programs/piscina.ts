@@ -12,7 +12,7 @@ const filename = fileURLToPath(new URL("../hashing.js", import.meta.url));
 const { signal } = new AbortController();
 let hashers: Piscina<number, number> | undefined;
 
-// A job cannot poll its signal: piscina cancels a call by terminating its worker.
+// piscina cancels a call by terminating its worker. So a job cannot poll its signal, and such calls never share a worker.
 const mapped: Program = async (size) => {
   const pool = (hashers ??= new Piscina({
     filename,
