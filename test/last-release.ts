@@ -8,7 +8,7 @@ import { buildSync } from "esbuild";
 import { compiledRoot } from "./compiled.ts";
 
 /** The commit of 0.16.0. */
-export const LAST_RELEASE = "274945cf";
+const LAST_RELEASE = "274945cf";
 
 /** Calls `use` with a temporary folder that has the release's `src`. */
 export async function withLastRelease<T>(use: (folder: string) => Promise<T>): Promise<T> {

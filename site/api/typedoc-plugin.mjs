@@ -17,9 +17,6 @@ const SAME_EVERYWHERE = new Map([
 /** Internal members, whose names are symbols. */
 const OWN = /^\[([A-Z_]+|parked)\]$/;
 
-/** Internals that a release has exported. They keep working, but are no part of the manual. */
-const LEAKED = readJson("scripts/api/leaked.json").map((pattern) => new RegExp(pattern));
-
 /** The entry points of the package by typedoc's name, each with its import path and source. */
 const ENTRY_POINTS = new Map(
   Object.entries(readJson("package.json").exports)
@@ -152,7 +149,7 @@ function nameCases(project, cases) {
 }
 
 function isInternal(reflection) {
-  return OWN.test(reflection.name) || LEAKED.some((name) => name.test(reflection.getFullName()));
+  return OWN.test(reflection.name);
 }
 
 /** Returns the first paragraph of a file's opening comment. The others are for maintainers. */

@@ -48,7 +48,7 @@ import type { RoamingWatcher, Watches } from "./watches.ts";
 /**
  * The maximum size of a page with more than one entry, so that a request cannot keep the node busy for long.
  */
-export const MAX_PAGE_BYTES: number = 1 << 20;
+const MAX_PAGE_BYTES = 1 << 20;
 
 /** Returns 64 random bits in hexadecimal. */
 function randomHex(): string {
