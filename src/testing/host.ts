@@ -5,6 +5,7 @@
  */
 
 import { attempt, node as realProcess, realTimer, unfaked } from "../runtime/platform/host.ts";
+import { afterMicrotasks } from "../runtime/platform/tasks.ts";
 import { READY } from "../runtime/scheduler.ts";
 
 /** The program's `process`; undefined where the event loop keeps running during a run, as in a browser. */
@@ -187,4 +188,12 @@ export function realRequests(known: readonly string[] = []): string[] {
 export function hasFileRequest(): boolean {
   const pending = attempt(() => hostProcess?.getActiveResourcesInfo()) ?? [];
   return pending.some((kind) => FILE_REQUESTS.includes(kind));
+}
+
+/** Calls `next` after the surrounding program's microtasks, ticks and rejections, so none is blamed on the run. */
+export function afterOutside(next: () => void): void {
+  afterMicrotasks(() => {
+    flushRejections();
+    next();
+  });
 }

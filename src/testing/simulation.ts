@@ -31,8 +31,7 @@ import { randomState } from "../runtime/random.ts";
 import { followGoroutinesForNow, sched } from "../runtime/running.ts";
 import type { GoroutineFunction } from "../runtime/runqueue.ts";
 import { isIdle, parkAsync, postponedCount, ready, resumePostponed } from "../runtime/scheduler.ts";
-import { SPANS_THREADS } from "../runtime/spans-threads.ts";
-import { type AnyGoroutine, occupiedQueues, VALUE, WaitQueue } from "../runtime/waiter.ts";
+import { type AnyGoroutine, VALUE, WaitQueue } from "../runtime/waiter.ts";
 import { hasDelayedWakeUps } from "../runtime/wake-delay.ts";
 import {
   DeadlockError,
@@ -44,7 +43,8 @@ import {
 } from "./errors.ts";
 import type { Timeout } from "./event-loop.ts";
 import { takeHangWarning } from "./hang-warning.ts";
-import { enqueueMicrotask, flushRejections, realRequests } from "./host.ts";
+import { LEAK_ADVICE, sharedWait } from "./hints.ts";
+import { afterOutside, enqueueMicrotask, flushRejections, realRequests } from "./host.ts";
 import type { Beginning } from "./offset-finder.ts";
 import type { Options } from "./options.ts";
 import { type Origin, replay } from "./origin.ts";
@@ -71,9 +71,6 @@ const UNREFERENCED_JUMPS = 10_000;
 const JUMPS_PER_CHECK = 256;
 /** The steps that callbacks get after the program has returned. A loop that polls with `setImmediate` has no last one. */
 const STEPS_AFTER_RETURN = 1000;
-
-const LEAK_ADVICE =
-  '\nThe program returned before its goroutines had ended. Wait for them or cancel them, or pass leaks: "abandon" if they need not end.';
 
 const CALLBACK: AnyGoroutine = { id: 0, name: "a callback" };
 const NOTHING = { describe: () => "" };
@@ -446,17 +443,4 @@ export class Simulation<T> {
       this.#drain();
     });
   }
-}
-
-/** Calls `next` after the surrounding program's microtasks, ticks and rejections, so none is blamed on the run. */
-function afterOutside(next: () => void): void {
-  afterMicrotasks(() => {
-    flushRejections();
-    next();
-  });
-}
-
-/** Describes an object that other threads share and on which a goroutine waits; undefined if there is none. */
-function sharedWait(): string | undefined {
-  return [...occupiedQueues()].find(({ on }) => SPANS_THREADS in on)?.on.describe();
 }

@@ -1,0 +1,12 @@
+/** What the error of a run says about its likely cause. */
+
+import { SPANS_THREADS } from "../runtime/spans-threads.ts";
+import { occupiedQueues } from "../runtime/waiter.ts";
+
+export const LEAK_ADVICE =
+  '\nThe program returned before its goroutines had ended. Wait for them or cancel them, or pass leaks: "abandon" if they need not end.';
+
+/** Describes an object that other threads share and on which a goroutine waits; undefined if there is none. */
+export function sharedWait(): string | undefined {
+  return [...occupiedQueues()].find(({ on }) => SPANS_THREADS in on)?.on.describe();
+}
