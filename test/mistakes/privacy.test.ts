@@ -13,10 +13,9 @@ const SETTINGS = [
   /^select: case "X" must be/,
   // A limit, a count or a duration.
   / must be (a Date or )?an? (positive |non-negative )?(integer|number)\b.*, but got the string "X"/,
-  // The name of a signal, a lease or a host.
+  // The name of a signal or a lease.
   /^notifyContext: each signal must be/,
   /^lease: the name must be/,
-  /^"X" is not an address/,
 ];
 
 it("no public function quotes text or keys in any other place", { tags: "slow" }, async () => {
