@@ -296,23 +296,28 @@ function wokenEnough(batches: number, elapsedNs: number, { enoughNs }: PhaseLeng
   return elapsedNs >= (batches < WAKE_BATCHES ? 5 * enoughNs : enoughNs);
 }
 
+export function heapBytes(): number {
+  const { heapUsed, arrayBuffers } = process.memoryUsage();
+  return heapUsed + arrayBuffers;
+}
+
 /**
- * Measures the resident bytes that each of `count` parked goroutines adds. `collect` runs the garbage
- * collector.
+ * Measures the live bytes that each of `count` parked goroutines adds. The resident size would mostly show how much spare
+ * space V8 keeps after a collection, which differs between its versions.
  */
 export async function measureMemory(
   park: ParkProgram,
   count: number,
   collect: () => void = collector(),
-  residentBytes: () => number = () => process.memoryUsage.rss(),
+  liveBytes: () => number = heapBytes,
 ): Promise<Measurement> {
   const few = await park(Math.min(count, 100));
   await few();
   collect();
-  const before = residentBytes();
+  const before = liveBytes();
   const release = await park(count);
   collect();
-  const value = (residentBytes() - before) / count;
+  const value = (liveBytes() - before) / count;
   const answer = await release();
   return { size: count, answer, value, batches: [value] };
 }

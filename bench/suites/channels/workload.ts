@@ -189,7 +189,8 @@ export const WORKLOADS = {
     expected: oneEach,
   }),
   memory: workload("parked", "memory per parked goroutine", {
-    operation: "resident bytes per goroutine parked in a receive, after a garbage collection",
+    operation:
+      "bytes that a goroutine parked in a receive holds after a garbage collection: the live heap in JavaScript, and resident memory in Go and Python",
     unit: "B",
     size: fixed(100_000, 20_000, 100, "parked"),
     published: DRAWN,

@@ -3,7 +3,6 @@
 import { processorMs } from "../../../src/tools/benchmark/processes/slice.ts";
 import {
   BRIEF_PHASES,
-  collector,
   HERE,
   type Measurement,
   measureMemory,
@@ -82,8 +81,7 @@ export function waking(park: ParkProgram, count: number): Row {
   return parked("ns", count, () => measureWake(park, count, "enough", HERE.clock, BRIEF_PHASES));
 }
 
-/** The heap of one of them. Resident memory varies too much to show a change of 5 %. */
+/** The heap of one of them. */
 export function heap(park: ParkProgram, count: number): Row {
-  const heapBytes = (): number => process.memoryUsage().heapUsed;
-  return parked("B", count, () => measureMemory(park, count, collector(), heapBytes));
+  return parked("B", count, () => measureMemory(park, count));
 }

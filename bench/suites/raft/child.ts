@@ -6,7 +6,8 @@
 
 import type { Deployment } from "../../../src/tools/benchmark/raft/cluster.ts";
 import { measureAndExit, type NewCluster } from "../../../src/tools/benchmark/raft/process.ts";
-import { heapBytes, measureMemory } from "./memory.ts";
+import { heapBytes } from "../../harness/measure.ts";
+import { measureMemory } from "./memory.ts";
 import { keepsLeader } from "./stable.ts";
 
 /** Returns a constructor for clusters on this deployment, and loads no code of the other deployments. */

@@ -6,11 +6,6 @@ import { collector } from "../../harness/measure.ts";
 
 const NODES = 300;
 
-export function heapBytes(): number {
-  const { heapUsed, arrayBuffers } = process.memoryUsage();
-  return heapUsed + arrayBuffers;
-}
-
 /** Starts many clusters, after a first one that warms up the process. */
 export async function measureMemory(
   newCluster: () => Cluster,

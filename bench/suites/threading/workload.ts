@@ -49,7 +49,8 @@ export const WORKLOADS = {
   },
   memory: {
     title: "memory per parked thread",
-    operation: "resident bytes per thread that waits at a queue, after a garbage collection",
+    operation:
+      "bytes that a thread waiting at a queue holds after a garbage collection: the live heap in JavaScript, and resident memory in Python",
     unit: "B",
     size: threads,
     expected: sumBelow,
