@@ -7,6 +7,7 @@ export const UNLISTED_TYPES: Readonly<Record<string, string>> = {
   Lockable: "A `Mutex`, an `RWMutex` or its `rLocker()`, or a lock that worker threads share.",
   Locked: "A plain, async or generator function that returns the given type.",
   Named: "A thread, of which you can read the `name`.",
+  NumericEvent: "The event of a case whose name is a number, which arrives as a string.",
   Nil: "`null` or `undefined`, which stand for Go's nil channel.",
   SelectCase: "The result of `recv` or `send`, or nil.",
   SharedReceived: "`{ value, ok }`, where `ok` is false once the channel is closed and drained.",
