@@ -26,7 +26,7 @@ import { positionOf } from "./marks.ts";
 import type { SharedHeap } from "./memory/heap.ts";
 import { publish, published } from "./memory/heap.ts";
 import { extend, hashOf, type Outline, outlineAt, outlineOf, publishOutline } from "./outline.ts";
-import { asImport, contentOf, importModule, urlOf } from "./platform/modules.ts";
+import { asImport, contentOf, importModule, readsModules, urlOf } from "./platform/modules.ts";
 import { startData, workerScriptValue } from "./platform/start-data.ts";
 import { isError } from "./wire/built-ins.ts";
 import { setPart, withMessage } from "./wire/error-parts.ts";
@@ -128,8 +128,8 @@ export async function find(place: Place): Promise<PortableFunction> {
   await (isId || isInScript ? workerScriptLoaded() : importOnce(module));
   if (isId && !modules.has(module)) throw new NotLoadedError(module);
   const here = modules.get(module) ?? emptyModule(module);
-  // Where files cannot be read, as in a browser, only a worker script compiles a module differently from its caller.
-  const hasChanged = outline.version !== here.outline.version || (!outline.version && !isInScript);
+  // On a platform that cannot read the file, only a worker script compiles a module differently from its caller.
+  const hasChanged = outline.version !== here.outline.version || !(readsModules || isInScript);
   const position = isId ? 0 : positionOf(index, outline, here.outline, hasChanged);
   const fn = here.functions[position];
   if (fn !== undefined) return fn;

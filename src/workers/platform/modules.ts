@@ -17,10 +17,12 @@ export function urlOf(module: string): string | undefined {
   return URL.canParse(module) ? module : undefined;
 }
 
+/** False in a browser, and on Deno, which would ask the user for permission. */
+export const readsModules: boolean = node !== undefined && !("Deno" in globalThis);
+
 /** Returns the content of the module's file, with a character for each byte. It is empty if that is unknown. */
 export function contentOf(module: string): string {
-  // Deno would ask the user for permission.
-  if (!module.startsWith("file:") || "Deno" in globalThis) return "";
+  if (!module.startsWith("file:") || !readsModules) return "";
   const fs = builtIn.fs();
   return (fs && attempt(() => readFile(fs, module))) ?? "";
 }
