@@ -22,6 +22,7 @@ const files = [
   "sync/monitor",
   "sync/mutex",
   "sync/once",
+  "sync/poison",
   "sync/queue",
   "sync/r-lock",
   "sync/rw-mutex",

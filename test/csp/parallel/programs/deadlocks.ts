@@ -1,5 +1,6 @@
 // Programs, selected by the argument, that deadlock across threads or only appear to.
 
+import assert from "node:assert/strict";
 import {
   GOMAXPROCS,
   parallel,
@@ -149,7 +150,7 @@ const programs: Readonly<Record<string, () => Promise<void>>> = {
     for (const { mutex, controller } of workers) {
       await sleep(250); // the worker has been blocked for long
       controller.abort();
-      mutex.lockSync();
+      assert.throws(() => mutex.lockSync(), { name: "PoisonedLockError" });
     }
     console.log("sent");
   },
