@@ -16,7 +16,7 @@ import type { EntryAddress, HolderAddress, MonitorAddress } from "../memory/addr
 import { firstOf, QUEUE_WORDS } from "../waiting/wait-queue.ts";
 import { giveBack, hold, holderOf, takeAll } from "./holders.ts";
 import { DONE, requesterOf, wake } from "./monitor.ts";
-import { dequeueAdmitted, isRefused, LOCK_WORDS, POISONED } from "./poison.ts";
+import { dequeueAdmitted, IS_POISONED, isRefused, LOCK_WORDS, POISONED } from "./poison.ts";
 
 /** The number of the thread that has locked it for writing, or 0. */
 export const WRITER: number = LOCK_WORDS;
@@ -109,7 +109,8 @@ function admitReaders(words: Int32Array, rw: MonitorAddress): void {
 function admitWriter(words: Int32Array, rw: MonitorAddress): void {
   const next = dequeueAdmitted(words, rw, rw + WAITING_WRITERS);
   // Readers may have waited only for writers that the poison has refused.
-  if (next === 0) return admitReaders(words, rw);
+  if (next === 0 && words[rw + IS_POISONED] === 1) admitReaders(words, rw);
+  if (next === 0) return;
   words[rw + WRITER] = requesterOf(words, next);
   wake(words, rw, next, DONE);
 }

@@ -27,7 +27,7 @@ describe("a program whose goroutines all wait forever exits with status 2 and a 
       const section = blocks.indexOf(`thread ${thread}:`);
       expect(section).toBeGreaterThan(3);
       expect(blocks[section + 1]).toMatch(
-        /^goroutine 1 \[chan receive on shared chan \d+ \(cap 0\).*\]: consume\n +at .*deadlocks\.ts:13:\d+\)$/,
+        /^goroutine 1 \[chan receive on shared chan \d+ \(cap 0\).*\]: consume\n +at .*deadlocks\.ts:14:\d+\)$/,
       );
     }
   });
