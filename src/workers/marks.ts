@@ -35,16 +35,19 @@ const stemOf = (name: string): string => name.replace(/(?:\$\d+|(?<!\d)\d)(?= |$
 /**
  * Returns the position in `ours` of the function at `index` in `theirs`, or -1.
  *
- * @param hasChanged whether different declarations mean that the file has changed.
+ * @param isCompiledAlike whether both threads compile a file in the same way. If either could not read it, different
+ *   declarations then mean that it has changed.
  */
 export function positionOf(
   index: number,
   theirs: Outline,
   ours: Outline,
-  hasChanged: boolean = theirs.version !== ours.version,
+  isCompiledAlike = false,
 ): number {
-  if (theirs.version === ours.version && isEqual(theirs.declarations, ours.declarations))
-    return index;
+  const areRead = theirs.version !== "" && ours.version !== "";
+  const differs = areRead && theirs.version !== ours.version;
+  if (!differs && isEqual(theirs.declarations, ours.declarations)) return index;
+  const hasChanged = areRead ? differs : isCompiledAlike;
   const [before, after] = marksOf(theirs, ours);
   const wanted = before[index];
   if (wanted === undefined) return NOWHERE;

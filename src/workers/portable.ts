@@ -128,9 +128,9 @@ export async function find(place: Place): Promise<PortableFunction> {
   await (isId || isInScript ? workerScriptLoaded() : importOnce(module));
   if (isId && !modules.has(module)) throw new NotLoadedError(module);
   const here = modules.get(module) ?? emptyModule(module);
-  // On a platform that cannot read the file, only a worker script compiles a module differently from its caller.
-  const hasChanged = outline.version !== here.outline.version || !(readsModules || isInScript);
-  const position = isId ? 0 : positionOf(index, outline, here.outline, hasChanged);
+  // A platform that reads no modules has no loaders either. But a worker script may have been bundled separately.
+  const isCompiledAlike = !readsModules && !isInScript;
+  const position = isId ? 0 : positionOf(index, outline, here.outline, isCompiledAlike);
   const fn = here.functions[position];
   if (fn !== undefined) return fn;
   throw new NotDeclaredError(place, here.functions, outline.version !== here.outline.version);

@@ -41,6 +41,10 @@ it("takes different texts for a change if the platform cannot read the file", ()
   expect([found("a b"), found("n b")]).toEqual([0, -1]);
 });
 
+it("sees no change if only one thread could read the file", () => {
+  expect(accepted(outlineOf("a b", ""), outlineOf("a b"))).toEqual([0, 1]);
+});
+
 it("accepts a caller that has evaluated part of the same file, with another compiler", () => {
   expect(accepted(outlineOf("a", "1"), outlineOf("A B", "1"))).toEqual([0]);
 });
