@@ -195,6 +195,7 @@ export class ProcessPoolExecutor<I extends readonly unknown[] = readonly []>
     }
   }
 
+  /** Called when a worker is free. @internal */
   idle(worker: PoolProcess): void {
     if (this.#state !== "broken") this.#idle.push(worker);
     this.#assignCalls();

@@ -7,7 +7,7 @@
 import { CloseOfClosedError, SendOnClosedError } from "../../../runtime/channel-errors.ts";
 import { END } from "../../../runtime/iterators.ts";
 import { type PackedError, unpackError, WorkerDiedError } from "../../../workers/index.ts";
-import type { SharedChan } from "../shared/chan.ts";
+import type { SharedChan } from "../shared/chan-handle.ts";
 import type { SharedMutex } from "../shared/mutex.ts";
 
 /** The connection between a generator and its caller. */

@@ -16,7 +16,8 @@ import { sched } from "../../../runtime/running.ts";
 import { isMainThread } from "../../../runtime/threads.ts";
 import { KeepAlive, packThrown } from "../../../workers/index.ts";
 import { SimulatedWorldError } from "../errors.ts";
-import { type SharedChan, sharedChan } from "../shared/chan.ts";
+import { sharedChan } from "../shared/chan.ts";
+import type { SharedChan } from "../shared/chan-handle.ts";
 import { SharedMutex } from "../shared/mutex.ts";
 import type { WarmUpOptions } from "./controls.ts";
 import {

@@ -9,83 +9,53 @@
  * (Channels that hold each other in a cycle exist until the process ends.)
  */
 
-import { warnOfCancel } from "../../../runtime/argument-kinds.ts";
 import type { Cancel } from "../../../runtime/cancellation/cancel.ts";
-import { printAs } from "../../../runtime/diagnostics/printing.ts";
-import type { Operation } from "../../../runtime/operation.ts";
 import { warnOfExtra } from "../../../runtime/options.ts";
-import {
-  currentAgent,
-  isClosed,
-  makeChannel,
-  recvBatch,
-  recvBatchSync,
-  reviveChannelsAs,
-  SharedChannel,
-  sendBatch,
-  sendBatchSync,
-  withinGate,
-} from "../../../workers/index.ts";
-import type { Case } from "../../case.ts";
-import type { Chan, Received } from "../../chan-types.ts";
-import { FOREIGN, type ForeignChannel } from "../../foreign.ts";
-import "./context.ts";
-import "../crossable.ts";
-import "../error-classes.ts";
-import { SharedReceive, SharedSend } from "./cases.ts";
-import type { SharedChan as PublicChan } from "./chan-type.ts";
+import type { CrossThreadChannel } from "../../../workers/channel/cross-thread-channel.ts";
+import { currentAgent, makeChannel, withinGate } from "../../../workers/index.ts";
+import { SharedChan as ChanHandle } from "./chan-handle.ts";
 
-export class SharedChan<T>
-  extends SharedChannel<T>
-  implements PublicChan<T>, Chan<T>, ForeignChannel<T>
-{
-  // The receive case of this channel. It has no state, so one is enough.
-  #receive: SharedReceive<T> | null = null;
+/** A channel shared between threads, made by `sharedChan`. */
+export interface SharedChan<T> extends CrossThreadChannel<T> {
+  /** The type of the values that this accepts. Exists only at compile time. @internal */
+  readonly "~accepts"?: (value: T) => void;
 
-  static {
-    printAs(this, ({ agent, address, len, cap }) => {
-      const closed = isClosed(agent.heap.words, address);
-      return `SharedChan { len: ${len}, cap: ${cap}, closed: ${closed} }`;
-    });
-  }
+  /**
+   * Sends all `values` in order. Equivalent to a `send` of each, but much cheaper, since the channel is
+   * locked once for many values. Waits whenever the buffer is full. Values of other senders may come in
+   * between.
+   *
+   * @param cancel ends the wait: the promise rejects with the signal's reason. Values that were already sent
+   *   stay sent.
+   * @throws {SendOnClosedError} (as a rejection, like the others) if the channel is closed, now or during the
+   *   wait. Values that were already sent stay sent.
+   * @throws {CannotCrossError, SharedMemoryError} if one of the values cannot be sent to another thread.
+   *   Values are sent in groups of at most 256; no value of its group was sent.
+   */
+  sendBatch(values: ArrayLike<T>, cancel?: Cancel): Promise<void>;
 
-  get [FOREIGN](): true {
-    return true;
-  }
+  /**
+   * Receives between 1 and `most` values: waits for the first, then takes as many more as are available
+   * without waiting. Returns an empty array once the channel is closed and drained.
+   *
+   * @param cancel ends the wait: the promise rejects with the signal's reason, and no value was taken.
+   * @throws {BatchSizeError} if `most` is not a positive integer.
+   */
+  recvBatch(most: number, cancel?: Cancel): Promise<T[]>;
 
-  sendBatch(values: ArrayLike<T>, cancel?: Cancel): Promise<void> {
-    return sendBatch(this, values, cancel);
-  }
+  /**
+   * Like `sendBatch`, but blocks the thread whenever the buffer is full.
+   *
+   * @throws {MustNotBlockError} on a thread that must not block.
+   */
+  sendBatchSync(values: ArrayLike<T>): void;
 
-  recvBatch(most: number, cancel?: Cancel): Promise<T[]> {
-    return recvBatch(this, most, cancel);
-  }
-
-  sendBatchSync(values: ArrayLike<T>): void {
-    if (arguments.length === 2) warnOfCancel("sendBatchSync", arguments[1]);
-    sendBatchSync(this, values);
-  }
-
-  recvBatchSync(most: number): T[] {
-    if (arguments.length === 2) warnOfCancel("recvBatchSync", arguments[1]);
-    return recvBatchSync(this, most);
-  }
-
-  /** Returns the receive case for a select. */
-  receiveCase(): Case<T | undefined> {
-    this.#receive ??= new SharedReceive<T>(this);
-    return this.#receive;
-  }
-
-  /** Returns a send case for a select. */
-  sendCase(value: T): Case<void> {
-    return new SharedSend<T>(this, value);
-  }
-
-  /** Returns the operation by which a generator receives. */
-  receiveOkOperation(cancel?: Cancel): Operation<Received<T>> {
-    return this.receivingOk.operation(() => this.agent.thread.waiter(), { cancel });
-  }
+  /**
+   * Like `recvBatch`, but blocks the thread until there is a value.
+   *
+   * @throws {MustNotBlockError} on a thread that must not block.
+   */
+  recvBatchSync(most: number): T[];
 }
 
 /**
@@ -97,13 +67,11 @@ export class SharedChan<T>
  * @throws {SharedMemoryError} if the shared memory of the process has no room for the buffer, which takes 16
  *   bytes per value.
  */
-export function sharedChan<T>(capacity = 0): PublicChan<T> {
+export function sharedChan<T>(capacity = 0): SharedChan<T> {
   if (arguments.length === 2) warnOfExtra("sharedChan", arguments[1]);
   const agent = currentAgent();
   return withinGate(() => {
     const address = makeChannel(agent, capacity);
-    return agent.handles.hold(new SharedChan<T>(agent, address), address);
+    return agent.handles.hold(new ChanHandle<T>(agent, address), address);
   });
 }
-
-reviveChannelsAs(SharedChan);
