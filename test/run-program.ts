@@ -1,6 +1,12 @@
 // Runs a test's program in a process of its own.
 
-import { type ExecFileException, spawn } from "node:child_process";
+import {
+  type ExecFileException,
+  type SpawnSyncOptions,
+  type SpawnSyncReturns,
+  spawn,
+  spawnSync,
+} from "node:child_process";
 import { constants } from "node:os";
 import { compiledProgram } from "./compiled.ts";
 
@@ -48,6 +54,23 @@ export function runNode(
 /** Runs the compiled form of the program at `source` until it exits. */
 export function runProgram(source: URL, ...args: readonly string[]): Promise<ProgramResult> {
   return runNode([...compiledProgram(source), ...args]);
+}
+
+/**
+ * Runs a program until it exits, and returns its output as text.
+ *
+ * @throws {Error} that says why, if the program could not start or ran out of time. `spawnSync` only returns that error.
+ */
+export function runSync(
+  program: string,
+  args: readonly string[],
+  options: Omit<SpawnSyncOptions, "encoding"> = {},
+): SpawnSyncReturns<string> {
+  const result = spawnSync(program, args, { ...options, encoding: "utf8" });
+  const { error, stderr } = result;
+  if (error === undefined) return result;
+  const where = options.cwd === undefined ? "" : ` in ${String(options.cwd)}`;
+  throw new Error(`${error.message}${where}${stderr ? `\n${stderr}` : ""}`, { cause: error });
 }
 
 /** The exit status of a program that `execFile` has run; 127 if it could not run. */

@@ -12,6 +12,7 @@ import { toLatex, toMarkdown } from "../../src/tools/benchmark/report/exports.ts
 import { Findings } from "../../src/tools/benchmark/report/findings.ts";
 import { git, sources } from "../../src/tools/benchmark/results.ts";
 import { workOf } from "../../src/tools/benchmark/work.ts";
+import { runSync } from "../run-program.ts";
 import { folderWith } from "../temporary-folder.ts";
 import { costing, GOROUTINES, LINE, parseCsv, raft, syntheticRun } from "./synthetic-run.ts";
 
@@ -177,9 +178,8 @@ it.skipIf(spawnSync("pdflatex", ["--version"]).error !== undefined).each([10, 12
     const cwd = folderWith({
       "paper.tex": `\\documentclass[${points}pt]{article}\\begin{document}\n${toLatex(report)}\\end{document}`,
     });
-    const { status, stdout } = spawnSync("pdflatex", ["-interaction=nonstopmode", "paper.tex"], {
+    const { status, stdout } = runSync("pdflatex", ["-interaction=nonstopmode", "paper.tex"], {
       cwd,
-      encoding: "utf8",
     });
     expect([status, stdout.match(/^(Overfull|!).*/gm)]).toEqual([0, null]);
   },

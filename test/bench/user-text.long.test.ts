@@ -12,6 +12,7 @@ import { toLatex, toMarkdown } from "../../src/tools/benchmark/report/exports.ts
 import { latexText } from "../../src/tools/benchmark/report/latex-text.ts";
 import { cellsOf } from "../../src/tools/cells.ts";
 import { csvField, markdownLine } from "../../src/tools/escape.ts";
+import { runSync } from "../run-program.ts";
 import { folderWith } from "../temporary-folder.ts";
 import { costing, ownFiles, syntheticRun } from "./synthetic-run.ts";
 
@@ -45,9 +46,8 @@ function python(expression: string, text: string): unknown {
   const program = `import csv, io, json, sys, xml.etree.ElementTree as xml
 text = sys.stdin.buffer.read().decode()
 print(json.dumps(${expression}))`;
-  const { stdout, stderr } = spawnSync("python3", ["-c", program], {
+  const { stdout, stderr } = runSync("python3", ["-c", program], {
     input: text,
-    encoding: "utf8",
   });
   expect(stderr).toBe("");
   return JSON.parse(stdout);
@@ -158,9 +158,8 @@ describe("LaTeX", () => {
     const cwd = folderWith({
       "paper.tex": `\\documentclass{article}\\tracinglostchars=2\\begin{document}\n${tables}\n${characters.join("\n")}\\end{document}`,
     });
-    const { status, stdout } = spawnSync("pdflatex", ["-interaction=nonstopmode", "paper.tex"], {
+    const { status, stdout } = runSync("pdflatex", ["-interaction=nonstopmode", "paper.tex"], {
       cwd,
-      encoding: "utf8",
     });
     expect([status, stdout.match(/^(Overfull|Missing character|!).*/gm)]).toEqual([0, null]);
   });

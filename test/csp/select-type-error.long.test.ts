@@ -1,9 +1,9 @@
 // What the compiler tells a user who forgets `recv` in a select.
 
-import { spawnSync } from "node:child_process";
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import { ROOT } from "../../src/tools/root.ts";
+import { runSync } from "../run-program.ts";
 import { folderWith } from "../temporary-folder.ts";
 
 it("the first line of the error for a bare channel names the remedy", () => {
@@ -20,7 +20,7 @@ it("the first line of the error for a bare channel names the remedy", () => {
       trySelect([after(10)]);`,
   });
   const tsc = join(ROOT, "node_modules/typescript/bin/tsc");
-  const { stdout } = spawnSync(process.execPath, [tsc, "-p", folder], { encoding: "utf8" });
+  const { stdout } = runSync(process.execPath, [tsc, "-p", folder]);
   expect(stdout.match(/error TS.*/g)).toEqual(
     new Array(3).fill(expect.stringContaining("write recv(channel)")),
   );

@@ -1,8 +1,8 @@
 // The examples on the oldest supported Python, which only `.ci/run --all` installs.
 
-import { spawnSync } from "node:child_process";
 import { expect, it } from "vitest";
 import { ROOT, readText } from "../../src/tools/root.ts";
+import { runSync } from "../run-program.ts";
 
 const oldestPython = process.env["PYTHON_OLDEST"] ?? "";
 
@@ -10,8 +10,7 @@ it.skipIf(oldestPython === "")(
   "catches a future's timeout on the oldest Python, where it is not the built-in TimeoutError",
   () => {
     const path = `${ROOT}/examples/13-timeout-and-cancellation/timeout-and-cancellation`;
-    const { stdout } = spawnSync(oldestPython, [`${path}.py`], {
-      encoding: "utf8",
+    const { stdout } = runSync(oldestPython, [`${path}.py`], {
       timeout: 20_000,
     });
     expect(stdout).toBe(readText(`${path}.out`));

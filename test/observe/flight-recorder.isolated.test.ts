@@ -1,6 +1,5 @@
 // The flight recorder, which writes the last events as a trace for Perfetto and about:tracing.
 
-import { spawnSync } from "node:child_process";
 import { mkdtemp, readFile, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -11,6 +10,7 @@ import { EventLimitError, flightRecorder } from "../../src/observe/index.ts";
 import { simulate } from "../../src/testing/index.ts";
 import { compiledRoot } from "../compiled.ts";
 import { hasSignals, runProgram } from "../conformance/process.ts";
+import { runSync } from "../run-program.ts";
 
 interface TraceEvent {
   readonly name: string;
@@ -150,9 +150,8 @@ it("a trace names the main thread of goroutine-kit/threading, whose number is 0"
       await sleep(1);
       console.log(recorder.trace());
     });`;
-  const { stdout } = spawnSync(process.execPath, ["--input-type=module", "--eval", program], {
+  const { stdout } = runSync(process.execPath, ["--input-type=module", "--eval", program], {
     cwd: compiledRoot,
-    encoding: "utf8",
   });
   expect([...importTrace(stdout).names]).toEqual([[0, "MainThread 0"]]);
 });

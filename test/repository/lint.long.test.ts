@@ -1,10 +1,10 @@
 // The linter reports blocking calls that are not awaited, with the settings of this repository.
 
-import { spawnSync } from "node:child_process";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { runSync } from "../run-program.ts";
 import { root } from "./sources.ts";
 
 interface Diagnostic {
@@ -85,9 +85,8 @@ void [after, background, Mutex, recv, select];
   });
   const config = join(root, ".oxlintrc.json");
   const bin = join(root, "node_modules/oxlint/bin/oxlint");
-  const run = spawnSync(process.execPath, [bin, "--format", "json", "-c", config, folder], {
+  const run = runSync(process.execPath, [bin, "--format", "json", "-c", config, folder], {
     cwd: folder,
-    encoding: "utf8",
   });
   diagnostics = (JSON.parse(run.stdout) as { diagnostics: Diagnostic[] }).diagnostics;
 }, 60_000);

@@ -3,7 +3,7 @@
 import { execFile } from "node:child_process";
 import { expect, it } from "vitest";
 import { hasSignals } from "../conformance/process.ts";
-import { exitStatusOf } from "../run-program.ts";
+import { exitStatusOf, runSync } from "../run-program.ts";
 
 it.each([
   ["succeeds", process.execPath, "0", 0],
@@ -15,4 +15,8 @@ it.each([
     execFile(program, ["--eval", source], (error) => resolve(exitStatusOf(error)));
   });
   expect(status).toBe(expected);
+});
+
+it("a program that cannot start fails its test with the reason", () => {
+  expect(() => runSync(process.execPath, [], { cwd: "missing" })).toThrow("ENOENT in missing");
 });

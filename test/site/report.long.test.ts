@@ -12,6 +12,7 @@ import { reportFiles } from "../../site/report.ts";
 import { reportPaths } from "../../site/report-folder.ts";
 import { readExamples } from "../../src/tools/cli/examples/catalogue.ts";
 import { ROOT } from "../../src/tools/root.ts";
+import { runSync } from "../run-program.ts";
 import { createFolder } from "../temporary-folder.ts";
 
 const root = createFolder({
@@ -81,7 +82,7 @@ it.skipIf(spawnSync("rsvg-convert", ["--version"]).status !== 0)(
   "has bars that librsvg paints",
   () => {
     const input = files.get("charts/small-raft.svg");
-    const { stdout } = spawnSync("rsvg-convert", ["--format", "svg"], { input, encoding: "utf8" });
+    const { stdout } = runSync("rsvg-convert", ["--format", "svg"], { input });
     const hex = (percent: string) =>
       Math.round(2.55 * Number.parseFloat(percent))
         .toString(16)

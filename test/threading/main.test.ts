@@ -1,15 +1,15 @@
 // main: the output and the exit status of programs, each in its own process.
 
-import { spawnSync } from "node:child_process";
 import { describe, expect, it } from "vitest";
 import { main, NotCallableError } from "../../src/threading/index.ts";
 import { compiledRoot } from "../compiled.ts";
+import { runSync } from "../run-program.ts";
 
 /** Runs a program, in which `t` is the module `goroutine-kit/threading`. */
 function run(program: string): { status: number | null; stdout: string; stderr: string } {
   const source = `import * as t from "goroutine-kit/threading";\n${program}`;
   const args = ["--input-type=module", "--eval", source];
-  return spawnSync(process.execPath, args, { encoding: "utf8", cwd: compiledRoot });
+  return runSync(process.execPath, args, { cwd: compiledRoot });
 }
 
 describe("a program ends", () => {

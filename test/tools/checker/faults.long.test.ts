@@ -1,6 +1,5 @@
 // The faults that the checker injects, and its allowance for a busy machine.
 
-import { spawnSync } from "node:child_process";
 import { describe, expect, it } from "vitest";
 import type { Clock } from "../../../src/tools/checker/faults/harness.ts";
 import { Network } from "../../../src/tools/checker/faults/network.ts";
@@ -12,6 +11,7 @@ import { search } from "../../../src/tools/checker/search.ts";
 import { Program } from "../../../src/tools/checker/typescript/program.ts";
 import { runnerOf } from "../../../src/tools/checker/typescript/runner.ts";
 import { SPINNING } from "../../../src/tools/checker/typescript/watchdog.ts";
+import { runSync } from "../../run-program.ts";
 import { copyOf } from "./programs.ts";
 
 describe("the network", () => {
@@ -99,8 +99,9 @@ describe("a busy machine", () => {
       (await import("node:fs")).writeSync(1, "waited");
       for (;;);`;
     const args = ["--import", "tsx", "--input-type=module", "-e", code];
-    expect(spawnSync(process.execPath, args, { encoding: "utf8", timeout: 120_000 })).toMatchObject(
-      { stdout: "waited", stderr: expect.stringContaining(SPINNING) },
-    );
+    expect(runSync(process.execPath, args, { timeout: 120_000 })).toMatchObject({
+      stdout: "waited",
+      stderr: expect.stringContaining(SPINNING),
+    });
   });
 });

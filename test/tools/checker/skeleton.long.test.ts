@@ -1,12 +1,12 @@
 // A skeleton is the small Raft without its rules: it compiles, cites the paper, and fails at the first stage.
 
-import { spawnSync } from "node:child_process";
 import { join } from "node:path";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { skeletonOf, standaloneSource } from "../../../src/tools/checker/skeleton/generate.ts";
 import { simulate } from "../../../src/tools/cli/simulate.ts";
 import { ROOT, readText } from "../../../src/tools/root.ts";
 import { runCaptured } from "../../run-captured.ts";
+import { runSync } from "../../run-program.ts";
 import { folderWith } from "../../temporary-folder.ts";
 import { useToolchain, verdictOf } from "./programs.ts";
 
@@ -97,7 +97,7 @@ it("type-checks the TypeScript skeletons", () => {
     "tsconfig.json": JSON.stringify({ extends: join(ROOT, "tsconfig.base.json"), compilerOptions }),
   });
   const tsc = join(ROOT, "node_modules/typescript/bin/tsc");
-  expect(spawnSync(process.execPath, [tsc, "-p", folder], { encoding: "utf8" })).toMatchObject({
+  expect(runSync(process.execPath, [tsc, "-p", folder])).toMatchObject({
     stdout: "",
     status: 0,
   });

@@ -1,6 +1,5 @@
 // Each error of the metrics names the file, the problem and a remedy.
 
-import { spawnSync } from "node:child_process";
 import { cp, mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -8,6 +7,7 @@ import { fileURLToPath } from "node:url";
 import { describe, expect, it } from "vitest";
 import { MetricsError, SourceSyntaxError } from "../../../src/tools/metrics/errors.ts";
 import { openMeasurer } from "../../../src/tools/metrics/measure.ts";
+import { runSync } from "../../run-program.ts";
 
 const repository = new URL("../../../", import.meta.url);
 const measurer = await openMeasurer();
@@ -69,9 +69,8 @@ describe("measuring", () => {
       const loader = new URL("node_modules/tsx/dist/esm/index.mjs", repository).href;
       const opening = 'import("./measure.ts").then((metrics) => metrics.openMeasurer())';
       const args = ["--import", loader, "--input-type=module", "--eval", opening];
-      const { status, stderr } = spawnSync(process.execPath, args, {
+      const { status, stderr } = runSync(process.execPath, args, {
         cwd: alone,
-        encoding: "utf8",
       });
       expect(status).not.toBe(0);
       expect(stderr).toContain(

@@ -1,9 +1,9 @@
 // On each host of hosts.ts, importing never throws, and each part of the package works or says why it cannot.
 
-import { spawnSync } from "node:child_process";
 import { expect, it } from "vitest";
 import manifest from "../../../package.json" with { type: "json" };
 import { compiledFile } from "../../compiled.ts";
+import { runSync } from "../../run-program.ts";
 import { type Check, hosts } from "./hosts.ts";
 
 const program = compiledFile(`${import.meta.dirname}/program.ts`);
@@ -14,7 +14,7 @@ const entries = Object.keys(manifest.exports)
 
 it.each(Object.entries(hosts))("%s", (name, { flags = [], fails = {}, isPage }) => {
   const command = [...flags, program, name, ...entries];
-  const { status, stdout, stderr } = spawnSync(process.execPath, command, { encoding: "utf8" });
+  const { status, stdout, stderr } = runSync(process.execPath, command);
   expect(stdout, stderr).toContain("import");
   const outcomes = JSON.parse(stdout) as Record<Check, string>;
   const expected = (Object.keys(outcomes) as Check[]).map((check) => {
