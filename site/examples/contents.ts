@@ -8,7 +8,7 @@ const LEAD =
   "Each example solves one problem four times: with goroutines in TypeScript and Go, and with threads in TypeScript and Python.";
 
 /** The texts before and after the first chapter, in Markdown. */
-const PATH_INTRODUCTION = `These examples mirror [${PAPER_TITLE}](${PAPER_URL}), a seminar paper by Lukas Kiederle. His *draft* is an early version with three short listings, while the *finished paper* adds the Raft chapter and the conclusions. The first three examples port those listings, and the others follow the topics of both versions.`;
+const PATH_INTRODUCTION = `These examples mirror [${PAPER_TITLE}](${PAPER_URL}), a seminar paper by Lukas Kiederle. The first three port its short listings, and the others follow its topics.`;
 
 function pathConclusion(ourPaper: string): string {
   return `His conclusion asks about code length and complexity, which [our own paper measures](${ourPaper}#the-amount-of-code-stays-about-the-same).`;
@@ -51,7 +51,7 @@ ${pathConclusion("../docs/paper.md")}`;
   return `# Examples
 
 ${LEAD}
-To run the first one, type \`npm run examples -- goroutine\`. There are [more commands](#running-an-example) below.
+To see the two styles side by side, type \`npm run examples -- operation-done\`. There are [more commands](#running-an-example) below.
 
 ${chapters.join("\n\n")}
 
@@ -63,6 +63,8 @@ ${chapters.join("\n\n")}
 | choose the columns, from \`ts\`, \`threads\`, \`go\` and \`py\` | \`npm run examples -- election --lang ts,go\` |
 | compare the length and complexity of its programs | \`npm run metrics -- examples/27-raft\` |
 | search by keyword | \`npm run examples -- philosophers\` |
+
+The *full Rafts*, which [the benchmark](../docs/benchmarks.md) measures, are different and much larger programs than the small Raft here.
 
 In a project that has installed the package, \`npx goroutine-kit\` has the same commands. There is also
 [a work queue on NATS](nats), in TypeScript and Go, which needs a server.

@@ -43,9 +43,9 @@ const HELP = `usage: goroutine-kit examples [--json] [WORD]
        goroutine-kit examples [--source | --output] [--lang LANG,...]
                               [--json] EXAMPLE
 
-Lists the paired examples, or those that match a word. Given the number or name
-of an example, runs it and prints the goroutines beside the threads, step by
-step: first in TypeScript, then Go beside Python. The first three examples
+Lists the paired examples, or those that match a word. Given the name of an
+example, runs it and prints the goroutines beside the threads, step by step:
+first in TypeScript, then Go beside Python. "goroutine" and "server-thread"
 instead show a listing of Kiederle's paper beside its TypeScript port. Of a
 long example, it prints only the steps in which the styles differ. With fewer
 than 79 columns, or 120 for a long example, it prints one below the other. In a

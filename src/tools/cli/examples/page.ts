@@ -61,17 +61,14 @@ function plain(markdown: string): string {
   return withoutLinks(markdown).replaceAll("`", "");
 }
 
-/**
- * The results of a search: by chapter, each example with its name, number, description and section of the paper. The
- * name comes first, because the numbers do not follow the reading order.
- */
+/** The results of a search: by chapter, each example with its name, description and section of the paper. */
 export function renderList(examples: readonly Example[], { width, paint }: Screen): string {
-  const blocks = examples.map(({ number, name, chapter, shows, paper }, i) =>
+  const blocks = examples.map(({ name, chapter, shows, paper }, i) =>
     [
       ...(chapter === (examples[i - 1]?.chapter ?? "")
         ? []
         : [`${i === 0 ? "" : "\n"}${paint.rule(chapter)}`]),
-      `  ${paint.label(name)} ${paint.rule(`(${number})`)}`,
+      `  ${paint.label(name)}`,
       ...indented(plain(shows), width),
       ...(paper === undefined ? [] : indented(`Paper: ${plain(paper)}`, width)),
     ].join("\n"),
@@ -79,7 +76,7 @@ export function renderList(examples: readonly Example[], { width, paint }: Scree
   return `${blocks.join("\n")}\n\n${wrapText(LIST_HINT, width)}\n`;
 }
 
-const LIST_HINT = "The list is in reading order. To run an example, add its name or number.";
+const LIST_HINT = "The list is in reading order. To run an example, add its name.";
 
 const MARGIN = "    ";
 
@@ -98,8 +95,8 @@ export interface View {
 
 /** One example: how its styles differ, its programs and its remaining notes. The output comes last, to stay on the screen. */
 export function renderExample(example: Example, view: View, screen: Screen): string {
-  const { number, title, shows, paper, folder } = example;
-  const heading = screen.paint.label(`${number} ${title}`);
+  const { title, shows, paper, folder } = example;
+  const heading = screen.paint.label(title);
   if (view.part === "output") return pageOf([heading, ...renderOutputs(view.runs, screen)]);
   const wrapped = (text: string): string => wrapText(text, screen.width);
   const [difference = "", ...notes] = example.notes.map((note) => wrapped(withPaths(note, folder)));

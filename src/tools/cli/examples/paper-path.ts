@@ -40,5 +40,5 @@ export function inReadingOrder(example: Example): readonly Program[] {
 
 /** Returns the section that an example mirrors without its author, for lists that have already named him. */
 export function sectionOf({ paper }: Example): string | undefined {
-  return paper?.replace(/^Kiederle, /, "draft, ").replace(/^Kiederle's /, "");
+  return paper?.replace(/^Kiederle, /, "");
 }

@@ -1,6 +1,5 @@
 // The command `examples`.
 
-import { spawnSync } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
@@ -12,6 +11,7 @@ import { stepsOf } from "../../../../src/tools/cli/examples/steps.ts";
 import { examples } from "../../../../src/tools/cli/examples.ts";
 import { ROOT } from "../../../../src/tools/root.ts";
 import { runCaptured } from "../../../run-captured.ts";
+import { runSync } from "../../../run-program.ts";
 import { folderWith } from "../../../temporary-folder.ts";
 
 function runIn(width: number, ...args: string[]) {
@@ -30,9 +30,8 @@ function labelsIn(out: string): string[] {
 function runProgram(path: string, ...args: string[]) {
   const loader = new URL("../../../../node_modules/tsx/dist/esm/index.mjs", import.meta.url);
   const program = join(ROOT, "src/tools/cli/examples.ts");
-  return spawnSync(process.execPath, ["--import", loader.href, program, ...args], {
+  return runSync(process.execPath, ["--import", loader.href, program, ...args], {
     cwd: ROOT,
-    encoding: "utf8",
     env: { ...process.env, PATH: path, COLUMNS: "80" },
   });
 }
@@ -65,7 +64,7 @@ describe("examples", () => {
   it("leaves the path through the student's paper on a screen of 24 lines", async () => {
     // The prompt takes the last line.
     expect((await run()).out.split("\n").slice(-24).join("\n")).toMatch(
-      /^Kiederle's paper.*\n {4}goroutine +draft, "Goroutines".*\n {4}raft .*\nPatterns\n/s,
+      /^Kiederle's paper.*\n {4}goroutine +"Goroutines".*\n {4}raft .*\nPatterns\n/s,
     );
     expect((await runIn(40)).out).not.toMatch(/.{41}/);
   });
