@@ -8,7 +8,6 @@ import { readSavedRun } from "../bench/cli/saved-run.ts";
 import { REFERENCE, rowsIn } from "../bench/presets.ts";
 import {
   historyText,
-  KEPT_RUNS,
   objectionsTo,
   publishedWith,
   uninstalledIn,
@@ -32,10 +31,10 @@ import { ROOT } from "../src/tools/root.ts";
 const HELP = `usage: npm run reference -- [--only SUITE/ROW,...] [--from FILE,...]
 
 Runs npm start -- --reference, and adds its figures to ${PUBLISHED_RUNS},
-where each row keeps its latest ${KEPT_RUNS} runs. A run with every row and program also
-becomes ${REFERENCE_RUN}, the source of the absolute figures. Then
-rewrites the figures in the README, the results and the paper. It takes about
-half an hour; use an idle machine.
+which keeps the runs of the last three releases. A run with every row and
+program also becomes ${REFERENCE_RUN}, the source of the absolute
+figures. Then rewrites the figures in the README, the results and the paper. It
+takes about half an hour; use an idle machine.
 
   --only  measure only these suites, groups or rows
   --from  add the results.json of such runs instead of measuring, or regenerate

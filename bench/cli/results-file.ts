@@ -82,7 +82,7 @@ function explain(issue: z.core.$ZodIssue, saved: unknown): string {
   return `${titles}${path} must be ${expected}, but got ${shown}`;
 }
 
-/** Reports show each program's mean, which runs saved by versions up to 0.4.0 lack. This computes it for them. */
+/** Reports show each program's mean, which older saved runs lack. This computes it for them. */
 function withMeans(row: RowResult): RowResult {
   const lacksMeans = row.programs.some(({ summary }) => summary && summary.mean === undefined);
   return lacksMeans ? { ...row, programs: comparedRow(row, []).programs } : row;

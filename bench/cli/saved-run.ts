@@ -67,7 +67,7 @@ export function savedRows(
 }
 
 /**
- * Recovers the parameters of a Raft row that was saved without them. `npm start`, and `compare` up to version 0.5.0,
+ * Recovers the parameters of a Raft row that was saved without them. `npm start` and older saved runs
  * state them only in prose, so they are parsed from the suite's setting and the rows' titles.
  */
 function withParameters(

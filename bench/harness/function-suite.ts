@@ -1,5 +1,5 @@
 /**
- * The simplest kind of suite: TypeScript functions that do the same job. CONTRIBUTING.md has an example.
+ * The simplest kind of suite: TypeScript functions that do the same job. docs/benchmark-reference.md has an example.
  *
  * A function's time need not be proportional to its size, so all functions get the same size if they can. A round that
  * does not count finds it.
@@ -117,7 +117,7 @@ function sizeAfter(tried: Outcomes, program: ProgramPlan): number {
   return Math.max(least, Math.min(own, ...[...tried.values()].flatMap(sizesIn)));
 }
 
-/** Runs saved by 0.15.0 or earlier lack their sizes, which differed. */
+/** Older saved runs lack their sizes, which differed. */
 function sizesInWords(row: RowResult): string {
   const sizes = row.programs.filter((each) => each.summary).map((each) => sizesIn(each.outcome)[0]);
   const [size, ...others] = new Set(sizes);

@@ -1,4 +1,4 @@
-/** Adds a run to the published ones. Invariant: a run leaves only because of its age, never because of its result. */
+/** Adds a run to the published ones. Invariant: a run leaves only because of its release, never because of its result. */
 
 import { caveatOf } from "../../src/tools/benchmark/raft/metrics.ts";
 import { rowIn, rowsOfSuite } from "../../src/tools/benchmark/report/comparisons.ts";
@@ -7,11 +7,11 @@ import type { ResultSet, RowResult, SuiteResult } from "../../src/tools/benchmar
 import { MIN_ROUNDS } from "../../src/tools/benchmark/rounds.ts";
 import { plainName } from "../../src/tools/benchmark/row.ts";
 import { isExact, publicationOf } from "../report/published-rows.ts";
-import { type Published, type PublishedRun, startsOf } from "../report/published-runs.ts";
+import { type Published, type PublishedRun, sortedVersions } from "../report/published-runs.ts";
 import { setupOf } from "../report/reference-run.ts";
 
-/** The runs that a row keeps. */
-export const KEPT_RUNS = 10;
+/** The runs of older releases are only in git's history. */
+const KEPT_RELEASES = 3;
 
 function rowsOf({ suites }: ResultSet): readonly (readonly [id: string, row: RowResult])[] {
   return suites.flatMap(({ name, rows }) =>
@@ -22,7 +22,7 @@ function rowsOf({ suites }: ResultSet): readonly (readonly [id: string, row: Row
 /**
  * Adds a run to the ranges. If it is newer than the reference run and has all rows and programs, it replaces that run.
  * Otherwise it only lends it the rows that are new, and any newer size of a bundle, which has no range.
- * A notice names the run of each new row, since its Node or machine may be another.
+ * A notice names the set-up of a new row, if that differs.
  */
 export function publishedWith(before: Published, run: ResultSet, hasAllRows: boolean): Published {
   const history = withRun(before.history, run);
@@ -31,7 +31,9 @@ export function publishedWith(before: Published, run: ResultSet, hasAllRows: boo
   const resized = (id: string): RowResult | undefined =>
     isNewer && isExact(id) ? rowIn(run.suites, id) : undefined;
   const added = rowsOf(run).filter(([id]) => publicationOf(id) && !rowIn(before.suites, id));
-  const notes = added.map(([id]) => `The row \`${id}\` is from another run, of ${setupOf(run)}.`);
+  const notes = (setupOf(run) === setupOf(before) ? [] : added).map(
+    ([id]) => `The row \`${id}\` is from another run, of ${setupOf(run)}.`,
+  );
   const isKnown = ({ name }: SuiteResult): boolean => before.suites.some((to) => to.name === name);
   const suites = [...before.suites, ...run.suites.filter((each) => !isKnown(each))].map(
     (suite) => ({
@@ -48,22 +50,25 @@ export function publishedWith(before: Published, run: ResultSet, hasAllRows: boo
   return { ...before, notices, suites: suites.filter(({ rows }) => rows.length > 0), history };
 }
 
-/** Returns the history with `run`, which changes nothing if it is there already. */
+/** Returns the history with `run`, unless it is there already, and without the runs of old releases. */
 export function withRun(history: readonly PublishedRun[], run: ResultSet): readonly PublishedRun[] {
+  const isKnown = history.some(({ startedAt }) => startedAt === run.startedAt);
+  const all = (isKnown ? history : [...history, entryOf(run)]).flatMap((each) => {
+    const ranged = Object.entries(each.figures).filter(([id]) => publicationOf(id) && !isExact(id));
+    return ranged.length > 0 ? { ...each, figures: Object.fromEntries(ranged) } : [];
+  });
+  const releases = sortedVersions(all.map(({ release }) => release)).slice(-KEPT_RELEASES);
+  return all
+    .filter(({ release }) => releases.includes(release))
+    .sort((a, b) => Date.parse(a.startedAt) - Date.parse(b.startedAt));
+}
+
+function entryOf(run: ResultSet): PublishedRun {
   const { startedAt, commit, machine, versions } = run;
-  if (history.some((each) => each.startedAt === startedAt)) return history;
   const figures = Object.fromEntries(rowsOf(run).map(([id, row]) => [id, figuresOf(row)]));
   const { cpu, cores, platform } = machine;
   const [release = "", node = ""] = [versions["goroutine-kit"], versions["Node"]];
-  const added = { startedAt, commit, release, cpu, cores, platform, node, figures };
-  const all = [...history, added].sort((a, b) => Date.parse(a.startedAt) - Date.parse(b.startedAt));
-  return all.flatMap((each, at) => {
-    const since = (id: string) => startsOf(all.slice(at).filter((to) => id in to.figures)).length;
-    const kept = Object.entries(each.figures).filter(
-      ([id]) => publicationOf(id) && !isExact(id) && since(id) <= KEPT_RUNS,
-    );
-    return kept.length > 0 ? { ...each, figures: Object.fromEntries(kept) } : [];
-  });
+  return { startedAt, commit, release, cpu, cores, platform, node, figures };
 }
 
 function figuresOf(saved: RowResult): PublishedRun["figures"][string] {

@@ -6,15 +6,14 @@
 import { rowIn } from "../../src/tools/benchmark/report/comparisons.ts";
 import type { Chart } from "../report/charts/draw.ts";
 import { ratiosChart } from "../report/charts/ratios.ts";
-import { runsInWords } from "../report/coverage.ts";
 import { MAIN_LINES } from "../report/published-rows.ts";
 import { type Published, rangeOf, rangeText } from "../report/published-runs.ts";
 
 /** test/bench/claims.test.ts checks it against every published run. */
 export const ANSWER =
-  "At full load, the two Rafts commit at nearly the same rate: within 10% of each other in every run. " +
+  "With 256 clients, the two Rafts commit at nearly the same rate: within 10% of each other in every run. " +
   "On one event loop, a lone client waits about a third longer with goroutines, which is a few microseconds. " +
-  "Over TCP and disk that difference disappears, so choose by the shape of your code.";
+  "Over TCP and disk that difference is lost in the noise, so choose by the shape of your code.";
 
 /** Our advice, in Markdown. */
 export const ADVICE =
@@ -66,10 +65,5 @@ export function raftsChart(results: Published): Chart {
 }
 
 /** Says how to read that chart. */
-export function raftsCaption(results: Published): string {
-  const ids = MAIN_LINES.map(([, , id]) => id);
-  return (
-    `Each bar is the range of ${runsInWords(results.history, ids)}, and its dot is their median. ` +
-    "The cluster has three nodes, and 256 clients when we measure throughput."
-  );
-}
+export const RAFTS_CAPTION =
+  "Each bar is the range over repeated runs, and its dot is their median. The cluster has three nodes.";

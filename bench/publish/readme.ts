@@ -1,11 +1,9 @@
 /** The generated parts of the README. */
 
-import { runsInWords } from "../report/coverage.ts";
 import { LIBRARIES } from "../report/libraries.ts";
-import { type Line } from "../report/published-rows.ts";
+import { commandsFor, type Line } from "../report/published-rows.ts";
 import type { Published } from "../report/published-runs.ts";
-import { setupOf } from "../report/reference-run.ts";
-import { ADVICE, ANSWER, NODES, raftsCaption, raftsChart } from "./answer.ts";
+import { ADVICE, ANSWER, NODES, RAFTS_CAPTION, raftsChart } from "./answer.ts";
 import { pairTable, type Sections, withCommands } from "./tables.ts";
 
 /** Markdown has no columns, so both listings go into one block. */
@@ -19,7 +17,7 @@ function nodesSideBySide(): string {
 function answer(results: Published): string {
   const { title, name } = raftsChart(results);
   const chart = `![${title}](docs/charts/${name}.svg)`;
-  return [`**${ANSWER}** ${ADVICE}`, chart, raftsCaption(results)].join("\n\n");
+  return [`**${ANSWER}** ${ADVICE}`, chart, RAFTS_CAPTION].join("\n\n");
 }
 
 function figures(results: Published): string {
@@ -28,11 +26,10 @@ function figures(results: Published): string {
   );
   const table = pairTable(results, lines, { one: "goroutine-kit", other: "The other" });
   const ids = LIBRARIES.map(({ id }) => id);
-  const notices = results.notices.filter((text) => ids.some((id) => text.includes(`\`${id}\``)));
   const note =
-    `A speed ratio above 1x means that we are faster. Its range covers ${runsInWords(results.history, ids)}, and bold marks a lead of 20% in every run. ` +
-    `The other figures are from ${[`${setupOf(results)}.`, ...notices].join(" ")} To repeat the table on your machine, run:`;
-  return withCommands(`${table}\n\n${note}`, ["libraries"]);
+    "A speed ratio above 1x means that we are faster, and bold marks a lead of 20% in every run. " +
+    "Ranges are over [repeated runs](docs/results.md#how-to-read-the-tables), and the command below repeats the table on your machine.";
+  return withCommands(results, `${table}\n\n${note}`, ids, commandsFor(["libraries"]));
 }
 
 export const README_SECTIONS: Sections = { nodes: nodesSideBySide, answer, figures };

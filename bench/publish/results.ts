@@ -8,14 +8,25 @@ import { plainName } from "../../src/tools/benchmark/row.ts";
 import { rankedBarsChart } from "../report/charts/bars.ts";
 import type { Chart } from "../report/charts/draw.ts";
 import { sweepChart } from "../report/charts/sweep.ts";
-import { coverageOf, runsInWords } from "../report/coverage.ts";
 import { electionCharts, medianTables } from "../report/figures/elections.ts";
 import { LANGUAGES } from "../report/headlines/sentences.ts";
 import { type Line, MAIN_LINES, tableLines } from "../report/published-rows.ts";
-import { figuresOver, type Published } from "../report/published-runs.ts";
-import { setupOf } from "../report/reference-run.ts";
-import { ANSWER, raftsCaption, raftsChart } from "./answer.ts";
-import { type Columns, figureCell, pairTable, type Sections, withCommands } from "./tables.ts";
+import {
+  entriesOf,
+  figuresOver,
+  type Published,
+  setupsOf,
+  startsOf,
+} from "../report/published-runs.ts";
+import { ANSWER, RAFTS_CAPTION, raftsChart } from "./answer.ts";
+import {
+  type Columns,
+  figureCell,
+  pairTable,
+  rowOfNotice,
+  type Sections,
+  withCommands,
+} from "./tables.ts";
 
 const [GOROUTINES, THREADS] = ["csp-event-loop", "threads-event-loop"];
 
@@ -102,30 +113,32 @@ function table(columns: Columns, ...parts: readonly Lines[]): Sections[string] {
   return (results) => {
     const lines = parts.flatMap((part) => part(results));
     return withCommands(
+      results,
       pairTable(results, lines, columns),
       lines.map(([, id]) => id),
     );
   };
 }
 
-function electionsTable({ suites }: ResultSet): string {
-  const blocks = medianTables(rowsOfSuite(suites, "elections"))
+function electionsTable(results: ResultSet): string {
+  const blocks = medianTables(rowsOfSuite(results.suites, "elections"))
     .filter(({ rows }) => rows.length > 0)
     .flatMap((each) => [`**${each.title}**`, markdownTable(each), each.note ?? []].flat());
-  return withCommands(blocks.join("\n\n"), ["elections"]);
+  return withCommands(results, blocks.join("\n\n"), ["elections"]);
 }
 
 const DELAYS = tableLines("small-raft", "delays");
 
-function delaysTable({ suites }: ResultSet): string {
+function delaysTable(results: ResultSet): string {
   const rows = LANGUAGES.flatMap(({ language, channels, lock }) =>
     Object.entries({ channels, lock }).map(([style, name]) => [
       `${language}, ${style}`,
-      ...DELAYS.map(({ id }) => figureCell(rowIn(suites, id), name)),
+      ...DELAYS.map(({ id }) => figureCell(rowIn(results.suites, id), name)),
     ]),
   );
   const head = ["Throughput (wall time)", ...DELAYS.map(({ label = "" }) => label)];
   return withCommands(
+    results,
     markdownTable({ head, rows, holds: "figures" }),
     DELAYS.map(({ id }) => id),
   );
@@ -147,19 +160,7 @@ function largestClusterTable(results: Published): string {
     sizeOf(lock),
   ]);
   const head = ["Nodes in one cluster", "Channels", "Lock"];
-  return withCommands(markdownTable({ head, rows, holds: "figures" }), [id]);
-}
-
-/** A line has the figures of an async function and of a generator, which are the same if the operation never waits. */
-function operationsTable({ suites }: ResultSet): string {
-  const lines = tableLines("micro", "basics");
-  const rows = [...new Set(lines.map(({ label = "" }) => label))].map((label) => {
-    const own = lines.filter((line) => line.label === label).map(({ id }) => rowIn(suites, id));
-    return [label, ...[own[0], own.at(-1)].map((row) => figureCell(row, row?.programs[0]?.name))];
-  });
-  const head = ["Operation (wall time)", "Async function", "Generator"];
-  const ids = lines.map(({ id }) => id);
-  return withCommands(markdownTable({ head, rows, holds: "figures" }), ids);
+  return withCommands(results, markdownTable({ head, rows, holds: "figures" }), [id]);
 }
 
 const SMALL = "small-raft/commit-throughput";
@@ -183,28 +184,25 @@ function offered(label: string, id: string): Sections[string] {
   );
 }
 
-/** Every page says where its figures come from. */
-function origin(results: Published): string {
-  const figures = `The figures are from [one run](results.md#reference-run) of ${setupOf(results)}, on ${results.startedAt.slice(0, 10)}.`;
-  const ranges = `Each ratio is [a range](results.md#how-to-read-the-tables) over ${runsInWords(results.history)}.`;
-  return [figures, ...results.notices, ranges].join(" ");
+function method({ history }: Published): string {
+  const ids = new Set(history.flatMap(({ figures }) => Object.keys(figures)));
+  const fewest = Math.min(...[...ids].map((id) => startsOf(entriesOf(history, id)).length));
+  return `Each range covers at least ${fewest} runs from the last three releases, on Linux with ${setupsOf(history)}.`;
 }
 
 const RAFT_SECTIONS: Sections = {
-  answer: (results) =>
-    [`**${ANSWER}**`, imageOf(raftsChart(results)), raftsCaption(results)].join("\n\n"),
+  answer: (results) => [`**${ANSWER}**`, imageOf(raftsChart(results)), RAFTS_CAPTION].join("\n\n"),
   deployments: table(RAFTS, () =>
     MAIN_LINES.map(([heading, label, ...rest]) => [`${heading}: ${label.toLowerCase()}`, ...rest]),
   ),
   conditions: table(RAFTS, between(GOROUTINES, THREADS, tableLines("raft", "conditions"))),
   load: offered("Median latency", "load/commit-latency"),
   "tail latency": offered("p99 latency", "load/commit-latency-p99"),
-  coverage: ({ history }) => coverageOf(history),
+  method,
   "reference run": referenceRun,
 };
 
 const OTHER_RAFT_SECTIONS: Sections = {
-  origin,
   etcd: table(
     { one: "Our Raft", other: "etcd's raft" },
     between(GOROUTINES, "etcd-raft", tableLines("raft", "etcd")),
@@ -221,16 +219,6 @@ const OTHER_RAFT_SECTIONS: Sections = {
 };
 
 const LANGUAGE_SECTIONS: Sections = {
-  origin,
-  styles: table(
-    { one: "Channels", other: "Lock" },
-    grid(
-      { Throughput: SMALL, "Latency of one client": "small-raft/commit-latency" },
-      Object.fromEntries(
-        LANGUAGES.map(({ language, channels, lock }) => [language, [channels, lock]]),
-      ),
-    ),
-  ),
   delays: delaysTable,
   runtimes: table({ label: "Throughput", one: "Variant", other: "Original" }, () => [
     ["Go with a lock, on OS threads", SMALL, "go-os-threads", "go-mutex"],
@@ -254,7 +242,6 @@ const LANGUAGE_SECTIONS: Sections = {
 const LIBRARY: Columns = { one: "goroutine-kit", other: "The other" };
 
 const LIBRARY_SECTIONS: Sections = {
-  origin,
   "async goroutines": table(
     { one: "Async functions", other: "Go" },
     between("ours-async", "go-1", tableLines("channels", "against-go")),
@@ -263,7 +250,7 @@ const LIBRARY_SECTIONS: Sections = {
     const charts = libraryCharts(results).map(
       (chart) => `**${chart.title}**\n\n${imageOf(chart, chart.description)}`,
     );
-    return withCommands(charts.join("\n\n"), DRAWN);
+    return withCommands(results, charts.join("\n\n"), DRAWN);
   },
   parallel: table(LIBRARY, againstEach(tableLines("parallel", "streams"))),
   ports: table(
@@ -285,7 +272,6 @@ const LIBRARY_SECTIONS: Sections = {
     { ...LIBRARY, other: "piscina" },
     between("ours-async", "piscina", tableLines("parallel", "fork-join")),
   ),
-  operations: operationsTable,
   weight: table(LIBRARY, againstEach(tableLines("weight", "costs"))),
 };
 
@@ -316,6 +302,6 @@ function referenceRun(results: ResultSet): string {
     `- Code: goroutine-kit ${versions["goroutine-kit"]}${commit ? ` (commit ${commit.slice(0, 7)})` : ""}, measured on ${startedAt.slice(0, 10)}`,
     `- Hardware: ${cores} cores of ${cpu}, ${digits(memoryBytes / 2 ** 30)} GiB, ${platform} ${arch}`,
     `- Versions: ${measuredVersions(results).join(", ")}`,
-    ...notices.map((notice) => `- ${notice}`),
+    ...notices.filter((notice) => !rowOfNotice(notice)).map((notice) => `- ${notice}`),
   ].join("\n");
 }

@@ -15,7 +15,8 @@ import {
   isSpeed,
   withClock,
 } from "../../src/tools/benchmark/report/words.ts";
-import type { RowResult } from "../../src/tools/benchmark/results.ts";
+import type { ResultSet, RowResult } from "../../src/tools/benchmark/results.ts";
+import { plainName } from "../../src/tools/benchmark/row.ts";
 import { commandsFor, type Line } from "../report/published-rows.ts";
 import { type Published, rangeOf, rangeText } from "../report/published-runs.ts";
 
@@ -37,9 +38,22 @@ export function withSections(page: string, sections: Sections, results: Publishe
   return text;
 }
 
-/** Puts the commands below a table. An id may also be a whole suite. */
-export function withCommands(table: string, ids: readonly string[]): string {
-  return [table, "", "```sh", ...commandsFor(ids), "```"].join("\n");
+/** Returns the row that a notice of the reference run is about, if any. */
+export function rowOfNotice(notice: string): string | undefined {
+  return /^The row `([^`@]+)/.exec(notice)?.[1];
+}
+
+/** Puts the notices about these rows below a table, and then the commands. An id may also be a whole suite. */
+export function withCommands(
+  { notices }: ResultSet,
+  table: string,
+  ids: readonly string[],
+  commands: readonly string[] = commandsFor(ids),
+): string {
+  const own = notices.filter((notice) =>
+    ids.some((name) => `${rowOfNotice(notice)}/`.startsWith(`${plainName({ name })}/`)),
+  );
+  return [table, ...own, ["```sh", ...commands, "```"].join("\n")].join("\n\n");
 }
 
 /** The headings of a table. */

@@ -8,18 +8,15 @@ import { isSpeed, listed, shownRatio, times } from "../../src/tools/benchmark/re
 import { packageVersion } from "../../src/tools/benchmark/results.ts";
 import type { Ratio } from "../../src/tools/benchmark/statistics.ts";
 import type { Line as Dot } from "./charts/ratios.ts";
-import { machinesOf, runsInWords } from "./coverage.ts";
 import { LIBRARIES } from "./libraries.ts";
 import { type Line, MAIN_LINES } from "./published-rows.ts";
-import { liesWithin, rangeOf, rangeText, readPublished } from "./published-runs.ts";
+import { liesWithin, rangeOf, rangeText, readPublished, setupsOf } from "./published-runs.ts";
 
 export interface BesidePublished {
   /** The run's main table, with a column for the published range. */
   readonly table: Table;
   /** Says how many rows lie within their ranges, and names the others. Empty for a run of another release. */
   readonly tally: readonly string[];
-  /** Says which runs the ranges cover. */
-  readonly coverage: string;
   readonly dots: readonly Dot[];
 }
 
@@ -35,7 +32,7 @@ export function besidePublished(
     const row = findings.rows.find(({ name }) => id.endsWith(`/${name}`));
     const { ratio, verdict } = comparisonBetween(row, one, other) ?? {};
     const range = rangeOf(published, id, one, other);
-    return row && ratio && range ? { heading, label, id, row, ratio, verdict, range } : [];
+    return row && ratio && range ? { heading, label, row, ratio, verdict, range } : [];
   });
   const [main] = tablesOf(findings);
   if (main === undefined || compared.length === 0) return undefined;
@@ -51,12 +48,10 @@ export function besidePublished(
     const blank = [{ ...label, text: "", short: "" }, match, ...new Array(at - 2).fill("")];
     return [cells.toSpliced(at, 1, text, ends), ...(below ? [[...blank, below]] : [])];
   });
-  const ids = compared.map(({ id }) => id);
   const isCurrent = findings.results.versions["goroutine-kit"] === packageVersion("goroutine-kit");
   return {
     table: { ...main, head: main.head.toSpliced(at, 1, "ratio", "published"), rows },
-    tally: isCurrent ? tallyOf(compared, machinesOf(published.history)) : [],
-    coverage: `A published range covers ${runsInWords(published.history, ids)}.`,
+    tally: isCurrent ? tallyOf(compared, setupsOf(published.history)) : [],
     dots: compared
       .filter(({ row }) => isSpeed(row.unit))
       .map(({ heading, label, ratio, verdict, range }) => ({
@@ -83,14 +78,14 @@ function withMargin({ mean, low, high }: Ratio): readonly string[] {
 
 type Compared = Pick<Dot, "heading" | "label" | "ratio"> & { readonly range: Ratio };
 
-function tallyOf(compared: readonly Compared[], machines: string): readonly string[] {
+function tallyOf(compared: readonly Compared[], setups: string): readonly string[] {
   const outside = compared.filter(({ ratio, range }) => !liesWithin(ratio, range));
   const within = compared.length - outside.length;
   const total = `${compared.length} row${compared.length === 1 ? "" : "s"}`;
   const tally = `${within} of ${total} ${within === 1 ? "lies" : "lie"} within the published ranges.`;
   const rule = "A row is outside only if its whole interval misses the range by more than 5%.";
   const names = listed(outside.map(({ heading, label }) => `“${heading}: ${label}”`));
-  const why = `Our ranges come from ${machines}, so yours may differ.`;
+  const why = `Our ranges come from ${setups}, so yours may differ.`;
   if (outside.length > 0) return [tally, `${rule} That is true of ${names}. ${why}`];
   const isInside = ({ ratio: { mean }, range }: Compared) =>
     range.low <= mean && mean <= range.high;

@@ -15,7 +15,6 @@ import { WORKLOADS as channels } from "../suites/channels/workload.ts";
 import { RECORDS as cores } from "../suites/cores/rows.ts";
 import { RECORDS as elections } from "../suites/elections/rows.ts";
 import { WORKLOADS as everyday } from "../suites/everyday/workload.ts";
-import { RECORDS as micro } from "../suites/micro/rows.ts";
 import { WORKLOADS as parallel } from "../suites/parallel/workload.ts";
 import { LOAD_RECORDS as load, RECORDS as raft } from "../suites/raft/rows.ts";
 import { RECORDS as smallRaft } from "../suites/small-raft/rows.ts";
@@ -36,7 +35,6 @@ export const RECORDS: Readonly<Record<string, Records>> = {
   elections,
   scale,
   load,
-  micro,
 };
 
 /** Returns the publication of `suite/row`; undefined if the row is not published. */

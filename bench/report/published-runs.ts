@@ -12,8 +12,8 @@ import type { ResultSet, RowResult } from "../../src/tools/benchmark/results.ts"
 import { median, type Ratio } from "../../src/tools/benchmark/statistics.ts";
 import { type Verdict, verdictOf } from "../../src/tools/benchmark/verdicts.ts";
 import { ROOT, readText } from "../../src/tools/root.ts";
-import { isExact } from "./published-rows.ts";
-import { readReferenceRun } from "./reference-run.ts";
+import { isExact, publicationOf } from "./published-rows.ts";
+import { processorInWords, readReferenceRun } from "./reference-run.ts";
 
 export const PUBLISHED_RUNS = "site/published-runs.json";
 
@@ -44,6 +44,28 @@ export interface Published extends ResultSet {
 /** Returns the start times of the runs among some entries. */
 export function startsOf(entries: readonly PublishedRun[]): readonly string[] {
   return [...new Set(entries.map(({ startedAt }) => startedAt))];
+}
+
+/** Returns the distinct versions or numbers in rising order. */
+export function sortedVersions(versions: readonly string[]): readonly string[] {
+  return [...new Set(versions)].sort(new Intl.Collator("en", { numeric: true }).compare);
+}
+
+/** Returns the entries that a row's range covers. */
+export function entriesOf(history: readonly PublishedRun[], id: string): readonly PublishedRun[] {
+  const { fromNode = 0 } = publicationOf(id) ?? {};
+  return history.filter(({ figures, node }) => id in figures && !(parseInt(node, 10) < fromNode));
+}
+
+const EITHER = new Intl.ListFormat("en-GB", { type: "disjunction" });
+
+/** For example "Node 24 or 26 and 2 cores of an AMD EPYC or an Intel Xeon". */
+export function setupsOf(history: readonly PublishedRun[]): string {
+  const anyOf = (textOf: (run: PublishedRun) => string): string =>
+    EITHER.format(sortedVersions(history.map(textOf)));
+  const nodes = anyOf(({ node }) => node.replace(/\..*/, ""));
+  const cores = anyOf((run) => `${run.cores}`);
+  return `Node ${nodes} and ${cores} cores of ${anyOf(({ cpu }) => processorInWords(cpu))}`;
 }
 
 export function readPublished(root: string = ROOT): Published {
@@ -77,7 +99,7 @@ export function rangeOf(
   const rival = rivalIn(row, comparison);
   if (isExact(id))
     return { ...comparison.ratio, verdict: verdictOf(comparison.ratio, rival), isExact: true };
-  const pairs = history.filter(({ figures }) =>
+  const pairs = entriesOf(history, id).filter(({ figures }) =>
     [one, other].every((name) => figures[id]?.[name] !== undefined),
   );
   const ratiosIn = (entries: readonly PublishedRun[]): readonly number[] =>

@@ -79,7 +79,7 @@ export function runDocument(report: readonly Findings[]): Document {
     const [result, ...rest] = suiteBlocks(report[0] as Findings, 2);
     const about = suite.rows.some(({ isExtra }) => isExtra) ? [ABOUT_THREADS] : [];
     const blocks = [result, ...about, ...warnings, ...rest];
-    return { title: capitalized(suite.title), byline: "", blocks };
+    return { title: capitalized(suite.title), blocks };
   }
   return {
     title: "Benchmark results",
@@ -111,10 +111,7 @@ function suiteBlocks(findings: Findings, level: 2 | 3): readonly [Block, ...Bloc
     paragraph(escaped(resultInWords(findings))),
     ...section("Results", [
       ...(published
-        ? [
-            groupedBlock(published.table),
-            ...paragraphs([published.tally.join(" "), published.coverage]),
-          ]
+        ? [groupedBlock(published.table), ...paragraphs([published.tally.join(" ")])]
         : []),
       ...tablesOf(findings, findings.hasUsualReport && !published).flatMap((each) => [
         tableBlock(each),

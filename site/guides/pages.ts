@@ -20,7 +20,6 @@ const GROUPS: Readonly<Record<string, readonly string[]>> = {
     "go-to-typescript",
     "python-to-typescript",
     "common-mistakes",
-    "eslint",
   ],
   "In your programs": [
     "cancellation",
@@ -46,7 +45,7 @@ const GROUPS: Readonly<Record<string, readonly string[]>> = {
     "benchmark-method",
   ],
   Reference: ["commands", "where-it-works", "how-it-works", "changelog"],
-  Extras: ["store", "store-http", "store-operations", "nats", "code-metrics"],
+  Extras: ["store", "store-http", "store-operations", "nats"],
 };
 
 /** The documents outside `docs`, with the names of their pages. */

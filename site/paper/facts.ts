@@ -22,6 +22,7 @@ export const ROWS: Readonly<Record<string, string>> = {
   "full-16": "raft/commit-throughput-few",
   "full-256": "raft/commit-throughput",
   "full-4096": "raft/throughput-4096-clients",
+  "full-latency": "raft/commit-latency",
   "full-1ms": "raft/throughput-256-clients-delayed",
   unbatched: "raft/commit-throughput-unbatched",
   disk: "raft/commit-throughput-disk",

@@ -18,10 +18,7 @@ const TWO_RUNS = notice(
 
 /** The published paper, whose text describes the results in `pageData`. */
 export function paperOf(pageData: PageData): Document {
-  return {
-    ...textOf({ published: new Facts(pageData) }),
-    byline: `Absolute figures measured on ${origin(pageData.results)}.`,
-  };
+  return textOf({ published: new Facts(pageData) });
 }
 
 /** The paper that `npm start` writes. The results in `pageData` are the reader's. */
@@ -41,7 +38,7 @@ export function paperWithOwnRun(pageData: PageData): Document {
   };
 }
 
-function textOf(runs: Runs): Omit<Document, "byline"> {
+function textOf(runs: Runs): Document {
   const [title = "", ...lines] = runs.published.pageData.source(PAPER_SOURCE).split("\n");
   return { title: title.replace("# ", ""), blocks: blocksOf(lines.join("\n"), runs) };
 }

@@ -1,7 +1,6 @@
 /** The placeholders of the paper's source, and the formats of its figures. README.md describes them. */
 
 import { ANSWER } from "../../bench/publish/answer.ts";
-import { processorsOf, runsInWords } from "../../bench/report/coverage.ts";
 import { escaped } from "../../bench/report/document/document.ts";
 import { whole } from "../../bench/report/figures/scale.ts";
 import { rangeText } from "../../bench/report/published-runs.ts";
@@ -36,10 +35,6 @@ const FORMATS: Readonly<Record<string, Format>> = {
   extra: (facts, row, one, other) => shown(facts.extraNs(row, one, other), duration),
   limit: (facts, row, program) => endsOf(facts.values(row, program), twoDigits),
   finding: (_facts) => ANSWER,
-  ranges({ pageData: { results } }, field) {
-    if (!("history" in results)) return undefined;
-    return { runs: runsInWords(results.history), processors: processorsOf(results.history) }[field];
-  },
   version: ({ pageData }, name) => pageData.results.versions[name],
   run({ pageData }, field) {
     const { startedAt, machine } = pageData.results;

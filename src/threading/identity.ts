@@ -3,7 +3,7 @@
  *
  * After an `await`, JavaScript itself does not know. So threads are *tracked*: each stores its record in an
  * AsyncLocalStorage. That is free on Node 24 and later, where tracking begins with the first thread. On Node 20 and
- * 22 it makes every await in the process take twice as long (measured: 47 to 106 ns). There, tracking begins when
+ * 22 it makes every await in the process take twice as long. There, tracking begins when
  * something needs it: the first RLock, `Condition` with a lock of its own, `local`, or call of `currentThread()` or
  * `getIdent()`. Lock, `Condition(new Lock())`, Semaphore, Event, Barrier, Queue, Thread and executors never need it.
  *

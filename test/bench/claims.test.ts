@@ -48,23 +48,21 @@ page("docs/results.md", (over, figure) => [
   ["within 10% of each other in every run", [...over("csp", "threads", FULL), ...over("csp-worker-threads", "threads-worker-threads", `${FULL}-workers`), ...over("csp-tcp", "threads-tcp", `${FULL}-deployed`)], 1 / 1.1, 1.1],
   ["a lone client waits about a third longer", over("csp", "threads", "raft/commit-latency"), 1.2, 1.5],
   ["which is a few microseconds", figure("raft/commit-latency", "csp") - figure("raft/commit-latency", "threads"), 0.001, 0.008],
-  ["Over TCP and disk that difference disappears", over("csp-tcp", "threads-tcp", "raft/commit-latency-deployed"), 1 / 1.1, 1.1],
+  ["Over TCP and disk that difference is lost in the noise", over("csp-tcp", "threads-tcp", "raft/commit-latency-deployed"), 1 / 1.1, 1.1],
   ["much slower than on one event loop", RAFTS.map((name) => figure(FULL, name) / figure(`${FULL}-workers`, `${name}-worker-threads`)), 1.5, ANY],
   ["stay within about a tenth of each other", over("csp", "threads", ...["4096-clients", "7-nodes", "15-nodes", "51-nodes", "256-clients-delayed"].map((name) => `raft/throughput-${name}`), ...["128-bytes", "disk", "tuned-gc"].map((name) => `${FULL}-${name}`)), 0.88, 1.12],
   ["a quarter to a half longer", over("threads", "csp", `${FULL}-unbatched`), 1.2, 1.55],
   ["costs both Rafts most of their throughput", RAFTS.flatMap((name) => [`${FULL}-unbatched`, `${FULL}-disk`, "raft/throughput-256-clients-delayed"].map((row) => figure(row, name) / figure(FULL, name))), 0, 0.5],
   ["both Rafts slow down", RAFTS.map((name) => figure("raft/throughput-4096-clients", name) / figure(FULL, name)), 0, 0.97],
   ["the threads have the lower median latency", over("csp", "threads", ...LOADS.map((rate) => `load/commit-latency@rate=${rate}`)), 1, ANY],
-  ["neither Raft wins at the p99", over("csp", "threads", ...LOADS.map((rate) => `load/commit-latency-p99@rate=${rate}`)), 0.5, 2],
-  ["well under a millisecond", RAFTS.flatMap((name) => LOADS.map((rate) => figure(`load/commit-latency@rate=${rate}`, name))), 0, 0.5],
-  ["the p99 is more than ten times as high", RAFTS.flatMap((name) => LOADS.map((rate) => figure(`load/commit-latency-p99@rate=${rate}`, name) / figure(`load/commit-latency@rate=${rate}`, name))), 10, ANY],
+  ["tens of microseconds at most", RAFTS.flatMap((name) => LOADS.map((rate) => figure(`load/commit-latency@rate=${rate}`, name))), 0, 0.1],
+  ["the p99 is about a millisecond or more", RAFTS.flatMap((name) => LOADS.map((rate) => figure(`load/commit-latency-p99@rate=${rate}`, name))), 0.5, ANY],
 ]);
 
-it.each(LOADS)("each Raft has had the lower p99 at %i commands per second", (rate) => {
+it.each(LOADS)("“the goroutines usually have the lower p99” at %i commands per second", (rate) => {
   const row = `load/commit-latency-p99@rate=${rate}`;
   const ratios = inEveryRun((figure) => figure(row, "csp") / figure(row, "threads"));
-  expect(Math.min(...ratios)).toBeLessThan(1);
-  expect(Math.max(...ratios)).toBeGreaterThan(1);
+  expect(2 * ratios.filter((ratio) => ratio < 1).length).toBeGreaterThan(ratios.length);
 });
 
 // biome-ignore format: one claim on each line
@@ -81,9 +79,6 @@ page("docs/results-other-rafts.md", (over, figure) => [
 
 // biome-ignore format: one claim on each line
 page("docs/results-languages.md", (over) => [
-  ["A lock is faster than channels in all three languages", [...over("go", "go-mutex", "small-raft/commit-latency"), ...over("csp", "threads", "small-raft/commit-latency"), ...over("python-queue", "python", "small-raft/commit-latency")], 1.02, ANY],
-  ["about a quarter more CPU time in Go", over("go-mutex", "go", SMALL), 1.15, 1.35],
-  ["up to 15% more in TypeScript and Python", [...over("threads", "csp", SMALL), ...over("python", "python-queue", SMALL)], 1.02, 1.15],
   ["Python needs five to eight times as much CPU time", [...over("go", "python-queue", SMALL), ...over("go-mutex", "python", SMALL)], 4.5, 8.5],
   ["TypeScript less than twice as much", [...over("go", "csp", SMALL), ...over("go-mutex", "threads", SMALL)], 1, 2],
   ["most of Go's lead disappears", over("go-mutex", "python", `${SMALL}-delay-1ms`, `${SMALL}-delay-5ms`), 0.9, 2],
@@ -93,18 +88,27 @@ page("docs/results-languages.md", (over) => [
   ["slows it down in Python", over("python-2", "python", "small-raft/two-cores"), 0, 0.97],
   ["A second core does speed up counting primes", ["go", "free-python", "workers"].flatMap((name) => over(name, `${name}-2`, "cores/computation")), 1.3, 2.2],
   ["except on a single event loop or under the GIL", ["event-loop", "python"].flatMap((name) => over(name, `${name}-2`, "cores/computation")), 0.8, 1.2],
-  ["TypeScript holds about as many nodes as Go, or more", [...over("csp", "go", "scale/one-cluster"), ...over("threads", "go-mutex", "scale/one-cluster")], 0.8, ANY],
-  ["Python holds about as many in the channel style", over("python-queue", "go", "scale/one-cluster"), 0.7, ANY],
+  ["Python holds about as many nodes in the channel style", over("python-queue", "go", "scale/one-cluster"), 0.7, ANY],
   ["but far fewer with a lock", over("python", "go-mutex", "scale/one-cluster"), 0, 0.6],
   ["Go holds several times as many as Python", [...over("go", "python-queue", "scale/many-clusters"), ...over("go-mutex", "python", "scale/many-clusters")], 2.4, 12],
 ]);
+
+it.each([
+  ["go", "csp"],
+  ["go-mutex", "threads"],
+])("the sizes of one cluster overlap for %s and %s", (...names) => {
+  const sizes = names.map((name) => inEveryRun((figure) => figure("scale/one-cluster", name)));
+  expect(Math.max(...sizes.map((own) => Math.min(...own)))).toBeLessThanOrEqual(
+    Math.min(...sizes.map((own) => Math.max(...own))),
+  );
+});
 
 // biome-ignore format: one claim on each line
 page("docs/results-library.md", (over, _figure, node) => [
   ["keep pace with Go in ping-pong and in a for-select loop", over("ours-async", "go-1", "channels/ping-pong", "channels/for-select-2", "channels/for-select-15"), 1 / 1.3, 1.3],
   ["about three times as long in a buffered stream", over("ours-async", "go-1", "channels/stream-128"), 2.3, 4],
   ["avoid that cost", over("ours-async", "ours-generator", "channels/stream-128"), 1.5, ANY],
-  ["between about half and nearly all of an async goroutine's memory", over("ours-generator", "ours-async", "channels/memory"), 0.4, 1],
+  ["less than half of an async goroutine's memory", over("ours-generator", "ours-async", "channels/memory"), 0, 0.5],
   ["They take longer to start", over("ours-generator", "ours-async", "channels/spawn", "channels/spawn-100"), 1.05, ANY],
   ["fastest among the JavaScript libraries", ["ts-chan-unsafe", "thi-ng-csp", "medium"].flatMap((name) => over(name, "ours-async", "channels/select-2")), 1.2, ANY],
   ["Go takes three to four times as long to start many goroutines", over("go-1", "ours-async", "channels/spawn"), 2.8, 4.4],
@@ -112,8 +116,10 @@ page("docs/results-library.md", (over, _figure, node) => [
   ["our concurrency limit is faster than p-limit", over("p-limit", "ours", "everyday/limit"), 1.1, ANY],
   ["we take up to twice as long", [...over("ours", "p-map", "everyday/map-small", "everyday/map-source"), ...from24(node, over("ours", "p-retry", "everyday/retry", "everyday/retry-context"))], 1.03, 2.1],
   ["we take several times as long", [...over("ours", "p-map", "everyday/map-signals"), ...from24(node, over("ours", "p-retry", "everyday/retry-signals"))], 2.5, 10],
+  ["there we are over ten times as fast", over("p-retry", "ours", "everyday/retry", "everyday/retry-context").map((each) => (node < 24 ? each : Number.NaN)), 10, ANY],
   ["A batch of long jobs takes about as long", over("ours-pool", "piscina-pool", "everyday/jobs-long"), 1 / 1.15, 1.15],
-  ["piscina is faster for occasional calls and for buffers", [...over("ours-sparse", "piscina-sparse", "everyday/sparse-calls", "everyday/sparse-calls-warm"), ...over("ours-worker", "piscina-worker", "everyday/echo-bytes", "everyday/echo-transfer")], 1.03, ANY],
+  ["piscina is faster for short jobs", over("ours-pool", "piscina-pool", "everyday/jobs-short"), 1, ANY],
+  ["occasional calls and buffers", [...over("ours-sparse", "piscina-sparse", "everyday/sparse-calls", "everyday/sparse-calls-warm"), ...over("ours-worker", "piscina-worker", "everyday/echo-bytes", "everyday/echo-transfer")], 1.03, ANY],
   ["for small calls in quick succession, for records and for text", over("piscina-worker", "ours-worker", "everyday/small-calls", "everyday/echo-records", "everyday/echo-text"), 1.2, ANY],
   ["our lead for ASCII is sometimes small", over("piscina-worker", "ours-worker", "everyday/echo-ascii"), 1.05, ANY],
   ["shares with a worker takes about as long", over("ours-async", "piscina", "parallel/split-sum"), 1 / 1.15, 1.15],

@@ -8,7 +8,6 @@ import { historyText, objectionsTo, publishedWith, withRun } from "../../bench/p
 import { README_SECTIONS } from "../../bench/publish/readme.ts";
 import { RESULTS_PAGES } from "../../bench/publish/results.ts";
 import { pairTable } from "../../bench/publish/tables.ts";
-import { coverageOf, runsInWords } from "../../bench/report/coverage.ts";
 import { LIBRARIES } from "../../bench/report/libraries.ts";
 import { isExact, MAIN_LINES } from "../../bench/report/published-rows.ts";
 import {
@@ -100,42 +99,40 @@ describe("a range", async () => {
 });
 
 describe("adding a run", () => {
-  it("keeps each row's latest ten, whatever their results and their order of arrival", async () => {
-    let history: readonly PublishedRun[] = [];
-    for (const at of [11, 0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10]) {
-      const found = { [ROW]: { ours: [at === 5 ? 1e6 : 1 + at] } };
-      const rare = at === 1 ? { "channels/spawn": { ours: [7] } } : {};
-      history = withRun(history, await runOn(at, { ...found, ...rare }));
-    }
-    expect(history.map(({ figures }) => figures[ROW]?.["ours"])).toEqual([
-      undefined,
-      3,
-      4,
-      5,
-      1e6,
-      7,
-      8,
-      9,
-      10,
-      11,
-      12,
-    ]);
-    expect(history[0]?.figures).toEqual({ "channels/spawn": { ours: 7 } });
-    expect(JSON.parse(historyText(history))).toEqual(history);
+  const runOf = async (at: number, release: string, found: Outcomes) => ({
+    ...(await runOn(at, found)),
+    versions: { "goroutine-kit": release },
   });
 
-  it("counts the passes of one run once among those ten", async () => {
-    const [pass] = withRun([], await runOn(0, { [ROW]: { ours: [1] } })) as [PublishedRun];
-    let history: readonly PublishedRun[] = [pass, pass, pass];
-    const lengths = [];
-    for (let at = 1; at <= 10; at++) {
-      history = withRun(history, await runOn(at, { [ROW]: { ours: [1] } }));
-      lengths.push(history.length);
-    }
-    expect(lengths.slice(-2)).toEqual([12, 10]);
+  it("keeps all runs of the last three releases, whatever their results and their order of arrival", async () => {
+    const releases = ["0.8.0", "0.9.0", "0.9.0", "0.10.0", ...new Array(11).fill("1.0.0")];
+    const runs = await Promise.all(
+      releases.map((release, at) =>
+        runOf(at, release, {
+          [ROW]: { ours: [at === 2 ? 1e6 : 1 + at] },
+          ...(at === 0 && { "channels/spawn": { ours: [7] } }),
+        }),
+      ),
+    );
+    fc.assert(
+      fc.property(fc.shuffledSubarray(runs, { minLength: runs.length }), (arrivals) => {
+        const history = arrivals.reduce<readonly PublishedRun[]>(withRun, []);
+        expect(history.map(({ figures }) => figures)).toEqual(
+          [2, 1e6, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15].map((ours) => ({ [ROW]: { ours } })),
+        );
+        expect(JSON.parse(historyText(history))).toEqual(history);
+      }),
+      { numRuns: 10 },
+    );
   });
 
-  it("names the Node that measured a new row, until a complete run replaces it", async () => {
+  it("keeps the passes of one run, which share a start", async () => {
+    const [pass] = withRun([], await runOf(0, "1.0.0", { [ROW]: { ours: [1] } })) as [PublishedRun];
+    const later = await runOf(1, "1.1.0", { [ROW]: { ours: [1] } });
+    expect(withRun([pass, pass, pass], later)).toHaveLength(4);
+  });
+
+  it("names another Node that measured a new row, only beside that row, until a complete run replaces it", async () => {
     const before = readPublished();
     const [id, later] = ["channels/select-2", new Date(Date.parse(before.startedAt) + 1)];
     const suites = before.suites.map((suite) => ({
@@ -146,13 +143,15 @@ describe("adding a run", () => {
     const versions = { ...before.versions, Node: "20.1.2" };
     const run = { ...reference, startedAt: later.toISOString(), versions };
     const after = publishedWith({ ...before, suites }, run, false);
-    const sections = [
-      README_SECTIONS["figures"],
-      RESULTS_PAGES["docs/results.md"]?.["reference run"],
-      RESULTS_PAGES["docs/results-library.md"]?.["origin"],
-    ];
-    for (const write of sections)
-      expect(write?.(after)).toMatch(/`channels\/select-2` is from .* Node 20\.1\.2/);
+    const naming = Object.entries({ "README.md": README_SECTIONS, ...RESULTS_PAGES }).flatMap(
+      ([path, sections]) =>
+        Object.entries(sections)
+          .filter(([, write]) => /`channels\/select-2` is from .* Node 20\.1\.2/.test(write(after)))
+          .map(([name]) => `${path}: ${name}`),
+    );
+    expect(naming).toEqual(["README.md: figures", "docs/results-library.md: channel libraries"]);
+    const alike = { ...run, versions: before.versions };
+    expect(publishedWith({ ...before, suites }, alike, false).notices).toEqual(before.notices);
     expect(publishedWith(after, run, true).notices).toEqual(reference.notices);
   });
 
@@ -248,38 +247,16 @@ describe("adding a run", () => {
   );
 });
 
-describe("what the ranges cover", () => {
+it("the method counts the runs of the row with the fewest, and names every set-up", () => {
   const entry = (at: number, ids: string[], origin: Partial<PublishedRun> = {}) => ({
     ...{ startedAt: day(at), commit: null, ...ORIGIN, ...origin },
     figures: Object.fromEntries(ids.map((id) => [id, {}])),
   });
-  const old = entry(0, ["a/x", "a/y", "b/x"], {
-    release: "0.9.0",
-    cpu: "Intel(R) Xeon(R) CPU @ 2GHz",
-  });
-  const history = [
-    old,
-    old,
-    old,
-    entry(1, ["a/x", "a/y", "b/x", "c/x"], { release: "0.10.0" }),
-    entry(2, ["b/x"], { release: "0.10.0", node: "20.3.0" }),
-  ];
-
-  it("claims a version of Node only for the rows that have it", () => {
-    expect(runsInWords(history)).toBe(
-      "1 to 3 runs of goroutine-kit 0.9.0 to 0.10.0 on Node 26 (some rows also on 20)",
-    );
-  });
-
-  it("is listed for each group of rows", () => {
-    expect(coverageOf(history).split("\n")).toEqual([
-      "The runs come from Linux machines with two cores:",
-      "",
-      "- **2 rows** of `a`: 2 runs of goroutine-kit 0.9.0 to 0.10.0 on Node 26, with an AMD EPYC and an Intel Xeon. Each row has 1 run of 0.10.0.",
-      "- **1 row** of `b`: 3 runs of goroutine-kit 0.9.0 to 0.10.0 on Node 20 and 26, with an AMD EPYC and an Intel Xeon. Each row has 2 runs of 0.10.0.",
-      "- **1 row** of `c`: 1 run of goroutine-kit 0.10.0 on Node 26, with an AMD EPYC.",
-    ]);
-  });
+  const pass = entry(0, ["a/x", "b/x"], { cpu: "Intel(R) Xeon(R) CPU @ 2GHz" });
+  const history = [pass, pass, entry(1, ["a/x", "b/x"]), entry(2, ["b/x"], { node: "20.3.0" })];
+  expect(RESULTS_PAGES["docs/results.md"]?.["method"]?.({ ...readPublished(), history })).toBe(
+    "Each range covers at least 2 runs from the last three releases, on Linux with Node 20 or 26 and 2 cores of an AMD EPYC or an Intel Xeon.",
+  );
 });
 
 describe("the published runs", () => {
@@ -289,6 +266,16 @@ describe("the published runs", () => {
   it("include the reference run, and are saved in their usual form", () => {
     expect(published.history.map(({ startedAt }) => startedAt)).toContain(published.startedAt);
     expect(readText(join(ROOT, PUBLISHED_RUNS)) === historyText(published.history)).toBe(true);
+  });
+
+  it("are those that adding a run would keep", () => {
+    expect(withRun(published.history, published)).toEqual(published.history);
+  });
+
+  it("leave Node 20 out of the range against p-retry", () => {
+    const { high } = rangeOf(published, "everyday/retry", "ours", "p-retry") ?? {};
+    expect(runsOf("everyday/retry").some(({ node }) => node.startsWith("20."))).toBe(true);
+    expect(high).toBeLessThan(2);
   });
 
   it("are at least three for every timed row", () => {

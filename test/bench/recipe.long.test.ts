@@ -1,12 +1,13 @@
-// The recipes of CONTRIBUTING.md, followed in a copy of the clone.
+// The recipes for a suite and for a row, followed in a copy of the clone.
 
-import { execFileSync, spawnSync } from "node:child_process";
+import { execFileSync } from "node:child_process";
 import { cpSync, readdirSync, readFileSync, symlinkSync, utimesSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import { BENCH_DIST } from "../../bench/build.ts";
 import type { Measured } from "../../src/tools/benchmark/row.ts";
 import { ROOT, readText } from "../../src/tools/root.ts";
+import { runSync } from "../run-program.ts";
 import { folderWith } from "../temporary-folder.ts";
 import { parseCsv } from "./synthetic-run.ts";
 
@@ -23,9 +24,8 @@ function copyOfClone(): string {
 }
 
 function bench(cwd: string, ...args: string[]) {
-  return spawnSync(process.execPath, ["--import", "tsx", "bench/bench.ts", ...args], {
+  return runSync(process.execPath, ["--import", "tsx", "bench/bench.ts", ...args], {
     cwd,
-    encoding: "utf8",
     timeout: 230_000,
     killSignal: "SIGKILL",
   });
@@ -34,8 +34,9 @@ function bench(cwd: string, ...args: string[]) {
 it("one file and one line add a suite, which checks its answers", { timeout: 240_000 }, () => {
   const cwd = copyOfClone();
   const [, source, line] =
-    /## Add a suite.*?```ts\n(.*?)```.*?Add the line `(.*?)`/s.exec(readText("CONTRIBUTING.md")) ??
-    [];
+    /## Suites of functions.*?```ts\n(.*?)```.*?Add the line `(.*?)`/s.exec(
+      readText("docs/benchmark-reference.md"),
+    ) ?? [];
   writeFileSync(
     join(cwd, "bench/suites/buffers.ts"),
     // The timer must not keep the command from ending.

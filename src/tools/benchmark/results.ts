@@ -1,6 +1,10 @@
 /**
  * The results of a run, from which `npm start` writes the charts and the paper. This file also finds the
  * machine and the commit that the results record.
+ *
+ * Saved runs open in every later release, so a reader must expect that older ones lack these: `command`, `dirty` and
+ * `variables`; the machine's `canPin` and `pinnedCores`; a row's parameters; a summary's `mean`; the mean latency; and the
+ * sizes in a suite of functions.
  */
 
 import { spawnSync } from "node:child_process";
@@ -72,14 +76,14 @@ export interface ResultSet {
   readonly headlines: readonly string[];
   readonly machine: Machine;
   readonly commit: string | null;
-  /** True if the sources differed from the commit at the start, in `changedFiles`. Missing up to 0.6.0, as is `command`. */
+  /** True if the sources differed from the commit at the start, in `changedFiles`. */
   readonly dirty?: boolean;
   readonly changedFiles?: readonly string[];
   readonly command?: string;
   /** The commit or file of `--against`. */
   readonly baseline?: string;
   readonly versions: Readonly<Record<string, string>>;
-  /** The names of the environment variables that were set and can change a speed. Missing up to 0.14.0. */
+  /** The names of the environment variables that were set and can change a speed. */
   readonly variables?: readonly string[];
   readonly suites: readonly SuiteResult[];
 }
@@ -93,7 +97,7 @@ export interface Machine {
   readonly cores: number;
   /** True if a process could be kept to one core. */
   readonly canPin: boolean;
-  /** The cores to which processes were pinned, by the kernel's numbers. Missing up to 0.14.0. */
+  /** The cores to which processes were pinned, by the kernel's numbers. */
   readonly pinnedCores?: readonly number[];
   readonly memoryBytes: number;
   readonly platform: string;

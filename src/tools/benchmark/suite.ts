@@ -1,4 +1,4 @@
-/** The interface of a benchmark suite. bench/suites.ts lists them all, and CONTRIBUTING.md explains how to add one. */
+/** The interface of a benchmark suite. bench/suites.ts lists them all, and docs/benchmark-reference.md explains how to add one. */
 
 import type { Presentation } from "./report/presentation.ts";
 import {

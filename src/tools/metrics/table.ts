@@ -33,7 +33,7 @@ const FUNCTION_COLUMNS: readonly Column<FunctionMetrics>[] = [
 const LEGEND = [
   "lines: all lines; source: those with code; tokens: words and signs of the code.",
   "cyclomatic: functions + places where the flow forks; cognitive: SonarSource's; max: of a single",
-  "function; nesting: deepest level of control flow and closures. See docs/extras/code-metrics.md",
+  "function; nesting: deepest level of control flow and closures. See docs/commands.md",
 ].join("\n");
 
 /** A block for each comparison, followed by an explanation of the columns. */

@@ -48,7 +48,12 @@ const largestShare = (side: "go" | "threads", all: string) =>
 checkClaims(pageData.source(PAPER_SOURCE), (figure) => {
   const { value, times, each, extra, gap } = readersOf(figure);
   return [
-    ["the language has far more effect on its throughput", each("small", STYLES), 0.6, 1.6],
+    ["The two are about equally long", ["lines", "tokens"].map((metric) => times(metric, ["full-csp", "full-threads"])), 0.9, 1.1],
+    ["the goroutines score somewhat lower on complexity", times("complexity", ["full-csp", "full-threads"]), 0.6, 0.9],
+    ["Go commits five to eight times as much as Python", each("small", LANGUAGES), 4.5, 8.5],
+    ["channels cost at most a quarter of the throughput", each("small", STYLES), 0.75, 1],
+    ["the style changes the latency in Go more than a move", times("small-latency", GO) / times("small-latency", ["csp", "go"]), MORE, ANY],
+    ["about a hundred times as long to answer a lone client", TS.map((name) => value("deployed-latency", `${name}-tcp`) / value("full-latency", name)), 50, 200],
     ["Go is several times as fast as Python in either style", each("small", LANGUAGES), 3, 12],
     ["TypeScript lies between them", each("small", [["go", "csp"], ["csp", "python-queue"], ["go-mutex", "threads"], ["threads", "python"]]), MORE, ANY],
     ["Go is faster at both parts", times("small", ["go-rules", "python-rules"]), 2, ANY],
@@ -82,9 +87,9 @@ checkClaims(pageData.source(PAPER_SOURCE), (figure) => {
     ["the languages come out in the same order", each("clusters", [["go", "csp"], ["csp", "python-queue"], ["go-mutex", "threads"], ["threads", "python"]]), MORE, ANY],
     ["every program keeps more than half of the core busy", STYLES.flat().map((name) => medianLimit(facts.program("clusters", name))?.coreShare ?? 0), 0.5, ANY],
     ["it sends fewer messages per node", messages("go") / messages("go-mutex"), 0, 0.9],
-    ["with channels either can be ahead", times("nodes", ["go", "python-queue"]), 1 / 1.5, 1.5],
+    ["in the channel style either can lead", times("nodes", ["go", "python-queue"]), 1 / 1.5, 1.5],
     ["count for little once the nodes have to wait", ["deployed", "deployed-latency"].map((row) => times(row, ["csp-tcp", "threads-tcp"])), 0.93, 1.07],
-    ["Go holds more nodes with a lock", times("nodes", LOCKS), MORE, ANY],
+    ["in the lock style Go holds more nodes than Python", times("nodes", LOCKS), MORE, ANY],
     ["the length of a program by less than a tenth", each("tokens", [GO, TS, ["full-csp", "full-threads"]]), 0.9, 1.1],
     ["about a tenth of each node's code", ["full-csp", "full-threads"].map((name) => 1 / (1 + times("lines", ["shared", name]))), 0.08, 0.13],
     ["the thread version spreads them more evenly", largestShare("threads", "full-threads") / largestShare("go", "full-csp"), 0, 0.7],

@@ -75,7 +75,7 @@ const SATURATED: Caveat = {
 
 export function caveatOf(program: ProgramResult): Caveat | undefined {
   if (isSaturated(program)) return SATURATED;
-  // A run of 0.9.0 has no reason, and may have had a crash.
+  // Older saved runs lack the reason for the queue, so the text must also fit a crash.
   const reason = program.outcome.kind === "measured" && program.outcome.queuedAfter;
   const trouble = reason ? `got stuck (${reason})` : "hung or crashed";
   if (samplesBeside(program, QUEUED))

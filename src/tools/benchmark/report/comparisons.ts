@@ -27,7 +27,7 @@ export function rowsOfSuite(suites: readonly SuiteResult[], suite: string): read
 
 /** Returns the row `suite/row` of a run. */
 export function rowIn(suites: readonly SuiteResult[], id: string): RowResult | undefined {
-  // The name of a row may contain slashes itself, as in "micro/async/await-lock-unlock".
+  // The name of a row may contain slashes itself, as in "operations/await/select-2".
   const [suite = "", ...rest] = id.split("/");
   return rowsOfSuite(suites, suite).find(({ name }) => name === rest.join("/"));
 }

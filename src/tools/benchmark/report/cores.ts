@@ -17,7 +17,7 @@ interface Measurements {
 const isGo = ({ deployment }: ProgramPlan): boolean => deployment === "goroutines";
 
 /**
- * Returns undefined for virtual time, which no core affects, and for a run from before 0.4.0, which did not record it.
+ * Returns undefined for virtual time, which no core affects, and for an older saved run, which lacks this.
  */
 export function coresOf(
   { cores, canPin }: Machine,

@@ -52,7 +52,7 @@ function flatteredIn(row: RowResult, comparison: Comparison): ProgramResult | un
   return byMeans?.verdict === comparison.verdict ? undefined : skewed;
 }
 
-/** Up to 0.8.0, a run saved no mean. With several clients, it follows from the median times the throughput. */
+/** Older saved runs lack the mean. With several clients, it follows from the median times the throughput. */
 function withMean({ parameters }: RowResult, program: ProgramResult): ProgramResult {
   const { outcome } = program;
   if (outcome.kind !== "measured" || samplesBeside(program, MEAN_LATENCY)) return program;
