@@ -2,58 +2,42 @@
  * Notices a custom transport that turns bytes into something else, as JSON does. The replicas would apply different
  * commands, so the node fails before it stores or acknowledges the message.
  *
- * A command that is not bytes proves nothing by itself, since in memory any value can be proposed. But the data of all
- * other entries is always bytes, and every term begins with such an entry.
+ * A command that is text or a list proves nothing by itself, since in memory any value can be proposed. But every term
+ * begins with a no-op, whose data is always bytes.
  */
 
 import { type Entry, isBytes, type Message } from "../rules/index.ts";
 import { type CommandRoute, declaresLimit, serializes } from "./commands.ts";
 
-export class BytesCheck {
-  readonly #route: CommandRoute;
-  /** True once the transport has altered the data of a no-op. It may still take better care of commands. */
-  #altersBytes = false;
-
-  constructor(route: CommandRoute) {
-    this.#route = route;
-  }
-
-  /** @throws {TypeError} if the message has lost bytes that the node needs. */
-  check(message: Message): void {
-    const hasLost =
-      message.kind === "append"
-        ? this.#hasLostAny(message.entries)
-        : message.kind === "snapshotChunk" && this.#isLost(message.data);
-    if (!hasLost) return;
-    throw new TypeError(
-      "Raft: the transport delivered a command or snapshot that is no longer a Uint8Array. " +
-        "JSON does not preserve a Uint8Array: encode the bytes, for example as base64, and decode them on arrival.",
-    );
-  }
-
-  #hasLostAny(entries: readonly Entry[]): boolean {
-    for (const { kind, data } of entries) {
-      if (isBytes(data)) continue;
-      if (kind === "configuration" || (kind === "command" && this.#isLost(data))) return true;
-      if (kind !== "noop") continue;
-      // Only a storage that serializes looks at the data of a no-op, and only at its length.
-      if (declaresLimit(this.#route.storage) && (data as Uint8Array | undefined)?.length !== 0)
-        return true;
-      this.#altersBytes ||= data !== undefined && data !== null;
-    }
-    return false;
-  }
-
-  #isLost(data: unknown): boolean {
-    if (isBytes(data)) return false;
-    return serializes(this.#route) || this.#altersBytes || isJsonOfBytes(data);
-  }
+/** @throws {TypeError} if the message has lost bytes that the node needs. */
+export function requireBytesKept(message: Message, route: CommandRoute): void {
+  if (!hasLostBytes(message, route)) return;
+  throw new TypeError(
+    "Raft: the transport delivered an entry or snapshot that is no longer a Uint8Array. " +
+      "JSON does not preserve a Uint8Array: encode the bytes, for example as base64, and decode them on arrival.",
+  );
 }
 
-/** Recognizes the JSON forms of a Uint8Array, `{"0":42}`, and of a Buffer, `{"type":"Buffer","data":[42]}`. */
+function hasLostBytes(message: Message, route: CommandRoute): boolean {
+  if (message.kind === "snapshotChunk") return !isBytes(message.data);
+  if (message.kind !== "append") return false;
+  for (const entry of message.entries)
+    if (!isBytes(entry.data) && isLost(entry, route)) return true;
+  return false;
+}
+
+/** Judges an entry whose data is not bytes. */
+function isLost({ kind, data }: Entry, route: CommandRoute): boolean {
+  if (kind === "configuration") return true;
+  if (kind === "command") return serializes(route) || isJsonOfBytes(data);
+  // A transport may neglect the data of a no-op, which only a storage that serializes looks at. But if it has encoded that
+  // data and not decoded it, it does the same to commands.
+  return declaresLimit(route.storage) || typeof data === "string" || Array.isArray(data);
+}
+
+/** Recognizes the JSON forms of a Uint8Array, `{}` and `{"0":42}`, and of a Buffer, `{"type":"Buffer","data":[42]}`. */
 function isJsonOfBytes(value: unknown): boolean {
-  const { 0: first, length, type, data } = Object(value);
-  return type === "Buffer"
-    ? Array.isArray(data)
-    : typeof first === "number" && length === undefined;
+  if (value?.constructor !== Object) return false;
+  const [first = "0"] = Object.keys(value);
+  return first === "0" || Reflect.get(value, "type") === "Buffer";
 }

@@ -21,22 +21,22 @@ export class Outcome {
     return this.#failure?.error;
   }
 
-  /** Records a failure, unless there is an earlier one. */
-  fail(failure: Failure | null): void {
-    this.#failure ??= failure;
+  /**
+   * Records a failure, unless there is an earlier one. `node` is the object through which the program can still get the
+   * error, or null if the node has never run, in which case `start` or `stop` throws it.
+   */
+  fail(failure: Failure | null, node: { readonly id: NodeId } | null): void {
+    if (failure === null || this.#failure !== null) return;
+    this.#failure = failure;
+    if (node === null || this.#isAwaited || failure.error instanceof RemovedError) return;
+    const heading = `Raft node ${node.id} has failed, and nobody has called its ended() or stop()`;
+    noteFailure(node, failure, heading);
   }
 
   /** Records that a caller waits for the end, and so will get the error. */
   noteAwaited(): void {
     this.#isAwaited = true;
     if (this.#failure !== null) noteWait(this.#failure);
-  }
-
-  /** Called once a node that has run has ended. The program can still get the error through `node`. */
-  reportUnlessAwaited(node: { readonly id: NodeId }): void {
-    if (this.#failure === null || this.#isAwaited || this.error instanceof RemovedError) return;
-    const heading = `Raft node ${node.id} has failed, and nobody has called its ended() or stop()`;
-    noteFailure(node, this.#failure, heading);
   }
 
   throwIfFailed(): void {

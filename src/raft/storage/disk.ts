@@ -86,6 +86,8 @@ export class DiskStorage implements Storage, ClusterMemory {
   #framesWritten = 0;
   #sealTimer: ClockTimer | null = null;
   #identity: Identity = noIdentity;
+  /** False if no node was named, as when a tool reads the directory. The identity is then not written. */
+  #isOwned = false;
 
   /** @throws {OptionError} if an option is out of range. */
   constructor(directory: Directory, options: DiskOptions = {}) {
@@ -124,6 +126,7 @@ export class DiskStorage implements Storage, ClusterMemory {
     try {
       const { node = owner?.node, founders = owner?.founders } = this.#options;
       const { path } = this.#directory;
+      this.#isOwned = node !== undefined;
       this.#identity = await readIdentity(this.#directory);
       let identity = node === undefined ? this.#identity : withOwner(path, this.#identity, node);
       const recovered = await recover(this.#directory, identity.lastSegment);
@@ -213,7 +216,7 @@ export class DiskStorage implements Storage, ClusterMemory {
     const { number: lastSegment } = this.#segments.at(-1) as Segment;
     if (identity === this.#identity && lastSegment === identity.lastSegment) return;
     this.#identity = { ...identity, lastSegment };
-    if (identity.node !== noIdentity.node) await writeIdentity(this.#directory, this.#identity);
+    if (this.#isOwned) await writeIdentity(this.#directory, this.#identity);
   }
 
   async #writeState(description: SnapshotDescription, state: StateBytes): Promise<SnapshotWriter> {

@@ -67,6 +67,8 @@ describe.each(bothRafts)("a cluster in %s", (_name, makeNode) => {
         await cluster.start(one);
         await sleep(3000);
         expect(cluster.peek(one, "x")).toBe("old");
+        const { id: leader } = await cluster.leader();
+        if (leader !== one) await cluster.node(leader).transferLeadership(one);
         await cluster.stop(other);
         await sleep(3000);
         await cluster.node((await cluster.leader()).id).propose(set("new"));

@@ -82,9 +82,10 @@ describe.each(bothRafts)("a node in %s", (_name, newNode) => {
           storage: new MemoryStorage(disks[id - 1] as MemoryDisk),
         }));
         await expect(leader.propose(proposed)).rejects.toThrow(OutcomeUnknownError);
+        // Only JSON lets the no-op pass, since it is recognized in each command, also after a restart.
         for (const node of followers) {
           await expect(node.ended()).rejects.toThrow("no longer a Uint8Array");
-          expect(disks[node.id - 1]?.lastIndex()).toBeLessThan(2);
+          expect(disks[node.id - 1]?.lastIndex()).toBe(encode === asIs ? 1 : 0);
         }
         await leader.stop();
       }),

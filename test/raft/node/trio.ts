@@ -46,7 +46,8 @@ export async function startTrio(
 
 export async function leaderOf(nodes: readonly Node[]): Promise<Node> {
   for (; ; await sleep(5))
-    for (const node of nodes) if ((await node.status()).role === "leader") return node;
+    for (const node of nodes)
+      if ((await node.status().catch(() => null))?.role === "leader") return node;
 }
 
 /** Returns a transport that sends the result of `change` instead of each message, or nothing for null. */

@@ -3,6 +3,7 @@
 import { describe, expect, it } from "vitest";
 import { sleep } from "../../../src/index.ts";
 import type { RaftNode } from "../../../src/raft/node/index.ts";
+import { MemoryDisk, MemoryStorage } from "../../../src/raft/storage/index.ts";
 import { simulate } from "../../../src/testing/index.ts";
 import { bothRafts } from "../both-rafts.ts";
 import { startTrio } from "./trio.ts";
@@ -32,6 +33,27 @@ describe.each(bothRafts)("the failure of a follower in %s", (_name, newNode) => 
 
   it("is reported if nobody waits for the node", () =>
     expect(run(ignore, ignore)).rejects.toThrow(/bad state.*Raft node \d has failed, and nobody/));
+
+  it("is reported even if its storage never closes", async () => {
+    const run = simulate(
+      1,
+      async () => {
+        const { leader } = await startTrio(newNode, () => ({
+          storage: Object.assign(new MemoryStorage(new MemoryDisk()), { close: () => sleep(1e9) }),
+          snapshotEveryEntries: 2,
+          stateMachine: {
+            apply: ignore,
+            restore: ignore,
+            capture: () => expect.unreachable("bad state"),
+          },
+        }));
+        await leader.propose(Uint8Array.of(1));
+        await sleep(100);
+      },
+      { leaks: "abandon" },
+    );
+    await expect(run).rejects.toThrow(/bad state.*has failed, and nobody/);
+  });
 
   it.each<[string, Handler, Handler]>([
     ["a pending ended", (node) => node.ended().catch(ignore), ignore],

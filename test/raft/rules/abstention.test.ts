@@ -83,11 +83,14 @@ describe("a blank node", () => {
     expect(deliver(raft, vote(6))).toMatchObject([{ granted: false }]);
   });
 
-  it("asks for pre-votes even if they are turned off", () => {
-    const raft = startNode({ options: { preVote: false } });
-    expect(timeOut(raft)).toEqual(["preVote", "preVote"]);
-    expect(raft.term).toBe(0);
-  });
+  it.each([0, 1])(
+    "or any other with an empty log, in term %i, asks for pre-votes even if they are off",
+    (term) => {
+      const raft = startNode({ term, options: { preVote: false } });
+      expect(timeOut(raft)).toEqual(["preVote", "preVote"]);
+      expect(raft.term).toBe(term);
+    },
+  );
 
   it.each([[[]], [[1, 5]]])(
     "ends the term of a leader that counts on its lost entries, even after a late append of %j",

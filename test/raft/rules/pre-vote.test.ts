@@ -27,7 +27,7 @@ describe("thesis 9.6: pre-vote", () => {
   });
 
   it("with preVote off, a node starts an election at once", () => {
-    const raft = startNode({ term: 2, options: { preVote: false } });
+    const raft = startNode({ terms: [1], term: 2, options: { preVote: false } });
     electionTimeout(raft, startMs);
     expect([raft.role, raft.term, raft.votedFor]).toEqual(["candidate", 3, 1]);
     expect(drain(raft).messages.map(({ kind }) => kind)).toEqual(["vote", "vote"]);

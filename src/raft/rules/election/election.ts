@@ -30,7 +30,7 @@ import {
   becomePreCandidate,
   castVote,
 } from "../roles.ts";
-import { abstains, isBlank } from "./abstention.ts";
+import { abstains } from "./abstention.ts";
 import { majorityTally } from "./quorum.ts";
 
 /**
@@ -47,8 +47,8 @@ export function electionTimeout(raft: Raft, nowMs: number): void {
   // term, and so spoil those of healthy nodes.
   if (raft.durability.held.some(({ message }) => message.kind === "vote")) return;
   const isCandidate = isPromotable(raft);
-  // A blank node always asks first, since the answers may show that it must abstain.
-  if (isCandidate && !raft.options.preVote && !isBlank(raft)) {
+  // A node with an empty log always asks first. Its vote requests would make a wiped node take the cluster for a new one.
+  if (isCandidate && !raft.options.preVote && lastIndex(raft.log) > 0) {
     startElection(raft, "timeout");
     return;
   }
