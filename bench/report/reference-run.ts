@@ -1,8 +1,7 @@
 /** The reference run: the latest complete `npm run reference`, from which every published absolute figure comes. */
 
 import { join } from "node:path";
-import { rowsOfSuite } from "../../src/tools/benchmark/report/comparisons.ts";
-import type { ResultSet, RowResult, Run } from "../../src/tools/benchmark/results.ts";
+import type { ResultSet } from "../../src/tools/benchmark/results.ts";
 import { withCurrentNames, withSavedNames } from "../../src/tools/benchmark/saved-names.ts";
 import { ROOT, readText } from "../../src/tools/root.ts";
 
@@ -36,18 +35,4 @@ export function recordsOnLines(results: ResultSet): string {
     return `{${fields.join()}}`;
   };
   return `${write(withSavedNames(results), "  ")}\n`;
-}
-
-/** Returns the rows of a suite from this run, or else from the published one, with a label that says so. */
-export function ownOrPublished(
-  run: Pick<Run, "suites">,
-  suite: string,
-): { readonly rows: readonly RowResult[]; readonly label: string } {
-  const rows = rowsOfSuite(run.suites, suite);
-  return rows.length > 0
-    ? { rows, label: "" }
-    : {
-        rows: rowsOfSuite(readReferenceRun().suites, suite),
-        label: "Published, not measured here: ",
-      };
 }

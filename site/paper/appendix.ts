@@ -14,9 +14,12 @@ import {
   table,
 } from "../../bench/report/document/document.ts";
 import { electionCharts } from "../../bench/report/figures/elections.ts";
-import { ownOrPublished } from "../../bench/report/reference-run.ts";
 import { latencyCharts } from "../../src/tools/benchmark/raft/offered-load.ts";
-import { comparisonBetween, rowIn } from "../../src/tools/benchmark/report/comparisons.ts";
+import {
+  comparisonBetween,
+  rowIn,
+  rowsOfSuite,
+} from "../../src/tools/benchmark/report/comparisons.ts";
 import { capitalized, withClock } from "../../src/tools/benchmark/report/words.ts";
 import type { Run } from "../../src/tools/benchmark/results.ts";
 import { LIBRARY_SUITES } from "../report-folder.ts";
@@ -101,12 +104,11 @@ const SWEEPS = [
   ["elections", electionCharts, "elections-randomness-no-pre-vote", "Split votes (virtual time)"],
 ] as const;
 
-function sweeps(run: Run): readonly Block[] {
+function sweeps({ suites }: Run): readonly Block[] {
   return SWEEPS.flatMap(([suite, chartsIn, name, title]) => {
-    const { rows, label } = ownOrPublished(run, suite);
-    const chart = chartsIn(rows).find((each) => each.name === name);
+    const chart = chartsIn(rowsOfSuite(suites, suite)).find((each) => each.name === name);
     const drawn = chart && sweepChart(chart);
-    return chart && drawn ? charts(chart.caption, [{ ...drawn, title: label + title }]) : [];
+    return chart && drawn ? charts(chart.caption, [{ ...drawn, title }]) : [];
   });
 }
 

@@ -44,6 +44,12 @@ const sizeOver = (row: string) => {
 };
 
 // biome-ignore format: one claim on each line
+page("README.md", (over) => [
+  ["Go commits six to eight times as much as Python", [...over("go", "python-queue", SMALL), ...over("go-mutex", "python", SMALL)], 5.5, 8.5],
+  ["channels cost at most a quarter of the throughput", [...over("go", "go-mutex", SMALL), ...over("csp", "threads", SMALL), ...over("python-queue", "python", SMALL)], 0.75, 1],
+]);
+
+// biome-ignore format: one claim on each line
 page("docs/results.md", (over, figure) => [
   ["within 10% of each other in every run", [...over("csp", "threads", FULL), ...over("csp-worker-threads", "threads-worker-threads", `${FULL}-workers`), ...over("csp-tcp", "threads-tcp", `${FULL}-deployed`)], 1 / 1.1, 1.1],
   ["a lone client waits about a third longer", over("csp", "threads", "raft/commit-latency"), 1.2, 1.5],
@@ -79,7 +85,7 @@ page("docs/results-other-rafts.md", (over, figure) => [
 
 // biome-ignore format: one claim on each line
 page("docs/results-languages.md", (over) => [
-  ["Python needs five to eight times as much CPU time", [...over("go", "python-queue", SMALL), ...over("go-mutex", "python", SMALL)], 4.5, 8.5],
+  ["Python needs six to eight times as much CPU time", [...over("go", "python-queue", SMALL), ...over("go-mutex", "python", SMALL)], 5.5, 8.5],
   ["TypeScript less than twice as much", [...over("go", "csp", SMALL), ...over("go-mutex", "threads", SMALL)], 1, 2],
   ["most of Go's lead disappears", over("go-mutex", "python", `${SMALL}-delay-1ms`, `${SMALL}-delay-5ms`), 0.9, 2],
   ["It loses most of its speed", over("go-os-threads", "go-mutex", SMALL), 0, 0.5],

@@ -53,7 +53,6 @@ export const PROGRAM_LIST: readonly Participant[] = [
   { ...ours("ours-async", "await"), rows: ALL, brief: ALL, role: "main" },
   { ...ours("ours-async-try", "try first"), rows: BASIC, brief: ["buffered"], role: "variant", triesFirst: true },
   { ...ours("ours-generator", "generators"), rows: ALL, brief: ALL, role: "main" },
-  { ...ours("ours-generator-try", "generators that try first"), rows: BASIC, brief: [], role: "variant", triesFirst: true },
   { ...go(1, "one core"), rows: ALL, brief: ALL, role: "main" },
   { ...go(2, "two cores"), rows: ALL, brief: [], role: "variant" },
   { ...python, rows: BASIC, brief: ["ping-pong"], role: "main" },

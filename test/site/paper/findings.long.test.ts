@@ -50,7 +50,7 @@ checkClaims(pageData.source(PAPER_SOURCE), (figure) => {
   return [
     ["The two are about equally long", ["lines", "tokens"].map((metric) => times(metric, ["full-csp", "full-threads"])), 0.9, 1.1],
     ["the goroutines score somewhat lower on complexity", times("complexity", ["full-csp", "full-threads"]), 0.6, 0.9],
-    ["Go commits five to eight times as much as Python", each("small", LANGUAGES), 4.5, 8.5],
+    ["Go commits six to eight times as much as Python", each("small", LANGUAGES), 5.5, 8.5],
     ["channels cost at most a quarter of the throughput", each("small", STYLES), 0.75, 1],
     ["the style changes the latency in Go more than a move", times("small-latency", GO) / times("small-latency", ["csp", "go"]), MORE, ANY],
     ["about a hundred times as long to answer a lone client", TS.map((name) => value("deployed-latency", `${name}-tcp`) / value("full-latency", name)), 50, 200],
@@ -81,7 +81,7 @@ checkClaims(pageData.source(PAPER_SOURCE), (figure) => {
     ["A network hides most of Go's lead", LANGUAGES.map((pair) => times("small-1ms", pair) / times("small", pair)), 0, 0.5],
     ["A second core does little for the small Raft", times("two-cores", ["go-2", "go"]), 0, 1.25],
     ["Python's lock version slows down", times("two-cores", ["python-2", "python"]), 0, LESS],
-    ["In most runs, so does a build of Python without the GIL", times("two-cores", ["free-python-2", "free-python"]), 0, MORE],
+    ["So does a build of Python without the GIL", times("two-cores", ["free-python-2", "free-python"]), 0, LESS],
     ["The second core does help with work that divides", each("primes", [["go", "go-2"], ["workers", "workers-2"]]), 1.3, ANY],
     ["Go holds several times as many small clusters", each("clusters", LANGUAGES), 2.4, 12],
     ["the languages come out in the same order", each("clusters", [["go", "csp"], ["csp", "python-queue"], ["go-mutex", "threads"], ["threads", "python"]]), MORE, ANY],

@@ -52,7 +52,7 @@ describe("examples", () => {
     expect(out).not.toContain("`");
     expect(out).toContain(
       [
-        "  operation-done (02)",
+        "  operation-done",
         "    Main waits for the multiplication, by receiving from a channel or by joining",
         "    the thread, so only one outcome is left.",
         '    Paper: Kiederle, "Goroutines", second listing',
@@ -107,9 +107,9 @@ describe("examples", () => {
   it("lists the examples that match a word, or shows the only one", async () => {
     const several = await run("Philosophers");
     expect(several.out.match(/^ {2}\w.*/gm)).toEqual([
-      "  dining-philosophers-deadlock (18)",
-      "  dining-philosophers-ordered (19)",
-      "  dining-philosophers-waiter (20)",
+      "  dining-philosophers-deadlock",
+      "  dining-philosophers-ordered",
+      "  dining-philosophers-waiter",
     ]);
     expect((await run("sieve", "--source")).out).toMatch(/^21 Prime sieve\n/);
     expect((await run("setLimit", "--source")).out).toMatch(/^11 Bounded concurrency\n/);
@@ -130,7 +130,7 @@ describe("examples", () => {
   it("prints the sources of an example, and their common output once", async () => {
     const { status, out, err } = await runIn(120, "2", "--lang", "threads,ts");
     expect({ status, err }).toEqual({ status: 0, err: "" });
-    expect(out).toMatch(/^02 Operation done\n/);
+    expect(out).toMatch(/^Operation done\n/);
     expect(labelsIn(out)).toEqual([
       "operation-done.ts|operation-done.threads.ts",
       "both programs print",
@@ -249,7 +249,7 @@ describe("examples", () => {
     const { status, out } = await run("02", "--output", "--lang=ts");
     expect(status).toBe(0);
     expect(out.replace(/─+/g, "─")).toBe(
-      `02 Operation done\n\n== Output\n\n─ operation-done.ts prints ─\n${outputOf02}`,
+      `Operation done\n\n== Output\n\n─ operation-done.ts prints ─\n${outputOf02}`,
     );
   });
 
