@@ -25,6 +25,7 @@ const allowedIn: Readonly<Record<string, Allowed>> = {
     "src/runtime/arguments.ts": "all",
     "src/runtime/clock.ts": ["now"],
     "src/runtime/describe.ts": "all",
+    "src/runtime/diagnostics/unreported-errors.ts": ["Failure", "noteFailure", "noteWait"],
     "src/runtime/fifo.ts": "all",
     "src/runtime/options.ts": "all",
     "src/runtime/error-text.ts": ["fullStackOf"],

@@ -9,9 +9,10 @@ import { randomBelow, randomUnit } from "../../runtime/random.ts";
 import { NotRunningError, OutcomeUnknownError, ReadAbandonedError } from "../node/errors.ts";
 import type { ReadConsistency } from "../node/node.ts";
 import { currentConfiguration, type NodeId, RefusedError } from "../rules/index.ts";
-import type { Cluster, Member } from "./cluster.ts";
+import type { Cluster } from "./cluster.ts";
 import { pick } from "./draws.ts";
 import { type Answer, type Call, describeCall } from "./history.ts";
+import type { Member } from "./member.ts";
 import { encodeCommand } from "./registers.ts";
 import { drawMs, pause, WaitTimeoutError, within } from "./waiting.ts";
 

@@ -10,8 +10,7 @@
  * - Each segment starts with the current hard state and snapshot, and gets its name only once that is
  *   durable. So the oldest segments can be removed once their entries are no longer needed.
  * - After a failure, nothing more is acknowledged. After a failed fsync the system may regard pages as clean
- *   that never reached the disk, so a retry proves nothing (PostgreSQL's lesson of 2018). The write is cut off, or
- *   the next start would read it from the cache and append behind a hole.
+ *   that never reached the disk, so a retry proves nothing (PostgreSQL's lesson of 2018).
  */
 
 import { requireMethods } from "../../runtime/argument-kinds.ts";
@@ -28,10 +27,9 @@ import {
 import { registerBuiltIn } from "../rules/views.ts";
 import { copiedChunks } from "./captured-state.ts";
 import { CommitQueue, doNothing, type Step } from "./commit-queue.ts";
-import type { Directory, DiskFile } from "./directory.ts";
+import type { Directory } from "./directory.ts";
 import { type CheckedDiskOptions, checkDiskOptions, type DiskOptions } from "./disk-options.ts";
 import { DiskFailedError, StorageGoneError, StorageOrderError } from "./errors.ts";
-import { frameOf, segmentHeader } from "./frame.ts";
 import {
   type Identity,
   noIdentity,
@@ -49,6 +47,7 @@ import {
   recordBytes,
 } from "./record.ts";
 import { noteEntries, recover, type Segment, segmentName } from "./recovery.ts";
+import { SegmentFile } from "./segment-file.ts";
 import { readState, type SnapshotFile, SnapshotWriter, snapshotName } from "./snapshot-file.ts";
 import type {
   ClusterMemory,
@@ -72,8 +71,7 @@ export class DiskStorage implements Storage, ClusterMemory {
   #unlock: () => Promise<void> = doNothing;
   readonly #queue: CommitQueue;
   #segments: Segment[] = [];
-  #tail: DiskFile | null = null;
-  #tailBytes = 0;
+  #tail: SegmentFile | null = null;
   #hardState: HardState = nothingRecovered.hardState;
   /** The snapshot in force: durable, as is the record that refers to it. */
   #snapshot: SnapshotFile | null = null;
@@ -137,14 +135,7 @@ export class DiskStorage implements Storage, ClusterMemory {
       this.#snapshot = this.#newest = snapshot;
       const last = segments.at(-1);
       if (last === undefined) await this.#beginSegment();
-      else {
-        this.#tail = await this.#directory.open(segmentName(last.number));
-        this.#tailBytes = await this.#tail.size();
-        // If a killed process did not get to sync its last write, that may still be only in the system's
-        // cache. So may the name of the segment.
-        await this.#tail.sync();
-        await this.#directory.sync();
-      }
+      else this.#tail = await SegmentFile.open(this.#directory, last.number);
       await this.#keepIdentity(identity);
       if (tornTail !== null) this.#options.onTornTail?.(tornTail);
       this.#state = "open";
@@ -257,21 +248,17 @@ export class DiskStorage implements Storage, ClusterMemory {
 
   /** Removes the oldest segments, as long as they have no entries after `index`. */
   async purge(index: number): Promise<void> {
-    await this.#ask(
-      "purge",
-      0,
-      async () => [],
-      async () => {
-        if (this.#snapshot === null) return;
-        while (this.#segments.length > 1 && (this.#segments[0] as Segment).lastIndex <= index) {
-          const { number } = this.#segments.shift() as Segment;
-          await this.#directory.remove(segmentName(number));
-          // One sync per segment, because a crash must not restore a segment after a later one has been
-          // removed.
-          await this.#directory.sync();
-        }
-      },
-    );
+    const remove = async () => {
+      if (this.#snapshot === null) return;
+      while (this.#segments.length > 1 && (this.#segments[0] as Segment).lastIndex <= index) {
+        const { number } = this.#segments.shift() as Segment;
+        await this.#directory.remove(segmentName(number));
+        // One sync per segment, because a crash must not restore a segment after a later one has been
+        // removed.
+        await this.#directory.sync();
+      }
+    };
+    await this.#ask("purge", 0, async () => [], remove);
   }
 
   /**
@@ -373,22 +360,14 @@ export class DiskStorage implements Storage, ClusterMemory {
     for (const { prepare } of steps) for (const record of await prepare()) records.push(record);
     if (records.length > 0) {
       // A segment begins with entries, so that the loss of the ones before it leaves a gap that recovery sees.
-      const isFull = this.#tailBytes >= this.#options.segmentBytes;
+      const isFull = (this.#tail?.bytes ?? 0) >= this.#options.segmentBytes;
       if (isFull && records.some(({ entries }) => entries.length > 0)) {
         await this.#beginSegment();
         await this.#keepIdentity(this.#identity);
       }
-      const frame = frameOf((this.#segments.at(-1) as Segment).number, records);
       const sinceMs = now();
-      await this.#tail?.append(frame);
-      try {
-        await this.#tail?.sync();
-      } catch (error) {
-        await this.#tail?.truncate(this.#tailBytes).catch(doNothing);
-        throw error;
-      }
+      await this.#tail?.append(records);
       this.#options.onSync?.(now() - sinceMs);
-      this.#tailBytes += frame.length;
       this.#framesWritten++;
       this.#sealed = records.every(isEmptyRecord);
       if (!this.#sealed && this.#state === "open") this.#sealLater();
@@ -403,24 +382,10 @@ export class DiskStorage implements Storage, ClusterMemory {
 
   async #beginSegment(): Promise<void> {
     const number = (this.#segments.at(-1)?.number ?? 0) + 1;
-    const temporary = `segment-${number}.tmp`;
-    const file = await this.#directory.create(temporary);
     const snapshot = this.#snapshot?.number ?? null;
-    const frame = frameOf(number, [{ ...emptyRecord, hardState: this.#hardState, snapshot }]);
-    const header = segmentHeader(number);
-    try {
-      await file.append(header);
-      await file.append(frame);
-      await file.sync();
-      await this.#directory.rename(temporary, segmentName(number));
-      await this.#directory.sync();
-    } catch (error) {
-      await file.close();
-      throw error;
-    }
+    const first = { ...emptyRecord, hardState: this.#hardState, snapshot };
     const former = this.#tail;
-    this.#tail = file;
-    this.#tailBytes = header.length + frame.length;
+    this.#tail = await SegmentFile.create(this.#directory, number, first);
     this.#segments.push({ number, lastIndex: 0 });
     await former?.close();
   }

@@ -2,7 +2,7 @@
 
 import { rmSync } from "node:fs";
 import { join } from "node:path";
-import { expect, it, onTestFinished } from "vitest";
+import { expect, it, onTestFinished, vi } from "vitest";
 import { KvClient, KvServer } from "../../../src/extras/kv/index.ts";
 import { newNode } from "../../../src/raft/csp/index.ts";
 import { DiskStorage, nodeDirectory } from "../../../src/raft/storage/index.ts";
@@ -51,7 +51,9 @@ it.each(bothRafts)("a store that is upgraded to %s loses no write", async (_name
     await servers.get(id)?.handOver();
     await servers.get(id)?.stop();
   }
-  onTestFinished(async () => void (await Promise.all(ids.map((id) => servers.get(id)?.stop()))));
+  onTestFinished(
+    async () => void (await Promise.all(Array.from(servers.values(), (server) => server.stop()))),
+  );
   await Promise.all(ids.map((id) => start(old, id)));
 
   // Each write adds a key, and advances a counter by compare-and-swap, which fails if a write is lost or repeated.
@@ -68,10 +70,7 @@ it.each(bothRafts)("a store that is upgraded to %s loses no write", async (_name
   async function moreWrites(): Promise<void> {
     const goal = counts.map((count) => count + 30);
     const isReached = () => counts.every((count, at) => count >= (goal[at] as number));
-    await Promise.race([
-      Promise.all(writing),
-      expect.poll(isReached, { timeout: 120_000 }).toBe(true),
-    ]);
+    await Promise.race([Promise.all(writing), vi.waitUntil(isReached, { timeout: 120_000 })]);
   }
   /** Reads through one node with clients of both versions. */
   async function expectWhole(id: number): Promise<void> {
