@@ -56,7 +56,7 @@ describe("examples", () => {
         "    Main waits for the multiplication, by receiving from a channel or by joining",
         "    the thread, so only one outcome is left.",
         '    Paper: Kiederle, "Goroutines", second listing',
-        "  server-thread (03)",
+        "  server-thread",
       ].join("\n"),
     );
   });
@@ -111,8 +111,8 @@ describe("examples", () => {
       "  dining-philosophers-ordered",
       "  dining-philosophers-waiter",
     ]);
-    expect((await run("sieve", "--source")).out).toMatch(/^21 Prime sieve\n/);
-    expect((await run("setLimit", "--source")).out).toMatch(/^11 Bounded concurrency\n/);
+    expect((await run("sieve", "--source")).out).toMatch(/^Prime sieve\n/);
+    expect((await run("setLimit", "--source")).out).toMatch(/^Bounded concurrency\n/);
   });
 
   it("lists the examples as JSON with --json", async () => {
