@@ -21,6 +21,16 @@ import { withinGate } from "../memory/gate.ts";
 import type { SharedHeap } from "../memory/heap.ts";
 import { asNodeBuffer, copyBytes, copyOf, isNodeBuffer } from "../platform/bytes.ts";
 import { Attachments, type SharedObjects, type Transport } from "./attachments.ts";
+import {
+  ADDRESSES,
+  addressesIn,
+  blockWords,
+  FROM,
+  OBJECTS,
+  TRANSFER,
+  wordsFor,
+  wordsOfAddresses,
+} from "./block-layout.ts";
 import { GraphPacker } from "./graph-packer.ts";
 import { type MovedView, movedViewOf } from "./moved-view.ts";
 import { isBytes, NOT_PLAIN, Packer } from "./packer.ts";
@@ -46,14 +56,6 @@ const MOVED_VIEW = 21;
 const KEPT = 22;
 /** A value that was dropped because shared memory stayed full. The next word is its size in words. */
 const DROPPED = 23;
-
-// The layout of a block with attachments: the number of shared objects; the sender and the number of the
-// transfer, which is 0 if there is none; then the addresses of the objects. The slot also holds the number of
-// the transfer, because its sender needs it when the block may already belong to the receiver.
-const OBJECTS = 0;
-const FROM = 1;
-const TRANSFER = 2;
-const ADDRESSES = 3;
 
 const NO_ADDRESSES: readonly number[] = [];
 
@@ -225,7 +227,8 @@ export class Slots {
 
   /** Returns the addresses of the shared objects in a value that has not been taken yet. */
   sharedIn(slots: Int32Array, at: number): readonly number[] {
-    if (slots[at] === WITH_ATTACHMENTS) return this.#addressesIn(slots[at + 1] as number);
+    if (slots[at] === WITH_ATTACHMENTS)
+      return addressesIn(this.#heap.words, slots[at + 1] as number);
     return slots[at] === SHARED ? [slots[at + 1] as number] : NO_ADDRESSES;
   }
 
@@ -392,7 +395,7 @@ export class Slots {
       this.#discardWithAttachments(block, length);
       throw error;
     }
-    const addresses = this.#addressesIn(block);
+    const addresses = addressesIn(this.#heap.words, block);
     const objects = addresses.map((address) => this.#objects.arrive(address));
     const begin = (block + ADDRESSES + wordsOfAddresses(addresses.length)) * 4;
     const value = unpack(this.#heap.bytes, begin, length, objects, platform);
@@ -404,17 +407,9 @@ export class Slots {
     const { words } = this.#heap;
     const transfer = words[block + TRANSFER] as number;
     if (transfer !== 0) this.transport?.discard(words[block + FROM] as number, transfer);
-    const addresses = this.#addressesIn(block);
+    const addresses = addressesIn(this.#heap.words, block);
     this.#freeWithAttachments(block, length, addresses);
     for (const address of addresses) this.#objects.drop(address);
-  }
-
-  #addressesIn(block: BlockAddress): number[] {
-    const { words } = this.#heap;
-    const addresses: number[] = [];
-    for (let index = 0; index < (words[block + OBJECTS] as number); index++)
-      addresses.push(words[block + ADDRESSES + index] as number);
-    return addresses;
   }
 
   #freeWithAttachments(
@@ -434,22 +429,4 @@ export class Slots {
 /** Reports whether the value in the slot has a transfer. It does not read the value's block. */
 export function hasTransfer(slots: Int32Array, at: number): boolean {
   return slots[at] === MOVED_VIEW || (slots[at] === WITH_ATTACHMENTS && slots[at + 3] !== 0);
-}
-
-function blockWords(bytes: number): number {
-  return (bytes + 3) >> 2;
-}
-
-/**
- * The size of the addresses in a block, rounded so that the packed bytes after them begin at a multiple of 8
- * bytes.
- */
-function wordsOfAddresses(count: number): number {
-  return count | 1;
-}
-
-/** The size in words of the block for `length` packed bytes and their attachments. */
-function wordsFor(length: number, attachments: Attachments): number {
-  if (attachments.isEmpty) return blockWords(length);
-  return ADDRESSES + wordsOfAddresses(attachments.addresses.length) + blockWords(length);
 }
