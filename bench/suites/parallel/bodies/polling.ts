@@ -5,6 +5,7 @@ import { parallel } from "goroutine-kit/parallel";
 import addHash from "../hashing.ts";
 
 export const polling = parallel(import.meta.url, function polling(n: number, ctx: Context): number {
-  if (ctx.err()) throw ctx.err();
+  const err = ctx.err();
+  if (err) throw err;
   return addHash(n);
 });
