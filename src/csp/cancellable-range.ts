@@ -34,7 +34,8 @@ export function range<T>(ch: RecvChan<T>, cancel: Cancel): ChannelIterator<T> {
   let isOver = false;
   const recvOk = async (either: Cancel) => {
     const received = await ch.recvOk(either);
-    isOver ||= !received.ok;
+    // The cancellation may itself have closed the channel, as it does for a source.
+    isOver ||= !received.ok && !signal.aborted;
     return received;
   };
   const values = iterateUntil<T>({ recvOk }, cancel);

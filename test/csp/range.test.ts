@@ -56,12 +56,13 @@ describe.each([chan, sharedChan] as ((capacity: number) => Chan<number>)[])("ove
   });
 });
 
-it("does not throw if the channel is closed just before the cancellation", async () => {
-  const [ch, [ctx, cancel]] = [chan(), withCancel(background())];
-  const step = range(ch, ctx).next();
+it("does not throw if it has seen the end of the channel before the cancellation", async () => {
+  const [ch, [ctx, cancel]] = [chan<number>(), withCancel(background())];
+  const loop = range(ch, ctx);
   ch.close();
+  expect(await loop.next()).toEqual(END);
   cancel();
-  expect(await step).toEqual(END);
+  expect(await loop.next()).toEqual(END);
 });
 
 it.each(["left", "cancelled"])("releases the source of a stream when it is %s", async (how) => {
@@ -89,4 +90,12 @@ it("throws the failure of a stream", async () => {
 it("refuses wrong arguments at once", () => {
   expect(() => range([1] as never, background())).toThrow(NotAChannelError);
   expect(() => range(chan(), undefined as never)).toThrow(NotACancelError);
+});
+
+it("throws if the cancellation itself closes the channel while the loop waits", async () => {
+  const [ch, controller] = [chan<number>(), new AbortController()];
+  controller.signal.addEventListener("abort", () => ch.close());
+  const step = range(ch, controller.signal).next();
+  controller.abort("enough");
+  await expect(step).rejects.toBe("enough");
 });

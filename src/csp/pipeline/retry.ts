@@ -13,7 +13,7 @@ import { GIVEN_UP, isDueToCancel } from "../../runtime/cancellation/cancel-error
 import { setting } from "../../runtime/describe.ts";
 import { type Failure, suppress } from "../../runtime/diagnostics/unreported-errors.ts";
 import type { Operation, Parked } from "../../runtime/operation.ts";
-import { checkKnown, isKeyOfIteration, type Known, warnOfArgument } from "../../runtime/options.ts";
+import { checkKnown, type Known, warnOfArgument } from "../../runtime/options.ts";
 import { GOEXIT } from "../../runtime/panic.ts";
 import { randomUnit } from "../../runtime/random.ts";
 import { WaitQueue } from "../../runtime/waiter.ts";
@@ -94,8 +94,8 @@ export class AbortError extends Error {
  *
  * In a generator goroutine: `yield* retry(fn)` of `goroutine-kit/gen`.
  *
- * @param cancel ends it: the promise rejects with the signal's reason, and `fn` is not called again. The last
- *   failure goes to the diagnostics channel `goroutine-kit:suppressed`.
+ * @param cancel ends it: `fn` is not called again, and the promise rejects with the signal's reason, unless the last attempt
+ *   fails for another one. An earlier failure goes to the diagnostics channel `goroutine-kit:suppressed`.
  * @throws (as a rejection) the error of the last call, if no attempt is left or `shouldRetry` refuses another.
  * @throws (as a rejection) the cause of an AbortError, as soon as `fn` throws one.
  * @throws (as a rejection) the error of the latest call, if the context's deadline would pass before the next.
@@ -165,8 +165,7 @@ class Backoff {
   constructor(fn: unknown, options: RetryOptions, cancel: Cancel | undefined) {
     if (typeof fn !== "function") throw new NotAFunctionError("retry", fn);
     refuseNull("retry", options);
-    if (typeof options === "object" || !isKeyOfIteration("retry", [options], 0))
-      checkKnown("retry", options, OPTIONS);
+    checkKnown("retry", options, OPTIONS);
     const { attemptTimeoutMs = Number.POSITIVE_INFINITY } = options;
     if (!(typeof attemptTimeoutMs === "number" && attemptTimeoutMs > 0))
       throw new RetryOptionError(

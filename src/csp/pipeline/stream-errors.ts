@@ -67,7 +67,10 @@ export class StreamErrors {
     if (error === GOEXIT) return;
     const { reasons } = this;
     const isReason = error === Canceled || reasons.includes(error);
-    if (isDueToCancel(error, this.#isStopped ? [Canceled, ...reasons] : reasons)) {
+    // Until the cancellation of a source arrives, this stream's work goes on, and so cannot have been cut off by it.
+    const hasArrived = isReason || this.#firstCancellation !== null;
+    const causes = hasArrived ? reasons : this.#cancellation.reasons;
+    if (isDueToCancel(error, this.#isStopped ? [Canceled, ...reasons] : causes)) {
       // A stream that was cancelled by a signal fails with the signal's own reason, not with the error of a context.
       const isPassedOn = isReason && this.#cancellation.ended === undefined;
       this.#firstCancellation ??= { error: isPassedOn ? error : reasons[0] };
@@ -102,6 +105,12 @@ export class StreamErrors {
   end(reasons: readonly unknown[]): void {
     this.#otherReasons = reasons;
     this.#inputs = NONE;
+  }
+
+  /** Publishes the failure of a cancelled stream that has ended without a receiver, which may have left for good. */
+  publishUnseen(): void {
+    if (this.#unseen !== null && !this.#isStopped && this.reasons.length > 0)
+      suppress(this.#unseen.error);
   }
 
   /** Returns the failure that no receiver has got, and records that one now has. */

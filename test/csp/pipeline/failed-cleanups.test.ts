@@ -252,3 +252,27 @@ describe("a cancelled retry publishes its last failure", () => {
     }),
   );
 });
+
+it("a failed cleanup is published if the reader has left at the cancellation", () =>
+  simulate(1, async () => {
+    const [ctx] = withTimeout(background(), 10);
+    const stream = map([1], endingWith(failure), { limit: 1 }, ctx);
+    await expect(stream.recv(ctx)).rejects.toBe(DeadlineExceeded);
+    await sleep(10);
+    expect(told).toEqual([failure]);
+  }));
+
+describe.each([
+  ["has ended", (ctx: Context) => batch([1], 10, 1, ctx)],
+  ["is still running", (ctx: Context) => merge([[1], chan()], ctx)],
+])("a stage that was not cancelled, after one that %s,", (_state, sourceOf) => {
+  it.each([new DOMException("slow", "TimeoutError"), new Error("aborted")])(
+    "throws its own %s",
+    (error) =>
+      simulate(1, async () => {
+        const [ctx] = withTimeout(background(), 10);
+        const save = () => sleep(20).then(() => Promise.reject(error));
+        await expect(map(sourceOf(ctx), save, { limit: 1 })).rejects.toBe(error);
+      }),
+  );
+});
