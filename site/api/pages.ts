@@ -31,7 +31,7 @@ For an introduction, see [the guide to pipelines](pipelines.md).`,
     title: "Parallel API",
     entryPoints: ["goroutine-kit/parallel", "goroutine-kit/worker"],
     opening: `\`goroutine-kit/parallel\` runs goroutines on worker threads, and has channels and locks that the threads share.
-For an introduction, see the guides to [worker threads](worker-threads.md) and [shared objects](shared-objects.md).`,
+For an introduction, see the guide to [worker threads](worker-threads.md).`,
   },
   {
     name: "api-threading",

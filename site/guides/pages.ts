@@ -30,7 +30,6 @@ const GROUPS: Readonly<Record<string, readonly string[]>> = {
     "testing-with-seeds",
     "observing",
     "worker-threads",
-    "shared-objects",
     "bundling",
   ],
   API: REFERENCE_PAGES.map(({ name }) => name),

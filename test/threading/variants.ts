@@ -1,4 +1,4 @@
-// The classes of one thread and their shared counterparts, so that one test serves both. docs/shared-objects.md lists their
+// The classes of one thread and their shared counterparts, so that one test serves both. docs/worker-threads.md lists their
 // differences, and the tests in os/ cover what needs several OS threads.
 
 import * as threading from "../../src/threading/index.ts";

@@ -1,4 +1,4 @@
-// The differences between local and shared objects that docs/shared-objects.md lists, and mixes of the two.
+// The differences between local and shared objects that docs/worker-threads.md lists, and mixes of the two.
 
 import { expect, it } from "vitest";
 import { SharedOnce, SharedWaitGroup } from "../../../src/csp/parallel/index.ts";

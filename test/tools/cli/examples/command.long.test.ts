@@ -47,7 +47,7 @@ describe("examples", () => {
     expect(out).not.toContain("`");
   });
 
-  it("lists a chapter's examples with number, description and section of the paper", async () => {
+  it("lists a chapter's examples with description and section of the paper", async () => {
     const { out } = await run("basics");
     expect(out).not.toContain("`");
     expect(out).toContain(
