@@ -30,6 +30,8 @@ function isWrong(file: string, target: string): boolean {
   if (file.startsWith("bench/publish/"))
     return !/^(src|bench\/(report|publish|suites))\//.test(target);
   if (target.startsWith("bench/publish/")) return true;
+  // The NATS suite starts its server as the tests do.
+  if (target === "test/extras/nats/server.ts") return false;
   if (target.startsWith("site/")) return true;
   const suiteOf = (path: string) => SUITE.exec(path)?.[0];
   const rise = layerOf(target) - layerOf(file);
