@@ -15,8 +15,9 @@ export interface Codec {
 
 /**
  * JSON in UTF-8, the default: readable by clients in every language. `encode` throws a TypeError for a value with a part that
- * JSON would empty, such as a Map, a Set, an Error or NaN. Otherwise it works like `JSON.stringify`: it calls `toJSON`, so a
- * Date arrives as a string, and it leaves out properties that are functions or `undefined`.
+ * JSON would empty, such as a Map, a Set, an Error, NaN, or an instance with getters and no public field. Otherwise it works like
+ * `JSON.stringify`: it calls `toJSON`, so a Date arrives as a string, and a typed array arrives as a plain object. It leaves out
+ * private fields, and properties that are functions or `undefined`; in an array, these become `null`.
  */
 export const json: Codec = {
   encode(value) {
@@ -45,9 +46,29 @@ function isEmptied(value: unknown): boolean {
   if (typeof value !== "object" || value === null) return false;
   const tag = tagOf(value);
   if (tag === "Number") return isEmptied(value.valueOf());
-  if (["Object", "Array", "String", "Boolean"].includes(tag)) return false;
-  // The platform's other objects have their content in internal slots, and seldom a property.
-  return ["Map", "Set", "Error"].includes(tag) || Object.keys(value).length === 0;
+  if ([Map, Set, Error].some((kind) => value instanceof kind || tag === kind.name)) return true;
+  if (Array.isArray(value) || isTypedArray(value)) return false;
+  return Object.keys(value).length === 0 && showsContent(Object.getPrototypeOf(value));
+}
+
+function isTypedArray(value: object): boolean {
+  return ArrayBuffer.isView(value) && !(value instanceof DataView);
+}
+
+/**
+ * Reports whether the objects that inherit from `prototype` have content besides their own properties. The signs are a getter,
+ * an inherited value, or the constant tag that the platform gives to classes with internal slots.
+ */
+function showsContent(prototype: object | null): boolean {
+  if (prototype === null || prototype === Object.prototype) return false;
+  const properties: PropertyDescriptorMap = Object.getOwnPropertyDescriptors(prototype);
+  const isContent = ([key, each]: [string, PropertyDescriptor]) =>
+    "get" in each ? key !== "__proto__" : each.enumerable && typeof each.value !== "function";
+  return (
+    properties[Symbol.toStringTag]?.value !== undefined ||
+    Object.entries(properties).some(isContent) ||
+    showsContent(Object.getPrototypeOf(prototype))
+  );
 }
 
 function tagOf(value: unknown): string {

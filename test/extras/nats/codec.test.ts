@@ -6,11 +6,31 @@ import { json } from "../../../src/extras/nats/codec.ts";
 
 const decoded = (value: unknown) => json.decode(json.encode(value));
 
+class Money {
+  readonly #cents = 5;
+  get cents() {
+    return this.#cents;
+  }
+}
+
+class Cache extends Map<number, number> {
+  readonly limit = 5;
+  override get [Symbol.toStringTag]() {
+    return "Cache";
+  }
+}
+
 it.each<[string, unknown]>([
   ["a Set", new Set([1])],
   ["a Map with a property", Object.assign(new Map([[1, 2]]), { name: "sizes" })],
   ["an Error with a code", Object.assign(new Error("why"), { code: 7 })],
   ["a DOMException", new DOMException("why")],
+  ["a subclass of Map with a tag and a field", new Cache([[1, 2]])],
+  ["an instance with only private fields and getters", new Money()],
+  ["an object with only inherited properties", Object.create({ a: 1 })],
+  ["a WeakMap", new WeakMap()],
+  ["an iterator", [1].values()],
+  ["Headers", new Headers({ a: "1" })],
   ["a RegExp", /a/],
   ["an ArrayBuffer", new ArrayBuffer(1)],
   ["a promise", Promise.resolve(1)],
@@ -44,4 +64,14 @@ it("calls toJSON, and accepts instances and optional properties", () => {
     tags: ["a"],
     ping: {},
   });
+});
+
+it("accepts empty objects that have nothing to lose", () => {
+  class Ping {
+    get [Symbol.toStringTag]() {
+      return "Ping";
+    }
+  }
+  const values = [new Ping(), Object.create(null), new Uint8Array(0), Uint8Array.of(7)];
+  expect(decoded(values)).toEqual([{}, {}, {}, { 0: 7 }]);
 });
