@@ -13,7 +13,8 @@
  * - A thread uses or drops a loan when it tries to claim the call's ticket. Nobody else can empty its port, so until then it
  *   also holds the loans of calls that were taken back. The capacity of its channel of calls limits their number.
  * - An engine does not count shared memory, so an idle thread might never collect the loans that it has dropped. It forces a
- *   collection once they are large.
+ *   collection once they are large and calls have stopped arriving. A busy thread seldom does: its loans may all be views of one
+ *   live buffer, so that a collection would free nothing.
  */
 
 import { attempt } from "../../runtime/platform/host.ts";
@@ -35,8 +36,9 @@ const REPORT_MS = 100;
 
 /** A thread collects its garbage once the loans that it has dropped add up to this size. */
 const COLLECT_BYTES = 2 ** 24;
-/** The delay of that collection, which limits the rate of collections. */
-const COLLECT_MS = 1000;
+/** That collection waits for an interval of this length in which no call has arrived, but for at most so many intervals. */
+const IDLE_MS = 500;
+const MAX_INTERVALS = 60;
 
 /** Returns the size of a buffer, of the buffer of a view or a WebAssembly.Memory, or of a Blob. */
 function bytesIn(object: { buffer?: ArrayBufferLike; byteLength?: number; size?: number }): number {
@@ -101,6 +103,7 @@ export class Borrower {
   #used: Original[] | null = null;
   /** The size of the loans that were dropped since the last collection for them. */
   #droppedBytes = 0;
+  #isIdle = false;
 
   constructor(port: Port) {
     this.#port = port;
@@ -109,6 +112,7 @@ export class Borrower {
 
   /** Makes the loan of a call arrive as its transfer, or drops it if the call was taken back. */
   settle(call: Message, isClaimed: boolean): void {
+    this.#isIdle = false;
     if (call.body === null || !hasTransfer(call.body, 0)) return;
     const loan = this.#take(idOf(call));
     if (loan === undefined) return;
@@ -122,8 +126,13 @@ export class Borrower {
   #dropped(bytes: number): void {
     const wasDue = this.#droppedBytes >= COLLECT_BYTES;
     this.#droppedBytes += bytes;
-    if (wasDue || this.#droppedBytes < COLLECT_BYTES) return;
-    laterIfAlive(COLLECT_MS, () => {
+    if (!wasDue && this.#droppedBytes >= COLLECT_BYTES) this.#collectWhenIdle(MAX_INTERVALS);
+  }
+
+  #collectWhenIdle(intervals: number): void {
+    this.#isIdle = true;
+    laterIfAlive(IDLE_MS, () => {
+      if (!this.#isIdle && intervals > 1) return this.#collectWhenIdle(intervals - 1);
       this.#droppedBytes = 0;
       collectGarbage();
     });
