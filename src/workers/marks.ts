@@ -7,7 +7,7 @@
  * - Variables, which come from a search of the source, count only if the file has changed.
  * - A mark identifies a function only if no other has it, in either version.
  * - In a changed file, a position alone identifies nothing. Nor does the text of an anonymous function without a variable, which
- *   may be that of a wrapper around any function.
+ *   may be that of a wrapper around any function. Nor does a wrapper that a helper puts around its argument.
  * - If two marks point to different functions, neither is chosen, unless a named function is unedited and unmoved.
  */
 
@@ -51,6 +51,8 @@ export function positionOf(
   const [before, after] = marksOf(theirs, ours);
   const wanted = before[index];
   if (wanted === undefined) return NOWHERE;
+  const name = theirs.declarations[index]?.[0];
+  if (differs && theirs.sites.some(({ wrapperName }) => wrapperName === name)) return NOWHERE;
   const byVariable = follow("variable", wanted, before, after);
   const byName = follow("name", wanted, before, after);
   const byText = follow("text", wanted, before, after);
@@ -63,7 +65,6 @@ export function positionOf(
     return (byName ?? named) === named && (byText ?? named) === named ? named : NOWHERE;
 
   // 2. Otherwise it must be at its old position, under its old name. The same text confirms that.
-  const name = theirs.declarations[index]?.[0];
   if (name !== ours.declarations[index]?.[0]) return NOWHERE;
   if (hasChanged && !name && !wanted.variable) return NOWHERE;
   if (byText === index) return index;
@@ -132,16 +133,28 @@ function marksOf(theirs: Outline, ours: Outline): [Marks[], Marks[]] {
   const names = [theirs, ours].map(({ declarations }) => declarations.map(([name]) => name));
   const looseVariables = looseIn(variables, mayBeMinified);
   const looseNames = looseIn(names, mayBeMinified);
+  // A numbered variable still counts if its function is unedited, and no number of its series has changed.
+  const isUntouched = (variable: string, at: number): boolean =>
+    !mayBeMinified &&
+    theirs.declarations[at]?.[1] === ours.declarations[at]?.[1] &&
+    sites[0]?.[at]?.wrapped === sites[1]?.[at]?.wrapped &&
+    seriesOf(variable, variables[0]) === seriesOf(variable, variables[1]);
   const marksIn = ({ declarations }: Outline, own: readonly CallSite[] = []): Marks[] =>
     declarations.map(([name, hash], at) => {
       const site = own[at];
-      const variable = site === undefined || looseVariables.has(site.variable) ? "" : site.variable;
+      const found = site?.variable ?? "";
+      const variable = !looseVariables.has(found) || isUntouched(found, at) ? found : "";
       // The name and the text of a wrapped function are those of its wrapper, which any other may use next.
       if (variable && site?.wrapped) return { variable, name: "", text: site.wrapped };
       const hasName = !looseNames.has(name) || names.every((list) => list[at] === name);
       return { variable, name: hasName ? name : "", text: String(hash) };
     });
   return [marksIn(theirs, sites[0]), marksIn(ours, sites[1])];
+}
+
+/** Returns a text that lists the names which differ from `name` only by a number, with their positions. */
+function seriesOf(name: string, names: readonly string[] = []): string {
+  return names.flatMap((each, at) => (stemOf(each) === stemOf(name) ? [at, each] : [])).join();
 }
 
 /** Returns the names that must not be followed to another position: repeated ones, and those that a build may have dealt out. */

@@ -14,6 +14,8 @@ export interface CallSite {
   readonly isMinified: boolean;
   /** The source of its arguments, if the function is the result of a call such as `timed(() => {})`. */
   readonly wrapped: string | undefined;
+  /** The name of its function literal, if a helper returns the call. Whatever is passed to that helper gets this name. */
+  readonly wrapperName: string | undefined;
   /** Identifies the enclosing block or function body. */
   readonly block: number;
 }
@@ -55,6 +57,7 @@ const ALIAS = /(?<=\b(?:const|var) )\w+(?= = (?:import\.meta\.url|__filename)[;\
 const WRAPPED = new RegExp(
   String.raw`,\s*(?!async\b|function\b)(?:${NAME}|${INDIRECT.source})[(<]`,
 );
+const NAMED_LITERAL = /^[^,]*,\s*(?:async\s+)?function[\s*]+([\w$]+)/;
 const BEFORE_OBJECT = /(?:^|[=:,]|export default)\s*$/;
 
 /** Limits the work for a bundle whose statements are very long. */
@@ -92,12 +95,15 @@ function siteOf(outer: readonly Level[], args: Level, sourceOfArgs: string): Cal
   const statement = outer.filter(({ block }) => block === args.block).map(({ code }) => code);
   const targets = statement.flatMap((code) => TARGET.exec(code)?.slice(1).join("") ?? []);
   const callee = statement.at(-1) ?? "";
+  const isInArrow = statement.some((code) => ARROW.test(code));
+  const isReturned = targets.length === 0 && (isInArrow || /\breturn\b/.test(statement[0] ?? ""));
   return {
     variable: targets.join(" ").replace(/^(?:module\.)?exports[. ]/, ""),
     isDirect: DIRECT.test(callee),
     isMinified: /^[^,]*,\S/.test(args.code) || /[\s=][\w$]{1,2}$/.test(callee),
     wrapped: WRAPPED.test(args.code) ? sourceOfArgs : undefined,
-    block: statement.some((code) => ARROW.test(code)) ? args.start : args.block,
+    wrapperName: isReturned ? NAMED_LITERAL.exec(args.code)?.[1] : undefined,
+    block: isInArrow ? args.start : args.block,
   };
 }
 

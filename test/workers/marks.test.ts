@@ -122,6 +122,25 @@ it.each([
   }
 });
 
+it.each([
+  "const job = (fn) => parallel(__filename, function timed() { return fn(); });",
+  "function job(fn) { return parallel(__filename, function timed() { return fn(); }); }",
+])("refuses a function that has only the name of a helper's wrapper: %s", (helper) => {
+  const file = (id: string) =>
+    `${helper} const ${id} = job(() => "${id}"); parallel(__filename, function own() { return "o"; });`;
+  expect(reached(file("a"), file("a"))).toEqual(["a", "o"]);
+  expect(reached(file("a"), file("z"))).toEqual([undefined, "o"]);
+});
+
+it("keeps numbered variables whose functions are unedited and unmoved", () => {
+  const job = (id: string, text: string) => `const ${id} = parallel(__filename, () => "${text}");`;
+  const both = job("parseV2", "a") + job("parseV3", "b");
+  expect(reached(both, `${both} // a comment`)).toEqual(["a", "b"]);
+  expect(reached(both, job("parseV2", "a") + job("parseV3", "z"))).toEqual(["a", undefined]);
+  // A bundler may have renumbered them, and given the old text to a new function.
+  expect(reached(job("job", "a"), job("job", "a") + job("job2", "a"))).toEqual([undefined]);
+});
+
 it("tells a renamed variable from a replaced function, even behind a wrapper", () => {
   const file = (id: string, text: string) =>
     `const ${id} = parallel(__filename, wrap(() => "${text}"));`;
