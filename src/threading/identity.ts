@@ -4,7 +4,7 @@
  * After an `await`, JavaScript itself does not know. So threads are *tracked*: each stores its record in an
  * AsyncLocalStorage. That is free on Node 24 and later, where tracking begins with the first thread. On Node 20 and
  * 22 it makes every await in the process take twice as long. There, tracking begins when
- * something needs it: the first RLock, `Condition` with a lock of its own, `local`, or call of `currentThread()` or
+ * something needs it: the first RLock, SharedRLock, `Condition` with a lock of its own, `local`, or call of `currentThread()` or
  * `getIdent()`. Lock, `Condition(new Lock())`, Semaphore, Event, Barrier, Queue, Thread and executors never need it.
  *
  * Terms:
@@ -36,6 +36,8 @@ export const mainActivity: Activity = new Activity(
 
 let tracking = false;
 let untracked: readonly AnyGoroutine[] = [];
+/** The goroutine that began the tracking. The AsyncLocalStorage is empty for that step, but not for a generator's later ones. */
+const partlyTracked = new WeakSet<AnyGoroutine>();
 
 /** Starts to track threads if that costs nothing. */
 export function trackIfCheap(): void {
@@ -49,6 +51,7 @@ export function track(): void {
   const local = sched.ambient ?? asyncLocal<AnyGoroutine>();
   if (local === undefined) return;
   if (sched.running instanceof Activity && sched.running.untracked) sched.running.enter(local);
+  if (sched.running !== null && local.get() === undefined) partlyTracked.add(sched.running);
   // While goroutines are traced, they are tracked from their start.
   const mayBeUntracked = sched.ambient === null ? isUntracked : isUntrackedThread;
   untracked = liveGoroutines().filter(mayBeUntracked);
@@ -93,6 +96,15 @@ export function caller(): AnyGoroutine {
   return mainActivity;
 }
 
+/**
+ * Returns an id of the caller that is the same before and after an await. Unlike `caller`, it never throws: all callers
+ * that are not tracked share the id of the main thread.
+ */
+export function trackedId(): number {
+  const goroutine = sched.ambient?.get() ?? mainActivity;
+  return (isRoot(goroutine) || partlyTracked.has(goroutine) ? mainActivity : goroutine).id;
+}
+
 /** Reports whether `activity` is known to be the caller. Does not start to track threads. */
 export function calls(activity: Activity): boolean {
   const goroutine = currentGoroutine();
@@ -106,7 +118,7 @@ export function goroutineOf(w: Waiter): AnyGoroutine {
   return goroutine === null || isRoot(goroutine) ? mainActivity : goroutine;
 }
 
-export function untrackedAlive(): readonly AnyGoroutine[] {
+function untrackedAlive(): readonly AnyGoroutine[] {
   if (sched.ambient === null) return liveGoroutines().filter(isUntracked);
   if (untracked.length === 0) return untracked;
   const living = new Set(liveGoroutines());

@@ -2,9 +2,11 @@
 
 import { requireThat } from "../runtime/argument-kinds.ts";
 import { isThenable } from "../runtime/goroutine.ts";
+import { checkKnown } from "../runtime/options.ts";
 import { PoisonedLockError } from "./errors.ts";
 import type { Outcome } from "./memory/addresses.ts";
 import { ImmediateOp, locationOf, type SharedObject, wordOf } from "./shared-object.ts";
+import type { BlockingOp } from "./sync/blocking-op.ts";
 import { IS_POISONED, POISONED, removePoison } from "./sync/poison.ts";
 
 export function isPoisoned(lock: SharedObject): boolean {
@@ -16,40 +18,63 @@ export function checkAdmitted(lock: SharedObject, outcome: Outcome): void {
   if (outcome === POISONED) throw new PoisonedLockError(lock.describe());
 }
 
+/** How to take a lock for writing, even if it is poisoned. */
+interface Taking {
+  readonly op: BlockingOp<Disposable | false>;
+  readonly request: () => number;
+}
+
 /**
- * Implements the method `repair`. It never waits, so one method serves async functions, generators and threads that block.
- *
- * @param tryHold takes the lock despite the poison, if it is free.
+ * Implements the method `repair`. It looks for the poison only once it holds the lock: the present holder may be a thread
+ * that is being terminated, a repair that will fail, or a condition's waiter that repairs nothing.
  */
-export function repairLock<R>(
-  lock: SharedObject,
-  fix: (() => R) | undefined,
-  tryHold: () => Disposable | false,
-): R extends PromiseLike<unknown> ? Promise<boolean> | false : boolean;
 export function repairLock(
   lock: SharedObject,
-  fix: (() => unknown) | undefined,
-  tryHold: () => Disposable | false,
+  taking: Taking,
+  fix: () => unknown = () => {},
+  options?: { sync: true },
 ): boolean | Promise<boolean> {
-  requireThat(fix === undefined || typeof fix === "function", "repair: fix", "a function", fix);
-  const held = isPoisoned(lock) && tryHold();
-  if (held === false) return false;
-  const release = (): void => held[Symbol.dispose]();
-  const succeed = (): boolean => {
-    const { agent, address } = locationOf(lock);
-    new ImmediateOp(agent, address, removePoison).take();
-    return true;
-  };
-  let pending: Promise<boolean> | undefined;
+  requireThat(typeof fix === "function", "repair: fix", "a function", fix);
+  checkKnown("repair", options, { sync: true });
+  return (options?.sync ? repairSync : repairAsync)(lock, taking, fix);
+}
+
+async function repairAsync(
+  lock: SharedObject,
+  { op, request }: Taking,
+  fix: () => unknown,
+): Promise<boolean> {
+  const held = (await op.enter(request())) as Disposable;
   try {
-    if (!isPoisoned(lock)) return false; // another thread has just repaired it
-    const result = Object(fix?.());
-    // Nothing would run a generator, and the state would count as repaired.
-    const isGenerator = Object.prototype.toString.call(result).endsWith("Generator]");
-    requireThat(!isGenerator, "repair: fix", "a plain or an async function", fix);
-    if (isThenable(result)) pending = Promise.resolve(result).then(succeed).finally(release);
-    return pending ?? succeed();
+    if (!isPoisoned(lock)) return false;
+    await run(fix);
+    return markRepaired(lock);
   } finally {
-    if (pending === undefined) release();
+    held[Symbol.dispose]();
   }
+}
+
+function repairSync(lock: SharedObject, { op, request }: Taking, fix: () => unknown): boolean {
+  const held = op.block("repair", request()) as Disposable;
+  try {
+    if (!isPoisoned(lock)) return false;
+    requireThat(!isThenable(Object(run(fix))), "repair: fix", "synchronous if sync is true", fix);
+    return markRepaired(lock);
+  } finally {
+    held[Symbol.dispose]();
+  }
+}
+
+function run(fix: () => unknown): unknown {
+  const result = fix();
+  // Nothing would run a generator, and the state would count as repaired.
+  const isGenerator = Object.prototype.toString.call(result).endsWith("Generator]");
+  requireThat(!isGenerator, "repair: fix", "a plain or an async function", fix);
+  return result;
+}
+
+function markRepaired(lock: SharedObject): true {
+  const { agent, address } = locationOf(lock);
+  new ImmediateOp(agent, address, removePoison).take();
+  return true;
 }

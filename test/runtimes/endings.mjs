@@ -135,8 +135,8 @@ async function cancelOne(state, random) {
   await within(`${state}, the cancelled call`, call);
   Atomics.store(count, 1, 1);
   Atomics.notify(count, 1);
-  const counted = countUnder(mutex, count, 20).catch((error) => {
-    if (!mutex.repair()) throw error;
+  const counted = countUnder(mutex, count, 20).catch(async (error) => {
+    if (!(await mutex.repair())) throw error;
     return countUnder(mutex, count, 20);
   });
   await within(`${state}, the release of the worker's mutex`, counted);

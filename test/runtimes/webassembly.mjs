@@ -29,8 +29,8 @@ main(async () => {
   stop.abort();
   await call;
   const timer = setTimeout(() => Atomics.store(words, 1, 1), COUNTING_MS);
-  await mutex.lock().catch((error) => {
-    if (!mutex.repair()) throw error;
+  await mutex.lock().catch(async (error) => {
+    if (!(await mutex.repair())) throw error;
     return mutex.lock();
   });
   const before = Atomics.load(words, 0);

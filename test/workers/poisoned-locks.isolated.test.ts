@@ -81,7 +81,7 @@ describe.each<new () => Lock>([SharedMutex, SharedRWMutex, SharedLock, SharedRLo
       for (const way of waysToTake(lock))
         await expect(async () => way()).rejects.toThrow(PoisonedLockError);
       await expect(take(lock)).rejects.toThrow(`${lock.describe()} is poisoned`);
-      expect([lock.ownerDied, lock.repair(), lock.ownerDied]).toEqual([true, true, false]);
+      expect([lock.ownerDied, await lock.repair(), lock.ownerDied]).toEqual([true, true, false]);
       expect(tryTake(lock)).toBeTruthy();
     });
 
@@ -92,7 +92,7 @@ describe.each<new () => Lock>([SharedMutex, SharedRWMutex, SharedLock, SharedRLo
       die();
       for (const wait of await Promise.allSettled(waits))
         expect(wait).toMatchObject({ reason: expect.any(PoisonedLockError) });
-      expect(lock.repair()).toBe(true);
+      expect(await lock.repair()).toBe(true);
     });
 
     it("is not poisoned if that thread was only handed the lock, and never resumed", async () => {
@@ -114,28 +114,57 @@ describe.each<new () => Lock>([SharedMutex, SharedRWMutex, SharedLock, SharedRLo
         () => new Promise<void>((resolve) => finish.mockImplementation(resolve)),
       );
       const waiting = take(lock);
-      expect([tryTake(lock), lock.repair(late), lock.ownerDied]).toEqual([false, false, true]);
+      const second = lock.repair(late);
+      await new Promise(setImmediate);
+      expect([tryTake(lock), lock.ownerDied]).toEqual([false, true]);
       finish();
       expect(await repaired).toBe(true);
       (await waiting)[Symbol.dispose]();
-      expect(lock.repair(late)).toBe(false);
+      expect([await second, await lock.repair(late)]).toEqual([false, false]);
       expect(late).not.toHaveBeenCalled();
+    });
+
+    it("is repaired by a call that came before the death", async () => {
+      const lock = new Kind();
+      const die = holdElsewhere(lock);
+      const repaired = lock.repair();
+      die();
+      expect([await repaired, lock.ownerDied]).toEqual([true, false]);
+    });
+
+    it("is repaired by the next caller if a repair fails", async () => {
+      const lock = poisoned(new Kind());
+      const failing = onOtherThread(lock)[0].repair(() => Promise.reject(new Error("no backup")));
+      const next = lock.repair();
+      await expect(failing).rejects.toThrow("no backup");
+      expect(await next).toBe(true);
+    });
+
+    it("can be repaired by code that blocks", () => {
+      const [lock, fix] = [poisoned(new Kind()), vi.fn<() => void>()];
+      expect([0, 1].map(() => lock.repair(fix, { sync: true }))).toEqual([true, false]);
+      expect(fix).toHaveBeenCalledOnce();
+      expect(tryTake(lock)).toBeTruthy();
     });
 
     it("stays poisoned if the repair fails, or its thread dies", async () => {
       const lock = poisoned(new Kind());
       const [theirs, die] = onOtherThread(lock);
-      expect(() => lock.repair(() => JSON.parse("{"))).toThrow(SyntaxError);
-      expect(() => lock.repair(function* () {})).toThrow("a plain or an async function");
-      expect(() => lock.repair(true as never)).toThrow("repair: fix must be a function");
+      for (const sync of [false, true]) {
+        const repair = async (fix: () => unknown) => lock.repair(fix, { sync: sync as true });
+        await expect(repair(() => JSON.parse("{"))).rejects.toThrow(SyntaxError);
+        await expect(repair(function* () {})).rejects.toThrow("a plain or an async function");
+        await expect(repair(true as never)).rejects.toThrow("repair: fix must be a function");
+      }
+      expect(() => lock.repair(async () => {}, { sync: true })).toThrow("must be synchronous");
       const failing = theirs.repair(() => Promise.reject(new Error("no backup")));
       await Promise.all([
         expect(take(lock)).rejects.toThrow(PoisonedLockError),
         expect(failing).rejects.toThrow("no backup"),
       ]);
-      expect(theirs.repair(() => new Promise(() => {}))).toBeInstanceOf(Promise);
+      await new Promise((begun) => void theirs.repair(() => new Promise(() => begun(0))));
       die();
-      expect(lock.repair()).toBe(true);
+      expect(await lock.repair()).toBe(true);
     });
   },
 );
@@ -164,11 +193,10 @@ describe("a wait for a condition takes its poisoned lock again, and then throws"
       await new Promise(setImmediate);
       die();
       await expect(waiting).rejects.toThrow(PoisonedLockError);
-      expect(locker.repair()).toBe(false);
       guard[Symbol.dispose]();
       expect(await refused).toBeInstanceOf(PoisonedLockError);
       expect(() => locker.tryLock()).toThrow(PoisonedLockError);
-      expect(locker.repair()).toBe(true);
+      expect(await locker.repair()).toBe(true);
     });
 
   it.each([SharedLock, SharedRLock])("with a $name", async (Kind) => {
@@ -180,8 +208,25 @@ describe("a wait for a condition takes its poisoned lock again, and then throws"
     await expect(waiting).rejects.toThrow(PoisonedLockError);
     expect(() => condition.waitSync(0)).toThrow(PoisonedLockError);
     held[Symbol.dispose]();
-    expect([lock.locked(), condition.repair()]).toEqual([false, true]);
+    expect([lock.locked(), await condition.repair()]).toEqual([false, true]);
   });
+});
+
+it("lets every waiter of a condition repair the lock and take it again", async () => {
+  const mutex = new SharedMutex();
+  const cond = new SharedCond(mutex);
+  const waiters = [1, 2, 3].map(() =>
+    withLock(mutex, () => cond.wait()).catch(async () => {
+      const hasRepaired = await mutex.repair();
+      return withLock(mutex, () => hasRepaired);
+    }),
+  );
+  await withLock(mutex, () => {}); // the waits have begun
+  const die = holdElsewhere(mutex);
+  cond.broadcast();
+  await new Promise(setImmediate);
+  die();
+  expect(await Promise.all(waiters)).toEqual([true, false, false]);
 });
 
 it("admits a reader that comes from a condition behind a writer that is refused", async () => {

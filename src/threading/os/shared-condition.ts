@@ -122,10 +122,11 @@ export class SharedCondition extends SharedObject {
   }
 
   /** Makes the lock usable again after a thread has died while it held it; see {@link SharedLockable.repair}. */
-  repair<R = void>(
-    fix?: () => R,
-  ): R extends PromiseLike<unknown> ? Promise<boolean> | false : boolean {
-    return this.#lock.repair(fix);
+  repair(fix?: () => unknown): Promise<boolean>;
+  /** Like `repair(fix)`, but blocks the thread while it waits. `fix` must be synchronous. */
+  repair(fix: (() => unknown) | undefined, options: { sync: true }): boolean;
+  repair(fix?: () => unknown, options?: { sync: true }): boolean | Promise<boolean> {
+    return options === undefined ? this.#lock.repair(fix) : this.#lock.repair(fix, options);
   }
 
   /**

@@ -72,7 +72,7 @@ export abstract class SharedLockable extends SharedObject {
       step: steps.acquire,
       conclude: (outcome) => {
         checkAdmitted(this, outcome);
-        return new Held(this);
+        return this.held();
       },
     });
     this.#releasing = new ImmediateOp(agent, address, steps.release);
@@ -82,9 +82,14 @@ export abstract class SharedLockable extends SharedObject {
     return this.#acquiring.request(this.thread, depth, this.#callerId());
   }
 
-  /** Releases the lock `depth` times. Returns false if the caller may not. @internal */
-  protected tryRelease(depth: number): boolean {
-    return this.#releasing.take(this.thread, depth, this.#callerId()) === DONE;
+  /** Returns the result of an acquire that has just succeeded. @internal */
+  protected held(): Held {
+    return new Held(this);
+  }
+
+  /** Releases the lock `depth` times for the Thread `id`. Returns false if that Thread may not. @internal */
+  protected tryRelease(depth: number, id: number = this.#callerId()): boolean {
+    return this.#releasing.take(this.thread, depth, id) === DONE;
   }
 
   /**
@@ -136,19 +141,18 @@ export abstract class SharedLockable extends SharedObject {
   }
 
   /**
-   * Makes a poisoned lock usable again. It takes the lock, calls `fix` to restore the guarded state, removes the poison and
-   * releases the lock. If `fix` returns a promise, so does `repair`, and it holds the lock until that settles. If `fix` fails,
-   * the lock stays poisoned, and the error is passed on. Omit `fix` if the state needs no change.
-   *
-   * It never waits for the lock. It returns false, without calling `fix`, if the lock is not poisoned or is held, as by another
-   * repair. Either way, take the lock as usual afterwards.
+   * Makes a poisoned lock usable again. It waits for the lock, calls and awaits `fix` to restore the guarded state, removes the
+   * poison, releases the lock and returns true. If the lock is not poisoned once it is held, as after another repair, it returns
+   * false without calling `fix`. If `fix` fails, the lock stays poisoned, and the error is passed on. Omit `fix` if the state needs
+   * no change. Release the lock first if you hold it.
    */
-  repair<R = void>(
-    fix?: () => R,
-  ): R extends PromiseLike<unknown> ? Promise<boolean> | false : boolean {
-    return repairLock(this, fix, () =>
-      this.#acquiring.tryNow(this.#request(DESPITE_POISON), onTimeout),
-    );
+  repair(fix?: () => unknown): Promise<boolean>;
+  /** Like `repair(fix)`, but blocks the thread while it waits. `fix` must be synchronous. */
+  repair(fix: (() => unknown) | undefined, options: { sync: true }): boolean;
+  repair(fix?: () => unknown, options?: { sync: true }): boolean | Promise<boolean> {
+    if (options?.sync && !this[IS_OWNED]()) this[CHECK_MAY_BLOCK]("repair");
+    const taking = { op: this.#acquiring, request: () => this.#request(DESPITE_POISON) };
+    return repairLock(this, taking, fix, options);
   }
 
   /** Reads a word of the lock's shared memory. @internal */

@@ -3,11 +3,10 @@
  *
  * Invariants:
  * - It has an owner exactly while its depth is above 0. Only the owner may release it.
- * - The owner is one Thread of one OS thread. Making or receiving the lock starts to track Threads (../identity.ts).
+ * - The owner is one Thread of one OS thread. Threads are tracked (../identity.ts) once this module is loaded, or, where that
+ *   has a cost, once a lock is made or received.
  */
 
-import { currentGoroutine } from "../../runtime/running.ts";
-import { isMainThread } from "../../runtime/threads.ts";
 import {
   KIND,
   locationOf,
@@ -16,16 +15,14 @@ import {
   type SharedLocation,
 } from "../../workers/index.ts";
 import { RuntimeError } from "../errors.ts";
-import { caller, track, untrackedAlive } from "../identity.ts";
-import { IS_OWNED, RELEASE_SAVE } from "../lockable.ts";
+import { track, trackedId, trackIfCheap } from "../identity.ts";
+import { Held, IS_OWNED, RELEASE_SAVE } from "../lockable.ts";
 import { CHECK_MAY_BLOCK, SharedLockable } from "./shared-lockable.ts";
 
+trackIfCheap();
+
 /** Returns the id of the calling Thread, in 32 bits. */
-function callerId(): number {
-  // A worker may receive the lock too late to track its target. While no other Thread is untracked, that must be the caller.
-  const unknown = isMainThread || currentGoroutine() !== null ? [] : untrackedAlive();
-  return ((unknown.length === 1 && unknown[0]) || caller()).id | 0;
-}
+const callerId = (): number => trackedId() | 0;
 
 const plan = { kind: KIND.rLock, words: rLock.R_LOCK_WORDS };
 const steps = {
@@ -37,8 +34,11 @@ const steps = {
 
 /**
  * A reentrant lock: the Thread that holds it can acquire it again, and must release it as often as it acquired it. It keeps
- * apart both OS threads and the Threads of one OS thread. Like an RLock, it throws a ThreadIdentityError if it cannot tell
- * which Thread is calling.
+ * apart both OS threads and the Threads of one OS thread.
+ *
+ * Threads and goroutines that cannot be told apart count as one owner, together with the main code of their OS thread. In a
+ * browser, that is all of them. On Node 20 and 22, it is those that were already running when their OS thread made or received
+ * its first SharedRLock, unless it had called `currentThread()` before they started.
  *
  * While an OS thread blocks, none of its Threads can run. So `acquireSync` without a timeout, and a condition's `waitSync`,
  * throw a RuntimeError if another Thread of the same OS thread holds the lock or waits for it.
@@ -62,8 +62,14 @@ export class SharedRLock extends SharedLockable {
     this.#release(1);
   }
 
-  #release(depth: number): void {
-    if (!this.tryRelease(depth)) {
+  /** The Held knows its owner, since a callback that disposes of it may not be tracked. @internal */
+  protected override held(): Held {
+    const owner = this.word(rLock.GOROUTINE);
+    return new Held({ release: () => this.#release(1, owner) });
+  }
+
+  #release(depth: number, id?: number): void {
+    if (!this.tryRelease(depth, id)) {
       throw new RuntimeError("cannot release un-acquired lock");
     }
   }
@@ -98,7 +104,7 @@ export class SharedRLock extends SharedLockable {
     const isSiblings = this.word(rLock.OWNER) === this.thread && !this[IS_OWNED]();
     if (!isSiblings && this.waiting.empty) return;
     throw new RuntimeError(
-      `${method} would never return: another Thread of this OS thread ${isSiblings ? "holds" : "waits for"} ${this.describe()}, and cannot run while this one blocks; await the method without Sync`,
+      `${method} would never return: another Thread of this OS thread ${isSiblings ? "holds" : "waits for"} ${this.describe()}, and cannot run while this one blocks; use its async form`,
     );
   }
 }

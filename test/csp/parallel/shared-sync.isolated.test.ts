@@ -242,7 +242,7 @@ describe("after the death of a thread", { tags: "slow-platform" }, () => {
     mutex.unlock();
     await expect(dying).rejects.toThrow(WorkerDiedError);
     await expect(mutex.lock()).rejects.toThrow(PoisonedLockError);
-    expect(mutex.repair()).toBe(true);
+    expect(await mutex.repair()).toBe(true);
     using _ = await mutex.lock();
     expect(mutex.ownerDied).toBe(false);
   });
@@ -252,7 +252,7 @@ describe("after the death of a thread", { tags: "slow-platform" }, () => {
     await expect(worker.exitWriting(rw)).rejects.toThrow(WorkerDiedError);
     await expect(rw.rLock()).rejects.toThrow(PoisonedLockError);
     await expect(rw.lock()).rejects.toThrow(PoisonedLockError);
-    expect(rw.repair()).toBe(true);
+    expect(await rw.repair()).toBe(true);
     expect(rw.ownerDied).toBe(false);
   });
 

@@ -248,7 +248,7 @@ describe("when a thread dies", { tags: "slow-platform" }, () => {
     const lock = make();
     await runUntilDeath(new OsThread({ target: targets.exitHolding, args: [lock] }));
     await expect(lock.acquire()).rejects.toThrow(PoisonedLockError);
-    expect(lock.repair()).toBe(true);
+    expect(await lock.repair()).toBe(true);
     using _ = lock.acquireSync();
     expect(lock.ownerDied).toBe(false);
   });

@@ -65,6 +65,13 @@ describe("while a sibling", () => {
   });
 });
 
+it("is released through its Held, whoever disposes of that", async () => {
+  const lock = new SharedRLock();
+  const held = await lock.acquire();
+  await new Bunch(1, () => held[Symbol.dispose]()).join();
+  expect(lock.locked()).toBe(false);
+});
+
 it("a wait for a condition lets a sibling in, and restores the owner's depth", async () => {
   const lock = new SharedRLock();
   const condition = new SharedCondition(lock);

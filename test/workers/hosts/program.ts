@@ -121,7 +121,7 @@ const checks: Record<Check, () => Promise<unknown>> = {
     stop.abort(new Error("enough"));
     await assert.rejects(call, /enough/);
     await shutdown();
-    assert.ok(mutex.repair(), "the mutex is still held");
+    assert.ok(await mutex.repair(), "the mutex was not poisoned");
     const last = count.load();
     await pause();
     assert.equal(count.load(), last);

@@ -56,8 +56,8 @@ export interface ParallelFunction<A extends unknown[], R> {
    * Calls the function on a worker of its own, which is terminated when `cancel` ends. This stops even a function
    * that never pauses. At most GOMAXPROCS such calls run at a time; the others wait.
    *
-   * Shared channels stay intact, and the worker's locks are released. See "Terminated calls" and "Differences by host" in
-   * docs/api-parallel.md.
+   * Shared channels stay intact, and the locks that the worker holds are poisoned until their `repair`. See "Terminated calls" and
+   * "Differences by host" in docs/api-parallel.md.
    *
    * @throws (as a rejection) the reason of `cancel` once that ends.
    */

@@ -43,16 +43,16 @@ export interface SharedLocker extends Lockable {
   /** Unlocks, and hands the lock to the goroutine that has waited longest. */
   unlock(): void;
   /** Makes the lock usable again after a thread has died while it held it; see {@link SharedMutex.repair}. */
-  repair<R = void>(
-    fix?: () => R,
-  ): R extends PromiseLike<unknown> ? Promise<boolean> | false : boolean;
+  repair(fix?: () => unknown): Promise<boolean>;
+  /** Like `repair(fix)`, but blocks the thread while it waits. `fix` must be synchronous. */
+  repair(fix: (() => unknown) | undefined, options: { sync: true }): boolean;
   /** Its name in reports. */
   describe(): string;
 }
 
 export const RELOCKING: unique symbol = Symbol("relocking");
 
-/** How a SharedCond takes its locker again after a wait, even if that is poisoned. */
+/** How to take a locker even if it is poisoned, as a repair does, and a SharedCond after a wait. */
 export interface Relocking {
   readonly op: BlockingOp<Guard>;
   readonly request: () => number;
@@ -143,19 +143,16 @@ export class SharedMutex extends SharedObject implements SharedLocker {
   }
 
   /**
-   * Makes a poisoned lock usable again. It takes the lock, calls `fix` to restore the guarded state, removes the poison and
-   * releases the lock. If `fix` returns a promise, so does `repair`, and it holds the lock until that settles. If `fix` fails,
-   * the lock stays poisoned, and the error is passed on. Omit `fix` if the state needs no change.
-   *
-   * It never waits for the lock. It returns false, without calling `fix`, if the lock is not poisoned or is held, as by another
-   * repair. Either way, take the lock as usual afterwards.
+   * Makes a poisoned lock usable again. It waits for the lock, calls and awaits `fix` to restore the guarded state, removes the
+   * poison, releases the lock and returns true. If the lock is not poisoned once it is held, as after another repair, it returns
+   * false without calling `fix`. If `fix` fails, the lock stays poisoned, and the error is passed on. Omit `fix` if the state needs
+   * no change. Release the lock first if you hold it.
    */
-  repair<R = void>(
-    fix?: () => R,
-  ): R extends PromiseLike<unknown> ? Promise<boolean> | false : boolean {
-    return repairLock(this, fix, () =>
-      this.#locking.tryNow(this.#request(DESPITE_POISON), () => false as const),
-    );
+  repair(fix?: () => unknown): Promise<boolean>;
+  /** Like `repair(fix)`, but blocks the thread while it waits. `fix` must be synchronous. */
+  repair(fix: (() => unknown) | undefined, options: { sync: true }): boolean;
+  repair(fix?: () => unknown, options?: { sync: true }): boolean | Promise<boolean> {
+    return repairLock(this, this[RELOCKING](), fix, options);
   }
 
   /** @internal */

@@ -167,12 +167,11 @@ export class SharedRWMutex extends SharedObject implements SharedLocker, ReadLoc
   }
 
   /** Makes a poisoned lock usable again, like {@link SharedMutex.repair}. It calls `fix` with the lock held for writing. */
-  repair<R = void>(
-    fix?: () => R,
-  ): R extends PromiseLike<unknown> ? Promise<boolean> | false : boolean {
-    return repairLock(this, fix, () =>
-      this.#writing.tryNow(this.#request(DESPITE_POISON), () => false as const),
-    );
+  repair(fix?: () => unknown): Promise<boolean>;
+  /** Like `repair(fix)`, but blocks the thread while it waits. `fix` must be synchronous. */
+  repair(fix: (() => unknown) | undefined, options: { sync: true }): boolean;
+  repair(fix?: () => unknown, options?: { sync: true }): boolean | Promise<boolean> {
+    return repairLock(this, this[RELOCKING](), fix, options);
   }
 
   /** @internal */
@@ -235,10 +234,10 @@ export class ReadSide implements SharedLocker, WaitedOn {
     if (this.#unlocking.take(this.#holder) !== DONE) throw new RUnlockOfUnlockedRWMutexError();
   }
 
-  repair<R = void>(
-    fix?: () => R,
-  ): R extends PromiseLike<unknown> ? Promise<boolean> | false : boolean {
-    return this.rw.repair(fix);
+  repair(fix?: () => unknown): Promise<boolean>;
+  repair(fix: (() => unknown) | undefined, options: { sync: true }): boolean;
+  repair(fix?: () => unknown, options?: { sync: true }): boolean | Promise<boolean> {
+    return repairLock(this.rw, this.rw[RELOCKING](), fix, options);
   }
 
   [RELOCKING](): Relocking {

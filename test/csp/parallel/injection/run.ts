@@ -209,9 +209,9 @@ export class Run {
   async takeLocks(): Promise<void> {
     const { mutex, rwMutex, semaphore } = this.locks;
     const lockMutex = () =>
-      mutex.lock().catch((error) => {
+      mutex.lock().catch(async (error) => {
         if (nameOf(error) !== "PoisonedLockError") throw error;
-        mutex.repair();
+        await mutex.repair();
         return mutex.lock();
       });
     const take = [lockMutex, () => rwMutex.lock(), () => semaphore.acquire()];

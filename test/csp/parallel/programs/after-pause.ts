@@ -50,7 +50,7 @@ main(async () => {
   await afterPause(
     "a termination",
     () => stop.abort(),
-    holds.until(stop.signal, held).catch(() => held.lock().catch(() => held.repair())),
+    holds.until(stop.signal, held).catch(() => held.repair()),
   );
   await afterPause("an executor", () => executor.submit(work).result());
   await afterPause("a thread", () => {

@@ -13,7 +13,7 @@ main(() => {
   const thread = new OsThread({ target: die, args: [lock], name: "short-lived" });
   thread.start();
   thread.joinSync();
-  lock.repair();
+  lock.repair(undefined, { sync: true });
   lock.acquireSync();
   console.log(`alive: ${thread.isAlive()}`);
 });
