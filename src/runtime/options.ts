@@ -61,8 +61,8 @@ function stemOf(name: string): string {
   return name === "retries" ? "attempts" : name.toLowerCase().replace(/_|ms$/g, "");
 }
 
-/** The functions that have been passed the index 0. */
-let indexed: Set<string> | undefined;
+/** For each function, how far it has been passed 0, 1, 2 and so on. */
+let indexed: Map<string, number> | undefined;
 
 /**
  * Returns whether `args[at]` may be the index or key that a collection passes to its callback, as in
@@ -71,8 +71,9 @@ let indexed: Set<string> | undefined;
  */
 export function isKeyOfIteration(caller: string, args: ArrayLike<unknown>, at: number): boolean {
   if ("forEach" in Object(args[at + 1])) return true;
-  if (args[at] === 0) (indexed ??= new Set()).add(caller);
-  return typeof args[at] === "number" && indexed?.has(caller) === true;
+  const [index, next] = [args[at], indexed?.get(caller) ?? 0];
+  if (index === next) (indexed ??= new Map()).set(caller, next + 1);
+  return typeof index === "number" && index <= next;
 }
 
 /**

@@ -172,3 +172,8 @@ it.each<[string, () => events.Source<unknown>]>([
   await streams.toReadableStream(source.channel, source).cancel();
   expect(warnings).toEqual([]);
 });
+
+it("an index does not excuse a later number in place of the options", async () => {
+  await Promise.all(Array.from([() => 1, () => 2], pipeline.retry as never));
+  await expect(async () => pipeline.retry(() => 1, 7 as never)).rejects.toThrow(TypeError);
+});
