@@ -121,7 +121,8 @@ const checks: Record<Check, () => Promise<unknown>> = {
     stop.abort(new Error("enough"));
     await assert.rejects(call, /enough/);
     await shutdown();
-    assert.ok(await mutex.repair(), "the mutex was not poisoned");
+    assert.ok(mutex.ownerDied, "the mutex is still held");
+    assert.ok(await mutex.repair());
     const last = count.load();
     await pause();
     assert.equal(count.load(), last);
