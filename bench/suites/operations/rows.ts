@@ -6,6 +6,7 @@ import { programSet as generators } from "../channels/programs/ours-generator.ts
 import { WORKLOAD_NAMES, WORKLOADS, type WorkloadName } from "../channels/workload.ts";
 import { OPERATIONS, parkThreads, startAndJoin } from "../threading/program-set.ts";
 import { everydayRows } from "./everyday-rows.ts";
+import { RAFT_ROWS } from "./raft-rows.ts";
 import { heap, type Row, type Rows, SIZE, summing, timed, waking } from "./row.ts";
 import { STORE_ROWS } from "./store-rows.ts";
 import { USES } from "./uses.ts";
@@ -47,5 +48,6 @@ export const ROWS: Rows = new Map([
   ["threading/memory", heap(parkThreads, THREADS)],
   ...USES,
   ...everydayRows("everyday", "ours", () => import("../everyday/programs/ours.ts")),
+  ...RAFT_ROWS,
   ...STORE_ROWS,
 ]);
