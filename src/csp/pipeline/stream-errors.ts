@@ -130,7 +130,8 @@ export class StreamErrors {
 
   /** Deals with a failure that the stopped stream will not deliver. It counts only if the stream was cancelled. */
   #abandon(failure: Failure): void {
-    if (this.reasons.length > 0) this.#keepForEnd(failure);
+    const { reasons } = this;
+    if (reasons.length > 0 && !isDueToCancel(failure.error, reasons)) this.#keepForEnd(failure);
     else suppress(failure.error);
   }
 

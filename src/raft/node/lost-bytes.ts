@@ -38,6 +38,6 @@ function isLost({ kind, data }: Entry, route: CommandRoute): boolean {
 /** Recognizes the JSON forms of a Uint8Array, `{}` and `{"0":42}`, and of a Buffer, `{"type":"Buffer","data":[42]}`. */
 function isJsonOfBytes(value: unknown): boolean {
   if (value?.constructor !== Object) return false;
-  const [first = "0"] = Object.keys(value);
-  return first === "0" || Reflect.get(value, "type") === "Buffer";
+  const { 0: first, type } = value as Record<string, unknown>;
+  return typeof first === "number" || type === "Buffer" || Object.keys(value).length === 0;
 }

@@ -276,3 +276,13 @@ describe.each([
       }),
   );
 });
+
+it("until ends normally if a stage without the context was cancelled through its caller's", () =>
+  simulate(1, async () => {
+    const [ctx] = withTimeout(background(), 10);
+    const call = () =>
+      new Promise((_, reject) => ctx.signal.addEventListener("abort", () => reject(ofClient)));
+    const stream = map([1, 2], (n) => (n === 1 ? n : call()), { limit: 2 });
+    for await (const _ of stream.until(ctx)) await sleep(20);
+    expect(told).toEqual([ofClient]);
+  }));
