@@ -272,6 +272,10 @@ const LIBRARY_SECTIONS: Sections = {
     { ...LIBRARY, other: "piscina" },
     between("ours-async", "piscina", tableLines("parallel", "fork-join")),
   ),
+  "mapped calls": table(
+    { ...LIBRARY, other: "piscina under p-map" },
+    between("ours-async", "piscina", tableLines("parallel", "mapped-calls")),
+  ),
   weight: table(LIBRARY, againstEach(tableLines("weight", "costs"))),
 };
 

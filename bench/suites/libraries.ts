@@ -6,9 +6,10 @@ import type { Suite } from "../../src/tools/benchmark/suite.ts";
 import { LIBRARIES, winsAndLosses } from "../report/libraries.ts";
 import { channelsSuite } from "./channels/suite.ts";
 import { everydaySuite } from "./everyday/suite.ts";
+import { parallelSuite } from "./parallel/suite.ts";
 import { weightSuite } from "./weight/suite.ts";
 
-const OWNERS = [channelsSuite, everydaySuite, weightSuite];
+const OWNERS = [channelsSuite, everydaySuite, parallelSuite, weightSuite];
 
 const ROWS = LIBRARIES.map(({ rival, short, label: title, id, pair: [one, other] }) => {
   const [suite, name = ""] = id.split("/");

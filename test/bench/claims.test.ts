@@ -129,6 +129,7 @@ page("docs/results-library.md", (over, _figure, node) => [
   ["for small calls in quick succession, for records and for text", over("piscina-worker", "ours-worker", "everyday/small-calls", "everyday/echo-records", "everyday/echo-text"), 1.2, ANY],
   ["our lead for ASCII is sometimes small", over("piscina-worker", "ours-worker", "everyday/echo-ascii"), 1.05, ANY],
   ["shares with a worker takes about as long", over("ours-async", "piscina", "parallel/split-sum"), 1 / 1.15, 1.15],
+  ["is faster than p-map over piscina", over("piscina", "ours-async", "parallel/map-context"), 1.2, ANY],
   ["faster than a `MessagePort`", over("message-port", "ours-async", "parallel/stream-128-object"), 1.2, ANY],
   ["far more slowly than Go", over("ours-async", "go-free", "parallel/stream-128-object"), 3, ANY],
   ["a lower median latency than `MessagePort`s", over("csp-ports", "csp-worker-threads", "raft/ports-latency"), 1.2, ANY],

@@ -13,15 +13,16 @@ export const PROGRAMS = {
 } as const;
 
 /**
- * A worker thread imports the module that defines its functions. In these suites, that module (bodies/ours.ts) must
- * therefore stay a file of its own instead of joining the bundle.
+ * A worker thread imports the module that defines its functions. These modules must therefore stay files of their own
+ * instead of joining the bundle.
  */
-const SUITES_WITH_BODIES = ["parallel", "everyday"];
+const BODIES = ["parallel/bodies/ours.ts", "parallel/bodies/polling.ts", "everyday/bodies/ours.ts"];
+const fileOf = (body: string): string => body.replaceAll("/", "-").replace(/ts$/, "mjs");
 const bodiesApart: Plugin = {
   name: "bodies apart",
   setup: (bundler) => {
-    bundler.onResolve({ filter: /\/bodies\/ours\.ts$/ }, ({ resolveDir, path }) => ({
-      path: `./${basename(join(resolveDir, path, "../.."))}-bodies.mjs`,
+    bundler.onResolve({ filter: /\/bodies\/(ours|polling)\.ts$/ }, ({ resolveDir, path }) => ({
+      path: `./${fileOf(`${basename(join(resolveDir, path, "../.."))}/bodies/${basename(path)}`)}`,
       external: true,
     }));
   },
@@ -46,9 +47,7 @@ export async function buildTree(tree: Tree, signal: AbortSignal): Promise<void> 
     bundle(PROGRAMS.require, { ...serving("ROWS", "rows.ts"), format: "cjs" }),
     bundle(PROGRAMS.parallel, { ...parallel, plugins: [bodiesApart] }),
     bundle("store-audience.mjs", from("store-audience.ts")),
-    ...SUITES_WITH_BODIES.map((name) =>
-      bundle(`${name}-bodies.mjs`, from(`../${name}/bodies/ours.ts`)),
-    ),
+    ...BODIES.map((body) => bundle(fileOf(body), from(`../${body}`))),
   ]);
 }
 
