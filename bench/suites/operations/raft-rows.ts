@@ -3,7 +3,7 @@
 import type { Program } from "../../harness/program.ts";
 import { type Rows, summing } from "./row.ts";
 
-const [IDS, CLIENTS, COMMITS] = [[1, 2, 3], 256, 204_800];
+const [IDS, CLIENTS, COMMITS] = [[1, 2, 3], 256, 51_200];
 
 const commits =
   (sharesCommands: boolean): Program =>
@@ -20,8 +20,8 @@ const commits =
         storage: new MemoryStorage(new MemoryDisk()),
         transport: network.endpoint(id),
         stateMachine: { apply: () => count++, capture: () => () => new Uint8Array(), restore() {} },
-        electionTimeoutMs: id === 1 ? 200 : 10_000, // so node 1 leads
-        heartbeatMs: 50,
+        electionTimeoutMs: id === 1 ? 100 : 10_000, // so node 1 leads
+        heartbeatMs: 25,
         sharesCommands,
       });
     });
