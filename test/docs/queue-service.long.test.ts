@@ -48,7 +48,7 @@ async function start(store: Store, { isHeld = true, graceMs = 60_000 } = {}) {
   const postMany = async (count: number) => {
     for (let n = 0; n < count; n++) expect(await post(`event ${n}`)).toBe(202);
   };
-  return { port, post, postMany, ended, shutDown: () => child.kill("SIGTERM") };
+  return { port, post, postMany, ended, shuttingDown, shutDown: () => child.kill("SIGTERM") };
 }
 
 it("compiles", async () => {
@@ -66,6 +66,23 @@ describe.runIf(hasSignals)("at a shutdown", () => {
     const { summary, ...rest } = await service.ended();
     expect(rest).toEqual({ status: 1, stderr: expect.stringContaining("ECONNRESET") });
     expect(Number(/^saved (\d+) of 150 events$/.exec(summary)?.[1])).toBeLessThan(150);
+  });
+
+  it("refuses an event whose request has begun before it, and ends after it", async () => {
+    const service = await start((_, response) => response.end());
+    const socket = connect(service.port, "127.0.0.1");
+    socket.write("POST / HTTP/1.1\r\nHost: a\r\nExpect: 100-continue\r\nContent-Length: 1\r\n\r\n");
+    await once(socket, "data");
+    service.shutDown();
+    await service.shuttingDown;
+    socket.write("x");
+    expect(String(await once(socket, "data"))).toMatch(/^HTTP\/1.1 503/);
+    socket.destroy();
+    expect(await service.ended()).toEqual({
+      summary: "saved 0 of 0 events",
+      status: 0,
+      stderr: "",
+    });
   });
 
   it("exits with 1 if the grace period cuts the flush off", async () => {
