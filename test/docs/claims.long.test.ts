@@ -12,7 +12,7 @@ const never = () => new Promise<never>(() => {});
 const quiet = () => kit.chan<number>();
 
 describe("an option that a function does not know causes one warning", () => {
-  const options = { retries: 1 } as object;
+  const options = { colour: 1 } as object;
   const buffer = { ...options, capacity: 1, overflow: "fail" } as const;
 
   it.each<[string, () => unknown]>([
@@ -33,7 +33,7 @@ describe("an option that a function does not know causes one warning", () => {
     await call();
     expect(warn.mock.calls).toEqual([
       [
-        expect.stringContaining(`${name}: the option "retries" is unknown`),
+        expect.stringContaining(`${name}: the option "colour" is unknown`),
         { code: "GOROUTINE_KIT_UNKNOWN_OPTION" },
       ],
     ]);

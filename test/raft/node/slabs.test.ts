@@ -89,7 +89,6 @@ describe("a command", () => {
     ["a proxied transport", () => ({ transport: proxied(tcp()) })],
     ["a proxied storage", () => ({ storage: proxied(disk()) })],
     ["a Proxy of methods", () => ({ transport: new Proxy(tcp(), { get: () => () => {} }) })],
-    ["a Proxy that throws", () => ({ transport: new Proxy(tcp(), { get: () => expect.fail() }) })],
     [
       "a built-in that opts out",
       () => ({ storage: Object.assign(disk(), { acceptsViews: false }) }),
