@@ -69,7 +69,11 @@ describe.runIf(hasSignals)("at a shutdown", () => {
   });
 
   it("refuses an event whose request has begun before it, and ends after it", async () => {
-    const service = await start((_, response) => response.end());
+    // The store holds an earlier event until the refusal, so that the service is still there.
+    const refused = new EventTarget();
+    const mayAnswer = once(refused, "refusal");
+    const service = await start((_, response) => mayAnswer.then(() => response.end()));
+    await service.postMany(1);
     const socket = connect(service.port, "127.0.0.1");
     socket.write("POST / HTTP/1.1\r\nHost: a\r\nExpect: 100-continue\r\nContent-Length: 1\r\n\r\n");
     await once(socket, "data");
@@ -78,8 +82,9 @@ describe.runIf(hasSignals)("at a shutdown", () => {
     socket.write("x");
     expect(String(await once(socket, "data"))).toMatch(/^HTTP\/1.1 503/);
     socket.destroy();
+    refused.dispatchEvent(new Event("refusal"));
     expect(await service.ended()).toEqual({
-      summary: "saved 0 of 0 events",
+      summary: "saved 1 of 1 events",
       status: 0,
       stderr: "",
     });
