@@ -101,7 +101,7 @@ describe.each(bothRafts)("a cluster in %s", (_name, makeNode) => {
           id: 1,
           bootstrap: configurationOf([1], [2]),
           storage: new DiskStorage(directory),
-          transport: new MemoryNetwork().endpoint(parts.id ?? 1),
+          transport: new MemoryNetwork().endpoint(Number(parts.id ?? 1)),
           stateMachine: { apply() {}, capture: () => () => new Uint8Array(), restore() {} },
           electionTimeoutMs: 100,
           heartbeatMs: 10,
