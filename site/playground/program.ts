@@ -17,7 +17,7 @@ import { consoleOf } from "./print.ts";
 /** Runs the program once. */
 export type Program = (host: Host) => unknown;
 
-/** What a running program reports to the playground. */
+/** The callbacks through which a running program reports to the playground. */
 export interface Host {
   /** Receives each line of output. */
   readonly print: (line: string) => void;

@@ -1,4 +1,4 @@
-/** What the error of a run says about its likely cause. */
+/** Hints at the likely cause of a failed run, for its error message. */
 
 import { SPANS_THREADS } from "../runtime/spans-threads.ts";
 import { occupiedQueues } from "../runtime/waiter.ts";

@@ -1,4 +1,4 @@
-/** How an error or a warning names the run that caused it. */
+/** The name of a run in the errors and warnings that it causes. */
 
 /** The source of a run's choices: a seed, or a schedule of `exploreAll`. */
 export type Origin = number | readonly number[];

@@ -18,7 +18,7 @@ export function checkAdmitted(lock: SharedObject, outcome: Outcome): void {
   if (outcome === POISONED) throw new PoisonedLockError(lock.describe());
 }
 
-/** How to take a lock for writing, even if it is poisoned. */
+/** The operation that takes a lock for writing, even if it is poisoned. */
 interface Taking {
   readonly op: BlockingOp<Disposable | false>;
   readonly request: () => number;

@@ -44,7 +44,7 @@ export class EndHandle implements Handle {
   }
 }
 
-/** How contexts cross. A signal may belong to a context, so these rules also apply to signals. */
+/** The rules for sending a context to another thread. A signal may belong to a context, so they also apply to signals. */
 export interface ContextRules {
   isContext(value: object): boolean;
   /** Makes the shared end of a context or a signal. */

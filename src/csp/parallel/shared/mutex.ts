@@ -52,7 +52,7 @@ export interface SharedLocker extends Lockable {
 
 export const RELOCKING: unique symbol = Symbol("relocking");
 
-/** How to take a locker even if it is poisoned, as a repair does, and a SharedCond after a wait. */
+/** The operation that takes a locker even if it is poisoned. A repair uses it, and so does a SharedCond after a wait. */
 export interface Relocking {
   readonly op: BlockingOp<Guard>;
   readonly request: () => number;

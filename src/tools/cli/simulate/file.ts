@@ -20,7 +20,7 @@ const DEFAULT_BUDGET_MS = 15_000;
 const GO_REPLAY =
   "In Go, a seed repeats the faults but not the order of select, so a failure may take a few tries.";
 
-/** How a program finds the temporary folder, by its extension. */
+/** The expression for the temporary folder in each language, by file extension. */
 const TEMPORARY_FOLDERS: Readonly<Record<string, string>> = {
   ".go": "os.TempDir()",
   ".py": "tempfile.gettempdir()",
