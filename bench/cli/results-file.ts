@@ -88,12 +88,12 @@ function withMeans(row: RowResult): RowResult {
   return lacksMeans ? { ...row, programs: comparedRow(row, []).programs } : row;
 }
 
-/** Versions up to 0.16.0 could save the named rows of a Raft suite as "raft-peers" or "small-raft-peers". */
+/** Older saved runs can have the named rows of a Raft suite under "raft-peers" or "small-raft-peers". */
 export function suiteNameOf({ name }: SuiteResult): string {
   return name.replace(/^((?:small-)?raft)-peers$/, "$1");
 }
 
-/** The phrases of versions up to 0.13.0, and today's. */
+/** The phrases of older saved runs, and today's. */
 const REWORDED = [
   ["a command from a client, committed and applied by the leader", "commits per second"],
   ["one of 8 places", "one of 8 permits"],

@@ -33,7 +33,7 @@ const GROUPS: Readonly<Record<string, readonly string[]>> = {
     "bundling",
   ],
   API: REFERENCE_PAGES.map(({ name }) => name),
-  Raft: ["raft", "raft-reference", "raft-exercises", "raft-checker", "raft-paper"],
+  Raft: ["raft", "raft-reference", "raft-exercises", "raft-checker"],
   Benchmarks: [
     "results",
     "results-other-rafts",

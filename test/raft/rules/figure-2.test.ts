@@ -1,4 +1,4 @@
-// The tables in docs/raft-paper.md, which map each line of figure 2 of the Raft paper to the code: every name in them
+// The tables in src/raft/README.md, which map each line of figure 2 of the Raft paper to the code: every name in them
 // must exist in the given file.
 
 import { readFileSync } from "node:fs";
@@ -15,7 +15,7 @@ function declares(source: string, name: string): boolean {
 }
 
 const rows = [
-  ...readFileSync(new URL("docs/raft-paper.md", home), "utf8").matchAll(
+  ...readFileSync(new URL("src/raft/README.md", home), "utf8").matchAll(
     /^\| (.+) \| `(.+)` \| `(.+)` \|$/gm,
   ),
 ].map(([, line = "", name = "", file = ""]) => ({ line, name, file }));

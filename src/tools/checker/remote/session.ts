@@ -50,7 +50,7 @@ interface Timer {
 
 export class Session implements Harness {
   readonly isVirtual: boolean;
-  // Both limits leave room for a correct program that is slow, or that sends many messages.
+  // Both leave room for a correct Raft whose leader resends eagerly while a follower is slow to restart.
   readonly minDeadlineMs = 15_000;
   readonly busyEvents = 300_000;
   /** In real time: how late each advance began or ended, which shows how busy the machine is. */
