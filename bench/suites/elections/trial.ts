@@ -68,14 +68,16 @@ class Trial {
 
   async run(): Promise<Downtime> {
     const status = await this.#electFirstLeader();
-    if (this.#hasPreVoted && !this.#conditions.preVote) return "unsupported";
     if (status === undefined) return "unstable";
     const leader = this.#nodes[status.id - 1] as RaftNode<void>;
     await this.#staggerLogs(leader);
     if (!(await this.#sendLastHeartbeats(status))) return "unstable";
     await sleep(Math.random() * this.#heartbeatMs);
     await leader.stop();
-    return this.#awaitSuccessor(status);
+    // A node with an empty log asks for pre-votes even if they are off, so only this election counts.
+    this.#hasPreVoted = false;
+    const downtime = await this.#awaitSuccessor(status);
+    return this.#hasPreVoted && !this.#conditions.preVote ? "unsupported" : downtime;
   }
 
   async #electFirstLeader(): Promise<NodeStatus | undefined> {
