@@ -122,7 +122,9 @@ it.skipIf(lacks("python3")).each([{}, { nodes: "3,5" }])(
       new Set(shown.slice(1).map((name) => `against ${name}`)),
     );
     expect(textsOf(html, "th")).toContain(shown[0]);
-    expect(new Set(textsOf(html, "main :is(a, i, em, del, code)"))).toEqual(new Set(["SVG file"]));
+    expect(textsOf(html, "main nav a")).toEqual(textsOf(html, "main h2"));
+    const markup = textsOf(html, "main :is(a:not(nav > a), i, em, del, code)");
+    expect(new Set(markup)).toEqual(new Set(["SVG file"]));
 
     const charts = readdirSync(dirname(file))
       .filter((name) => name.endsWith(".svg"))
