@@ -6,7 +6,7 @@ import { promisify } from "node:util";
 import { expect, it } from "vitest";
 
 it.for([[], ["--forward"]])(
-  "--kills N injects N kills and no other fault (%#)",
+  "--faults N with --only injects N of those faults and no other (%#)",
   { timeout: 120_000 },
   async (more) => {
     const script = fileURLToPath(new URL("../../../scripts/soak-raft.ts", import.meta.url));
@@ -14,8 +14,8 @@ it.for([[], ["--forward"]])(
       "--import",
       "tsx",
       script,
-      "--kills",
-      "2",
+      "--faults=2",
+      "--only=kill",
       ...more,
     ]);
     expect(stdout).toMatch(/^1 of 2: kill.*\n2 of 2: kill.*\n2 faults, .* linearizable/);
