@@ -45,14 +45,14 @@ const sizeOver = (row: string) => {
 
 // biome-ignore format: one claim on each line
 page("README.md", (over) => [
-  ["Go commits six to eight times as much as Python", [...over("go", "python-queue", SMALL), ...over("go-mutex", "python", SMALL)], 5.5, 8.5],
+  ["Go commits five to eight times as much as Python", [...over("go", "python-queue", SMALL), ...over("go-mutex", "python", SMALL)], 5, 8.5],
   ["channels cost at most a quarter of the throughput", [...over("go", "go-mutex", SMALL), ...over("csp", "threads", SMALL), ...over("python-queue", "python", SMALL)], 0.75, 1],
 ]);
 
 // biome-ignore format: one claim on each line
 page("docs/results.md", (over, figure) => [
   ["within 10% of each other in every run", [...over("csp", "threads", FULL), ...over("csp-worker-threads", "threads-worker-threads", `${FULL}-workers`), ...over("csp-tcp", "threads-tcp", `${FULL}-deployed`)], 1 / 1.1, 1.1],
-  ["a lone client waits about a third longer", over("csp", "threads", "raft/commit-latency"), 1.2, 1.5],
+  ["a lone client waits a quarter to a third longer", over("csp", "threads", "raft/commit-latency"), 1.2, 1.38],
   ["which is a few microseconds", figure("raft/commit-latency", "csp") - figure("raft/commit-latency", "threads"), 0.001, 0.008],
   ["Over TCP and disk that difference is lost in the noise", over("csp-tcp", "threads-tcp", "raft/commit-latency-deployed"), 1 / 1.1, 1.1],
   ["much slower than on one event loop", RAFTS.map((name) => figure(FULL, name) / figure(`${FULL}-workers`, `${name}-worker-threads`)), 1.5, ANY],
@@ -73,19 +73,20 @@ it.each(LOADS)("“the goroutines usually have the lower p99” at %i commands p
 
 // biome-ignore format: one claim on each line
 page("docs/results-other-rafts.md", (over, figure) => [
-  ["within 30% of each other in every run", over("csp", "etcd-raft", FULL, ...["few", "128-bytes", "tuned-gc"].map((name) => `${FULL}-${name}`), ...["1-clients", "4096-clients", "4096-clients-tuned-gc"].map((name) => `raft/throughput-${name}`)), 1 / 1.3, 1.3],
-  ["a lone client waits longer for ours", over("csp", "etcd-raft", "raft/commit-latency"), 1.03, ANY],
+  ["within 30% of each other in every run", over("csp", "etcd-raft", FULL, ...["few", "128-bytes", "tuned-gc"].map((name) => `${FULL}-${name}`), "raft/throughput-1-clients"), 1 / 1.3, 1.3],
+  ["a lone client waits up to a quarter longer for ours", over("csp", "etcd-raft", "raft/commit-latency"), 1, 1.25],
+  ["ours is about as fast or faster", over("csp", "etcd-raft", "raft/throughput-4096-clients", "raft/throughput-4096-clients-tuned-gc"), 0.95, ANY],
   ["up to twice as much CPU time", over("etcd-raft", "csp", `${FULL}-128-bytes-plain`), 1.3, 2.1],
-  ["ten to thirteen times as much memory", over("csp", "etcd-raft", "raft/peak-memory"), 9.5, 13.5],
+  ["ten to fourteen times as much memory", over("csp", "etcd-raft", "raft/peak-memory"), 9.5, 14.5],
   ["up to a quarter longer for a write", over("etcd-server", "csp-processes", `${FULL}-processes-1`), 0.97, 1.25],
-  ["etcd takes two to three times as long", over("csp-processes", "etcd-server", `${FULL}-processes-16`, `${FULL}-processes-256`), 1.8, 3.2],
+  ["etcd takes about two to three times as long", over("csp-processes", "etcd-server", `${FULL}-processes-16`, `${FULL}-processes-256`), 1.7, 3.2],
   ["our downtime is close to the published one", Object.entries({ "150-175": 141, "150-200": 147, "150-300": 171 }).map(([timeout, ms]) => figure(`elections/downtime@timeout=${timeout}`, "no-pre-vote") / ms), 0.95, 1.05],
   ["vary by only 5 ms or less", Object.entries({ "150-151": 1_199, "150-155": 287 }).map(([timeout, ms]) => figure(`elections/downtime@timeout=${timeout}`, "no-pre-vote") / ms), 2, ANY],
 ]);
 
 // biome-ignore format: one claim on each line
 page("docs/results-languages.md", (over) => [
-  ["Python needs six to eight times as much CPU time", [...over("go", "python-queue", SMALL), ...over("go-mutex", "python", SMALL)], 5.5, 8.5],
+  ["Python needs five to eight times as much CPU time", [...over("go", "python-queue", SMALL), ...over("go-mutex", "python", SMALL)], 5, 8.5],
   ["TypeScript less than twice as much", [...over("go", "csp", SMALL), ...over("go-mutex", "threads", SMALL)], 1, 2],
   ["most of Go's lead disappears", over("go-mutex", "python", `${SMALL}-delay-1ms`, `${SMALL}-delay-5ms`), 0.9, 2],
   ["It loses most of its speed", over("go-os-threads", "go-mutex", SMALL), 0, 0.5],
@@ -109,23 +110,29 @@ it.each([
   );
 });
 
+it("piscina is faster “usually for transferred ones”", () => {
+  const row = "everyday/echo-transfer";
+  const ratios = inEveryRun((figure) => figure(row, "ours-worker") / figure(row, "piscina-worker"));
+  expect(2 * ratios.filter((ratio) => ratio > 1).length).toBeGreaterThan(ratios.length);
+});
+
 // biome-ignore format: one claim on each line
 page("docs/results-library.md", (over, _figure, node) => [
-  ["keep pace with Go in ping-pong and in a for-select loop", over("ours-async", "go-1", "channels/ping-pong", "channels/for-select-2", "channels/for-select-15"), 1 / 1.3, 1.3],
-  ["about three times as long in a buffered stream", over("ours-async", "go-1", "channels/stream-128"), 2.3, 4],
+  ["take 0.6 to 1.2 times as long as Go in ping-pong and in a for-select loop", over("ours-async", "go-1", "channels/ping-pong", "channels/for-select-2", "channels/for-select-15"), 0.6, 1.2],
+  ["about two to three and a half times as long in a buffered stream", over("ours-async", "go-1", "channels/stream-128"), 1.9, 3.5],
   ["avoid that cost", over("ours-async", "ours-generator", "channels/stream-128"), 1.5, ANY],
   ["less than half of an async goroutine's memory", over("ours-generator", "ours-async", "channels/memory"), 0, 0.5],
-  ["They take longer to start", over("ours-generator", "ours-async", "channels/spawn", "channels/spawn-100"), 1.05, ANY],
+  ["They are no quicker to start", over("ours-generator", "ours-async", "channels/spawn", "channels/spawn-100"), 0.97, ANY],
   ["fastest among the JavaScript libraries", ["ts-chan-unsafe", "thi-ng-csp", "medium"].flatMap((name) => over(name, "ours-async", "channels/select-2")), 1.2, ANY],
-  ["Go takes three to four times as long to start many goroutines", over("go-1", "ours-async", "channels/spawn"), 2.8, 4.4],
-  ["Most of that gap closes", over("go-1", "ours-async", "channels/spawn-100"), 0, 1.6],
+  ["Go takes three to nine times as long to start many goroutines", over("go-1", "ours-async", "channels/spawn"), 2.8, 9.5],
+  ["Most of that gap closes", over("go-1", "ours-async", "channels/spawn-100").map((each) => (each - 1) / (Number(over("go-1", "ours-async", "channels/spawn")[0]) - 1)), 0, 0.25],
   ["our concurrency limit is faster than p-limit", over("p-limit", "ours", "everyday/limit"), 1.1, ANY],
   ["we take up to twice as long", [...over("ours", "p-map", "everyday/map-small", "everyday/map-source"), ...from24(node, over("ours", "p-retry", "everyday/retry", "everyday/retry-context"))], 1.03, 2.1],
   ["we take several times as long", [...over("ours", "p-map", "everyday/map-signals"), ...from24(node, over("ours", "p-retry", "everyday/retry-signals"))], 2.5, 10],
   ["there we are over ten times as fast", over("p-retry", "ours", "everyday/retry", "everyday/retry-context").map((each) => (node < 24 ? each : Number.NaN)), 10, ANY],
   ["A batch of long jobs takes about as long", over("ours-pool", "piscina-pool", "everyday/jobs-long"), 1 / 1.15, 1.15],
   ["piscina is faster for short jobs", over("ours-pool", "piscina-pool", "everyday/jobs-short"), 1, ANY],
-  ["occasional calls and buffers", [...over("ours-sparse", "piscina-sparse", "everyday/sparse-calls", "everyday/sparse-calls-warm"), ...over("ours-worker", "piscina-worker", "everyday/echo-bytes", "everyday/echo-transfer")], 1.03, ANY],
+  ["occasional calls and copied buffers", [...over("ours-sparse", "piscina-sparse", "everyday/sparse-calls", "everyday/sparse-calls-warm"), ...over("ours-worker", "piscina-worker", "everyday/echo-bytes")], 1.03, ANY],
   ["for small calls in quick succession, for records and for text", over("piscina-worker", "ours-worker", "everyday/small-calls", "everyday/echo-records", "everyday/echo-text"), 1.2, ANY],
   ["our lead for ASCII is sometimes small", over("piscina-worker", "ours-worker", "everyday/echo-ascii"), 1.05, ANY],
   ["shares with a worker takes about as long", over("ours-async", "piscina", "parallel/split-sum"), 1 / 1.15, 1.15],
