@@ -75,6 +75,7 @@ function namesOf(statement: Statement | Directive): string[] {
       : namesOf(statement.declaration);
   if (statement.type === "ExportAllDeclaration")
     return statement.exported === null ? [] : [nameOf(statement.exported)];
+  if (statement.type === "TSModuleDeclaration" && statement.global) return [];
   if (statement.type === "VariableDeclaration")
     return statement.declarations.map(({ id }) => nameOf(id));
   return "id" in statement && statement.id !== null ? [nameOf(statement.id)] : [];

@@ -41,6 +41,12 @@ it("keeps an import without names, and the libraries that its module asks for", 
   ).toEqual({ index, dispose: `${reference}export {};\n` });
 });
 
+it("keeps the global declarations of a module that it needs", () => {
+  const index = 'export { key } from "./key.ts";\n';
+  const key = "declare global {\n  var id: 1;\n}\nexport declare const key: typeof id;\n";
+  expect(publish({ index, key })).toEqual({ index, key });
+});
+
 it("refuses an import within a type, which it would not follow", () => {
   expect(() => publish({ index: 'export declare const a: import("./b.ts").B;\n' })).toThrow(
     /import this type by name: .*b\.ts/,
