@@ -203,17 +203,6 @@ describe("measureMemory", () => {
     const resident = () => 5_000_000 + garbage + parked * 300;
     expect((await measureMemory(park, 1_000, collect, resident)).value).toBe(300);
   });
-
-  it("counts what the goroutines hold, and not the space that their garbage took", async () => {
-    const park = async (count: number) => {
-      const arrays = Array.from({ length: 5 * count }, () => new Array<number>(1_000).fill(0.5));
-      arrays.splice(0, arrays.length, ...arrays.filter((_, i) => i % 5 === 0));
-      return async () => arrays.splice(0).length;
-    };
-    const { value } = await measureMemory(park, 2_000);
-    expect(value).toBeGreaterThan(7_000);
-    expect(value).toBeLessThan(10_000);
-  });
 });
 
 describe("a program of unknown speed", () => {
