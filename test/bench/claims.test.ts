@@ -111,6 +111,7 @@ it.each([
 });
 
 it("piscina is faster “usually for transferred ones”", () => {
+  expect(readText(join(ROOT, "docs/results-library.md"))).toContain("usually for transferred ones");
   const row = "everyday/echo-transfer";
   const ratios = inEveryRun((figure) => figure(row, "ours-worker") / figure(row, "piscina-worker"));
   expect(2 * ratios.filter((ratio) => ratio > 1).length).toBeGreaterThan(ratios.length);
@@ -119,7 +120,7 @@ it("piscina is faster “usually for transferred ones”", () => {
 // biome-ignore format: one claim on each line
 page("docs/results-library.md", (over, _figure, node) => [
   ["take 0.6 to 1.2 times as long as Go in ping-pong and in a for-select loop", over("ours-async", "go-1", "channels/ping-pong", "channels/for-select-2", "channels/for-select-15"), 0.6, 1.2],
-  ["about two to three and a half times as long in a buffered stream", over("ours-async", "go-1", "channels/stream-128"), 1.9, 3.5],
+  ["about 2 to 3.5 times as long in a buffered stream", over("ours-async", "go-1", "channels/stream-128"), 1.9, 3.5],
   ["avoid that cost", over("ours-async", "ours-generator", "channels/stream-128"), 1.5, ANY],
   ["less than half of an async goroutine's memory", over("ours-generator", "ours-async", "channels/memory"), 0, 0.5],
   ["They are no quicker to start", over("ours-generator", "ours-async", "channels/spawn", "channels/spawn-100"), 0.97, ANY],
