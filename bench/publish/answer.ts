@@ -12,7 +12,7 @@ import { type Published, rangeOf, rangeText } from "../report/published-runs.ts"
 /** test/bench/claims.test.ts checks it against every published run. */
 export const ANSWER =
   "With 256 clients, the two Rafts commit at nearly the same rate: within 10% of each other in every run. " +
-  "On one event loop, a lone client waits a quarter to a third longer with goroutines, which is a few microseconds. " +
+  "On one event loop, a lone client waits a quarter to a third longer with goroutines, which is one or two microseconds. " +
   "Over TCP and disk that difference is lost in the noise, so choose by the shape of your code.";
 
 /** Our advice, in Markdown. */
