@@ -156,5 +156,5 @@ let queue: WaitQueue | undefined;
 
 /** The queue in which an async caller waits for a generator function, or a generator for a promise. */
 function callers(): WaitQueue {
-  return (queue ??= new WaitQueue("withLock", { describe: () => "" }));
+  return (queue ??= new WaitQueue("withLock", { describe: () => "" }, "event"));
 }

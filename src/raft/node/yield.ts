@@ -39,7 +39,7 @@ export function yieldToCallers(readSockets: boolean, stopped: Cancel): Promise<v
 
 /** Sleeps for a moment, which lets all other goroutines run first: simulated time passes only once all of them wait. */
 function simulatedYield(stopped: Cancel): Promise<void> {
-  const queue = new WaitQueue("yield", { describe: () => "" });
+  const queue = new WaitQueue("yield", { describe: () => "" }, "time");
   const timer = startTimer(SIMULATED_YIELD_MS, () => queue.drain(ready));
   const wait =
     rejectionIfAborted(stopped) ?? parkCancellable<void>(queue, VALUE, undefined, stopped);

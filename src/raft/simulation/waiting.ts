@@ -13,7 +13,7 @@ const nothing: WaitedOn = { describe: () => "" };
 
 /** Waits for `durationMs` milliseconds. */
 export function pause(durationMs: number): Promise<void> {
-  const queue = new WaitQueue("pause", nothing);
+  const queue = new WaitQueue("pause", nothing, "time");
   const paused = parkAsync<void>(queue, VALUE);
   startTimer(durationMs, () => queue.drain(ready));
   return paused;
@@ -26,7 +26,7 @@ export function drawMs(minMs: number, maxMs: number): number {
 
 /** Runs each function in its own goroutine, and waits until all have ended. */
 export async function together(bodies: readonly (() => Promise<void>)[]): Promise<void> {
-  const queue = new WaitQueue("together", nothing);
+  const queue = new WaitQueue("together", nothing, "event");
   let running = bodies.length;
   const run = async (body: () => Promise<void>) => {
     await body();
