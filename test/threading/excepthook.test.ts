@@ -70,6 +70,13 @@ describe("an error that escapes a thread", () => {
     expect(text.trimEnd().endsWith("RangeError: the effect")).toBe(true);
   });
 
+  it("is reported without the source of a cause method", async () => {
+    const error = new RangeError("saving", { cause: () => "the source" });
+    await runToEnd(new FailingThread(error));
+    expect(stderr()).toContain("RangeError: saving");
+    expect(stderr()).not.toContain("the source");
+  });
+
   it("is reported once if it is its own cause", async () => {
     const error = new RangeError("in a circle");
     error.cause = error;
