@@ -2,15 +2,7 @@
 
 import { describe, expect, it } from "vitest";
 import { main, NotCallableError } from "../../src/threading/index.ts";
-import { compiledRoot } from "../compiled.ts";
-import { runSync } from "../run-program.ts";
-
-/** Runs a program, in which `t` is the module `goroutine-kit/threading`. */
-function run(program: string): { status: number | null; stdout: string; stderr: string } {
-  const source = `import * as t from "goroutine-kit/threading";\n${program}`;
-  const args = ["--input-type=module", "--eval", source];
-  return runSync(process.execPath, args, { cwd: compiledRoot });
-}
+import { run } from "../run-with-threads.ts";
 
 describe("a program ends", () => {
   it("when its main function and all non-daemon threads have ended", () => {

@@ -2,7 +2,7 @@
 
 import { expect, it, onTestFinished, vi } from "vitest";
 import { WaitQueue } from "../../src/runtime/waiter.ts";
-import { Barrier, Event, ThreadPoolExecutor, wait } from "../../src/threading/index.ts";
+import { Barrier, Event, Future, ThreadPoolExecutor, wait } from "../../src/threading/index.ts";
 
 const COUNT = 20_000;
 
@@ -41,4 +41,24 @@ it.each(["during", "after"])("a crowd leaves a barrier that breaks %s its action
   const outcomes = await Promise.allSettled(waits);
   const passed = outcomes.filter(({ status }) => status === "fulfilled");
   expect(passed).toHaveLength(when === "during" ? 0 : 2);
+});
+
+it("a chain of done callbacks has run when its first future is done", () => {
+  const futures = many(COUNT, () => new Future<number>());
+  for (const [at, future] of futures.entries())
+    future.addDoneCallback(() => futures[at + 1]?.setResult(at));
+  futures[0]?.setResult(-1);
+  expect(futures.filter((future) => future.done())).toHaveLength(COUNT);
+});
+
+it("the callback of each cancelled call may cancel the rest", async () => {
+  const pool = new ThreadPoolExecutor({ maxWorkers: 1 });
+  let called = 0;
+  for (const future of many(COUNT, () => pool.submit(String)))
+    future.addDoneCallback(() => {
+      called++;
+      return pool.shutdown({ cancelFutures: true });
+    });
+  await pool.shutdown({ cancelFutures: true });
+  expect(called).toBe(COUNT);
 });

@@ -24,7 +24,6 @@ const plan = { kind: KIND.lock, words: mutex.MUTEX_WORDS };
 const steps = {
   acquire: mutex.lockMutex,
   release: mutex.unlockMutex,
-  callerId: () => 0,
   reason: "Lock.acquire",
 } as const;
 

@@ -33,8 +33,6 @@ import { checkLockTimeout, isEndless } from "../timeout.ts";
 export interface LockSteps {
   readonly acquire: Step;
   readonly release: Step;
-  /** Returns the id of the calling Thread, if the lock has an owner. */
-  readonly callerId: () => number;
   /** The wait reason, for reports. */
   readonly reason: string;
 }
@@ -56,7 +54,6 @@ export abstract class SharedLockable extends SharedObject {
   protected readonly waiting: WaitQueue;
   readonly #acquiring: BlockingOp<Held | false>;
   readonly #releasing: ImmediateOp;
-  readonly #callerId: () => number;
 
   static {
     printAs(this, String);
@@ -66,7 +63,6 @@ export abstract class SharedLockable extends SharedObject {
     super(at, plan);
     const { agent, address } = locationOf(this);
     this.thread = agent.thread.threadNumber;
-    this.#callerId = steps.callerId;
     this.waiting = new WaitQueue(steps.reason, this);
     this.#acquiring = new BlockingOp<Held | false>(agent, address, this.waiting, {
       step: steps.acquire,
@@ -78,8 +74,13 @@ export abstract class SharedLockable extends SharedObject {
     this.#releasing = new ImmediateOp(agent, address, steps.release);
   }
 
-  #request(depth = 1): number {
-    return this.#acquiring.request(this.thread, depth, this.#callerId());
+  #request(depth = 1, isAsync = false): number {
+    return this.#acquiring.request(this.thread, depth, this.callerId(isAsync));
+  }
+
+  /** Returns the id of the calling Thread, if the lock has an owner. `isAsync` is true for an awaited acquire. @internal */
+  protected callerId(_isAsync: boolean): number {
+    return 0;
   }
 
   /** Returns the result of an acquire that has just succeeded. @internal */
@@ -88,7 +89,7 @@ export abstract class SharedLockable extends SharedObject {
   }
 
   /** Releases the lock `depth` times for the Thread `id`. Returns false if that Thread may not. @internal */
-  protected tryRelease(depth: number, id: number = this.#callerId()): boolean {
+  protected tryRelease(depth: number, id: number = this.callerId(false)): boolean {
     return this.#releasing.take(this.thread, depth, id) === DONE;
   }
 
@@ -107,7 +108,7 @@ export abstract class SharedLockable extends SharedObject {
   acquire(timeoutMs: number | undefined): Promise<Held | false>;
   async acquire(timeoutMs?: number): Promise<Held | false> {
     if (timeoutMs !== undefined) checkLockTimeout("acquire: timeoutMs", timeoutMs);
-    return this.#acquiring.enter(this.#request(), { timeoutMs, onTimeout });
+    return this.#acquiring.enter(this.#request(1, true), { timeoutMs, onTimeout });
   }
 
   /**
@@ -151,7 +152,10 @@ export abstract class SharedLockable extends SharedObject {
   repair(fix: (() => unknown) | undefined, options: { sync: true }): boolean;
   repair(fix?: () => unknown, options?: { sync: true }): boolean | Promise<boolean> {
     if (options?.sync && !this[IS_OWNED]()) this[CHECK_MAY_BLOCK]("repair");
-    const taking = { op: this.#acquiring, request: () => this.#request(DESPITE_POISON) };
+    const taking = {
+      op: this.#acquiring,
+      request: () => this.#request(DESPITE_POISON, !options?.sync),
+    };
     return repairLock(this, taking, fix, options);
   }
 

@@ -15,28 +15,24 @@ import {
   type SharedLocation,
 } from "../../workers/index.ts";
 import { RuntimeError } from "../errors.ts";
-import { track, trackedId, trackIfCheap } from "../identity.ts";
+import { isLentBy, track, trackedOwner, trackIfCheap } from "../identity.ts";
 import { Held, IS_OWNED, RELEASE_SAVE } from "../lockable.ts";
 import { CHECK_MAY_BLOCK, SharedLockable } from "./shared-lockable.ts";
 
 trackIfCheap();
 
-/** Returns the id of the calling Thread, in 32 bits. */
-const callerId = (): number => trackedId() | 0;
-
 const plan = { kind: KIND.rLock, words: rLock.R_LOCK_WORDS };
 const steps = {
   acquire: rLock.acquireRLock,
   release: rLock.releaseRLock,
-  callerId,
   reason: "RLock.acquire",
 } as const;
 
 /**
  * A reentrant lock: the Thread that holds it can acquire it again, and must release it as often as it acquired it. It keeps
- * apart both OS threads and the Threads of one OS thread.
+ * apart both OS threads and the owners within one OS thread, which are the same as for an RLock.
  *
- * Threads and goroutines that cannot be told apart count as one owner, together with the main code of their OS thread. In a
+ * Callers that cannot be told apart count as one owner, together with the main code of their OS thread. In a
  * browser, that is all of them. On Node 20 and 22, it is those that were already running when their OS thread made or received
  * its first SharedRLock, unless it had called `currentThread()` before they started.
  *
@@ -60,6 +56,13 @@ export class SharedRLock extends SharedLockable {
    */
   override release(): void {
     this.#release(1);
+  }
+
+  /** The id has 32 bits. As with an RLock, an awaited acquire does not use a lent lock. @internal */
+  protected override callerId(isAsync: boolean): number {
+    const owner = this.word(rLock.GOROUTINE);
+    const isLent = !isAsync && isLentBy(owner) && this.word(rLock.OWNER) === this.thread;
+    return isLent ? owner : trackedOwner().id | 0;
   }
 
   /** The Held knows its owner, since a callback that disposes of it may not be tracked. @internal */
@@ -90,7 +93,9 @@ export class SharedRLock extends SharedLockable {
   }
 
   override [IS_OWNED](): boolean {
-    return this.word(rLock.OWNER) === this.thread && this.word(rLock.GOROUTINE) === callerId();
+    return (
+      this.word(rLock.OWNER) === this.thread && this.word(rLock.GOROUTINE) === this.callerId(false)
+    );
   }
 
   override [RELEASE_SAVE](): number {

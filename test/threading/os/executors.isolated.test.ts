@@ -11,6 +11,7 @@ import {
   getIdent,
   NotCallableError,
   RuntimeError,
+  sleep,
   ThreadPoolExecutor,
   TimeoutError,
   ValueError,
@@ -169,6 +170,21 @@ describe.each<
     await ended;
     expect(await refused).toBeInstanceOf(RuntimeError);
     expect(await first.result()).toBe(4);
+  });
+
+  it("waits for async callbacks in its shutdown, unless one of them calls it", slow, async () => {
+    const own = new Pool({ maxWorkers: 1 });
+    const saved: number[] = [];
+    for (const n of [1, 2]) {
+      own.submit(calls.multiply, n, 2).addDoneCallback(async (future) => {
+        const result = await future.result();
+        await own.shutdown();
+        await sleep(5);
+        saved.push(result);
+      });
+    }
+    await own.shutdown();
+    expect(new Set(saved)).toEqual(new Set([2, 4]));
   });
 
   it("calls its initializer on each worker before its first call", slow, async () => {

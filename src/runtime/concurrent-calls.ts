@@ -1,0 +1,79 @@
+/**
+ * Gives an identity to the calls that the library runs concurrently without a goroutine for each: those of a `map`, and
+ * done callbacks. A reentrant lock takes each for an owner of its own. To everything else, a call is part of the goroutine
+ * that has begun it.
+ *
+ * Invariants:
+ * - While goroutines are not followed, a call gets no identity, and is only counted. So a lock that is made later knows
+ *   that it cannot tell its callers apart.
+ * - A call that starts the following before its first await has its identity from there on.
+ */
+
+import { unfollowedCalls } from "./live.ts";
+import type { AsyncLocal } from "./platform/async-context.ts";
+import { currentGoroutine, type Followed, sched } from "./running.ts";
+
+/** Negative, so that it differs from the id of every goroutine, also in a word of shared memory. */
+let lastId = 0;
+const SIGN_BIT = -0x8000_0000;
+
+/** True until the first await of a call that has no identity. */
+let isBeginning = false;
+/** Undoes `followCallFromHere`. */
+let leave: (() => void) | null = null;
+
+function newCall(): Followed {
+  const partOf = currentGoroutine();
+  lastId = (lastId - 1) | SIGN_BIT;
+  return { id: lastId, name: partOf?.name ?? "MainThread", partOf };
+}
+
+/** Calls `fn(first, second)` as a concurrent call. If that may await, call `countIfUnfollowed` next. */
+export function callApart<A, B, R>(fn: (first: A, second: B) => R, first: A, second: B): R {
+  if (sched.ambient !== null) return callFollowed(sched.ambient, fn, first, second);
+  const wasBeginning = isBeginning;
+  isBeginning = true;
+  try {
+    return fn(first, second);
+  } finally {
+    isBeginning = wasBeginning;
+    leave?.();
+  }
+}
+
+// A function of its own, since the variables of a closure would be allocated for every call.
+function callFollowed<A, B, R>(
+  local: AsyncLocal<Followed>,
+  fn: (first: A, second: B) => R,
+  first: A,
+  second: B,
+): R {
+  return local.run(newCall(), () => fn(first, second));
+}
+
+/** Counts a call that has just begun, unless it is followed. If there is a result, decrement its `count` when the call ends. */
+export function countIfUnfollowed(): { count: number } | null {
+  if (sched.ambient !== null) return null;
+  const calls = unfollowedCalls();
+  calls.count++;
+  return calls;
+}
+
+/** Gives the running call its identity, if the following has begun before its first await. */
+export function followCallFromHere(local: AsyncLocal<Followed>): void {
+  if (!isBeginning) return;
+  const before = local.get();
+  local.enter(newCall());
+  leave = () => {
+    leave = null;
+    local.enter(before);
+    followCallFromHere(local); // a done callback may run within another call
+  };
+}
+
+/** Returns the identity of the running call; null if it is known to have none, and undefined if no call is known to run. */
+export function currentCall(): Followed | null | undefined {
+  const followed = sched.ambient?.get();
+  if (followed?.partOf !== undefined) return followed;
+  return isBeginning ? null : undefined;
+}
