@@ -33,6 +33,8 @@ export interface SimulatedDisk {
    * StorageGoneError.
    */
   crash(): void;
+  /** Returns a copy of the disk, which must have crashed. */
+  copy(): SimulatedDisk;
 }
 
 /** A disk that keeps or loses complete writes. `corrupt` damages it at each restart. */
@@ -54,6 +56,14 @@ export class WholeWriteDisk implements SimulatedDisk {
 
   crash(): void {
     this.#storage?.crash(randomBelow(this.#storage.writesUnderWay + 1));
+  }
+
+  copy(): SimulatedDisk {
+    const copy = new WholeWriteDisk(this.#corrupt);
+    const { hardState, entries } = this.watched.recovered();
+    copy.watched.snapshot = this.watched.snapshot;
+    copy.watched.write({ number: 0, hardState, chunks: [], entries });
+    return copy;
   }
 }
 
@@ -92,6 +102,12 @@ export class TornWriteDisk implements SimulatedDisk {
     this.#storage?.crash();
     this.#directory.stopAt = 0;
     this.#directory = this.#directory.afterCrash(randomBelow);
+  }
+
+  copy(): SimulatedDisk {
+    const copy = new TornWriteDisk();
+    copy.#directory = this.#directory.afterCrash(randomBelow);
+    return copy;
   }
 }
 

@@ -89,6 +89,8 @@ function drawWeights(): Weights {
     reboot: weight(),
     deposeLeaders: pick([0, 0, 1, 3]),
     wipe: pick([0, 0, 1, 3]),
+    wipeMajority: pick([0, 0, 0, 1]),
+    oldCopy: pick([0, 0, 0, 1]),
     stop: weight(),
     start: 4,
     isolate: weight(),

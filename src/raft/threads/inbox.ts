@@ -14,9 +14,11 @@ import type { Receiver } from "../transport/transport.ts";
 import type { Monitor } from "./monitor.ts";
 
 export class Inbox implements Receiver {
+  readonly electionTimeoutMs: number;
   readonly #queue: Queue<Input>;
 
-  constructor(maxQueuedMessages: number) {
+  constructor(maxQueuedMessages: number, electionTimeoutMs: number) {
+    this.electionTimeoutMs = electionTimeoutMs;
     this.#queue = new Queue(maxQueuedMessages);
   }
 

@@ -49,8 +49,8 @@ export class NodeProcess {
   }
 
   /** Starts the process and waits until it reports that it is ready. Rejects if it exits before that. */
-  async start(): Promise<void> {
-    const { stdout, stderr } = this.#spawn("pipe");
+  async start(...more: readonly string[]): Promise<void> {
+    const { stdout, stderr } = this.#spawn("pipe", more);
     await new Promise<void>((resolve, reject) => {
       const read = (text: Buffer) => {
         this.output += text;
@@ -75,13 +75,14 @@ export class NodeProcess {
     this.#child?.stderr?.destroy();
   }
 
-  #spawn(stdio: StdioOptions): ChildProcess {
+  #spawn(stdio: StdioOptions, more: readonly string[] = []): ChildProcess {
+    const args = [...this.#args, ...more];
     const env = { ...process.env, FULL_DISK: this.#fullDisk };
     const limited = ["-c", `ulimit -n ${this.maxOpenFiles} && exec "$@"`, "sh", process.execPath];
     const child =
       this.maxOpenFiles === null
-        ? spawn(process.execPath, this.#args, { stdio, env })
-        : spawn("sh", [...limited, ...this.#args], { stdio, env });
+        ? spawn(process.execPath, args, { stdio, env })
+        : spawn("sh", [...limited, ...args], { stdio, env });
     this.#child = child;
     this.#exited = once(child, "close").then(([status]) => status as number | null);
     this.output = "";

@@ -29,6 +29,14 @@ const faults = {
     await victim.start();
     await readFrom(victim);
   },
+  /** Later faults restart the node with its usual options. */
+  "wipe and join": async ({ victim, answers, readFrom }: Context) => {
+    await victim.kill();
+    await victim.wipe();
+    await answers();
+    await victim.start("--join");
+    await readFrom(victim);
+  },
   "restart all": async ({ nodes }: Context) => {
     const statuses = await Promise.all(nodes.map((node) => node.stop()));
     if (statuses.some((status) => status !== 0))

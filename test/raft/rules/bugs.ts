@@ -128,9 +128,12 @@ const conditions: Readonly<Record<string, Pick<Bug, "profile" | "seeds">>> = {
 
 export const bugs: readonly Bug[] = [
   // A forgotten term ends in a RangeOfStateError here, so it says nothing about the safety checks.
-  // No disk is lost here, either; abstention.test.ts covers that rule.
+  // No disk is lost here, either; the tests of abstention, announcements and damage cover those rules.
   ...known
-    .filter(({ name }) => !/^forgets its term|has lost its disk/.test(name))
+    .filter(
+      ({ name }) =>
+        !/^forgets its term|has lost its disk|empty log|refilled founder|old copy/.test(name),
+    )
     .map((bug) => ({
       name: bug.name,
       faults: bug,

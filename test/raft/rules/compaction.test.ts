@@ -75,6 +75,7 @@ describe("section 7: log compaction", () => {
       term: 1,
       configuration: configurationOf([1, 2, 3]),
       configurationIndex: 0,
+      origin: raft.origin,
     });
     expect(describeSnapshot(raft, 9)?.configuration).toEqual(configurationOf([1, 2]));
   });

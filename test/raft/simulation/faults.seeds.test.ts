@@ -27,6 +27,8 @@ describe.each(bothRafts)("a cluster of nodes in %s", (_name, makeNode) => {
     expect(total("answered")).toBeGreaterThan(100 * 50);
     expect(total("term")).toBeGreaterThan(100 * 2);
     expect(total("crashes")).toBeGreaterThan(100);
+    expect(total("wipes")).toBeGreaterThan(50);
+    expect(total("oldCopies")).toBeGreaterThan(0);
     expect(total("restores")).toBeGreaterThan(20);
     expect(total("changes")).toBeGreaterThan(50);
     expect(total("transfers")).toBeGreaterThan(10);

@@ -17,6 +17,17 @@ describe.each(bothRafts)("a node in %s", (_name, makeNode) => {
     expect(await findBug(bug, makeNode)).toBeLessThanOrEqual(bug.seeds);
   });
 
+  it.each([
+    ["founds a cluster", /two votes of node \d in term 1|election safety|log matching/],
+    ["does not tell a refilled", /does not know that it is a voter/],
+    ["starts again", /has started with it again/],
+  ])("that %s ... is caught for that reason", async (start, reason) => {
+    const bug = bugs.find(({ name }) => name.startsWith(start)) ?? expect.unreachable();
+    const seed = (await findBug(bug, makeNode)) ?? expect.unreachable();
+    const planted = { decisions: { ...decisions, ...bug.decisions }, corruptDisk: bug.corruptDisk };
+    await expect(runSeed(seed, { makeNode, ...planted }, bug.alter)).rejects.toThrow(reason);
+  });
+
   it.each(forwardingBugs)("that $name is caught by each of $seeds seeds", async (bug) => {
     const options = { makeNode, decisions: { ...decisions, ...bug.decisions } };
     for (let seed = 1; seed <= bug.seeds; seed++)

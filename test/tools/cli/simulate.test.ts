@@ -99,6 +99,7 @@ describe("simulate", () => {
       changes: 8,
       transfers: 9,
       removals: 10,
+      oldCopies: 0,
       wipes: 11,
       stranded: 0,
       reached: nothingReached(),

@@ -41,6 +41,7 @@ export function newSeedRun(style: string, asked: number): SeedRun {
       committed: 0,
       stranded: 0,
       crashes: 0,
+      oldCopies: 0,
       wipes: 0,
       restores: 0,
       changes: 0,
@@ -78,7 +79,8 @@ export function renderSeedRun(seedRun: SeedRun): string {
     `  clients: ${total.answered} answered, ${total.unknown} not answered, ${total.refused} refused`,
     `  nodes: ${total.crashes} power failures, ${total.restores} snapshots installed, ` +
       `${total.term} terms, ${total.committed} entries committed`,
-    `  disks: ${total.wipes} lost, which left ${total.stranded} runs without a majority that votes`,
+    `  disks: ${total.wipes} lost, which left ${total.stranded} runs without a majority that votes; ` +
+      `${total.oldCopies} old copies caught`,
     `  on the way: ${total.changes} changes of membership, ${total.removals} removed nodes ended, ` +
       `${total.transfers} transfers of leadership`,
     ...stateNames.map((name) => `  ${String(seedRun.reached[name]).padStart(7)} times ${name}`),

@@ -24,7 +24,8 @@ const names = [
   "snapshot-every",
 ] as const;
 const options = Object.fromEntries(names.map((name) => [name, { type: "string" } as const]));
-const values = parseArgs({ options }).values as Record<(typeof names)[number], string>;
+const parsed = parseArgs({ options: { ...options, join: { type: "boolean" } } }).values;
+const values = parsed as Record<(typeof names)[number], string>;
 
 const id = Number(values.id);
 const peers = new Map(
@@ -37,7 +38,7 @@ const registers = new Registers();
 const applied = new Set<string>();
 const node = (values.style === "threads" ? newThreadNode : newGoroutineNode)({
   id,
-  bootstrap: configurationOf(founders),
+  bootstrap: configurationOf(parsed.join ? [] : founders),
   storage: new DiskStorage(nodeDirectory(values.data)),
   transport: new TcpTransport({ id, cluster: "soak", listen: peers.get(id) as Address, peers }),
   stateMachine: {

@@ -1,0 +1,47 @@
+// Directories with an announcement, an origin and the mark of damage. Never write them again with a later version.
+//
+// All are from one cluster of three. `with-announcement` is that of node 2, which has started with `noConfiguration`, and
+// `marked-as-damaged` is a copy of it that the leader has caught. `with-origin` is that of node 3, which has a snapshot.
+
+import { cpSync } from "node:fs";
+import { join } from "node:path";
+import { expect, it } from "vitest";
+import {
+  configurationOf,
+  currentConfiguration,
+  noConfiguration,
+  type Recovered,
+  startRaft,
+} from "../../../src/raft/rules/index.ts";
+import { DiskStorage, nodeDirectory } from "../../../src/raft/storage/index.ts";
+import { folderWith } from "../../temporary-folder.ts";
+
+async function load(name: string): Promise<Recovered> {
+  const data = folderWith({});
+  cpSync(join(import.meta.dirname, name), data, { recursive: true });
+  const storage = new DiskStorage(nodeDirectory(data));
+  const recovered = await storage.load();
+  await storage.close();
+  return recovered;
+}
+
+const start = (recovered: Recovered) =>
+  startRaft({ id: 2, bootstrap: noConfiguration, electionTimeoutMs: 1, reader: 0 }, recovered, 0);
+
+it("a log with an announcement gives a joiner the origin and the founders", async () => {
+  const raft = start(await load("with-announcement"));
+  expect([raft.origin, currentConfiguration(raft)]).toEqual([
+    "3262b694",
+    configurationOf([1, 2, 3]),
+  ]);
+});
+
+it("a snapshot keeps the origin", async () => {
+  expect(start({ ...(await load("with-origin")), entries: [] }).origin).toBe("3262b694");
+});
+
+it("a directory that is marked as damaged can be read, but no node starts with it", async () => {
+  const recovered = await load("marked-as-damaged");
+  expect(recovered.entries).toHaveLength(2);
+  expect(() => start(recovered)).toThrow("restart it with an empty directory");
+});
