@@ -97,8 +97,7 @@ export function valueOfRequest(request: Request): unknown {
       return [...head, request.key, consistencies.indexOf(request.consistency)];
     case "list": {
       const { prefix, from, limit, consistency } = request;
-      // Without the last field, a node of 0.16.0 refuses a list that needs several pages.
-      return [...head, prefix, from, limit, consistencies.indexOf(consistency), true];
+      return [...head, prefix, from, limit, consistencies.indexOf(consistency)];
     }
     case "watch": {
       const { keys, after, clusterId = null } = request;

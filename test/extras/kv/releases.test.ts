@@ -87,6 +87,8 @@ const withBackups = [
   "ec52e607/restored-data",
   "274945cf/data",
   "274945cf/restored-data",
+  "d3ef2937/data",
+  "d3ef2937/restored-data",
 ];
 
 it.each(["6f71040/data", "6f71040/marked-data", ...withBackups])(

@@ -1,4 +1,5 @@
-// The three nodes of a store of the last release are replaced one at a time, while clients of both versions write.
+// The three nodes of a store of the last release are upgraded one at a time, and then downgraded, while clients of both
+// versions write.
 
 import { rmSync } from "node:fs";
 import { join } from "node:path";
@@ -19,7 +20,7 @@ const ids = [1, 2, 3];
 /** Twenty of these need several pages of a list. */
 const LARGE = new Uint8Array(400_000);
 
-it.each(bothRafts)("a store that is upgraded to %s loses no write", async (_name, makeNode) => {
+it.each(bothRafts)("an upgrade to %s and back loses no write", async (_name, makeNode) => {
   const upgraded: Kit = { ...current, newNode: makeNode };
   const folder = folderWith({});
   const ports = await freePorts(3);
@@ -33,15 +34,15 @@ it.each(bothRafts)("a store that is upgraded to %s loses no write", async (_name
     onTestFinished(() => client.close());
     return client;
   };
-  async function start(kit: Kit, id: number): Promise<void> {
+  async function start(kit: Kit, id: number, joins = false): Promise<void> {
     const directory = kit.nodeDirectory(join(folder, String(id)));
     const server = new kit.KvServer({
       id,
       makeNode: kit.newNode,
-      storage: new kit.DiskStorage(directory, kit === old ? { node: id, founders: ids } : {}),
+      storage: new kit.DiskStorage(directory),
       listen: peers.get(id) ?? expect.unreachable(),
       peers,
-      membership: "founder",
+      membership: joins ? "joiner" : "founder",
       snapshotEveryEntries: 100,
     });
     servers.set(id, server);
@@ -84,16 +85,17 @@ it.each(bothRafts)("a store that is upgraded to %s loses no write", async (_name
   const loader = clientOf(old);
   for (let n = 0; n < 20; n++) await loader.set(`large ${n}`, LARGE);
 
-  for (const id of ids) {
-    await expectWhole(id);
-    await stop(id);
-    await moreWrites();
-    // The first new node has lost its disk too, so the old ones must refill it.
-    if (id === 1) rmSync(join(folder, "1"), { recursive: true });
-    await start(upgraded, id);
-    await expectWhole(id);
-    await moreWrites();
-  }
+  for (const kit of [upgraded, old])
+    for (const id of ids) {
+      await expectWhole(id);
+      await stop(id);
+      await moreWrites();
+      // The first node has lost its disk too, so those of the other version must refill it. So has the second.
+      if (id < 3) rmSync(join(folder, String(id)), { recursive: true });
+      await start(kit, id, kit === upgraded && id === 2);
+      await expectWhole(id);
+      await moreWrites();
+    }
   isOver = true;
   await Promise.all(writing);
   for (const id of ids) await expectWhole(id);
