@@ -4,8 +4,9 @@
  */
 
 import { attempt } from "../runtime/platform/host.ts";
+import { givenNamesOf } from "./given-names.ts";
 import { publish, published, type SharedHeap } from "./memory/heap.ts";
-import { type CallSite, callSitesIn } from "./variables.ts";
+import { type CallSite, search } from "./variables.ts";
 
 /** A function's own name, which may be empty, and the hash of its text. */
 export type Declaration = readonly [name: string, hash: number];
@@ -15,22 +16,40 @@ export interface Outline {
   readonly version: string;
   readonly declarations: Declaration[];
   readonly sites: readonly CallSite[];
+  /** The words that may be names of its functions, if a wrapper may have lent others theirs. */
+  readonly givenNames?: readonly string[] | undefined;
 }
+
+type Findings = Pick<Outline, "sites" | "givenNames">;
 
 /** A larger file is a bundle, whose search would hold up the first call. */
 const MAX_SEARCHED_BYTES = 256 * 1024;
 
 /** Returns the empty outline of a file. It is searched only on demand, which spares a worker that finds it unchanged. */
 export function outlineOf(content: string): Outline {
-  let sites: readonly CallSite[] | string = content.length > MAX_SEARCHED_BYTES ? [] : content;
+  let unread = content.length > MAX_SEARCHED_BYTES ? "" : content;
+  let found: Findings | undefined;
+  const read = (): Findings => {
+    found ??= attempt(() => findingsIn(unread)) ?? { sites: [] };
+    unread = "";
+    return found;
+  };
   return {
     version: content && `${content.length} ${hashOfText(content)}`,
     declarations: [],
     get sites() {
-      if (typeof sites === "string") sites = attempt(() => callSitesIn(sites as string)) ?? [];
-      return sites;
+      return read().sites;
+    },
+    get givenNames() {
+      return read().givenNames;
     },
   };
+}
+
+function findingsIn(source: string): Findings {
+  const found = search(source);
+  const sites = found.sites.map(({ helper: _helper, code: _code, ...site }) => site);
+  return { sites, givenNames: givenNamesOf(found) };
 }
 
 export function hashOf(fn: object): number {

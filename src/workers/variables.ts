@@ -6,18 +6,30 @@
 
 /** A call that may declare a function. */
 export interface CallSite {
-  /** For example `resize`, or `jobs resize` for a property of `jobs`. It is empty if the result is not assigned. */
+  /** For example `resize`, or `jobs resize` for a property of `jobs`. It is empty if the result is not assigned, or only within a helper. */
   readonly variable: string;
   /** True if it calls `parallel` or `portable` by that name. */
   readonly isDirect: boolean;
   /** True if there is no space after its first argument, or the called name has at most two letters. */
   readonly isMinified: boolean;
-  /** The source of its arguments, if the function is the result of a call such as `timed(() => {})`. */
+  /** The source of its arguments, if a call such as `timed(() => {})` or an unknown callee may wrap the function. */
   readonly wrapped: string | undefined;
-  /** The name of its function literal, if a helper returns the call. Whatever is passed to that helper gets this name. */
-  readonly wrapperName: string | undefined;
   /** Identifies the enclosing block or function body. */
   readonly block: number;
+}
+
+/** A call with the code around it, which is too long to publish. */
+export interface FoundSite extends CallSite {
+  /** The source of the enclosing helper or loop up to here, if that declares one function of its own making. */
+  readonly helper: string | undefined;
+  /** Its statement so far and its arguments, without the contents of other brackets. */
+  readonly code: string;
+}
+
+export interface Search {
+  readonly sites: readonly FoundSite[];
+  /** The code outside of all loops and functions that take values, without comments. */
+  readonly outerCode: string;
 }
 
 /** An open bracket. */
@@ -25,8 +37,12 @@ interface Level {
   readonly start: number;
   /** The start of the enclosing block or function body. */
   readonly block: number;
+  /** The start of the outermost enclosing loop or function that takes values, if there is one. */
+  readonly scope: number | undefined;
   /** The current statement so far, without comments and the contents of closed brackets. */
   code: string;
+  /** The code in the last round brackets of that statement, which may be parameters. */
+  header: string;
 }
 
 const COMMENT = /\/\/.*|\/\*[\s\S]*?\*\//;
@@ -57,54 +73,102 @@ const ALIAS = /(?<=\b(?:const|var) )\w+(?= = (?:import\.meta\.url|__filename)[;\
 const WRAPPED = new RegExp(
   String.raw`,\s*(?!async\b|function\b)(?:${NAME}|${INDIRECT.source})[(<]`,
 );
-const NAMED_LITERAL = /^[^,]*,\s*(?:async\s+)?function[\s*]+([\w$]+)/;
+const BY_NAME = /^[^,]*,\s*(\w+)\s*(?:,|$)/;
+/** The parameters of the function in which a bundler encloses a module. */
+const OF_MODULE = /exports|\bmodule\b|webpack/;
+const ARROW_BODY = /=>[^,]*/g;
 const BEFORE_OBJECT = /(?:^|[=:,]|export default)\s*$/;
 
 /** Limits the work for a bundle whose statements are very long. */
 const MAX_CODE = 400;
 
-/** Returns the calls in `source` that may declare functions. */
-export function callSitesIn(source: string): CallSite[] {
+/** Finds the calls in `source` that may declare functions. */
+export function search(source: string): Search {
   const names = ["import.meta.url", "__filename", ...(source.match(ALIAS) ?? [])];
   const ownModule = new RegExp(String.raw`^\s*(?:${names.join("|")})\s*,`);
-  const sites: CallSite[] = [];
+  const sites: FoundSite[] = [];
   const outer: Level[] = [];
-  let level: Level = { start: 0, block: 0, code: "" };
+  let level: Level = { start: 0, block: 0, scope: undefined, code: "", header: "" };
+  let outerCode = "";
   let end = 0;
+  const endStatement = (): void => {
+    if (level.scope === undefined) outerCode += ` ${level.code.replace(ARROW_BODY, "")}`;
+  };
   for (const { 0: token, 1: comment, 2: structure, index } of source.matchAll(TOKEN)) {
     level.code += source.slice(end, index);
-    if (level.code.length > MAX_CODE && !ownModule.test(level.code))
+    if (level.code.length > 2 * MAX_CODE && !ownModule.test(level.code)) {
+      endStatement();
       level.code = level.code.slice(-MAX_CODE);
+    }
     end = index + token.length;
     if (structure === undefined) level.code += comment === undefined ? token : " ";
     else if ("([{".includes(token)) {
       outer.push(level);
-      const isBlock = token === "{" && !BEFORE_OBJECT.test(level.code);
-      level = { start: end, block: isBlock ? end : level.block, code: "" };
+      level = levelWithin(level, token, end);
     } else if (")]}".includes(token)) {
       if (token === ")" && ownModule.test(level.code))
-        sites.push(siteOf(outer, level, source.slice(level.start, index)));
+        sites.push(siteOf(outer, level, source.slice(0, index)));
+      endStatement();
+      const { code } = level;
       level = outer.pop() ?? level;
       level.code += "()";
-    } else level.code = token;
+      if (token === ")") level.header = code.trim();
+    } else {
+      endStatement();
+      level.code = token;
+      level.header = "";
+    }
   }
-  return sites;
+  endStatement();
+  return { sites: sites.map((site) => amongOthers(site, sites)), outerCode };
 }
 
-function siteOf(outer: readonly Level[], args: Level, sourceOfArgs: string): CallSite {
+function levelWithin(parent: Level, bracket: string, start: number): Level {
+  const isBlock = bracket === "{" && !BEFORE_OBJECT.test(parent.code);
+  const scope = parent.scope ?? (takesValues(parent, isBlock) ? start : undefined);
+  return { start, block: isBlock ? start : parent.block, scope, code: "", header: "" };
+}
+
+/** Reports whether the code that follows belongs to a loop, or to a function with parameters. */
+function takesValues({ code, header }: Level, isBlock: boolean): boolean {
+  if (OF_MODULE.test(header)) return false;
+  if (/=>[^,]*$/.test(code)) return header !== "" || !/\(\)\s*=>[^,]*$/.test(code);
+  return isBlock ? header !== "" && !/\bif\s*\(\)\s*$/.test(code) : /\bfor\s*\(\)/.test(code);
+}
+
+/** @param source the module up to the end of the call. */
+function siteOf(outer: readonly Level[], args: Level, source: string): FoundSite {
   const statement = outer.filter(({ block }) => block === args.block).map(({ code }) => code);
   const targets = statement.flatMap((code) => TARGET.exec(code)?.slice(1).join("") ?? []);
   const callee = statement.at(-1) ?? "";
-  const isInArrow = statement.some((code) => ARROW.test(code));
-  const isReturned = targets.length === 0 && (isInArrow || /\breturn\b/.test(statement[0] ?? ""));
+  const isDirect = DIRECT.test(callee);
+  const scope = args.scope === undefined ? undefined : source.slice(args.scope);
   return {
     variable: targets.join(" ").replace(/^(?:module\.)?exports[. ]/, ""),
-    isDirect: DIRECT.test(callee),
+    isDirect,
     isMinified: /^[^,]*,\S/.test(args.code) || /[\s=][\w$]{1,2}$/.test(callee),
-    wrapped: WRAPPED.test(args.code) ? sourceOfArgs : undefined,
-    wrapperName: isReturned ? NAMED_LITERAL.exec(args.code)?.[1] : undefined,
-    block: isInArrow ? args.start : args.block,
+    wrapped: !isDirect || WRAPPED.test(args.code) ? source.slice(args.start) : undefined,
+    helper: scope !== undefined && makesFunction(scope, args.code) ? scope : undefined,
+    code: `${callee}() ${args.code}`,
+    block: statement.some((code) => ARROW.test(code)) ? args.start : args.block,
   };
+}
+
+/** Reports whether `scope` makes the function that it declares with `args`, instead of passing on one that it was given. */
+function makesFunction(scope: string, args: string): boolean {
+  const name = BY_NAME.exec(args)?.[1];
+  if (name === undefined) return true;
+  return new RegExp(String.raw`\bfunction[\s*]+${name}\b|\b${name}\s*[=:]`).test(scope);
+}
+
+/**
+ * The variable in a helper is the same for every function that it declares, so it does not count. But a function that
+ * declares several others is their factory, and not a helper that each of them calls.
+ */
+function amongOthers(site: FoundSite, sites: readonly FoundSite[]): FoundSite {
+  if (site.helper === undefined) return site;
+  const isInFactory = sites.some((other) => other !== site && other.block === site.block);
+  return isInFactory ? { ...site, helper: undefined } : { ...site, variable: "" };
 }
 
 /**
