@@ -3,6 +3,8 @@
 import { SPANS_THREADS } from "../runtime/spans-threads.ts";
 import { occupiedQueues } from "../runtime/waiter.ts";
 
+export const STRAY_WAITS = "waits of async functions that were not started with go:";
+
 export const LEAK_ADVICE =
   '\nThe program returned before its goroutines had ended. Wait for them or cancel them, or pass leaks: "abandon" if they need not end.';
 

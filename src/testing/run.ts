@@ -8,6 +8,7 @@ import type { Timeout } from "./event-loop.ts";
 import { removeFakes } from "./install.ts";
 import type { Options } from "./options.ts";
 import type { Texts } from "./outcomes.ts";
+import { olderGoroutineError } from "./outsiders.ts";
 import { streamOf } from "./schedule.ts";
 import { Simulation } from "./simulation.ts";
 import { withSimulationLock } from "./simulation-lock.ts";
@@ -80,6 +81,7 @@ const NO_TEXTS: Texts = { short: "", exact: "" };
  * Runs a program to its end. Call it within `exclusively`.
  *
  * @throws the reason of the options' signal.
+ * @throws {OlderGoroutineError} if the run has woken one. No replay could repeat that.
  */
 export async function attempt<T>(
   strategy: Strategy,
@@ -93,12 +95,17 @@ export async function attempt<T>(
   const outcome = await simulation.run((finish) => mainOf(fn, finish));
   running = null;
   // A program that fails does not reach the line that removes its fake timers.
-  if ("error" in outcome) removeFakes();
+  if ("error" in outcome || simulation.leaks !== null) removeFakes();
   if (signal?.aborted) throw signal.reason;
+  if (simulation.woken.length > 0) {
+    const failure = "error" in outcome ? { cause: outcome.error() } : undefined;
+    throw await olderGoroutineError(strategy.origin, simulation.woken, failure);
+  }
   if (simulation.needsRecheck) return attempt({ ...strategy, defersIOCheck: false }, fn, options);
   const { steps, elapsedMs, isInexact, dropped, droppedOthers } = simulation;
   const run = { steps, elapsedMs, isInexact, dropped, droppedOthers };
   if ("error" in outcome) return { error: outcome.error(), ...run };
+  if (simulation.leaks !== null) return { error: await simulation.leaks(strategy.origin), ...run };
   return { value: outcome.value, texts: outcome.texts ?? NO_TEXTS, ...run };
 }
 

@@ -196,3 +196,26 @@ it("rounds the times in the steps to microseconds", async () => {
   const times = new Set(message.match(/\S+(?= ms)/g));
   expect([...times].join(" ")).toBe("0.12345 0 0.1 0.2 0.3 3.333 3.633");
 });
+
+it("names the lines that race, behind a fake and its helper around setTimeout", async () => {
+  const wait = () => new Promise((resolve) => setTimeout(resolve, Math.random() * 50));
+  const lineHere = () =>
+    /explain\.test\.ts:(\d+)/.exec(new Error().stack?.split("\n")[2] ?? "")?.[1];
+  let [stock, line] = [0, ""];
+  async function set(next: number) {
+    await Promise.resolve();
+    await wait();
+    stock = next;
+  }
+  async function reserve() {
+    [line = ""] = [lineHere(), await set(stock - 1)];
+  }
+  const { message } = await failureOf(
+    explore(5, async () => {
+      stock = 2;
+      await Promise.all([reserve(), reserve()]);
+      if (stock !== 0) throw new Error("an update was lost");
+    }),
+  );
+  expect(message).toMatch(new RegExp(`fires, set at .* from line ${line}\\b`));
+});

@@ -10,7 +10,7 @@
 import { warnOfArgument } from "../options.ts";
 import { failLater, throwUncaught } from "../platform/exit.ts";
 import { currentGoroutine } from "../running.ts";
-import type { AnyGoroutine, WaitedOn, Waiter } from "../waiter.ts";
+import type { AnyGoroutine, WaitedOn, Waiter, WaitQueue } from "../waiter.ts";
 import { CALL_FAILURE, FAILURE, THROW } from "../waiter.ts";
 
 /** A goroutine, or a thread of `goroutine-kit/threading`. */
@@ -97,14 +97,19 @@ export interface Observer {
   stepped?(goroutine: GoroutineInfo | null): void;
 }
 
+/** An object that is waited on. For a case of a select, it also has the queue. */
+export interface Target extends WaitedOn {
+  readonly caseQueue?: WaitQueue | null;
+}
+
 /** A WaitInfo with the waiter it describes. */
 export class Wait implements WaitInfo {
   readonly goroutine: AnyGoroutine | null;
   readonly reason: string;
   readonly waiter: Waiter;
-  readonly #on: readonly WaitedOn[];
+  readonly #on: readonly Target[];
 
-  constructor(waiter: Waiter, reason: string, on: readonly WaitedOn[]) {
+  constructor(waiter: Waiter, reason: string, on: readonly Target[]) {
     this.goroutine = waiter.owner;
     this.reason = reason;
     this.waiter = waiter;
@@ -113,6 +118,12 @@ export class Wait implements WaitInfo {
 
   get on(): string[] {
     return this.#on.map((each) => each.describe()).filter((text) => text !== "");
+  }
+
+  /** The queues in which it waits. */
+  queues(): WaitQueue[] {
+    const { queue } = this.waiter;
+    return queue === null ? this.#on.flatMap((each) => each.caseQueue ?? []) : [queue];
   }
 }
 
@@ -169,7 +180,7 @@ class Watch {
     emit("suppressed", error);
   }
 
-  parked(w: Waiter, reason: string, on: readonly WaitedOn[]): void {
+  parked(w: Waiter, reason: string, on: readonly Target[]): void {
     const wait = new Wait(w, reason, on);
     this.#waits.set(w, wait);
     emit("parked", wait);

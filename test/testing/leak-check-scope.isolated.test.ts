@@ -1,0 +1,174 @@
+// leakCheck beside other tests, fixtures and goroutines that never rest.
+
+import { AsyncResource } from "node:async_hooks";
+import { setImmediate as turn } from "node:timers/promises";
+import { afterEach, beforeEach, describe, expect, it, onTestFinished } from "vitest";
+import { type Chan, chan, Gosched, go } from "../../src/index.ts";
+import { observed } from "../../src/runtime/diagnostics/observer.ts";
+import { asyncLocalIsCheap } from "../../src/runtime/platform/async-context.ts";
+import { type LeakCheck, LeakError, leakCheck, simulate } from "../../src/testing/index.ts";
+
+const verdictOf = (check: LeakCheck) =>
+  check.verify().then(
+    () => "passes",
+    (error: unknown) => (error instanceof LeakError ? "leaks" : error),
+  );
+
+async function drain(values: Chan<unknown>): Promise<void> {
+  for await (const _ of values);
+}
+
+/** Leaves a plain async function waiting on `ch`. */
+const block = (ch: Chan<unknown>) => void drain(ch);
+
+/** Calls `fn` in an async context that it cannot change for its caller, as a test runner calls a hook. */
+const asHook = <T>(fn: () => T): T => new AsyncResource("hook").runInAsyncScope(fn);
+
+function spin(): void {
+  let isOver = false;
+  onTestFinished(async () => {
+    isOver = true;
+    await turn();
+  });
+  go(async function spinner() {
+    while (!isOver) await Gosched();
+  });
+}
+
+it("observes nothing once it has ended", async () => {
+  const check = leakCheck();
+  expect(observed.watch).not.toBeNull();
+  block(chan());
+  expect(await verdictOf(check)).toBe("leaks");
+  expect(observed.watch).toBeNull();
+});
+
+describe("a goroutine that spins", () => {
+  it("is a leak", { timeout: 30_000 }, async () => {
+    const check = leakCheck();
+    spin();
+    await expect(check.verify()).rejects.toThrow(/: spinner[\s\S]*a loop that never blocks/);
+  });
+
+  it("does not fail a later check", async () => {
+    spin();
+    const check = leakCheck();
+    go(() => turn());
+    expect(await verdictOf(check)).toBe("passes");
+  });
+});
+
+it("ignores an older loop that the test has used, but not a second one", async () => {
+  const jobs = chan();
+  block(jobs);
+  const first = leakCheck();
+  await jobs.send(1);
+  expect(await verdictOf(first)).toBe("passes");
+  const second = leakCheck();
+  block(jobs);
+  expect(await verdictOf(second)).toBe("leaks");
+  jobs.close();
+});
+
+it("ignores what a simulation has abandoned", async () => {
+  const check = leakCheck();
+  await simulate(1, () => void [go(() => chan().recv()), chan().recv()], { leaks: "abandon" });
+  expect(await verdictOf(check)).toBe("passes");
+});
+
+describe("checks that overlap", () => {
+  const blockers = {
+    "a plain function": block,
+    "a goroutine": (ch: Chan<unknown>) => go(() => drain(ch)),
+  };
+
+  describe.each(Object.entries(blockers))("tell whose test has left %s", (_, leave) => {
+    it.each(["first", "last"])("if that test ends %s", async (order) => {
+      const ends = { leaking: chan<never>(), clean: chan<never>() };
+      const test = async (name: keyof typeof ends) => {
+        const [check, own] = [leakCheck(), chan()];
+        await turn();
+        leave(own);
+        await ends[name].recv();
+        if (name === "clean") own.close();
+        return await verdictOf(check);
+      };
+      const verdicts = { leaking: test("leaking"), clean: test("clean") };
+      const names = ["leaking", "clean"] as const;
+      for (const name of order === "first" ? names : names.toReversed()) {
+        ends[name].close();
+        expect(await verdicts[name]).toBe(name === "clean" ? "passes" : "leaks");
+      }
+    });
+  });
+
+  it.each([0, 1])("leave a wait to the last, if hooks have begun them (%i)", async (first) => {
+    const checks = [0, 1].map(() => asHook(leakCheck));
+    block(chan());
+    expect(await verdictOf(checks[first] as LeakCheck)).toBe("passes");
+    expect(await verdictOf(checks[1 - first] as LeakCheck)).toBe("leaks");
+  });
+
+  it("do not leave a wait to each other", async () => {
+    const checks = [0, 1].map(() => asHook(leakCheck));
+    block(chan());
+    expect(await Promise.all(checks.map(verdictOf))).toContain("leaks");
+  });
+});
+
+// Before Node 24, the async context that one hook enters also reaches the other tests.
+describe.runIf(asyncLocalIsCheap).concurrent("concurrent tests whose checks a hook begins", () => {
+  const checks = new Map<string, LeakCheck>();
+  const [began, firstEnded] = [chan<void>(1), chan<never>()];
+  beforeEach(({ task }) => void checks.set(task.name, leakCheck()));
+  afterEach(async ({ task }) => {
+    await checks
+      .get(task.name)
+      ?.verify()
+      .finally(() => task.name === "ends first" && firstEnded.close());
+  });
+
+  it("waits meanwhile", async ({ expect }) => {
+    await turn();
+    began.trySend();
+    expect(await firstEnded.recvOk()).toMatchObject({ ok: false });
+  });
+
+  it("ends first", async ({ expect }) => {
+    expect(await began.recvOk()).toMatchObject({ ok: true });
+  });
+});
+
+describe.concurrent("concurrent tests that begin their own checks", () => {
+  const [began, firstEnded] = [chan<void>(1), chan<never>()];
+
+  it("waits meanwhile", async ({ expect }) => {
+    await using _ = leakCheck();
+    await turn();
+    began.trySend();
+    expect(await firstEnded.recvOk()).toMatchObject({ ok: false });
+  });
+
+  it("ends first", async ({ expect }) => {
+    const check = leakCheck();
+    await began.recv();
+    const verdict = await verdictOf(check);
+    firstEnded.close();
+    expect(verdict).toBe("passes");
+  });
+});
+
+describe("a check that is never verified", () => {
+  it.each([
+    ["the test", () => leakCheck()],
+    ["a hook", () => asHook(() => leakCheck())],
+  ])("does not blind one that %s begins later", async (_, begin) => {
+    const forgotten = leakCheck();
+    onTestFinished(() => void verdictOf(forgotten));
+    await turn();
+    const check = begin();
+    await turn();
+    block(chan());
+    expect(await verdictOf(check)).toBe("leaks");
+  });
+});
