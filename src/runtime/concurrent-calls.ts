@@ -4,9 +4,9 @@
  * that has begun it.
  *
  * Invariants:
- * - While goroutines are not followed, a call gets no identity, and is only counted. So a lock that is made later knows
- *   that it cannot tell its callers apart.
- * - A call that starts the following before its first await has its identity from there on.
+ * - An identity costs an async context, so the calls of a `map` get none until a reentrant lock is made, and no call gets one
+ *   while goroutines are not followed. Such calls are counted, so that a later lock knows that it cannot tell them apart.
+ * - A call that makes the first lock before its first await has its identity from there on.
  */
 
 import { unfollowedCalls } from "./live.ts";
@@ -17,6 +17,7 @@ import { currentGoroutine, type Followed, sched } from "./running.ts";
 let lastId = 0;
 const SIGN_BIT = -0x8000_0000;
 
+let hasLocks = false;
 /** True until the first await of a call that has no identity. */
 let isBeginning = false;
 /** Undoes `followCallFromHere`. */
@@ -28,9 +29,16 @@ function newCall(): Followed {
   return { id: lastId, name: partOf?.name ?? "MainThread", partOf };
 }
 
-/** Calls `fn(first, second)` as a concurrent call. If that may await, call `countIfUnfollowed` next. */
+/** Gives all later calls an identity, and also the running one, if it has not awaited yet. */
+export function keepCallsApart(): void {
+  if (hasLocks) return;
+  hasLocks = true;
+  if (sched.ambient !== null) followCallFromHere(sched.ambient);
+}
+
+/** Calls `fn(first, second)` as a concurrent call. If that may await, call `countIfNotApart` next. */
 export function callApart<A, B, R>(fn: (first: A, second: B) => R, first: A, second: B): R {
-  if (sched.ambient !== null) return callFollowed(sched.ambient, fn, first, second);
+  if (hasLocks && sched.ambient !== null) return callFollowed(sched.ambient, fn, first, second);
   const wasBeginning = isBeginning;
   isBeginning = true;
   try {
@@ -39,6 +47,12 @@ export function callApart<A, B, R>(fn: (first: A, second: B) => R, first: A, sec
     isBeginning = wasBeginning;
     leave?.();
   }
+}
+
+/** Like `callApart`, but the call gets an identity even without a lock. If it may await, call `countIfUnfollowed` next. */
+export function callIdentified(fn: () => void): void {
+  if (sched.ambient === null) callApart(fn, undefined, undefined);
+  else sched.ambient.run(newCall(), fn);
 }
 
 // A function of its own, since the variables of a closure would be allocated for every call.
@@ -53,15 +67,22 @@ function callFollowed<A, B, R>(
 
 /** Counts a call that has just begun, unless it is followed. If there is a result, decrement its `count` when the call ends. */
 export function countIfUnfollowed(): { count: number } | null {
-  if (sched.ambient !== null) return null;
-  const calls = unfollowedCalls();
+  return sched.ambient === null ? counted(unfollowedCalls().asMain) : null;
+}
+
+/** Like `countIfUnfollowed`, but also counts a call that is followed only as its goroutine. */
+export function countIfNotApart(): { count: number } | null {
+  return countIfUnfollowed() ?? (hasLocks ? null : counted(unfollowedCalls().asGoroutine));
+}
+
+function counted(calls: { count: number }): { count: number } {
   calls.count++;
   return calls;
 }
 
-/** Gives the running call its identity, if the following has begun before its first await. */
+/** Gives the running call its identity, if it has none and has not awaited yet. */
 export function followCallFromHere(local: AsyncLocal<Followed>): void {
-  if (!isBeginning) return;
+  if (!isBeginning || local.get()?.partOf !== undefined) return;
   const before = local.get();
   local.enter(newCall());
   leave = () => {

@@ -7,6 +7,8 @@
  *   has a cost, once a lock is made or received.
  */
 
+import { keepCallsApart } from "../../runtime/concurrent-calls.ts";
+import { asyncLocalIsCheap } from "../../runtime/platform/async-context.ts";
 import {
   KIND,
   locationOf,
@@ -20,6 +22,8 @@ import { Held, IS_OWNED, RELEASE_SAVE } from "../lockable.ts";
 import { CHECK_MAY_BLOCK, SharedLockable } from "./shared-lockable.ts";
 
 trackIfCheap();
+// A SharedRLock never throws for an unknown caller, so it cannot wait for the first lock as an RLock does.
+if (asyncLocalIsCheap) keepCallsApart();
 
 const plan = { kind: KIND.rLock, words: rLock.R_LOCK_WORDS };
 const steps = {
@@ -47,6 +51,7 @@ export class SharedRLock extends SharedLockable {
   constructor(at?: SharedLocation) {
     super(at, plan, steps);
     track();
+    keepCallsApart();
   }
 
   /**
