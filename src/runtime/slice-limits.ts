@@ -14,6 +14,9 @@ export const CALLS_PER_READING = 16;
 // Starting a goroutine is so cheap that more readings would slow it by over 5 %.
 export const STARTS_PER_READING = 24;
 
+// The length from which a run of failures is taken for a loop.
+export const LONGEST_FREE_RUN = 256;
+
 export const OPERATIONS_PER_ISOLATED_SLICE = 4096;
 
 export const GRACE_MS = 100;

@@ -3,6 +3,7 @@
 import { requireFunction } from "../runtime/argument-kinds.ts";
 import { now } from "../runtime/clock.ts";
 import { isThenable } from "../runtime/goroutine.ts";
+import { returned, thrown } from "../runtime/scheduler.ts";
 import { checkTimeoutType } from "./timeout.ts";
 
 /** Waits on `condition` until `predicate` gives a truthy value or the time has run out. Returns its last value. */
@@ -11,16 +12,20 @@ export async function waitFor<T>(
   predicate: () => T,
   timeoutMs: number,
 ): Promise<Awaited<T>> {
-  requireFunction("waitFor: predicate", predicate);
-  checkTimeoutType("waitFor: timeoutMs", timeoutMs);
-  let leftMs = Number(timeoutMs);
-  const endMs = now() + leftMs;
-  for (let waited = false; ; waited = true) {
-    const returned = predicate();
-    const result = isPromiseLike(returned) ? await returned : returned;
-    if (result || (waited && leftMs <= 0)) return result as Awaited<T>;
-    await condition.wait(leftMs);
-    leftMs = endMs - now();
+  try {
+    requireFunction("waitFor: predicate", predicate);
+    checkTimeoutType("waitFor: timeoutMs", timeoutMs);
+    let leftMs = Number(timeoutMs);
+    const endMs = now() + leftMs;
+    for (let waited = false; ; waited = true) {
+      const answer = predicate();
+      const result = isPromiseLike(answer) ? await answer : answer;
+      if (result || (waited && leftMs <= 0)) return returned(result as Awaited<T>) as Awaited<T>;
+      await condition.wait(leftMs);
+      leftMs = endMs - now();
+    }
+  } catch (error) {
+    return thrown(error);
   }
 }
 

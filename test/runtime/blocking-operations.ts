@@ -78,7 +78,7 @@ const flights = () => new kit.singleflight.Group();
 const failing = () => Promise.reject(new Error("again"));
 const anHourLater = { delayMs: () => HOUR_MS };
 
-const awaited: Record<string, Wait> = {
+export const awaited: Record<string, Wait> = {
   "Chan#send": (c) => quiet().send(1, c),
   "Chan#recv": (c) => quiet().recv(c),
   "Chan#recvOk": (c) => quiet().recvOk(c),
@@ -126,7 +126,7 @@ const awaited: Record<string, Wait> = {
   "SharedCond#wait": (c) => new shared.SharedCond(locked(new shared.SharedMutex())).wait(c),
 };
 
-const yielded: Record<string, (cancel: kit.Cancel, setup: Setup) => Iterable<gen.Parked>> = {
+export const yielded: Record<string, (cancel: kit.Cancel, setup: Setup) => Iterable<gen.Parked>> = {
   send: (c) => kit.send(quiet(), 1, c),
   recv: (c) => kit.recv(quiet(), c),
   "gen.send": (c) => gen.send(quiet(), 1, c),

@@ -18,7 +18,7 @@ import {
 import { BRAND, type Brand, thisCopy } from "../../runtime/copies.ts";
 import { nextWaitedOnId } from "../../runtime/diagnostics/wait-registry.ts";
 import { type Operation, operation } from "../../runtime/operation.ts";
-import { asyncWaiter, park, ready } from "../../runtime/scheduler.ts";
+import { asyncWaiter, park, ready, rejected } from "../../runtime/scheduler.ts";
 import {
   CALL_FAILURE,
   failureOf,
@@ -78,7 +78,7 @@ export class Cond implements WaitedOn {
     try {
       this.#park(waiter, cancel);
     } catch (error) {
-      return Promise.reject(error);
+      return rejected(error);
     }
     return promise;
   }

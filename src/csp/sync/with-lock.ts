@@ -10,6 +10,7 @@ import type { Cancel } from "../../runtime/cancellation/cancel.ts";
 import { setting } from "../../runtime/describe.ts";
 import type { Operation, Parked } from "../../runtime/operation.ts";
 import { checkKnown, type Known, warnOfExtra, warnOnce } from "../../runtime/options.ts";
+import { thrown } from "../../runtime/scheduler.ts";
 import { WaitQueue } from "../../runtime/waiter.ts";
 import { NotAFunctionError } from "../errors.ts";
 import { callAsync, callSteps, steps } from "./call.ts";
@@ -77,7 +78,13 @@ export async function withLock<T>(
   options?: LockOptions | Cancel,
 ): Promise<T> {
   if (arguments.length === 4) warnOfExtra("withLock", arguments[3]);
-  const { isSemaphore, weight = 1, priority, cancel } = check(locker, fn, options);
+  let checked: Checked;
+  try {
+    checked = check(locker, fn, options);
+  } catch (error) {
+    return thrown(error);
+  }
+  const { isSemaphore, weight = 1, priority, cancel } = checked;
   const target = locker as unknown as LockOrSemaphore;
   let held: Disposable;
   if (priority) held = await target[ACQUIRING_ASYNC](weight, cancel, priority);

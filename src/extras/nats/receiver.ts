@@ -26,6 +26,7 @@ import { select } from "../../csp/select.ts";
 import { newTicker, newTimer, sleep } from "../../csp/time/index.ts";
 import type { Cancel } from "../../runtime/cancellation/cancel.ts";
 import { now } from "../../runtime/clock.ts";
+import { returned, thrown } from "../../runtime/scheduler.ts";
 import { spend } from "../../runtime/time-slice.ts";
 import { Delivery, type ReceiverLink, type StoreAgain } from "./delivery.ts";
 import { AttemptsError, ConnectionClosedError, PullRefusedError } from "./errors.ts";
@@ -178,7 +179,7 @@ export class Receiver<T> implements AsyncDisposable {
   async close(): Promise<void> {
     if (!this.#closed) this.#end();
     await this.#returning;
-    if (this.#error !== undefined) throw this.#error;
+    return this.#error === undefined ? returned(undefined) : thrown(this.#error);
   }
 
   [Symbol.asyncDispose](): Promise<void> {

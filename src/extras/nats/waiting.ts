@@ -5,6 +5,7 @@ import type { NatsConnection } from "@nats-io/transport-node";
 import { chan } from "../../csp/chan.ts";
 import { sleep } from "../../csp/time/index.ts";
 import { type Cancel, signalOf } from "../../runtime/cancellation/cancel.ts";
+import { thrown } from "../../runtime/scheduler.ts";
 import { isClosed, isNoResponders, isTransient, reasonOf } from "./refusals.ts";
 
 /**
@@ -54,7 +55,7 @@ export class Requests {
     try {
       return await attempt();
     } catch (error) {
-      throw reasonOf(this.#connection, this.#subject, error);
+      return thrown(reasonOf(this.#connection, this.#subject, error));
     }
   }
 
@@ -75,7 +76,7 @@ export class Requests {
       } catch (error) {
         const mayRetry = !isNoResponders(error) && (isTransient(error) || isAlsoTransient(error));
         if (!mayRetry || number + 1 === attempts || isClosed(this.#connection))
-          throw reasonOf(this.#connection, this.#subject, error);
+          return thrown(reasonOf(this.#connection, this.#subject, error));
       }
       await sleep(50 * 2 ** number);
     }
@@ -91,22 +92,26 @@ export class Requests {
     cancel?: Cancel,
     probe?: () => Promise<unknown>,
   ): Promise<T> {
-    let noResponders = 0;
-    for (let pauseMs = 50; ; pauseMs = Math.min(pauseMs * 2, 1000)) {
-      let failure: unknown;
-      try {
-        return await awaitUntil(attempt(), cancel);
-      } catch (error) {
-        failure = this.#requireTransient(error, cancel);
+    try {
+      let noResponders = 0;
+      for (let pauseMs = 50; ; pauseMs = Math.min(pauseMs * 2, 1000)) {
+        let failure: unknown;
+        try {
+          return await awaitUntil(attempt(), cancel);
+        } catch (error) {
+          failure = this.#requireTransient(error, cancel);
+        }
+        if (probe !== undefined && isNoResponders(failure))
+          failure = await awaitUntil(probe(), cancel).then(
+            () => null,
+            (error: unknown) => this.#requireTransient(error, cancel),
+          );
+        noResponders = isNoResponders(failure) ? noResponders + 1 : 0;
+        if (noResponders > MAX_NO_RESPONDERS) throw failure;
+        await sleep(pauseMs, cancel);
       }
-      if (probe !== undefined && isNoResponders(failure))
-        failure = await awaitUntil(probe(), cancel).then(
-          () => null,
-          (error: unknown) => this.#requireTransient(error, cancel),
-        );
-      noResponders = isNoResponders(failure) ? noResponders + 1 : 0;
-      if (noResponders > MAX_NO_RESPONDERS) throw failure;
-      await sleep(pauseMs, cancel);
+    } catch (error) {
+      return thrown(error);
     }
   }
 

@@ -9,6 +9,7 @@
 import { liveGoroutines } from "../live.ts";
 import { afterMicrotasks } from "../platform/tasks.ts";
 import { sched } from "../running.ts";
+import { returned } from "../scheduler.ts";
 import {
   blocksOf,
   type GoroutineState,
@@ -52,7 +53,7 @@ const FRAME_LABELS = /^ +at .*? \(|\b(?:index|goroutine) \d+/gm;
 export async function stacks(): Promise<string> {
   // Lets goroutines that were just started or woken reach their next wait.
   if (!sched.simulated) await new Promise<void>((resolve) => afterMicrotasks(resolve));
-  return stacksReport(await locatedSnapshot());
+  return returned(stacksReport(await locatedSnapshot()));
 }
 
 /** Like `snapshot`, with the stacks that can be found. Elimination applies only where probes do not work. */

@@ -13,6 +13,7 @@ import { now } from "../../runtime/clock.ts";
 import { setting } from "../../runtime/describe.ts";
 import { printWithFields } from "../../runtime/diagnostics/printing.ts";
 import { warnOfArgument } from "../../runtime/options.ts";
+import { thrown } from "../../runtime/scheduler.ts";
 import { WaitQueue } from "../../runtime/waiter.ts";
 import {
   BlockingOp,
@@ -138,13 +139,17 @@ export class SharedCondition extends SharedObject {
    *   again then too, so release it before you call `repair`.
    */
   async wait(timeoutMs?: number): Promise<boolean> {
-    checkTimeoutType("SharedCondition.wait: timeoutMs", timeoutMs);
-    const release = this.#makeRelease();
-    const limits = { timeoutMs, onTimeout, queued: release };
     try {
-      return await this.#waiting.enter(this.#waiting.request(), limits);
-    } finally {
-      if (release.depth > 0) await this.#lock[ACQUIRE_RESTORE](release.depth);
+      checkTimeoutType("SharedCondition.wait: timeoutMs", timeoutMs);
+      const release = this.#makeRelease();
+      const limits = { timeoutMs, onTimeout, queued: release };
+      try {
+        return await this.#waiting.enter(this.#waiting.request(), limits);
+      } finally {
+        if (release.depth > 0) await this.#lock[ACQUIRE_RESTORE](release.depth);
+      }
+    } catch (error) {
+      return thrown(error);
     }
   }
 

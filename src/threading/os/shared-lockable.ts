@@ -3,6 +3,7 @@
  */
 
 import { printAs } from "../../runtime/diagnostics/printing.ts";
+import { thrown } from "../../runtime/scheduler.ts";
 import { WaitQueue } from "../../runtime/waiter.ts";
 import {
   BlockingOp,
@@ -107,8 +108,12 @@ export abstract class SharedLockable extends SharedObject {
    */
   acquire(timeoutMs: number | undefined): Promise<Held | false>;
   async acquire(timeoutMs?: number): Promise<Held | false> {
-    if (timeoutMs !== undefined) checkLockTimeout("acquire: timeoutMs", timeoutMs);
-    return this.#acquiring.enter(this.#request(1, true), { timeoutMs, onTimeout });
+    try {
+      if (timeoutMs !== undefined) checkLockTimeout("acquire: timeoutMs", timeoutMs);
+      return this.#acquiring.enter(this.#request(1, true), { timeoutMs, onTimeout });
+    } catch (error) {
+      return thrown(error);
+    }
   }
 
   /**

@@ -1,6 +1,7 @@
 /** `for await` over a shared channel. */
 
 import { type ChannelIterator, END } from "../../runtime/iterators.ts";
+import { returned } from "../../runtime/scheduler.ts";
 
 type Step<T> = IteratorResult<T, undefined>;
 type End<T> = (result: () => Step<T>) => void;
@@ -26,7 +27,7 @@ export function channelIterator<T>(
     },
   };
   const iterator: ChannelIterator<T> = {
-    next: () => (left ? Promise.resolve(END) : next(endable)),
+    next: () => (left ? Promise.resolve(returned(END)) : next(endable)),
     return: () => {
       left = true;
       for (const end of waits) end(() => END);

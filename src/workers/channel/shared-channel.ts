@@ -21,6 +21,7 @@ import {
   SendOnClosedError,
 } from "../../runtime/channel-errors.ts";
 import { type ChannelIterator, iterateUntil } from "../../runtime/iterators.ts";
+import { rejected } from "../../runtime/scheduler.ts";
 import { SPANS_THREADS } from "../../runtime/spans-threads.ts";
 import { type WaitedOn, WaitQueue } from "../../runtime/waiter.ts";
 import type { Agent } from "../agent.ts";
@@ -335,7 +336,7 @@ export class SharedChannel<T> implements WaitedOn, CrossThreadChannel<T> {
     try {
       waiter = this.bring(value);
     } catch (error) {
-      return isTemporary(error) ? sendWhenRoom(this, value, error, cancel) : Promise.reject(error);
+      return isTemporary(error) ? sendWhenRoom(this, value, error, cancel) : rejected(error);
     }
     return this.sending.enter(waiter, cancel && { cancel });
   }

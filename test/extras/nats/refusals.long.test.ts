@@ -15,6 +15,7 @@ import {
   type Receiver,
   ValueTooLargeError,
 } from "../../../src/extras/nats/index.ts";
+import { letsEventLoopTurn } from "../../runtime/endless-loop.ts";
 import { folderWith } from "../../temporary-folder.ts";
 import { natsServer, Server, startServers } from "./server.ts";
 
@@ -403,3 +404,36 @@ describe.skipIf(natsServer === null)("on NATS", () => {
     );
   });
 });
+
+it.skipIf(natsServer === null)(
+  "a loop that repeats a refused call lets the event loop turn",
+  async () => {
+    const [connection] = await start();
+    const queue = await NatsQueue.open<number>(connection, "jobs");
+    const leases = await NatsLeases.open(connection);
+    const [receiver, lease] = [await queue.receiver(), await leases.acquire("held")];
+    const frozen: string[] = [];
+    const tryAll = async (calls: Record<string, () => unknown>) => {
+      for (const [name, call] of Object.entries(calls))
+        if (!(await letsEventLoopTurn(call))) frozen.push(name);
+    };
+    await tryAll({
+      "a cancelled send": () => queue.send(1, AbortSignal.abort()),
+      close: () => receiver.close(),
+      release: () => lease.release(),
+    });
+    await connection.close();
+    await tryAll({
+      send: () => queue.send(1),
+      receiver: () => queue.receiver(),
+      status: () => queue.status(),
+      failed: () => queue.failed(),
+      delete: () => queue.delete(),
+      acquire: () => leases.acquire("other"),
+      tryAcquire: () => leases.tryAcquire("other"),
+      "NatsQueue.open": () => NatsQueue.open(connection, "jobs"),
+      "NatsLeases.open": () => NatsLeases.open(connection),
+    });
+    expect(frozen).toEqual([]);
+  },
+);

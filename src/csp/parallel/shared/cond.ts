@@ -13,6 +13,7 @@
 import { warnOfCancel } from "../../../runtime/argument-kinds.ts";
 import { type Cancel, rejectionIfAborted } from "../../../runtime/cancellation/cancel.ts";
 import type { Operation, Parked } from "../../../runtime/operation.ts";
+import { thrown } from "../../../runtime/scheduler.ts";
 import { WaitQueue } from "../../../runtime/waiter.ts";
 import {
   BlockingOp,
@@ -84,17 +85,21 @@ export class SharedCond extends SharedObject implements Waitable {
    * @throws (as a rejection) what `L.unlock` throws if `L` is not locked.
    */
   async wait(cancel?: Cancel): Promise<void> {
-    const refused = cancel && rejectionIfAborted(cancel);
-    if (refused) return refused;
-    const unlock = this.#makeUnlock();
     try {
-      await this.#waiting.enter(this.#waiting.request(), { cancel, queued: unlock });
-    } finally {
-      if (unlock.isDone) {
-        const { op, request } = this.#relocking();
-        await op.enter(request());
-        this.#checkPoison();
+      const refused = cancel && rejectionIfAborted(cancel);
+      if (refused) return refused;
+      const unlock = this.#makeUnlock();
+      try {
+        await this.#waiting.enter(this.#waiting.request(), { cancel, queued: unlock });
+      } finally {
+        if (unlock.isDone) {
+          const { op, request } = this.#relocking();
+          await op.enter(request());
+          this.#checkPoison();
+        }
       }
+    } catch (error) {
+      return thrown(error);
     }
   }
 

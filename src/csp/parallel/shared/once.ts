@@ -12,6 +12,7 @@ import { warnOfCancel } from "../../../runtime/argument-kinds.ts";
 import { type Cancel, rejectionIfAborted } from "../../../runtime/cancellation/cancel.ts";
 import type { Operation, Parked } from "../../../runtime/operation.ts";
 import { refuseExtra } from "../../../runtime/options.ts";
+import { thrown } from "../../../runtime/scheduler.ts";
 import { WaitQueue } from "../../../runtime/waiter.ts";
 import {
   BlockingOp,
@@ -77,7 +78,7 @@ export class SharedOnce
    * @throws {NotAFunctionError} (as a rejection) if `fn` is not a function.
    */
   async do(fn: () => GoroutineBody, cancel?: Cancel): Promise<void> {
-    if (typeof fn !== "function") throw new NotAFunctionError("sync.Once.do", fn);
+    if (typeof fn !== "function") return thrown(new NotAFunctionError("sync.Once.do", fn));
     const refused = cancel && rejectionIfAborted(cancel);
     if (refused) return refused;
     const isMine =

@@ -13,6 +13,7 @@ import type { Cancel } from "../../../runtime/cancellation/cancel.ts";
 import { printAs } from "../../../runtime/diagnostics/printing.ts";
 import type { Operation } from "../../../runtime/operation.ts";
 import { warnOfAnyExtra, warnOfExtra } from "../../../runtime/options.ts";
+import { rejected } from "../../../runtime/scheduler.ts";
 import { WaitQueue } from "../../../runtime/waiter.ts";
 import {
   amountOf,
@@ -87,8 +88,7 @@ export class SharedSemaphore extends SharedObject implements Acquirable {
    */
   acquire(weight = 1, cancel?: Cancel): Promise<Permit> {
     if (arguments.length === 3) warnOfExtra("SharedSemaphore.acquire", arguments[2]);
-    if (!isWeight(weight))
-      return Promise.reject(new WeightError("acquire", weight, semaphore.MOST));
+    if (!isWeight(weight)) return rejected(new WeightError("acquire", weight, semaphore.MOST));
     return this.#acquiring.enter(this.#acquiring.request(this.#holder, weight), { cancel });
   }
 

@@ -15,6 +15,7 @@
 
 import { now } from "../../../runtime/clock.ts";
 import { Fifo } from "../../../runtime/fifo.ts";
+import { returned } from "../../../runtime/scheduler.ts";
 import { HistoryGoneError, WatchLaggedError } from "../errors.ts";
 
 /** A change of one key. */
@@ -222,7 +223,7 @@ export class ChangeFeed implements AsyncIterableIterator<Change> {
     const error = this.#error;
     this.#error = null;
     if (error !== null) return Promise.reject(error);
-    if (this.#ended) return Promise.resolve({ done: true, value: undefined });
+    if (this.#ended) return Promise.resolve(returned({ done: true, value: undefined }));
     return new Promise((resolve, reject) => {
       this.#waiting.push({ resolve, reject });
     });
