@@ -112,7 +112,7 @@ describe("checks that overlap", () => {
   it("do not leave a wait to each other", async () => {
     const checks = [0, 1].map(() => asHook(leakCheck));
     block(chan());
-    expect(await Promise.all(checks.map(verdictOf))).toContain("leaks");
+    expect(await Promise.all(checks.map(verdictOf))).toEqual(["passes", "leaks"]);
   });
 });
 
