@@ -7,9 +7,9 @@
  */
 
 import type { GoroutineInfo, Observer, WaitInfo } from "../../src/observe/index.ts";
-import { now } from "../../src/runtime/clock.ts";
-import { postponedAt, postponedCount } from "../../src/runtime/scheduler.ts";
-import { Waiter } from "../../src/runtime/waiter.ts";
+import { postponedAt, postponedCount } from "../../src/runtime/scheduler/scheduler.ts";
+import { Waiter } from "../../src/runtime/scheduler/waiter.ts";
+import { now } from "../../src/runtime/time/clock.ts";
 import { Held } from "../../src/threading/lockable.ts";
 import type { Beat } from "./recording.ts";
 

@@ -1,6 +1,6 @@
 /** A program's `console`. It prints values like JSON, extended to the values that JSON would lose. */
 
-import { now } from "../../src/runtime/clock.ts";
+import { now } from "../../src/runtime/time/clock.ts";
 
 /** Returns a console whose timers measure virtual time. */
 export function consoleOf(print: (line: string) => void): object {

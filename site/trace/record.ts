@@ -8,7 +8,7 @@ import type { Message, NodeId, Role } from "../../src/raft/rules/index.ts";
 import { Cluster } from "../../src/raft/simulation/cluster.ts";
 import { encodeCommand } from "../../src/raft/simulation/registers.ts";
 import { pause } from "../../src/raft/simulation/waiting.ts";
-import { now } from "../../src/runtime/clock.ts";
+import { now } from "../../src/runtime/time/clock.ts";
 import { simulate } from "../../src/testing/index.ts";
 import { Recorder } from "./recorder.ts";
 import { clipped, type RoleSpan, type Trace, type TraceMark, type TraceMessage } from "./trace.ts";

@@ -11,10 +11,10 @@
  *   `attempt` on such a case instead, which checks and completes in one step.
  */
 
-import type { Cancel } from "../runtime/cancellation/cancel.ts";
 import { nameForCopies } from "../runtime/copies.ts";
-import { Operation } from "../runtime/operation.ts";
-import type { CaseWaiter } from "../runtime/selecting.ts";
+import type { Cancel } from "../runtime/waits/cancel.ts";
+import { Operation } from "../runtime/waits/operation.ts";
+import type { CaseWaiter } from "../runtime/waits/selecting.ts";
 
 const CASE: unique symbol = Symbol.for(nameForCopies("case"));
 

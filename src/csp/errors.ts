@@ -4,10 +4,14 @@
  * Where Go panics, the operation throws, or rejects if it returns a promise. Nothing has changed by then.
  */
 
-import { mustBe } from "../runtime/arguments.ts";
-import { describe } from "../runtime/describe.ts";
+import { mustBe } from "../runtime/errors/arguments.ts";
+import { describe } from "../runtime/errors/describe.ts";
 
-export { CapacityError, CloseOfClosedError, SendOnClosedError } from "../runtime/channel-errors.ts";
+export {
+  CapacityError,
+  CloseOfClosedError,
+  SendOnClosedError,
+} from "../runtime/errors/channel-errors.ts";
 
 /** Thrown by `close(null)`. */
 export class CloseOfNilError extends Error {

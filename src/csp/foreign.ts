@@ -6,9 +6,9 @@
  * else about it.
  */
 
-import type { Cancel } from "../runtime/cancellation/cancel.ts";
 import { nameForCopies } from "../runtime/copies.ts";
-import type { Operation } from "../runtime/operation.ts";
+import type { Cancel } from "../runtime/waits/cancel.ts";
+import type { Operation } from "../runtime/waits/operation.ts";
 import type { Case } from "./case.ts";
 import type { Received } from "./chan-types.ts";
 

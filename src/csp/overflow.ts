@@ -1,7 +1,7 @@
 /** The policies for a buffer whose producer does not wait, and their errors. For events and for `broadcast`. */
 
-import { mustBe } from "../runtime/arguments.ts";
-import { setting } from "../runtime/describe.ts";
+import { mustBe } from "../runtime/errors/arguments.ts";
+import { setting } from "../runtime/errors/describe.ts";
 
 /**
  * The policy for a value that comes while the buffer is full: drop it (as Go's `signal.Notify` does), drop the

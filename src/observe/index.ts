@@ -1,5 +1,7 @@
 /** Observes goroutines: events, profiles, leaks and the flight recorder. */
 
+export { goroutineLeaks } from "../runtime/goroutines/live.ts";
+export { NoFilesError } from "../runtime/platform/output.ts";
 export {
   type GoroutineInfo,
   type GoroutineLeak,
@@ -7,10 +9,8 @@ export {
   observe,
   type Passage,
   type WaitInfo,
-} from "../runtime/diagnostics/observer.ts";
-export { goroutineLeaks } from "../runtime/live.ts";
-export { NoFilesError } from "../runtime/platform/output.ts";
-export type { WaitedOn } from "../runtime/waiter.ts";
+} from "../runtime/scheduler/observer.ts";
+export type { WaitedOn } from "../runtime/scheduler/waiter.ts";
 export {
   EventLimitError,
   FlightRecorder,

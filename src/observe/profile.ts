@@ -3,14 +3,14 @@
  * goroutine; a profile counts them, so it stays short however many there are.
  */
 
-import { mustBe } from "../runtime/arguments.ts";
-import { coarseSecond } from "../runtime/clock.ts";
-import type { GoroutineLeak } from "../runtime/diagnostics/observer.ts";
 import { secondsWaited } from "../runtime/diagnostics/report.ts";
-import { goroutineLeaks, liveGoroutines } from "../runtime/live.ts";
-import { startStack } from "../runtime/panic.ts";
-import { selectOf } from "../runtime/selecting.ts";
-import { type AnyGoroutine, occupiedQueues } from "../runtime/waiter.ts";
+import { mustBe } from "../runtime/errors/arguments.ts";
+import { goroutineLeaks, liveGoroutines } from "../runtime/goroutines/live.ts";
+import { startStack } from "../runtime/goroutines/panic.ts";
+import type { GoroutineLeak } from "../runtime/scheduler/observer.ts";
+import { type AnyGoroutine, occupiedQueues } from "../runtime/scheduler/waiter.ts";
+import { coarseSecond } from "../runtime/time/clock.ts";
+import { selectOf } from "../runtime/waits/selecting.ts";
 
 /** The waits with the same reason. */
 export interface WaitTotals {

@@ -12,7 +12,7 @@
  * - All tracks belong to one process, since Perfetto finds the track to name by its number alone.
  */
 
-import type { GoroutineInfo, Passage, WaitInfo } from "../runtime/diagnostics/observer.ts";
+import type { GoroutineInfo, Passage, WaitInfo } from "../runtime/scheduler/observer.ts";
 
 /** An event as it was recorded, at `ms` of the clock. */
 export type FlightEvent = { readonly ms: number } & (

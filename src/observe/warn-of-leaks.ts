@@ -1,7 +1,7 @@
 /** Warnings about leaked goroutines. */
 
-import { observe } from "../runtime/diagnostics/observer.ts";
 import { writeReport } from "../runtime/platform/output.ts";
+import { observe } from "../runtime/scheduler/observer.ts";
 
 /**
  * Writes a warning to standard error when goroutines were garbage-collected since nothing could wake them: once for

@@ -28,8 +28,8 @@
  * Invariant: a timeout that is not reached never fires.
  */
 
-import { startTimer } from "../runtime/clock.ts";
-import { warnOnce } from "../runtime/options.ts";
+import { warnOnce } from "../runtime/errors/options.ts";
+import { startTimer } from "../runtime/time/clock.ts";
 import { DeadlockError } from "./errors.ts";
 import { firedAtEnd, type Timeout } from "./event-loop.ts";
 import type { Options } from "./options.ts";

@@ -9,11 +9,11 @@
  * - No callback runs between `go` and the start of its goroutine.
  */
 
-import type { ClockTimer } from "../runtime/clock.ts";
 import { bindScope } from "../runtime/platform/async-context.ts";
 import { sched } from "../runtime/running.ts";
-import { postponedAt, postponedCount, type Wakeable } from "../runtime/scheduler.ts";
-import { START } from "../runtime/waiter.ts";
+import { postponedAt, postponedCount, type Wakeable } from "../runtime/scheduler/scheduler.ts";
+import { START } from "../runtime/scheduler/waiter.ts";
+import type { ClockTimer } from "../runtime/time/clock.ts";
 import type { Due, VirtualClock } from "./virtual-clock.ts";
 
 /** The delay that stands for an immediate. That of a timeout is at least 1. */

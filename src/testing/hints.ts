@@ -1,7 +1,7 @@
 /** Hints at the likely cause of a failed run, for its error message. */
 
-import { SPANS_THREADS } from "../runtime/spans-threads.ts";
-import { occupiedQueues } from "../runtime/waiter.ts";
+import { occupiedQueues } from "../runtime/scheduler/waiter.ts";
+import { SPANS_THREADS } from "../runtime/waits/spans-threads.ts";
 
 export const STRAY_WAITS = "waits of async functions that were not started with go:";
 

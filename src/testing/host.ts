@@ -6,7 +6,7 @@
 
 import { attempt, node as realProcess, realTimer, unfaked } from "../runtime/platform/host.ts";
 import { afterMicrotasks } from "../runtime/platform/tasks.ts";
-import { READY } from "../runtime/scheduler.ts";
+import { READY } from "../runtime/scheduler/scheduler.ts";
 
 /** The program's `process`; undefined where the event loop keeps running during a run, as in a browser. */
 export const node: NodeJS.Process | undefined =

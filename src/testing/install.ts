@@ -12,9 +12,9 @@
  *   too.
  */
 
-import { originals } from "../runtime/clock.ts";
 import { attempt, syncImports } from "../runtime/platform/host.ts";
 import { macrotask } from "../runtime/platform/tasks.ts";
+import { originals } from "../runtime/time/clock.ts";
 import { node, timerPromises, timers } from "./host.ts";
 import {
   type Fn,

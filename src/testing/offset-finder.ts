@@ -21,7 +21,7 @@
  * reports the offsets 0 and 1, and later runs try them.
  *
  * Only visible work counts: a microtask, or the code that a step runs synchronously. The exception is an exit callback
- * (runtime/goroutine.ts), which only records that a goroutine has ended. It is visible only if the program can tell
+ * (runtime/goroutines/goroutine.ts), which only records that a goroutine has ended. It is visible only if the program can tell
  * whether it has run.
  *
  * Invariants:
@@ -32,9 +32,9 @@
  *   promise, which the second resumption may settle, or if a synchronous step may queue microtasks behind it.
  */
 
-import { collectExitCallbacks, type ExitCallbacks } from "../runtime/goroutine.ts";
-import { postponedAt, postponedCount, READY } from "../runtime/scheduler.ts";
-import { START } from "../runtime/waiter.ts";
+import { collectExitCallbacks, type ExitCallbacks } from "../runtime/goroutines/goroutine.ts";
+import { postponedAt, postponedCount, READY } from "../runtime/scheduler/scheduler.ts";
+import { START } from "../runtime/scheduler/waiter.ts";
 import { enqueueMicrotask, watchPromises } from "./host.ts";
 import { MICROTASKS, TICKS } from "./schedule.ts";
 

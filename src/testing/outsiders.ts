@@ -10,9 +10,9 @@
 
 import { type FoundWait, parkedWaits } from "../runtime/diagnostics/report.ts";
 import { locateWaits } from "../runtime/diagnostics/wait-stacks.ts";
-import { Goroutine } from "../runtime/goroutine.ts";
-import { liveGoroutines, lives } from "../runtime/live.ts";
-import type { AnyGoroutine, Waiter, WaitQueue } from "../runtime/waiter.ts";
+import { Goroutine } from "../runtime/goroutines/goroutine.ts";
+import { liveGoroutines, lives } from "../runtime/goroutines/live.ts";
+import type { AnyGoroutine, Waiter, WaitQueue } from "../runtime/scheduler/waiter.ts";
 import { OlderGoroutineError } from "./errors.ts";
 import { afterOutside } from "./host.ts";
 import {

@@ -3,8 +3,8 @@
  * `exploreAll` tries every result of `randomBelow`.
  */
 
-import { isInteger } from "../runtime/arguments.ts";
-import * as stream from "../runtime/random.ts";
+import { isInteger } from "../runtime/errors/arguments.ts";
+import * as stream from "../runtime/scheduler/random.ts";
 import { RandomLimitError } from "./errors.ts";
 
 const LARGEST_LIMIT = 0x8000_0000;

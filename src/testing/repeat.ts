@@ -3,7 +3,7 @@
  * next, a failing seed may pass when it is run alone. Replaying the first run reveals this.
  */
 
-import { textOf } from "../runtime/error-text.ts";
+import { textOf } from "../runtime/errors/error-text.ts";
 import { NotRepeatableError } from "./errors.ts";
 import type { Attempt } from "./run.ts";
 

@@ -1,8 +1,8 @@
 /** Checks the arguments of a simulation, and runs it. */
 
-import { isGenerator } from "../runtime/goroutine.ts";
-import type { Parked } from "../runtime/operation.ts";
-import type { GoroutineFunction } from "../runtime/runqueue.ts";
+import { isGenerator } from "../runtime/goroutines/goroutine.ts";
+import type { GoroutineFunction } from "../runtime/scheduler/runqueue.ts";
+import type { Parked } from "../runtime/waits/operation.ts";
 import { ConcurrentSimulationError, ProgramError, SeedError } from "./errors.ts";
 import type { Timeout } from "./event-loop.ts";
 import { removeFakes } from "./install.ts";

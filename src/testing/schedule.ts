@@ -15,7 +15,7 @@
  * - No goroutine starves: each ready goroutine runs at some time with probability 1.
  */
 
-import { randomBelow, randomUnit } from "../runtime/random.ts";
+import { randomBelow, randomUnit } from "../runtime/scheduler/random.ts";
 
 /**
  * The order of a run.

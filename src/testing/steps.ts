@@ -14,14 +14,19 @@
  * - A serial is a timer's rank in the order in which the run's timers were started.
  */
 
-import { observed } from "../runtime/diagnostics/observer.ts";
-import { Goroutine } from "../runtime/goroutine.ts";
-import { randomBelow, randomUnit } from "../runtime/random.ts";
+import { Goroutine } from "../runtime/goroutines/goroutine.ts";
 import { sched } from "../runtime/running.ts";
-import type { Runnable } from "../runtime/runqueue.ts";
-import { isIdle, postponedAt, postponedCount, resumePostponed } from "../runtime/scheduler.ts";
-import { nextSimulatedSlice, spend } from "../runtime/time-slice.ts";
-import { START, type Waiter } from "../runtime/waiter.ts";
+import { observed } from "../runtime/scheduler/observer.ts";
+import { randomBelow, randomUnit } from "../runtime/scheduler/random.ts";
+import type { Runnable } from "../runtime/scheduler/runqueue.ts";
+import {
+  isIdle,
+  postponedAt,
+  postponedCount,
+  resumePostponed,
+} from "../runtime/scheduler/scheduler.ts";
+import { START, type Waiter } from "../runtime/scheduler/waiter.ts";
+import { nextSimulatedSlice, spend } from "../runtime/time/time-slice.ts";
 import { IMMEDIATE, type Timeout } from "./event-loop.ts";
 import type { Options } from "./options.ts";
 import { SideStream } from "./random.ts";

@@ -11,7 +11,7 @@
  * - Times are whole nanoseconds, as in Go, so that three times 0.1 ms is 0.3 ms.
  */
 
-import { type Clock, type ClockTimer, clockMoved } from "../runtime/clock.ts";
+import { type Clock, type ClockTimer, clockMoved } from "../runtime/time/clock.ts";
 
 /** Midnight UTC on 1 January 2000, as in Go's testing/synctest. */
 export const EPOCH_MS: number = Date.UTC(2000, 0, 1);

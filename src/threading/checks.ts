@@ -6,9 +6,9 @@ import {
   requireOptions,
   requireThat,
   warnOfCancel,
-} from "../runtime/argument-kinds.ts";
-import { checkInteger } from "../runtime/arguments.ts";
-import type { Known } from "../runtime/options.ts";
+} from "../runtime/errors/argument-kinds.ts";
+import { checkInteger } from "../runtime/errors/arguments.ts";
+import type { Known } from "../runtime/errors/options.ts";
 import { ValueError } from "./errors.ts";
 
 /** Throws a ValueError unless `value` is an integer within the limits. `tooSmall` is Python's message. */

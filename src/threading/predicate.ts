@@ -1,9 +1,9 @@
 /** The loop of `waitFor`, for Condition and SharedCondition. */
 
-import { requireFunction } from "../runtime/argument-kinds.ts";
-import { now } from "../runtime/clock.ts";
-import { isThenable } from "../runtime/goroutine.ts";
-import { returned, thrown } from "../runtime/scheduler.ts";
+import { requireFunction } from "../runtime/errors/argument-kinds.ts";
+import { isThenable } from "../runtime/goroutines/goroutine.ts";
+import { returned, thrown } from "../runtime/scheduler/scheduler.ts";
+import { now } from "../runtime/time/clock.ts";
 import { checkTimeoutType } from "./timeout.ts";
 
 /** Waits on `condition` until `predicate` gives a truthy value or the time has run out. Returns its last value. */

@@ -6,12 +6,12 @@
  * - A wait that has timed out has left its queue, and no lock or value was handed to it.
  */
 
-import { requireNumber } from "../runtime/argument-kinds.ts";
-import { mustBe } from "../runtime/arguments.ts";
-import { timeOutWith } from "../runtime/cancellation/cancel.ts";
-import { setting } from "../runtime/describe.ts";
-import { asyncWaiter, fail, park } from "../runtime/scheduler.ts";
-import { CALL, VALUE, type Waiter, type WaitQueue } from "../runtime/waiter.ts";
+import { requireNumber } from "../runtime/errors/argument-kinds.ts";
+import { mustBe } from "../runtime/errors/arguments.ts";
+import { setting } from "../runtime/errors/describe.ts";
+import { asyncWaiter, fail, park } from "../runtime/scheduler/scheduler.ts";
+import { CALL, VALUE, type Waiter, type WaitQueue } from "../runtime/scheduler/waiter.ts";
+import { timeOutWith } from "../runtime/waits/cancel.ts";
 import { ValueError } from "./errors.ts";
 
 /** Reports whether `timeoutMs` means no timeout. */

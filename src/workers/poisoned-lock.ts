@@ -1,8 +1,8 @@
 /** The handles' side of poisoned locks, which is the same for every kind of lock. The steps are in sync/poison.ts. */
 
-import { requireThat } from "../runtime/argument-kinds.ts";
-import { isThenable } from "../runtime/goroutine.ts";
-import { checkKnown } from "../runtime/options.ts";
+import { requireThat } from "../runtime/errors/argument-kinds.ts";
+import { checkKnown } from "../runtime/errors/options.ts";
+import { isThenable } from "../runtime/goroutines/goroutine.ts";
 import { PoisonedLockError } from "./errors.ts";
 import type { Outcome } from "./memory/addresses.ts";
 import { ImmediateOp, locationOf, type SharedObject, wordOf } from "./shared-object.ts";

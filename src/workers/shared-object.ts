@@ -6,8 +6,8 @@
  * that may wait use sync/blocking-op.ts.
  */
 
-import { SPANS_THREADS } from "../runtime/spans-threads.ts";
-import type { WaitedOn } from "../runtime/waiter.ts";
+import type { WaitedOn } from "../runtime/scheduler/waiter.ts";
+import { SPANS_THREADS } from "../runtime/waits/spans-threads.ts";
 import type { Agent } from "./agent.ts";
 import { diedError } from "./errors.ts";
 import type { MonitorAddress, Outcome } from "./memory/addresses.ts";

@@ -1,4 +1,4 @@
-// Late wake-ups (src/runtime/wake-delay.ts) must not change what a program observes: a goroutine whose operation
+// Late wake-ups (src/runtime/scheduler/wake-delay.ts) must not change what a program observes: a goroutine whose operation
 // has completed resumes, even if the others then do nothing. The async functions here first run in lockstep
 // through a buffer, which makes the runtime delay their wake-ups.
 

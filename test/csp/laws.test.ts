@@ -16,7 +16,7 @@ import {
   trySelect,
   WaitGroup,
 } from "../../src/index.ts";
-import { randomBelow, seedRandom } from "../../src/runtime/random.ts";
+import { randomBelow, seedRandom } from "../../src/runtime/scheduler/random.ts";
 import { type Both, both, kinds, run, type T } from "../conformance/kinds.ts";
 
 /** The ways to send or receive a value. */

@@ -1,8 +1,8 @@
 // Runs a program with this package, in a simulation or on the real schedule, and returns its outcome.
 
 import { go, PanicError } from "../../src/index.ts";
-import { swapPanicHandler } from "../../src/runtime/panic.ts";
-import { isIdle } from "../../src/runtime/scheduler.ts";
+import { swapPanicHandler } from "../../src/runtime/goroutines/panic.ts";
+import { isIdle } from "../../src/runtime/scheduler/scheduler.ts";
 import { DeadlockError, simulate } from "../../src/testing/index.ts";
 import { type Outcome, panicked, settled } from "./outcome.ts";
 import { instantiate, type Kinds, type Overrides } from "./print-typescript.ts";

@@ -25,7 +25,7 @@ import {
   observe,
   warnOfLeaks,
 } from "../../src/observe/index.ts";
-import { isIdle } from "../../src/runtime/scheduler.ts";
+import { isIdle } from "../../src/runtime/scheduler/scheduler.ts";
 import { LeakError, leakCheck } from "../../src/testing/index.ts";
 import { compiledRoot } from "../compiled.ts";
 

@@ -17,7 +17,7 @@ import {
   withTimeout,
 } from "../../src/index.ts";
 import { type GoroutineInfo, type Observer, observe } from "../../src/observe/index.ts";
-import { PanicError } from "../../src/runtime/panic.ts";
+import { PanicError } from "../../src/runtime/goroutines/panic.ts";
 import { simulate } from "../../src/testing/index.ts";
 import { Thread } from "../../src/threading/index.ts";
 import { uncaught } from "../testing/uncaught.ts";

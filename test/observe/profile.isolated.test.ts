@@ -5,7 +5,7 @@ import { expect, it, onTestFinished } from "vitest";
 import * as gen from "../../src/gen.ts";
 import { chan, go, sleep } from "../../src/index.ts";
 import { type GoroutineProfile, goroutineProfile, profileText } from "../../src/observe/index.ts";
-import { clockMoved, swapClock } from "../../src/runtime/clock.ts";
+import { clockMoved, swapClock } from "../../src/runtime/time/clock.ts";
 import { simulate } from "../../src/testing/index.ts";
 
 it("a profile counts goroutines by name and wait reason, with the longest wait", async () => {

@@ -4,7 +4,7 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { folderWith } from "../temporary-folder.ts";
-import { layeringErrors, workersOrder } from "./layers.ts";
+import { layeringErrors, orders } from "./layers.ts";
 import { root, sourceFiles } from "./sources.ts";
 
 /** For each rule: sources that break it, and a part of the error. */
@@ -25,7 +25,7 @@ const violations: [rule: string, sources: Record<string, string>, error: string]
   ],
   [
     "a Raft's import of what its idiom does not export",
-    { "src/raft/csp/reply.ts": `import { park } from "../../runtime/scheduler.ts";` },
+    { "src/raft/csp/reply.ts": `import { park } from "../../runtime/scheduler/scheduler.ts";` },
     "park of",
   ],
   [
@@ -35,7 +35,7 @@ const violations: [rule: string, sources: Record<string, string>, error: string]
   ],
   [
     "a callback that the Rafts' shared code schedules",
-    { "src/raft/node/batcher.ts": `import { startTimer } from "../../runtime/clock.ts";` },
+    { "src/raft/node/batcher.ts": `import { startTimer } from "../../runtime/time/clock.ts";` },
     "startTimer of",
   ],
   [
@@ -69,6 +69,15 @@ const violations: [rule: string, sources: Record<string, string>, error: string]
     },
     "imports src/workers/agent.ts, which is higher",
   ],
+  [
+    "an import that points upwards in src/runtime",
+    {
+      "src/runtime/time/clock.ts": `import "../scheduler/waiter.ts";`,
+      "src/runtime/scheduler/waiter.ts": "",
+    },
+    "imports src/runtime/scheduler/waiter.ts, which is higher",
+  ],
+  ["a file of src/runtime without a place", { "src/runtime/thing.ts": "" }, "has no place"],
   ["a folder of src/workers without a place", { "src/workers/misc/thing.ts": "" }, "has no place"],
   ["a folder without a rule", { "src/misc/thing.ts": "" }, `no rule for "misc"`],
   [
@@ -97,10 +106,10 @@ describe("the rules of layering", () => {
     expect(layeringErrors(root)).toEqual([]);
   });
 
-  it("have the order that the README of src/workers shows", () => {
-    const readme = readFileSync(`${root}/src/workers/README.md`, "utf8");
+  it.each(Object.entries(orders))("have the order in the README of src/%s", (module, order) => {
+    const readme = readFileSync(`${root}/src/${module}/README.md`, "utf8");
     const rows = Array.from(readme.matchAll(/^\| \[`([\w.-]+)`\]/gm), ([, name]) => name);
-    expect(rows).toEqual(workersOrder);
+    expect(rows).toEqual(order);
   });
 
   it.each(violations)("forbid %s", (_, sources, error) => {

@@ -10,7 +10,7 @@ type Allowed = Readonly<Record<string, "all" | readonly string[]>>;
 
 /** Names that read a caller's signal. None of them waits. */
 const signals: Allowed = {
-  "src/runtime/cancellation/cancel.ts": ["Cancel", "CancelSignal", "signalOf"],
+  "src/runtime/waits/cancel.ts": ["Cancel", "CancelSignal", "signalOf"],
 };
 
 const SHARED = "src/raft/node/";
@@ -21,15 +21,15 @@ const allowedIn: Readonly<Record<string, Allowed>> = {
   // The shared code may read the clock, but neither park, nor wake anyone, nor schedule a callback.
   [SHARED]: {
     ...signals,
-    "src/runtime/argument-kinds.ts": "all",
-    "src/runtime/arguments.ts": "all",
-    "src/runtime/clock.ts": ["now"],
-    "src/runtime/describe.ts": "all",
-    "src/runtime/diagnostics/unreported-errors.ts": ["Failure", "noteFailure", "noteWait"],
+    "src/runtime/errors/argument-kinds.ts": "all",
+    "src/runtime/errors/arguments.ts": "all",
+    "src/runtime/time/clock.ts": ["now"],
+    "src/runtime/errors/describe.ts": "all",
+    "src/runtime/goroutines/unreported-errors.ts": ["Failure", "noteFailure", "noteWait"],
     "src/runtime/fifo.ts": "all",
-    "src/runtime/options.ts": "all",
-    "src/runtime/error-text.ts": ["fullStackOf"],
-    "src/runtime/random.ts": "all",
+    "src/runtime/errors/options.ts": "all",
+    "src/runtime/errors/error-text.ts": ["fullStackOf"],
+    "src/runtime/scheduler/random.ts": "all",
   },
 };
 

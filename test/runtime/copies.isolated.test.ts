@@ -8,10 +8,10 @@ import { Locker } from "../../src/csp/sync/locker.ts";
 import * as hereGen from "../../src/gen.ts";
 import * as here from "../../src/index.ts";
 import { PROTOCOL, VERSION } from "../../src/runtime/copies.ts";
-import { Goroutine } from "../../src/runtime/goroutine.ts";
-import { nameOf } from "../../src/runtime/live.ts";
-import { CaseWaiter, SelectWait } from "../../src/runtime/selecting.ts";
-import { Waiter, WaitQueue } from "../../src/runtime/waiter.ts";
+import { Goroutine } from "../../src/runtime/goroutines/goroutine.ts";
+import { nameOf } from "../../src/runtime/goroutines/live.ts";
+import { Waiter, WaitQueue } from "../../src/runtime/scheduler/waiter.ts";
+import { CaseWaiter, SelectWait } from "../../src/runtime/waits/selecting.ts";
 import { anotherCopy, describeBeside } from "./copies.ts";
 
 describeBeside(await anotherCopy(process.cwd()));

@@ -37,7 +37,7 @@ import {
   sleep,
   type WaitGroup,
 } from "../../src/index.ts";
-import { swapPanicHandler } from "../../src/runtime/panic.ts";
+import { swapPanicHandler } from "../../src/runtime/goroutines/panic.ts";
 import { type SimulateOptions, simulate } from "../../src/testing/index.ts";
 import { awaited, drive, isDriven, type Steps } from "./steps.ts";
 

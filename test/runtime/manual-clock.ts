@@ -1,6 +1,6 @@
 // A clock that a test moves by hand.
 
-import type { Clock, ClockTimer } from "../../src/runtime/clock.ts";
+import type { Clock, ClockTimer } from "../../src/runtime/time/clock.ts";
 
 export class ManualTimer implements ClockTimer {
   pending = true;

@@ -4,7 +4,7 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { expect, it } from "vitest";
 import { WaitGroup } from "../../src/index.ts";
-import { currentSlice, spend } from "../../src/runtime/time-slice.ts";
+import { currentSlice, spend } from "../../src/runtime/time/time-slice.ts";
 
 const blocker = new Int32Array(new SharedArrayBuffer(4));
 const firstStride = currentSlice.stride;

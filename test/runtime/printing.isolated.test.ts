@@ -6,7 +6,7 @@ import * as parallel from "goroutine-kit/parallel";
 import * as threading from "goroutine-kit/threading";
 import * as os from "goroutine-kit/threading/os";
 import { expect, it } from "vitest";
-import { nextWaitedOnId } from "../../src/runtime/diagnostics/wait-registry.ts";
+import { nextWaitedOnId } from "../../src/runtime/scheduler/wait-registry.ts";
 
 it.each([
   ["Chan", kit.chan],

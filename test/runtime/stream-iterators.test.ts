@@ -3,7 +3,7 @@
 import { subscribe, unsubscribe } from "node:diagnostics_channel";
 import { Readable } from "node:stream";
 import { expect, it, onTestFinished } from "vitest";
-import { streamOpener } from "../../src/runtime/stream-iterators.ts";
+import { streamOpener } from "../../src/runtime/waits/stream-iterators.ts";
 
 const failure = new Error("close failed");
 

@@ -90,9 +90,13 @@ it("tells the user's files from its own under a path with spaces and parentheses
   onTestFinished(() => rmSync(folder, { recursive: true }));
   for (const part of [
     "runtime",
-    "runtime/cancellation",
-    "runtime/diagnostics",
     "runtime/platform",
+    "runtime/errors",
+    "runtime/time",
+    "runtime/scheduler",
+    "runtime/goroutines",
+    "runtime/waits",
+    "runtime/diagnostics",
     "testing",
   ]) {
     const from = join(import.meta.dirname, "../../src", part);

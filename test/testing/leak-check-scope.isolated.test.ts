@@ -4,8 +4,8 @@ import { AsyncResource } from "node:async_hooks";
 import { setImmediate as turn } from "node:timers/promises";
 import { afterEach, beforeEach, describe, expect, it, onTestFinished } from "vitest";
 import { type Chan, chan, Gosched, go } from "../../src/index.ts";
-import { observed } from "../../src/runtime/diagnostics/observer.ts";
 import { asyncLocalIsCheap } from "../../src/runtime/platform/async-context.ts";
+import { observed } from "../../src/runtime/scheduler/observer.ts";
 import { type LeakCheck, LeakError, leakCheck, simulate } from "../../src/testing/index.ts";
 
 const verdictOf = (check: LeakCheck) =>

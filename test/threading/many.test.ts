@@ -1,7 +1,7 @@
 // Cancelling or draining many things takes neither a stack frame for each, nor steps that grow with their square.
 
 import { expect, it, onTestFinished, vi } from "vitest";
-import { WaitQueue } from "../../src/runtime/waiter.ts";
+import { WaitQueue } from "../../src/runtime/scheduler/waiter.ts";
 import { Barrier, Event, Future, ThreadPoolExecutor, wait } from "../../src/threading/index.ts";
 
 const COUNT = 20_000;

@@ -1,9 +1,9 @@
 // Virtual time for tests of shared objects, which a simulation refuses. It suits tests whose goroutines all run on this thread.
 
 import { setImmediate } from "node:timers/promises";
-import { clockMoved, swapClock } from "../../src/runtime/clock.ts";
-import { runQueueLength } from "../../src/runtime/runqueue.ts";
-import { currentSlice } from "../../src/runtime/time-slice.ts";
+import { runQueueLength } from "../../src/runtime/scheduler/runqueue.ts";
+import { clockMoved, swapClock } from "../../src/runtime/time/clock.ts";
+import { currentSlice } from "../../src/runtime/time/time-slice.ts";
 import { currentAgent } from "../../src/workers/index.ts";
 import { ManualClock } from "../runtime/manual-clock.ts";
 

@@ -1,8 +1,8 @@
 /** The errors for wrong arguments to the functions of this folder. They are thrown before anything was created. */
 
-import { mustBe } from "../../runtime/arguments.ts";
-import { mustBeCancel } from "../../runtime/cancellation/cancel-signal.ts";
-import { setting } from "../../runtime/describe.ts";
+import { mustBe } from "../../runtime/errors/arguments.ts";
+import { setting } from "../../runtime/errors/describe.ts";
+import { mustBeCancel } from "../../runtime/waits/cancel-signal.ts";
 
 /** A value that should be a context or an AbortSignal is neither. */
 export class NotAContextError extends TypeError {

@@ -1,7 +1,7 @@
 /** The values that work may throw to say that its context has ended. Groups and streams do not take them for failures. */
 
-import { noteCaught } from "../../runtime/diagnostics/errors-in-doubt.ts";
-import { wasTaken } from "../../runtime/diagnostics/unreported-errors.ts";
+import { noteCaught } from "../../runtime/goroutines/errors-in-doubt.ts";
+import { wasTaken } from "../../runtime/goroutines/unreported-errors.ts";
 import { causeOf } from "./cancel-context.ts";
 import type { Context } from "./context.ts";
 import { Canceled, SignalError } from "./errors.ts";

@@ -1,6 +1,6 @@
 /** The context of `withoutCancel`. It has its own file because bundlers keep an unused class that has a computed key. */
 
-import { type CancelSignal, ownCancelSignal } from "../../runtime/cancellation/cancel.ts";
+import { type CancelSignal, ownCancelSignal } from "../../runtime/waits/cancel.ts";
 import type { RecvChan } from "../chan-types.ts";
 import {
   DerivedContext,

@@ -14,12 +14,18 @@
  */
 
 import * as tsChan from "ts-chan";
-import type { Goroutine } from "../../runtime/goroutine.ts";
-import { warnOfExtra } from "../../runtime/options.ts";
+import { warnOfExtra } from "../../runtime/errors/options.ts";
+import type { Goroutine } from "../../runtime/goroutines/goroutine.ts";
 import { throwUncaught } from "../../runtime/platform/exit.ts";
-import { fail, park, ready } from "../../runtime/scheduler.ts";
-import type { CaseWaiter } from "../../runtime/selecting.ts";
-import { CALL, CALL_FAILURE, type WaitedOn, Waiter, WaitQueue } from "../../runtime/waiter.ts";
+import { fail, park, ready } from "../../runtime/scheduler/scheduler.ts";
+import {
+  CALL,
+  CALL_FAILURE,
+  type WaitedOn,
+  Waiter,
+  WaitQueue,
+} from "../../runtime/scheduler/waiter.ts";
+import type { CaseWaiter } from "../../runtime/waits/selecting.ts";
 import { Case, type CaseResult, type RecvCase, type SendCase } from "../case.ts";
 import { type Channel, isChannel } from "../chan.ts";
 import { type Chan, type Uninferred } from "../chan-types.ts";
@@ -371,8 +377,8 @@ class ForeignSend<T> extends ForeignCase<void> {
 
 /** Types that these signatures mention. A project that emits declarations needs their names. */
 
-export type { Cancel } from "../../runtime/cancellation/cancel.ts";
-export type { ChannelIterator } from "../../runtime/iterators.ts";
-export type { Parked } from "../../runtime/operation.ts";
+export type { Cancel } from "../../runtime/waits/cancel.ts";
+export type { ChannelIterator } from "../../runtime/waits/iterators.ts";
+export type { Parked } from "../../runtime/waits/operation.ts";
 export type { RecvCase, SendCase } from "../case.ts";
 export type { Chan, Received, Uninferred } from "../chan-types.ts";

@@ -1,9 +1,9 @@
 /** The errors of pipelines. All but MapError and IdleTimeoutError are thrown before anything has started. */
 
-import { mustBe, mustBeInteger } from "../../runtime/arguments.ts";
-import { describe, optionNames, setting } from "../../runtime/describe.ts";
-import { registerErrors } from "../../runtime/error-classes.ts";
-import { textOf } from "../../runtime/error-text.ts";
+import { mustBe, mustBeInteger } from "../../runtime/errors/arguments.ts";
+import { describe, optionNames, setting } from "../../runtime/errors/describe.ts";
+import { registerErrors } from "../../runtime/errors/error-classes.ts";
+import { textOf } from "../../runtime/errors/error-text.ts";
 
 /** A source is neither a channel nor iterable. */
 export class SourceError extends TypeError {

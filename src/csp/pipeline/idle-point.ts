@@ -18,10 +18,10 @@
  *   microtasks run and fires all timers that are due.
  */
 
-import { startTimer } from "../../runtime/clock.ts";
 import { afterMicrotasks, macrotask } from "../../runtime/platform/tasks.ts";
 import { sched } from "../../runtime/running.ts";
-import { isIdle } from "../../runtime/scheduler.ts";
+import { isIdle } from "../../runtime/scheduler/scheduler.ts";
+import { startTimer } from "../../runtime/time/clock.ts";
 
 /** The limits on polls. There is one poll per time slice or, in a simulation that takes steps, about one per step. */
 const MOST_SLICES = 8;

@@ -1,7 +1,7 @@
 /** The receive from a stream, as a select case and as an operation. */
 
-import type { Goroutine } from "../../runtime/goroutine.ts";
-import type { CaseWaiter } from "../../runtime/selecting.ts";
+import type { Goroutine } from "../../runtime/goroutines/goroutine.ts";
+import type { CaseWaiter } from "../../runtime/waits/selecting.ts";
 import { Case, type CaseResult } from "../case.ts";
 
 /** The part of a `Stream` (stream.ts) that its case uses. */

@@ -8,17 +8,13 @@
  * - The stream ends when `end` was called and no value is left.
  */
 
-import { signalOf } from "../../runtime/cancellation/cancel.ts";
-import {
-  type CancelSignal,
-  type Listener,
-  listenerOf,
-} from "../../runtime/cancellation/cancel-signal.ts";
-import type { Failure } from "../../runtime/diagnostics/unreported-errors.ts";
 import { Fifo } from "../../runtime/fifo.ts";
-import { operation, type Parked } from "../../runtime/operation.ts";
-import { park, ready } from "../../runtime/scheduler.ts";
-import { CALL, type WaitedOn, Waiter, WaitQueue } from "../../runtime/waiter.ts";
+import type { Failure } from "../../runtime/goroutines/unreported-errors.ts";
+import { park, ready } from "../../runtime/scheduler/scheduler.ts";
+import { CALL, type WaitedOn, Waiter, WaitQueue } from "../../runtime/scheduler/waiter.ts";
+import { signalOf } from "../../runtime/waits/cancel.ts";
+import { type CancelSignal, type Listener, listenerOf } from "../../runtime/waits/cancel-signal.ts";
+import { operation, type Parked } from "../../runtime/waits/operation.ts";
 import type { Context } from "../context/index.ts";
 import type { Output, Stream } from "./stream.ts";
 

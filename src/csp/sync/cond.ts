@@ -8,17 +8,9 @@
  *   wake goroutines only for them to block on the lock.
  */
 
-import {
-  type Cancel,
-  type CancelSignal,
-  cancelWith,
-  rejectionIfAborted,
-  signalOf,
-} from "../../runtime/cancellation/cancel.ts";
 import { BRAND, type Brand, thisCopy } from "../../runtime/copies.ts";
-import { nextWaitedOnId } from "../../runtime/diagnostics/wait-registry.ts";
-import { type Operation, operation } from "../../runtime/operation.ts";
-import { asyncWaiter, park, ready, rejected } from "../../runtime/scheduler.ts";
+import { asyncWaiter, park, ready, rejected } from "../../runtime/scheduler/scheduler.ts";
+import { nextWaitedOnId } from "../../runtime/scheduler/wait-registry.ts";
 import {
   CALL_FAILURE,
   failureOf,
@@ -28,7 +20,15 @@ import {
   type WaitedOn,
   Waiter,
   WaitQueue,
-} from "../../runtime/waiter.ts";
+} from "../../runtime/scheduler/waiter.ts";
+import {
+  type Cancel,
+  type CancelSignal,
+  cancelWith,
+  rejectionIfAborted,
+  signalOf,
+} from "../../runtime/waits/cancel.ts";
+import { type Operation, operation } from "../../runtime/waits/operation.ts";
 import { NotALockerError } from "./errors.ts";
 import { isLocker, type Locker, RELOCKING } from "./locker.ts";
 import { WAITING } from "./operations.ts";

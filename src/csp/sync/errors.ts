@@ -5,8 +5,8 @@
  * return a promise reject instead.
  */
 
-import { mustBe, mustBeInteger } from "../../runtime/arguments.ts";
-import { describe } from "../../runtime/describe.ts";
+import { mustBe, mustBeInteger } from "../../runtime/errors/arguments.ts";
+import { describe } from "../../runtime/errors/describe.ts";
 
 /** `done` or `add` would make the counter of a WaitGroup negative. */
 export class NegativeCounterError extends RangeError {

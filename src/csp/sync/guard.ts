@@ -5,7 +5,7 @@
  * of it twice would release the next holder's lock.
  */
 
-import "../../runtime/dispose.ts";
+import "../../runtime/platform/dispose.ts";
 
 /**
  * A held lock. Disposing of it unlocks: `using guard = await mutex.lock()` replaces Go's `defer mu.Unlock()`.

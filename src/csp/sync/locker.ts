@@ -10,16 +10,22 @@
  * - A waiter stores the result of its wait from the start, so handing over the lock only has to wake it.
  */
 
+import { BRAND, type Brand, nameForCopies, thisCopy } from "../../runtime/copies.ts";
+import {
+  park,
+  parkAsync,
+  postponedPromise,
+  proceed,
+  ready,
+} from "../../runtime/scheduler/scheduler.ts";
+import { VALUE, type WaitedOn, type Waiter, WaitQueue } from "../../runtime/scheduler/waiter.ts";
 import {
   type Cancel,
   cancellable,
   parkCancellable,
   rejectionIfAborted,
-} from "../../runtime/cancellation/cancel.ts";
-import { BRAND, type Brand, nameForCopies, thisCopy } from "../../runtime/copies.ts";
-import { type Operation, operation } from "../../runtime/operation.ts";
-import { park, parkAsync, postponedPromise, proceed, ready } from "../../runtime/scheduler.ts";
-import { VALUE, type WaitedOn, type Waiter, WaitQueue } from "../../runtime/waiter.ts";
+} from "../../runtime/waits/cancel.ts";
+import { type Operation, operation } from "../../runtime/waits/operation.ts";
 import { Guard } from "./guard.ts";
 import { has, LOCKING } from "./operations.ts";
 

@@ -6,11 +6,11 @@
  * - No goroutine owns it: one may lock it and another unlock it, as in Go.
  */
 
-import { firstUncancelled } from "../../runtime/cancellation/cancel.ts";
 import { printAs } from "../../runtime/diagnostics/printing.ts";
-import { nextWaitedOnId } from "../../runtime/diagnostics/wait-registry.ts";
-import { ready } from "../../runtime/scheduler.ts";
-import { type Waiter } from "../../runtime/waiter.ts";
+import { ready } from "../../runtime/scheduler/scheduler.ts";
+import { nextWaitedOnId } from "../../runtime/scheduler/wait-registry.ts";
+import { type Waiter } from "../../runtime/scheduler/waiter.ts";
+import { firstUncancelled } from "../../runtime/waits/cancel.ts";
 import { UnlockOfUnlockedMutexError } from "./errors.ts";
 import { Locker } from "./locker.ts";
 

@@ -8,7 +8,7 @@
  * The heap is not that of threading's PriorityQueue: this one removes from any place, and its comparison cannot throw.
  */
 
-import { type Waiter, WaitQueue } from "../../runtime/waiter.ts";
+import { type Waiter, WaitQueue } from "../../runtime/scheduler/waiter.ts";
 import type { Permit } from "./guard.ts";
 
 /** The value of a waiter, with its index in the heap. */

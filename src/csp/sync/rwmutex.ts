@@ -10,14 +10,14 @@
  * - Writers wait only while a writer or a reader holds the lock.
  */
 
-import { type Cancel, firstUncancelled } from "../../runtime/cancellation/cancel.ts";
-import { afterCancelBatch } from "../../runtime/cancellation/cancel-batch.ts";
-import { describeAs } from "../../runtime/describe.ts";
 import { printAs } from "../../runtime/diagnostics/printing.ts";
-import { nextWaitedOnId } from "../../runtime/diagnostics/wait-registry.ts";
-import type { Operation } from "../../runtime/operation.ts";
-import { ready } from "../../runtime/scheduler.ts";
-import { type Waiter } from "../../runtime/waiter.ts";
+import { describeAs } from "../../runtime/errors/describe.ts";
+import { ready } from "../../runtime/scheduler/scheduler.ts";
+import { nextWaitedOnId } from "../../runtime/scheduler/wait-registry.ts";
+import { type Waiter } from "../../runtime/scheduler/waiter.ts";
+import { type Cancel, firstUncancelled } from "../../runtime/waits/cancel.ts";
+import { afterCancelBatch } from "../../runtime/waits/cancel-batch.ts";
+import type { Operation } from "../../runtime/waits/operation.ts";
 import { RUnlockOfUnlockedRWMutexError, UnlockOfUnlockedRWMutexError } from "./errors.ts";
 import type { Guard } from "./guard.ts";
 import { Locker } from "./locker.ts";

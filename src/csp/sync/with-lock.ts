@@ -5,13 +5,13 @@
  * is not called.
  */
 
-import { mustBe } from "../../runtime/arguments.ts";
-import type { Cancel } from "../../runtime/cancellation/cancel.ts";
-import { setting } from "../../runtime/describe.ts";
-import type { Operation, Parked } from "../../runtime/operation.ts";
-import { checkKnown, type Known, warnOfExtra, warnOnce } from "../../runtime/options.ts";
-import { thrown } from "../../runtime/scheduler.ts";
-import { WaitQueue } from "../../runtime/waiter.ts";
+import { mustBe } from "../../runtime/errors/arguments.ts";
+import { setting } from "../../runtime/errors/describe.ts";
+import { checkKnown, type Known, warnOfExtra, warnOnce } from "../../runtime/errors/options.ts";
+import { thrown } from "../../runtime/scheduler/scheduler.ts";
+import { WaitQueue } from "../../runtime/scheduler/waiter.ts";
+import type { Cancel } from "../../runtime/waits/cancel.ts";
+import type { Operation, Parked } from "../../runtime/waits/operation.ts";
 import { NotAFunctionError } from "../errors.ts";
 import { callAsync, callSteps, steps } from "./call.ts";
 import { NotALockerError } from "./errors.ts";

@@ -4,8 +4,8 @@
  * Invariant: functions check before they start, stop or receive anything, so an error changes nothing.
  */
 
-import { mustBe } from "../../runtime/arguments.ts";
-import { setting } from "../../runtime/describe.ts";
+import { mustBe } from "../../runtime/errors/arguments.ts";
+import { setting } from "../../runtime/errors/describe.ts";
 
 /** A duration is not a number of milliseconds. Zero, negative and infinite durations are valid. */
 export class DurationError extends RangeError {

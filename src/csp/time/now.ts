@@ -11,8 +11,8 @@
  * - It never goes back, except when a test replaces `Date.now` or puts it back.
  */
 
-import { isTimeReal, skewMs, wallTime } from "../../runtime/clock.ts";
-import { warnOfArgument, warnOnce } from "../../runtime/options.ts";
+import { warnOfArgument, warnOnce } from "../../runtime/errors/options.ts";
+import { isTimeReal, skewMs, wallTime } from "../../runtime/time/clock.ts";
 
 /** A step of `now`, after a sleep of the machine or a correction of its clock. */
 interface Jump {

@@ -1,8 +1,8 @@
 /** The limits of a node. They are checked before a command is appended to the log. */
 
 import { isBytes } from "../../raft/rules/index.ts";
-import { checkInteger, mustBe } from "../../runtime/arguments.ts";
-import { setting } from "../../runtime/describe.ts";
+import { checkInteger, mustBe } from "../../runtime/errors/arguments.ts";
+import { setting } from "../../runtime/errors/describe.ts";
 import { KvInputError } from "./errors.ts";
 import { consistencies, type KvConsistency } from "./protocol.ts";
 import { byteOrderMark, type Condition, type Operation } from "./store/commands.ts";

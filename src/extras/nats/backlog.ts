@@ -12,8 +12,8 @@
  */
 
 import { sleep } from "../../csp/time/index.ts";
-import type { Cancel } from "../../runtime/cancellation/cancel.ts";
-import { now } from "../../runtime/clock.ts";
+import { now } from "../../runtime/time/clock.ts";
+import type { Cancel } from "../../runtime/waits/cancel.ts";
 import { awaitUntil } from "./waiting.ts";
 
 /** The part of a stream's state that is needed here. */

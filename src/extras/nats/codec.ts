@@ -1,8 +1,8 @@
 /** Codecs, which convert the values of a queue to bytes, and schemas, which validate them. */
 
-import { requireThat } from "../../runtime/argument-kinds.ts";
-import { mustBe } from "../../runtime/arguments.ts";
-import { describe } from "../../runtime/describe.ts";
+import { requireThat } from "../../runtime/errors/argument-kinds.ts";
+import { mustBe } from "../../runtime/errors/arguments.ts";
+import { describe } from "../../runtime/errors/describe.ts";
 import { InvalidValueError } from "./errors.ts";
 
 /** Converts values to bytes and back. Errors of either function are passed on to the caller. */

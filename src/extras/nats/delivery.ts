@@ -9,8 +9,8 @@
  */
 
 import { headers, type Msg, type MsgHdrs } from "@nats-io/transport-node";
-import { warnOfTypes } from "../../runtime/argument-kinds.ts";
-import type { Cancel } from "../../runtime/cancellation/cancel.ts";
+import { warnOfTypes } from "../../runtime/errors/argument-kinds.ts";
+import type { Cancel } from "../../runtime/waits/cancel.ts";
 import type { Refunds } from "./refunds.ts";
 import { isFull } from "./refusals.ts";
 import { awaitUntil } from "./waiting.ts";

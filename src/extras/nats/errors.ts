@@ -1,7 +1,7 @@
 /** The errors of queues and leases on NATS. */
 
-import { mustBe } from "../../runtime/arguments.ts";
-import { setting } from "../../runtime/describe.ts";
+import { mustBe } from "../../runtime/errors/arguments.ts";
+import { setting } from "../../runtime/errors/describe.ts";
 import { whyUnsafe } from "./versions.ts";
 
 /** The name of a queue, a bucket or a lease is not valid. */

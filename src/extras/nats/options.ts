@@ -1,8 +1,8 @@
 /** Checks names and options before anything is sent to a server. */
 
-import { hasMethod } from "../../runtime/argument-kinds.ts";
-import { isInteger } from "../../runtime/arguments.ts";
-import { describe } from "../../runtime/describe.ts";
+import { hasMethod } from "../../runtime/errors/argument-kinds.ts";
+import { isInteger } from "../../runtime/errors/arguments.ts";
+import { describe } from "../../runtime/errors/describe.ts";
 import { NameError, OptionError } from "./errors.ts";
 
 /** A stream is also a folder on the server, so its name must not be longer than a file name. */

@@ -4,8 +4,8 @@ import { type JetStreamClient, jetstream } from "@nats-io/jetstream";
 import type { NatsConnection } from "@nats-io/transport-node";
 import { chan } from "../../csp/chan.ts";
 import { sleep } from "../../csp/time/index.ts";
-import { type Cancel, signalOf } from "../../runtime/cancellation/cancel.ts";
-import { thrown } from "../../runtime/scheduler.ts";
+import { thrown } from "../../runtime/scheduler/scheduler.ts";
+import { type Cancel, signalOf } from "../../runtime/waits/cancel.ts";
 import { isClosed, isNoResponders, isTransient, reasonOf } from "./refusals.ts";
 
 /**

@@ -1,7 +1,7 @@
 /** The requests in progress other than proposals and membership changes, each kind with the callers that wait for it. */
 
-import { setting } from "../../runtime/describe.ts";
-import { warnOfArgument } from "../../runtime/options.ts";
+import { setting } from "../../runtime/errors/describe.ts";
+import { warnOfArgument } from "../../runtime/errors/options.ts";
 import {
   type Effects,
   forgetRead,

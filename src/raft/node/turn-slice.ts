@@ -7,7 +7,7 @@
  * Invariant: a slice ends with the step that uses up its time. Only in such a flood can up to seven more follow.
  */
 
-import { now } from "../../runtime/clock.ts";
+import { now } from "../../runtime/time/clock.ts";
 import { MAX_SLICE_MS } from "../storage/work-slice.ts";
 
 const PERIOD_MS = 10;

@@ -8,16 +8,12 @@
  * Invariant: the wait lasts at most two iterations of the event loop, however busy that is.
  */
 
-import {
-  type Cancel,
-  parkCancellable,
-  rejectionIfAborted,
-} from "../../runtime/cancellation/cancel.ts";
-import { startTimer } from "../../runtime/clock.ts";
 import { afterMicrotasks, macrotask } from "../../runtime/platform/tasks.ts";
 import { sched } from "../../runtime/running.ts";
-import { isIdle, ready } from "../../runtime/scheduler.ts";
-import { VALUE, WaitQueue } from "../../runtime/waiter.ts";
+import { isIdle, ready } from "../../runtime/scheduler/scheduler.ts";
+import { VALUE, WaitQueue } from "../../runtime/scheduler/waiter.ts";
+import { startTimer } from "../../runtime/time/clock.ts";
+import { type Cancel, parkCancellable, rejectionIfAborted } from "../../runtime/waits/cancel.ts";
 
 /** The duration of the yield in a simulation. */
 const SIMULATED_YIELD_MS = 0.01;

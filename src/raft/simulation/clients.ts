@@ -5,7 +5,7 @@
  * Invariant: a write whose outcome is uncertain remains in the history without an answer.
  */
 
-import { randomBelow, randomUnit } from "../../runtime/random.ts";
+import { randomBelow, randomUnit } from "../../runtime/scheduler/random.ts";
 import { NotRunningError, OutcomeUnknownError, ReadAbandonedError } from "../node/errors.ts";
 import type { ReadConsistency } from "../node/node.ts";
 import { currentConfiguration, type NodeId, RefusedError } from "../rules/index.ts";

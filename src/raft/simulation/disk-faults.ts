@@ -5,7 +5,7 @@
  * rules/election). Beyond those, no node could tell what has happened.
  */
 
-import { randomBelow } from "../../runtime/random.ts";
+import { randomBelow } from "../../runtime/scheduler/random.ts";
 import { DAMAGED } from "../rules/durability.ts";
 import {
   BrokenSafetyError,

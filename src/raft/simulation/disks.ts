@@ -8,7 +8,7 @@
  * - Only one storage is open on a disk at a time. A storage that has crashed never touches the disk again.
  */
 
-import { randomBelow } from "../../runtime/random.ts";
+import { randomBelow } from "../../runtime/scheduler/random.ts";
 import type { Chunk, Recovered, SnapshotDescription, Write } from "../rules/index.ts";
 import { DiskStorage } from "../storage/disk.ts";
 import { StorageGoneError } from "../storage/errors.ts";

@@ -1,6 +1,6 @@
 /** Random choices from a list, which the seed of the simulation determines. */
 
-import { randomBelow } from "../../runtime/random.ts";
+import { randomBelow } from "../../runtime/scheduler/random.ts";
 
 export function pick<T>(values: readonly T[]): T {
   return values[randomBelow(values.length)] as T;

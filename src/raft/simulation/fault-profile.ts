@@ -6,7 +6,7 @@
  * Invariant: a profile depends on the random source only, so a seed determines it.
  */
 
-import { randomBelow, randomUnit } from "../../runtime/random.ts";
+import { randomBelow, randomUnit } from "../../runtime/scheduler/random.ts";
 import type { NetworkFaults } from "../transport/memory.ts";
 import type { ClientLoad } from "./clients.ts";
 import type { ClusterOptions } from "./cluster.ts";

@@ -18,7 +18,7 @@
  *   advantage.
  */
 
-import { hasMethod, requireThat } from "../../runtime/argument-kinds.ts";
+import { hasMethod, requireThat } from "../../runtime/errors/argument-kinds.ts";
 import { type Call, describeOperation, type Operation } from "./history.ts";
 import { checkByValues } from "./write-order.ts";
 

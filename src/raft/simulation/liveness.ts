@@ -9,7 +9,7 @@
  *   as long as the log, the windows and the links dictate.
  */
 
-import { spawn } from "../../runtime/goroutine.ts";
+import { spawn } from "../../runtime/goroutines/goroutine.ts";
 import { ReadAbandonedError } from "../node/errors.ts";
 import type { RaftNode } from "../node/node.ts";
 import { lastIndex, type NodeId, type Raft } from "../rules/index.ts";

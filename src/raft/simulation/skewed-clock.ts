@@ -4,8 +4,8 @@
  * Invariant: the rates of two clocks with the same drift bound differ at most by that factor.
  */
 
-import { now } from "../../runtime/clock.ts";
-import { randomUnit } from "../../runtime/random.ts";
+import { randomUnit } from "../../runtime/scheduler/random.ts";
+import { now } from "../../runtime/time/clock.ts";
 import type { NodeClock } from "../node/options.ts";
 
 /** The maximum initial difference between two clocks, which exceeds every timeout. */

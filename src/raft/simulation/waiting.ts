@@ -3,11 +3,11 @@
  * implementations of Raft equally.
  */
 
-import { type ClockTimer, startTimer } from "../../runtime/clock.ts";
-import { spawn } from "../../runtime/goroutine.ts";
-import { randomUnit } from "../../runtime/random.ts";
-import { parkAsync, ready } from "../../runtime/scheduler.ts";
-import { VALUE, type WaitedOn, WaitQueue } from "../../runtime/waiter.ts";
+import { spawn } from "../../runtime/goroutines/goroutine.ts";
+import { randomUnit } from "../../runtime/scheduler/random.ts";
+import { parkAsync, ready } from "../../runtime/scheduler/scheduler.ts";
+import { VALUE, type WaitedOn, WaitQueue } from "../../runtime/scheduler/waiter.ts";
+import { type ClockTimer, startTimer } from "../../runtime/time/clock.ts";
 
 const nothing: WaitedOn = { describe: () => "" };
 

@@ -4,7 +4,7 @@
  * Invariant: the results share no memory with the arguments.
  */
 
-import { describe } from "../../runtime/describe.ts";
+import { describe } from "../../runtime/errors/describe.ts";
 import { isBytes } from "../rules/index.ts";
 import type { StateBytes } from "./storage.ts";
 

@@ -1,8 +1,8 @@
 /** The options of the log on disk. */
 
-import { hasMethod, requireOptions, warnOfTypes } from "../../runtime/argument-kinds.ts";
-import { checkInteger } from "../../runtime/arguments.ts";
-import { warnOfArgument } from "../../runtime/options.ts";
+import { hasMethod, requireOptions, warnOfTypes } from "../../runtime/errors/argument-kinds.ts";
+import { checkInteger } from "../../runtime/errors/arguments.ts";
+import { warnOfArgument } from "../../runtime/errors/options.ts";
 import { type NodeId, OptionError, withDefaults } from "../rules/index.ts";
 import type { TornTail } from "./recovery.ts";
 

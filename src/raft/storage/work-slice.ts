@@ -3,10 +3,10 @@
  * simulation, which cannot wait for the real event loop, there is only one slice.
  */
 
-import { now } from "../../runtime/clock.ts";
 import { Fifo } from "../../runtime/fifo.ts";
 import { macrotask } from "../../runtime/platform/tasks.ts";
 import { sched } from "../../runtime/running.ts";
+import { now } from "../../runtime/time/clock.ts";
 
 export const MAX_SLICE_MS = 5;
 

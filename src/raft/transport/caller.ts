@@ -7,7 +7,7 @@
  *   is measured in unanswered pings, so a node that was suspended for a while does not blame the others.
  */
 
-import { type ClockTimer, startTimer } from "../../runtime/clock.ts";
+import { type ClockTimer, startTimer } from "../../runtime/time/clock.ts";
 import type { Address } from "./address.ts";
 import { FramedStream } from "./framed-stream.ts";
 import { type Hello, helloReplyOf, valueOfHello } from "./handshake.ts";

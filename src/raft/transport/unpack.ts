@@ -8,7 +8,7 @@
  * - Decoding takes time and memory in proportion to the size of the input, whatever lengths that claims.
  */
 
-import { mustBeInteger } from "../../runtime/arguments.ts";
+import { mustBeInteger } from "../../runtime/errors/arguments.ts";
 import { isBytes } from "../rules/index.ts";
 import { FrameError } from "./errors.ts";
 

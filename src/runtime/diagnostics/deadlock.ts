@@ -6,11 +6,11 @@
  * - It is written exactly once. If the process exits before the stacks are found, it is written without them.
  */
 
-import { liveGoroutines } from "../live.ts";
+import { liveGoroutines } from "../goroutines/live.ts";
 import { exit, onExitFirst } from "../platform/exit.ts";
 import { writeReport } from "../platform/output.ts";
 import { afterMicrotasks } from "../platform/tasks.ts";
-import { otherThreads } from "../threads.ts";
+import { otherThreads } from "../platform/threads.ts";
 import { asDeadlocked, parkedWaits, type Snapshot, snapshot, snapshotOf } from "./report.ts";
 import { locatedSnapshot, stacksReport } from "./stacks.ts";
 import { locateWaits } from "./wait-stacks.ts";

@@ -6,10 +6,10 @@
  * - The report grows with the number of distinct stacks, not with that of goroutines or waits.
  */
 
-import { liveGoroutines } from "../live.ts";
+import { liveGoroutines } from "../goroutines/live.ts";
 import { afterMicrotasks } from "../platform/tasks.ts";
 import { sched } from "../running.ts";
-import { returned } from "../scheduler.ts";
+import { returned } from "../scheduler/scheduler.ts";
 import {
   blocksOf,
   type GoroutineState,

@@ -3,12 +3,12 @@
  * stack takes microseconds and following async functions doubles the cost of an await on Node 20 and 22.
  */
 
-import { callerStack, recordStarts } from "../panic.ts";
+import { callerStack, recordStarts } from "../goroutines/panic.ts";
 import { asyncLocal } from "../platform/async-context.ts";
 import { environment } from "../platform/host.ts";
 import { followGoroutines, sched } from "../running.ts";
-import type { AnyGoroutine, Waiter } from "../waiter.ts";
-import { addObserver, type Wait } from "./observer.ts";
+import { addObserver, type Wait } from "../scheduler/observer.ts";
+import type { AnyGoroutine, Waiter } from "../scheduler/waiter.ts";
 
 let waitStacks: WeakMap<Waiter, string> | null = null;
 

@@ -3,8 +3,8 @@
  * One inside an argument does not, because the call may only need the data around it.
  */
 
-import { describe } from "../../runtime/describe.ts";
-import { warnOnce } from "../../runtime/options.ts";
+import { describe } from "../../runtime/errors/describe.ts";
+import { warnOnce } from "../../runtime/errors/options.ts";
 import { currentAgent, newSlot, putArguments } from "../../workers/index.ts";
 import { wasCopiedAsData } from "../../workers/wire/refusal.ts";
 import { Barrier } from "../barrier.ts";

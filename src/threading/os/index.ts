@@ -3,7 +3,7 @@
  * asynchronously, as in `goroutine-kit/threading`; those named `...Sync` block their thread instead.
  */
 
-export { isMainThread } from "../../runtime/threads.ts";
+export { isMainThread } from "../../runtime/platform/threads.ts";
 export {
   CannotCrossError,
   MustNotBlockError,

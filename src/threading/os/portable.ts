@@ -9,7 +9,7 @@
  *   start more, without end. Python refuses this too when it spawns processes.
  */
 
-import { warnOfExtra } from "../../runtime/options.ts";
+import { warnOfExtra } from "../../runtime/errors/options.ts";
 import type { CheckedWith } from "../../workers/crossable.ts";
 import { declare, find, type Place, type PortableFunction } from "../../workers/index.ts";
 import { RuntimeError } from "../errors.ts";

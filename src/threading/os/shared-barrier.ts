@@ -7,10 +7,10 @@
  * - A broken barrier stays broken until it is reset. If a thread dies while it waits, the barrier breaks.
  */
 
-import { checkInteger } from "../../runtime/arguments.ts";
-import { describe } from "../../runtime/describe.ts";
 import { printWithFields } from "../../runtime/diagnostics/printing.ts";
-import { WaitQueue } from "../../runtime/waiter.ts";
+import { checkInteger } from "../../runtime/errors/arguments.ts";
+import { describe } from "../../runtime/errors/describe.ts";
+import { WaitQueue } from "../../runtime/scheduler/waiter.ts";
 import {
   BlockingOp,
   barrier,

@@ -7,14 +7,14 @@
  * - The condition refers to its lock, and the two are sent to other threads together.
  */
 
-import { requireThat } from "../../runtime/argument-kinds.ts";
-import { mustBe } from "../../runtime/arguments.ts";
-import { now } from "../../runtime/clock.ts";
-import { setting } from "../../runtime/describe.ts";
 import { printWithFields } from "../../runtime/diagnostics/printing.ts";
-import { warnOfArgument } from "../../runtime/options.ts";
-import { thrown } from "../../runtime/scheduler.ts";
-import { WaitQueue } from "../../runtime/waiter.ts";
+import { requireThat } from "../../runtime/errors/argument-kinds.ts";
+import { mustBe } from "../../runtime/errors/arguments.ts";
+import { setting } from "../../runtime/errors/describe.ts";
+import { warnOfArgument } from "../../runtime/errors/options.ts";
+import { thrown } from "../../runtime/scheduler/scheduler.ts";
+import { WaitQueue } from "../../runtime/scheduler/waiter.ts";
+import { now } from "../../runtime/time/clock.ts";
 import {
   BlockingOp,
   condition,

@@ -9,8 +9,8 @@
  */
 
 import { printWithFields } from "../../runtime/diagnostics/printing.ts";
-import { refuseExtra } from "../../runtime/options.ts";
-import { WaitQueue } from "../../runtime/waiter.ts";
+import { refuseExtra } from "../../runtime/errors/options.ts";
+import { WaitQueue } from "../../runtime/scheduler/waiter.ts";
 import {
   BlockingOp,
   counter,

@@ -3,8 +3,8 @@
  */
 
 import { printAs } from "../../runtime/diagnostics/printing.ts";
-import { thrown } from "../../runtime/scheduler.ts";
-import { WaitQueue } from "../../runtime/waiter.ts";
+import { thrown } from "../../runtime/scheduler/scheduler.ts";
+import { WaitQueue } from "../../runtime/scheduler/waiter.ts";
 import {
   BlockingOp,
   checkAdmitted,

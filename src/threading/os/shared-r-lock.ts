@@ -7,7 +7,7 @@
  *   has a cost, once a lock is made or received.
  */
 
-import { keepCallsApart } from "../../runtime/concurrent-calls.ts";
+import { keepCallsApart } from "../../runtime/goroutines/concurrent-calls.ts";
 import { asyncLocalIsCheap } from "../../runtime/platform/async-context.ts";
 import {
   KIND,

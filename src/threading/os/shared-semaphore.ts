@@ -10,7 +10,7 @@
  */
 
 import { printAs } from "../../runtime/diagnostics/printing.ts";
-import { WaitQueue } from "../../runtime/waiter.ts";
+import { WaitQueue } from "../../runtime/scheduler/waiter.ts";
 import {
   BlockingOp,
   DONE,

@@ -6,8 +6,8 @@
  * - All comparisons are made before anything is moved, so a comparison that throws changes nothing.
  */
 
-import { requireFunction } from "../../runtime/argument-kinds.ts";
-import { warnOfArgument } from "../../runtime/options.ts";
+import { requireFunction } from "../../runtime/errors/argument-kinds.ts";
+import { warnOfArgument } from "../../runtime/errors/options.ts";
 import { NotComparableError } from "../errors.ts";
 import { Queue } from "./queue.ts";
 

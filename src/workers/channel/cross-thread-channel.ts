@@ -1,7 +1,7 @@
 /** The public face of a shared channel. Its class (shared-channel.ts) has further members, for selects and batches. */
 
-import type { Cancel } from "../../runtime/cancellation/cancel.ts";
-import type { ChannelIterator } from "../../runtime/iterators.ts";
+import type { Cancel } from "../../runtime/waits/cancel.ts";
+import type { ChannelIterator } from "../../runtime/waits/iterators.ts";
 import type { Handle } from "../wire/handles.ts";
 
 /** The outcome of a receive. `ok` is false once the channel is closed and drained. */

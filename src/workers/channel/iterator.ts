@@ -1,7 +1,7 @@
 /** `for await` over a shared channel. */
 
-import { type ChannelIterator, END } from "../../runtime/iterators.ts";
-import { returned } from "../../runtime/scheduler.ts";
+import { returned } from "../../runtime/scheduler/scheduler.ts";
+import { type ChannelIterator, END } from "../../runtime/waits/iterators.ts";
 
 type Step<T> = IteratorResult<T, undefined>;
 type End<T> = (result: () => Step<T>) => void;

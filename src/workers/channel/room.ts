@@ -3,10 +3,10 @@
  * some abandoned channels, which can take seconds with a large heap. So an awaited send waits, as a call does.
  */
 
-import { type Cancel, rejectionIfAborted } from "../../runtime/cancellation/cancel.ts";
-import { SendOnClosedError } from "../../runtime/channel-errors.ts";
-import { monotonicMs } from "../../runtime/clock.ts";
+import { SendOnClosedError } from "../../runtime/errors/channel-errors.ts";
 import { realTimer } from "../../runtime/platform/host.ts";
+import { monotonicMs } from "../../runtime/time/clock.ts";
+import { type Cancel, rejectionIfAborted } from "../../runtime/waits/cancel.ts";
 import type { Agent } from "../agent.ts";
 import { isTemporary, type SharedMemoryError } from "../errors.ts";
 import type { WaiterAddress } from "../memory/addresses.ts";

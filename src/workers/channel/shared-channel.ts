@@ -12,18 +12,18 @@
  * - A waiting operation refers to the handle, so the channel exists as long as anybody waits on it.
  */
 
-import { warnOfCancel } from "../../runtime/argument-kinds.ts";
-import { type Cancel, rejectionIfAborted } from "../../runtime/cancellation/cancel.ts";
-import { NotACancelError } from "../../runtime/cancellation/cancel-signal.ts";
+import { warnOfCancel } from "../../runtime/errors/argument-kinds.ts";
 import {
   CapacityError,
   CloseOfClosedError,
   SendOnClosedError,
-} from "../../runtime/channel-errors.ts";
-import { type ChannelIterator, iterateUntil } from "../../runtime/iterators.ts";
-import { rejected } from "../../runtime/scheduler.ts";
-import { SPANS_THREADS } from "../../runtime/spans-threads.ts";
-import { type WaitedOn, WaitQueue } from "../../runtime/waiter.ts";
+} from "../../runtime/errors/channel-errors.ts";
+import { rejected } from "../../runtime/scheduler/scheduler.ts";
+import { type WaitedOn, WaitQueue } from "../../runtime/scheduler/waiter.ts";
+import { type Cancel, rejectionIfAborted } from "../../runtime/waits/cancel.ts";
+import { NotACancelError } from "../../runtime/waits/cancel-signal.ts";
+import { type ChannelIterator, iterateUntil } from "../../runtime/waits/iterators.ts";
+import { SPANS_THREADS } from "../../runtime/waits/spans-threads.ts";
 import type { Agent } from "../agent.ts";
 import { diedError, isTemporary } from "../errors.ts";
 import type { ChannelAddress, Outcome, WaiterAddress } from "../memory/addresses.ts";

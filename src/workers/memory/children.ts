@@ -6,7 +6,7 @@
  * Invariant: a thread's children have all ended by the time that it has ended.
  */
 
-import { realMs } from "../../runtime/time-slice.ts";
+import { realMs } from "../../runtime/time/time-slice.ts";
 import { isDead, markDead, parentOf } from "./thread-records.ts";
 
 /** A thread, as seen by the one that has started it. */

@@ -11,7 +11,7 @@
  * and a new thread does not mistake the memory that is already in use for growth.
  */
 
-import { monotonicMs } from "../../runtime/clock.ts";
+import { monotonicMs } from "../../runtime/time/clock.ts";
 
 const KIB = 1024;
 const MIN_STEP = 2 ** 24;

@@ -9,7 +9,7 @@
 
 import { realTimer } from "../../runtime/platform/host.ts";
 import { macrotask } from "../../runtime/platform/tasks.ts";
-import { isMainThread } from "../../runtime/threads.ts";
+import { isMainThread } from "../../runtime/platform/threads.ts";
 import { node } from "./node.ts";
 
 // Fake timers keep nothing alive, and other threads run in real time.

@@ -12,7 +12,7 @@
  *   gate (memory/gate.ts) while it has one in hand.
  */
 
-import type { WaitQueue } from "../../runtime/waiter.ts";
+import type { WaitQueue } from "../../runtime/scheduler/waiter.ts";
 import type { RecordAddress, WaiterAddress } from "../memory/addresses.ts";
 import { recoverChildren } from "../memory/children.ts";
 import { enterGate, haltIfClosed, holdGate, leaveGate, releaseGate } from "../memory/gate.ts";

@@ -19,7 +19,7 @@ import {
   withCancel,
   withValue,
 } from "../../../src/index.ts";
-import { occupiedQueues } from "../../../src/runtime/waiter.ts";
+import { occupiedQueues } from "../../../src/runtime/scheduler/waiter.ts";
 import { collectGarbage } from "../../runtime/garbage.ts";
 import { SEED } from "../../seed.ts";
 import { Wrapped } from "./wrapped.ts";

@@ -15,7 +15,7 @@ import {
   withCancel,
   withTimeout,
 } from "../../../src/index.ts";
-import { signalOf } from "../../../src/runtime/cancellation/cancel.ts";
+import { signalOf } from "../../../src/runtime/waits/cancel.ts";
 import { collectGarbage } from "../../runtime/garbage.ts";
 
 async function isCollected(ref: WeakRef<object>): Promise<boolean> {

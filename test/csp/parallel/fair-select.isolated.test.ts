@@ -7,7 +7,7 @@ import * as gen from "goroutine-kit/gen";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { sharedChan } from "../../../src/csp/parallel/index.ts";
 import { SharedReceive, SharedSend } from "../../../src/csp/parallel/shared/cases.ts";
-import { swapChooser } from "../../../src/runtime/random.ts";
+import { swapChooser } from "../../../src/runtime/scheduler/random.ts";
 
 /** Runs `trial` for every sequence of random choices, and returns the probability of each result. */
 async function oddsOf(trial: () => Promise<string | undefined>): Promise<Record<string, number>> {

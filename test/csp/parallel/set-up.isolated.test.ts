@@ -15,7 +15,7 @@ import {
   WorkerDiedError,
 } from "../../../src/csp/parallel/index.ts";
 import { chan, go } from "../../../src/index.ts";
-import { swapPanicHandler } from "../../../src/runtime/panic.ts";
+import { swapPanicHandler } from "../../../src/runtime/goroutines/panic.ts";
 import { late } from "./late-module.ts";
 import { act, stay } from "./scheduling-functions.ts";
 import { crashLater, type Database, query, report, rows } from "./set-up-module.ts";

@@ -26,7 +26,7 @@ import {
   withCancel,
   withTimeout,
 } from "../../../src/index.ts";
-import { now as monotonicMs } from "../../../src/runtime/clock.ts";
+import { now as monotonicMs } from "../../../src/runtime/time/clock.ts";
 import { explore, randomBelow, simulate } from "../../../src/testing/index.ts";
 import { inGenerator } from "./consumers.ts";
 

@@ -13,7 +13,7 @@ import {
   sleep,
   withTimeout,
 } from "../../../src/index.ts";
-import { type Clock, swapClock } from "../../../src/runtime/clock.ts";
+import { type Clock, swapClock } from "../../../src/runtime/time/clock.ts";
 import { ManualClock, type ManualTimer } from "../../runtime/manual-clock.ts";
 
 let clock: ManualClock;

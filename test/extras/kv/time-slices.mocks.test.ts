@@ -15,8 +15,8 @@ import { bothRafts } from "../../raft/both-rafts.ts";
 import { ServerCluster } from "./servers.ts";
 
 const clock = vi.hoisted(() => ({ stoppedMs: null as number | null }));
-vi.mock("../../../src/runtime/clock.ts", async (original) => {
-  const real = await original<typeof import("../../../src/runtime/clock.ts")>();
+vi.mock("../../../src/runtime/time/clock.ts", async (original) => {
+  const real = await original<typeof import("../../../src/runtime/time/clock.ts")>();
   return { ...real, now: () => clock.stoppedMs ?? real.now() };
 });
 

@@ -10,9 +10,9 @@ import type { MemoryDisk } from "../../../src/raft/storage/memory.ts";
 import { recordBytes } from "../../../src/raft/storage/record.ts";
 import { type NetworkFaults, reliableNetwork } from "../../../src/raft/transport/memory.ts";
 import { weightOf } from "../../../src/raft/transport/message-frames.ts";
-import { now } from "../../../src/runtime/clock.ts";
-import { spawn } from "../../../src/runtime/goroutine.ts";
-import { randomBelow } from "../../../src/runtime/random.ts";
+import { spawn } from "../../../src/runtime/goroutines/goroutine.ts";
+import { randomBelow } from "../../../src/runtime/scheduler/random.ts";
+import { now } from "../../../src/runtime/time/clock.ts";
 
 /** The time limit for electing a leader. */
 const ELECTION_BUDGET_MS = 5_000;

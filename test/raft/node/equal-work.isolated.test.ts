@@ -7,7 +7,7 @@ import { observe } from "../../../src/observe/index.ts";
 import { configurationOf, type NodeOptions, type RaftNode } from "../../../src/raft/node/index.ts";
 import { MemoryDisk, MemoryStorage } from "../../../src/raft/storage/memory.ts";
 import { MemoryNetwork, reliableNetwork } from "../../../src/raft/transport/memory.ts";
-import { sliceClockMs } from "../../../src/runtime/time-slice.ts";
+import { sliceClockMs } from "../../../src/runtime/time/time-slice.ts";
 import { bothRafts, type NewNode } from "../both-rafts.ts";
 
 // A time slice ends after a real millisecond, so a busy machine would split batches at random. The runtime captures this

@@ -4,7 +4,7 @@ import { expect, it, onTestFinished } from "vitest";
 import { configurationOf } from "../../../src/raft/node/index.ts";
 import { MemoryDisk, MemoryStorage } from "../../../src/raft/storage/index.ts";
 import { MemoryNetwork } from "../../../src/raft/transport/index.ts";
-import { randomState, restoreRandom, seedRandom } from "../../../src/runtime/random.ts";
+import { randomState, restoreRandom, seedRandom } from "../../../src/runtime/scheduler/random.ts";
 import { simulate } from "../../../src/testing/index.ts";
 import { bothRafts, type NewNode } from "../both-rafts.ts";
 

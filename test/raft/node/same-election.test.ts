@@ -4,7 +4,7 @@
 import { expect, it } from "vitest";
 import { Cluster } from "../../../src/raft/simulation/index.ts";
 import { reliableNetwork } from "../../../src/raft/transport/memory.ts";
-import { now } from "../../../src/runtime/clock.ts";
+import { now } from "../../../src/runtime/time/clock.ts";
 import { simulate } from "../abandoning.ts";
 import { bothRafts, type NewNode } from "../both-rafts.ts";
 

@@ -4,7 +4,7 @@ import { describe, expect, it } from "vitest";
 import { sleep } from "../../../src/index.ts";
 import { Cluster, type ClusterOptions, encodeCommand } from "../../../src/raft/simulation/index.ts";
 import { LastingFaults } from "../../../src/raft/simulation/lasting-faults.ts";
-import { now } from "../../../src/runtime/clock.ts";
+import { now } from "../../../src/runtime/time/clock.ts";
 import { simulate } from "../../../src/testing/index.ts";
 import { bothRafts } from "../both-rafts.ts";
 

@@ -4,7 +4,7 @@ import { describe, expect, it } from "vitest";
 import { sleep } from "../../../src/index.ts";
 import type { MembershipChange, RaftNode } from "../../../src/raft/node/index.ts";
 import type { Message } from "../../../src/raft/rules/index.ts";
-import { now } from "../../../src/runtime/clock.ts";
+import { now } from "../../../src/runtime/time/clock.ts";
 import { simulate } from "../abandoning.ts";
 import { bothRafts, type NewNode } from "../both-rafts.ts";
 import { altered, HEARTBEAT_MS, startTrio } from "./trio.ts";

@@ -4,7 +4,7 @@
 import { Cluster, encodeCommand } from "../../../src/raft/simulation/index.ts";
 import { pause } from "../../../src/raft/simulation/waiting.ts";
 import { reliableNetwork } from "../../../src/raft/transport/index.ts";
-import { now } from "../../../src/runtime/clock.ts";
+import { now } from "../../../src/runtime/time/clock.ts";
 import { simulate } from "../../../src/testing/index.ts";
 import type { NewNode } from "../both-rafts.ts";
 

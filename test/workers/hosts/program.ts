@@ -145,7 +145,7 @@ for (const [name, check] of Object.entries(checks)) {
   outcomes[name] = await Promise.race([check().then(() => "ok", String), limit]);
   if (outcomes[name] !== "hangs") continue;
   // A hang may be too rare to repeat, so record all that could explain it.
-  const { otherThreads } = await import("../../../src/runtime/threads.ts");
+  const { otherThreads } = await import("../../../src/runtime/platform/threads.ts");
   writeSync(2, [...events, ...otherThreads.reports(false)].join("\n"));
   break;
 }

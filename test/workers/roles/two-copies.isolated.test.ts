@@ -2,7 +2,7 @@
 // @module-tag slow-platform
 
 import { expect, it, onTestFinished, vi } from "vitest";
-import { START_DATA } from "../../../src/runtime/threads.ts";
+import { START_DATA } from "../../../src/runtime/platform/threads.ts";
 import { role } from "../../../src/workers/threads/role.ts";
 import { runModule } from "../../conformance/process.ts";
 

@@ -13,9 +13,9 @@
  * - A worker that has other modules outlives the outage, with their streams, timers and variables.
  */
 
-import { monotonicMs } from "../../../runtime/clock.ts";
 import { Fifo } from "../../../runtime/fifo.ts";
 import { macrotask } from "../../../runtime/platform/tasks.ts";
+import { monotonicMs } from "../../../runtime/time/clock.ts";
 import { type CallEnd, copyOfThrown, type HostEnd } from "../../../workers/index.ts";
 import { ImportLimits } from "./import-limits.ts";
 import { died, diedRetrying, reportFailedImport } from "./lost-workers.ts";

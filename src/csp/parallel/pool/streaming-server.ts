@@ -4,8 +4,8 @@
  * Invariant: however the caller goes away, a generator whose worker lives gets to run its `finally` blocks.
  */
 
-import { CloseOfClosedError, SendOnClosedError } from "../../../runtime/channel-errors.ts";
-import { END } from "../../../runtime/iterators.ts";
+import { CloseOfClosedError, SendOnClosedError } from "../../../runtime/errors/channel-errors.ts";
+import { END } from "../../../runtime/waits/iterators.ts";
 import { type PackedError, unpackError, WorkerDiedError } from "../../../workers/index.ts";
 import type { SharedChan } from "../shared/chan-handle.ts";
 import type { SharedMutex } from "../shared/mutex.ts";

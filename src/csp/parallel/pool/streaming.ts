@@ -11,9 +11,9 @@
  * - The caller sees the end of the generator only after the call has ended, so its worker is free by then.
  */
 
-import { type Cancel, signalOf } from "../../../runtime/cancellation/cancel.ts";
+import { isMainThread } from "../../../runtime/platform/threads.ts";
 import { sched } from "../../../runtime/running.ts";
-import { isMainThread } from "../../../runtime/threads.ts";
+import { type Cancel, signalOf } from "../../../runtime/waits/cancel.ts";
 import { KeepAlive, packThrown } from "../../../workers/index.ts";
 import { SimulatedWorldError } from "../errors.ts";
 import { sharedChan } from "../shared/chan.ts";

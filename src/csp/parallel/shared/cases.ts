@@ -7,11 +7,11 @@
  * which checks and completes under the channel's lock. If it has to wait, select.ts takes over.
  */
 
-import type { Cancel } from "../../../runtime/cancellation/cancel.ts";
-import { signalOf } from "../../../runtime/cancellation/cancel.ts";
-import type { Goroutine } from "../../../runtime/goroutine.ts";
-import { park } from "../../../runtime/scheduler.ts";
-import type { CaseWaiter } from "../../../runtime/selecting.ts";
+import type { Goroutine } from "../../../runtime/goroutines/goroutine.ts";
+import { park } from "../../../runtime/scheduler/scheduler.ts";
+import type { Cancel } from "../../../runtime/waits/cancel.ts";
+import { signalOf } from "../../../runtime/waits/cancel.ts";
+import type { CaseWaiter } from "../../../runtime/waits/selecting.ts";
 import { DIED, immediateReceive, type SharedChannel } from "../../../workers/index.ts";
 import { Case, type CaseResult } from "../../case.ts";
 import { type ChannelCase, SelectAttempt, SharedSelect } from "./select.ts";

@@ -1,9 +1,9 @@
 /** The class of shared channels. Besides their public members (chan.ts), it has those that selects and generators use. */
 
-import { warnOfCancel } from "../../../runtime/argument-kinds.ts";
-import type { Cancel } from "../../../runtime/cancellation/cancel.ts";
 import { printAs } from "../../../runtime/diagnostics/printing.ts";
-import type { Operation } from "../../../runtime/operation.ts";
+import { warnOfCancel } from "../../../runtime/errors/argument-kinds.ts";
+import type { Cancel } from "../../../runtime/waits/cancel.ts";
+import type { Operation } from "../../../runtime/waits/operation.ts";
 import {
   isClosed,
   recvBatch,

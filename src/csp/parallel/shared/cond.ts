@@ -10,11 +10,11 @@
  * - A SharedCond holds a reference to its locker, so a thread that receives the SharedCond gets the locker too.
  */
 
-import { warnOfCancel } from "../../../runtime/argument-kinds.ts";
-import { type Cancel, rejectionIfAborted } from "../../../runtime/cancellation/cancel.ts";
-import type { Operation, Parked } from "../../../runtime/operation.ts";
-import { thrown } from "../../../runtime/scheduler.ts";
-import { WaitQueue } from "../../../runtime/waiter.ts";
+import { warnOfCancel } from "../../../runtime/errors/argument-kinds.ts";
+import { thrown } from "../../../runtime/scheduler/scheduler.ts";
+import { WaitQueue } from "../../../runtime/scheduler/waiter.ts";
+import { type Cancel, rejectionIfAborted } from "../../../runtime/waits/cancel.ts";
+import type { Operation, Parked } from "../../../runtime/waits/operation.ts";
 import {
   BlockingOp,
   condition,

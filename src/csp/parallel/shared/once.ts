@@ -8,12 +8,12 @@
  *   has ended: by returning, by an error or by Goexit.
  */
 
-import { warnOfCancel } from "../../../runtime/argument-kinds.ts";
-import { type Cancel, rejectionIfAborted } from "../../../runtime/cancellation/cancel.ts";
-import type { Operation, Parked } from "../../../runtime/operation.ts";
-import { refuseExtra } from "../../../runtime/options.ts";
-import { thrown } from "../../../runtime/scheduler.ts";
-import { WaitQueue } from "../../../runtime/waiter.ts";
+import { warnOfCancel } from "../../../runtime/errors/argument-kinds.ts";
+import { refuseExtra } from "../../../runtime/errors/options.ts";
+import { thrown } from "../../../runtime/scheduler/scheduler.ts";
+import { WaitQueue } from "../../../runtime/scheduler/waiter.ts";
+import { type Cancel, rejectionIfAborted } from "../../../runtime/waits/cancel.ts";
+import type { Operation, Parked } from "../../../runtime/waits/operation.ts";
 import {
   BlockingOp,
   ImmediateOp,

@@ -7,11 +7,11 @@
  *   readers.
  */
 
-import { warnOfCancel } from "../../../runtime/argument-kinds.ts";
-import type { Cancel } from "../../../runtime/cancellation/cancel.ts";
 import { printAs } from "../../../runtime/diagnostics/printing.ts";
-import type { Operation } from "../../../runtime/operation.ts";
-import { type WaitedOn, WaitQueue } from "../../../runtime/waiter.ts";
+import { warnOfCancel } from "../../../runtime/errors/argument-kinds.ts";
+import { type WaitedOn, WaitQueue } from "../../../runtime/scheduler/waiter.ts";
+import type { Cancel } from "../../../runtime/waits/cancel.ts";
+import type { Operation } from "../../../runtime/waits/operation.ts";
 import {
   BlockingOp,
   checkAdmitted,

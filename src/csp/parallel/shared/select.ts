@@ -14,10 +14,10 @@
  * - A value that was not sent is freed.
  */
 
-import { SendOnClosedError } from "../../../runtime/channel-errors.ts";
-import { randomBelow } from "../../../runtime/random.ts";
-import { fail, ready } from "../../../runtime/scheduler.ts";
-import type { CaseWaiter, RemoteSelect, SelectWait } from "../../../runtime/selecting.ts";
+import { SendOnClosedError } from "../../../runtime/errors/channel-errors.ts";
+import { randomBelow } from "../../../runtime/scheduler/random.ts";
+import { fail, ready } from "../../../runtime/scheduler/scheduler.ts";
+import type { CaseWaiter, RemoteSelect, SelectWait } from "../../../runtime/waits/selecting.ts";
 import {
   type Agent,
   beginSelect,

@@ -7,14 +7,14 @@
  * - What a thread holds is released if it dies.
  */
 
-import { warnOfCancel } from "../../../runtime/argument-kinds.ts";
-import { isInteger } from "../../../runtime/arguments.ts";
-import type { Cancel } from "../../../runtime/cancellation/cancel.ts";
 import { printAs } from "../../../runtime/diagnostics/printing.ts";
-import type { Operation } from "../../../runtime/operation.ts";
-import { warnOfAnyExtra, warnOfExtra } from "../../../runtime/options.ts";
-import { rejected } from "../../../runtime/scheduler.ts";
-import { WaitQueue } from "../../../runtime/waiter.ts";
+import { warnOfCancel } from "../../../runtime/errors/argument-kinds.ts";
+import { isInteger } from "../../../runtime/errors/arguments.ts";
+import { warnOfAnyExtra, warnOfExtra } from "../../../runtime/errors/options.ts";
+import { rejected } from "../../../runtime/scheduler/scheduler.ts";
+import { WaitQueue } from "../../../runtime/scheduler/waiter.ts";
+import type { Cancel } from "../../../runtime/waits/cancel.ts";
+import type { Operation } from "../../../runtime/waits/operation.ts";
 import {
   amountOf,
   BlockingOp,

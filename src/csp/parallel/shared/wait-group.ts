@@ -6,13 +6,13 @@
  * - Goroutines wait only while the counter is above zero: all are woken in the step in which it becomes zero.
  */
 
-import { warnOfCancel } from "../../../runtime/argument-kinds.ts";
-import type { Cancel } from "../../../runtime/cancellation/cancel.ts";
 import { printAs } from "../../../runtime/diagnostics/printing.ts";
-import type { Operation } from "../../../runtime/operation.ts";
-import { refuseExtra } from "../../../runtime/options.ts";
-import { GOEXIT } from "../../../runtime/panic.ts";
-import { WaitQueue } from "../../../runtime/waiter.ts";
+import { warnOfCancel } from "../../../runtime/errors/argument-kinds.ts";
+import { refuseExtra } from "../../../runtime/errors/options.ts";
+import { GOEXIT } from "../../../runtime/goroutines/panic.ts";
+import { WaitQueue } from "../../../runtime/scheduler/waiter.ts";
+import type { Cancel } from "../../../runtime/waits/cancel.ts";
+import type { Operation } from "../../../runtime/waits/operation.ts";
 import {
   BlockingOp,
   counter,

@@ -14,9 +14,9 @@
 import { type Address, describeAddress, parseAddress } from "../../../raft/transport/address.ts";
 import { Caller, type CallOptions } from "../../../raft/transport/caller.ts";
 import { AddressError } from "../../../raft/transport/errors.ts";
-import { type Cancel, type CancelSignal, signalOf } from "../../../runtime/cancellation/cancel.ts";
-import { type ClockTimer, startTimer } from "../../../runtime/clock.ts";
-import { randomUnit } from "../../../runtime/random.ts";
+import { randomUnit } from "../../../runtime/scheduler/random.ts";
+import { type ClockTimer, startTimer } from "../../../runtime/time/clock.ts";
+import { type Cancel, type CancelSignal, signalOf } from "../../../runtime/waits/cancel.ts";
 import {
   type Refusal,
   type Request,

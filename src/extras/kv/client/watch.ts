@@ -11,7 +11,7 @@
  *   outlasts any time in which no node can be reached, such as a restart of the whole cluster.
  */
 
-import { now, startTimer } from "../../../runtime/clock.ts";
+import { now, startTimer } from "../../../runtime/time/clock.ts";
 import { HistoryGoneError, KvInputError, KvTimeoutError, WatchLaggedError } from "../errors.ts";
 import type { Response } from "../protocol.ts";
 import { ChangeFeed, type Keys } from "../store/change-feed.ts";

@@ -10,8 +10,8 @@
 
 import { NotRunningError } from "../../../raft/node/errors.ts";
 import type { NodeId } from "../../../raft/rules/index.ts";
-import { mustBe } from "../../../runtime/arguments.ts";
-import { setting } from "../../../runtime/describe.ts";
+import { mustBe } from "../../../runtime/errors/arguments.ts";
+import { setting } from "../../../runtime/errors/describe.ts";
 import { KvBusyError, KvInputError } from "../errors.ts";
 import { consistencies, type KvConsistency, type Refusal, refusalOf } from "../protocol.ts";
 import { encodeCommand, type KvAnswer, type Operation } from "../store/commands.ts";

@@ -23,9 +23,9 @@ import {
 import { clientWork } from "../../../raft/storage/work-slice.ts";
 import { describeAddress, parseAddress } from "../../../raft/transport/address.ts";
 import type { PeerStatus, TcpTransport } from "../../../raft/transport/tcp.ts";
-import { mustBeInteger } from "../../../runtime/arguments.ts";
-import { now } from "../../../runtime/clock.ts";
-import { randomBelow } from "../../../runtime/random.ts";
+import { mustBeInteger } from "../../../runtime/errors/arguments.ts";
+import { randomBelow } from "../../../runtime/scheduler/random.ts";
+import { now } from "../../../runtime/time/clock.ts";
 import { CommandError, CutOffError, KvBusyError, KvInputError, QuotaError } from "../errors.ts";
 import { checkKey, checkOperation, type KvLimits } from "../limits.ts";
 import type { KvConsistency } from "../protocol.ts";

@@ -12,7 +12,7 @@
 import { NotRunningError } from "../../../raft/node/errors.ts";
 import type { RaftNode } from "../../../raft/node/node.ts";
 import { clientWork, WorkSlice } from "../../../raft/storage/work-slice.ts";
-import { type ClockTimer, startTimer } from "../../../runtime/clock.ts";
+import { type ClockTimer, startTimer } from "../../../runtime/time/clock.ts";
 import { CutOffError, HistoryGoneError, KvBusyError } from "../errors.ts";
 import type { Refusal } from "../protocol.ts";
 import { type Change, type ChangeFeed, changeBytes, type Keys } from "../store/change-feed.ts";

@@ -13,9 +13,9 @@
  * - Unless the feed has ended, every change of its keys up to `version` has been returned or is queued.
  */
 
-import { now } from "../../../runtime/clock.ts";
 import { Fifo } from "../../../runtime/fifo.ts";
-import { returned } from "../../../runtime/scheduler.ts";
+import { returned } from "../../../runtime/scheduler/scheduler.ts";
+import { now } from "../../../runtime/time/clock.ts";
 import { HistoryGoneError, WatchLaggedError } from "../errors.ts";
 
 /** A change of one key. */

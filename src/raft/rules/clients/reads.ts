@@ -11,7 +11,7 @@
  *   if a message is lost: the node needs a timeout and calls `forgetRead`.
  */
 
-import { mustBeInteger } from "../../../runtime/arguments.ts";
+import { mustBeInteger } from "../../../runtime/errors/arguments.ts";
 import { LimitError, RangeOfStateError } from "../errors.ts";
 import type { ReadReply, ReadRequest } from "../messages.ts";
 import { currentConfiguration, observeTime, type Raft, send, type WaitingRead } from "../raft.ts";

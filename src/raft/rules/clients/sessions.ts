@@ -11,7 +11,7 @@
  *   same on all nodes.
  */
 
-import { checkInteger } from "../../../runtime/arguments.ts";
+import { checkInteger } from "../../../runtime/errors/arguments.ts";
 import { OptionError } from "../errors.ts";
 
 interface Session<Response> {

@@ -5,7 +5,7 @@
  */
 
 import { afterFunc, go, PanicError, sleep } from "../../../index.ts";
-import { now } from "../../../runtime/clock.ts";
+import { now } from "../../../runtime/time/clock.ts";
 import {
   RealIOError,
   type SimulateOptions,
