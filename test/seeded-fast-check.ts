@@ -1,10 +1,9 @@
-// fast-check with the tests' seed. vitest.config.ts gives this module to every test that imports "fast-check". A setup
-// file would do too, but would load the library into the hundreds of processes that do not use it.
+// fast-check with the tests' seed. vitest.config.ts gives this module to everything that imports "fast-check", so the
+// library itself is named by its path. A setup file would load it into the hundreds of processes that do not use it.
 
-import type FastCheck from "fast-check";
+import { configureGlobal } from "../node_modules/fast-check/lib/fast-check.js";
 import { SEED } from "./seed.ts";
 
-const loaded = (await import(import.meta.resolve("fast-check"))) as { default: typeof FastCheck };
-loaded.default.configureGlobal({ seed: SEED });
+configureGlobal({ seed: SEED });
 
-export default loaded.default;
+export * from "../node_modules/fast-check/lib/fast-check.js";

@@ -177,7 +177,7 @@ export async function measureSpeed(
   let answer: number | undefined;
   let runs = 0;
   const beganNs = processorClock();
-  for (let totalNs = 0; batches.length < phases.batches && totalNs < phases.enoughNs; ) {
+  for (let totalNs = 0; batches.length < phases.batches && totalNs < phases.enoughNs;) {
     await nextSlice();
     const batch = await batchOf(run, size, phases.batchNs);
     answer ??= batch.answer;

@@ -71,5 +71,8 @@ export async function buildPackage(tree: Tree, signal?: AbortSignal): Promise<vo
 export const throwCompileError = (commit: string | null) => (cause: ExecException) => {
   const { stdout = "", stderr = "", message } = cause;
   const what = commit === null ? "the working tree" : `commit ${commit.slice(0, 8)}`;
-  throw new Error(`${what} does not compile:\n${(stdout + stderr).trim() || message}`, { cause });
+  throw new Error(
+    `${what} does not compile:\n${(stdout.toString() + stderr.toString()).trim() || message}`,
+    { cause },
+  );
 };

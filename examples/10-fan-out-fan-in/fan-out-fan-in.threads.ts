@@ -26,7 +26,7 @@ main(async () => {
   for (let i = 0; i < 3; i++) new Thread({ target: square, args: [numbers, squares] }).start();
 
   let sum = 0;
-  for (let ends = 0; ends < 3; ) {
+  for (let ends = 0; ends < 3;) {
     const n = await squares.get();
     if (n === END) ends++;
     else sum += n;

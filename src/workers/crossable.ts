@@ -64,8 +64,7 @@ type WebSerializable =
   | InstanceIn<Global, "FileList" | "FileSystemHandle" | "RTCCertificate">;
 
 type NodeSerializable =
-  | InstanceIn<NodeModules, "Blob" | "BlockList" | "KeyObject" | "X509Certificate">
-  | NodeHistogram;
+  InstanceIn<NodeModules, "Blob" | "BlockList" | "KeyObject" | "X509Certificate"> | NodeHistogram;
 
 /** The histogram of `monitorEventLoopDelay` arrives without its methods `enable` and `disable`. */
 type NodeHistogram<Module = NodeModules> = Module extends {

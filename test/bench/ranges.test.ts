@@ -1,7 +1,7 @@
 // The file of published runs, and the ranges that come from it.
 
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { REFERENCE } from "../../bench/presets.ts";
 import { historyText, objectionsTo, publishedWith, withRun } from "../../bench/publish/add-run.ts";
@@ -80,9 +80,9 @@ describe("a range", async () => {
     expect(table).toContain("often not comparable");
   });
 
-  it("is the inverse from the other side, and so treats wins and losses alike", () => {
+  it("is the inverse from the other side, and so treats wins and losses alike", async () => {
     const speeds = fc.array(fc.integer({ min: 50, max: 200 }), { minLength: 1, maxLength: 10 });
-    fc.assert(
+    await fc.assert(
       fc.property(speeds, (percents) => {
         const published = publishedWith(
           "go-1",
@@ -114,7 +114,7 @@ describe("adding a run", () => {
         }),
       ),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.shuffledSubarray(runs, { minLength: runs.length }), (arrivals) => {
         const history = arrivals.reduce<readonly PublishedRun[]>(withRun, []);
         expect(history.map(({ figures }) => figures)).toEqual(

@@ -1,6 +1,6 @@
 // The trials of the scale suite, with a scripted driver in place of a process, and the search over their sizes.
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { interleaved } from "../../bench/cli/baseline.ts";
 import type { Trial } from "../../bench/report/figures/scale.ts";
@@ -91,7 +91,7 @@ describe("the search", () => {
 
   it("brackets any limit within 20%, and stays within its bounds", () =>
     fc.assert(
-      fc.asyncProperty(fc.integer({ min: 3, max: 4999 }), async (limit) => {
+      fc.property(fc.integer({ min: 3, max: 4999 }), async (limit) => {
         const tried: number[] = [];
         const { held, failed } = await findLimit(sizes, async (size) => {
           tried.push(size);

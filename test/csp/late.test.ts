@@ -2,7 +2,7 @@
 // has completed resumes, even if the others then do nothing. The async functions here first run in lockstep
 // through a buffer, which makes the runtime delay their wake-ups.
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { type Chan, chan, Gosched, go } from "../../src/index.ts";
 
@@ -69,7 +69,7 @@ describe("async functions with late wake-ups", () => {
       bursts,
     });
     await fc.assert(
-      fc.asyncProperty(scenario, async ({ capacity, receivers, bursts }) => {
+      fc.property(scenario, async ({ capacity, receivers, bursts }) => {
         const ch = chan<number>(capacity);
         const got: number[] = [];
         let latch = new Latch(LOCKSTEP_ROUNDS);
@@ -97,7 +97,7 @@ describe("async functions with late wake-ups", () => {
   it("resume after every send, even if the receiver then only waits for them", async () => {
     const scenario = fc.record({ capacity: fc.integer({ min: 0, max: 8 }), bursts });
     await fc.assert(
-      fc.asyncProperty(scenario, async ({ capacity, bursts }) => {
+      fc.property(scenario, async ({ capacity, bursts }) => {
         const ch = chan<number>(capacity);
         let sent = 0;
         let latch = new Latch(LOCKSTEP_ROUNDS);

@@ -3,7 +3,7 @@
 // no effect. Each scenario runs in async goroutines, generator goroutines and a mixture, on the real schedule
 // and on several simulated ones.
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { Gosched, recvOk, select, send, wait } from "../../src/gen.ts";
 import {
@@ -256,15 +256,15 @@ describe("a channel", () => {
     { tags: "slow-platform" },
     async ({ runs }) => {
       await fc.assert(
-        fc.asyncProperty(scenarios, (scenario) => run(play(scenario), runs)),
+        fc.property(scenarios, (scenario) => run(play(scenario), runs)),
         { numRuns: 60 },
       );
     },
   );
 
-  it("behaves as a bounded queue for trySend and tryRecv", () => {
+  it("behaves as a bounded queue for trySend and tryRecv", async () => {
     const operations = fc.array(fc.constantFrom("send", "recv"), { maxLength: 100 });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.integer({ min: 0, max: 70 }), operations, (capacity, list) => {
         const [ch, model] = [chan<number>(capacity), [] as number[]];
         for (const [i, operation] of list.entries()) {
@@ -343,7 +343,7 @@ describe("a select", () => {
 
   it("leaves no waiter behind on the channels of its other cases", async () => {
     await fc.assert(
-      fc.asyncProperty(fc.integer({ min: 1, max: 6 }), fc.nat(), async (count, seed) => {
+      fc.property(fc.integer({ min: 1, max: 6 }), fc.nat(), async (count, seed) => {
         seedRandom(seed);
         const channels = Array.from({ length: count }, () => chan<number>());
         const cases = Object.fromEntries(channels.map((ch, i) => [`case${i}`, recv(ch)]));

@@ -2,7 +2,7 @@
 // is installed, its own outcomes must be too, and programs that can have only one outcome must have the same
 // in both. `npm run differential -- --programs 2000 --seed 7` compares more programs.
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { Channel } from "../../src/csp/chan.ts";
 import { Gosched, type wait } from "../../src/gen.ts";
@@ -22,7 +22,7 @@ if (version === undefined) {
 
 describe("a random program", () => {
   it("has only outcomes that Go allows, with every seed and on the real schedule", async () => {
-    const property = fc.asyncProperty(unrestrictedPrograms, fc.nat(), async (program, seed) => {
+    const property = fc.property(unrestrictedPrograms, fc.nat(), async (program, seed) => {
       const allowed = outcomesOf(program);
       if (allowed === undefined) return;
       expect(await forbiddenOutcome(program, allowed, [seed, seed + 1, seed + 2])).toBe(undefined);
@@ -69,7 +69,7 @@ const faults: readonly (readonly [string, Overrides])[] = [
 
 describe("the comparison", () => {
   it.each(faults)("detects %s", async (_name, overrides) => {
-    const programs = fc.sample(unrestrictedPrograms, { numRuns: 200 });
+    const programs = await fc.sample(unrestrictedPrograms, { numRuns: 200 });
     for (const program of programs) {
       const allowed = outcomesOf(program);
       if (allowed === undefined) continue;

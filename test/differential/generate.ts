@@ -8,7 +8,7 @@
 // Both consist of transfers, each a send in one goroutine and a receive in another, so that most values arrive.
 // Missing and misplaced operations cause deadlocks and panics.
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { ChannelRef, Program, SelectCase, Statement } from "./program.ts";
 import { allStatements } from "./program.ts";
 

@@ -1,6 +1,6 @@
 // Compares many random programs in one call, because a single build compiles them all for Go.
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { forbiddenByModel, forbiddenOutcome, outcomesOf, typescriptOutcomes } from "./compare.ts";
 import { determinatePrograms, unrestrictedPrograms } from "./generate.ts";
 import type { Outcome } from "./outcome.ts";
@@ -26,22 +26,20 @@ const SEEDS = [1, 2, 3, 4];
 /** The number of times that Go runs a program that may have several outcomes. */
 const GO_RUNS = 4;
 
-function sample(programs: fc.Arbitrary<Program>, count: number, seed: number): Program[] {
-  return fc.sample(programs, { seed, numRuns: count });
-}
-
 /** Checks on unrestricted programs that the model allows all outcomes of this package and of Go. */
 export async function compareUnrestricted(
   count: number,
   seed: number,
   { withGo }: Options,
 ): Promise<Report> {
-  const programs = sample(unrestrictedPrograms, count, seed).flatMap((program, i) => {
-    const allowed = outcomesOf(program);
-    return allowed === undefined
-      ? []
-      : [{ program, allowed, name: `unrestricted program ${i} of seed ${seed}` }];
-  });
+  const programs = (await fc.sample(unrestrictedPrograms, { seed, numRuns: count })).flatMap(
+    (program, i) => {
+      const allowed = outcomesOf(program);
+      return allowed === undefined
+        ? []
+        : [{ program, allowed, name: `unrestricted program ${i} of seed ${seed}` }];
+    },
+  );
   const go = withGo
     ? await runGo(
         programs.map((p) => p.program),
@@ -66,7 +64,7 @@ export async function compareDeterminate(
   seed: number,
   { withGo }: Options,
 ): Promise<Report> {
-  const programs = sample(determinatePrograms, count, seed);
+  const programs = await fc.sample(determinatePrograms, { seed, numRuns: count });
   const go = withGo ? await runGo(programs, 2) : [];
   const failures: string[] = [];
   for (const [i, program] of programs.entries()) {

@@ -36,7 +36,7 @@ async function start(store: Store, { isHeld = true, graceMs = 60_000 } = {}) {
   onTestFinished(() => void child.kill("SIGKILL"));
   const [closed, stderr] = [once(child, "close"), text(child.stderr)];
   const lines = createInterface(child.stdout)[Symbol.asyncIterator]();
-  const port = Number(/\d+/.exec((await lines.next()).value)?.[0]);
+  const port = Number(/\d+/.exec((await lines.next()).value ?? "")?.[0]);
   const shuttingDown = lines.next();
   const ended = async () => ({
     summary: await shuttingDown.then(() => lines.next()).then(({ value }) => value as string),

@@ -3,7 +3,7 @@
 import { readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import {
   concat,
   lastValueFrom,
@@ -102,7 +102,7 @@ describe("toObservable", () => {
 
   it("loses no value of a channel, whenever the subscriber leaves", async () => {
     let undelivered = 0;
-    const law = fc.asyncProperty(fc.nat(4), fc.nat(30), async (capacity, microtasks) => {
+    const law = fc.property(fc.nat(4), fc.nat(30), async (capacity, microtasks) => {
       const ch = chan<number>(capacity);
       go(async () => {
         for (const value of [1, 2, 3, 4, 5]) await ch.send(value);

@@ -22,6 +22,7 @@ type Answer = (prompt: string, attempt: number, response: ServerResponse) => unk
 /** Runs the client with `prompts`. Returns the requests in their order, its output, and the files that it has saved. */
 async function run(prompts: string[], answer: Answer, silenceMs = 60_000) {
   const requests: { prompt: string; atMs: number }[] = [];
+  // oxlint-disable-next-line typescript/no-floating-promises -- a failure must fail the run.
   const server = createServer((request, response) => void serve(request, response));
   async function serve(request: IncomingMessage, response: ServerResponse) {
     const prompt = await text(request);

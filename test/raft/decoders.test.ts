@@ -4,7 +4,7 @@
 import { Readable } from "node:stream";
 import { buffer } from "node:stream/consumers";
 import { serialize } from "node:v8";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { CommandError, SnapshotFormatError } from "../../src/extras/kv/index.ts";
 import { requestOf, responseOf } from "../../src/extras/kv/protocol.ts";
@@ -102,20 +102,17 @@ it.each<[string, Uint8Array, (bytes: Uint8Array) => unknown, new (...args: never
   ],
 ])("a damaged %s is decoded or refused", async (_, valid, decode, refusal) => {
   await decode(valid);
-  const property = fc.asyncProperty(
-    fc.array(edit, { minLength: 1, maxLength: 2 }),
-    async (edits) => {
-      const bytes = [...valid];
-      for (const [at, removed, added] of edits) bytes.splice(at % valid.length, removed, ...added);
-      try {
-        expect(serialize(await decode(Uint8Array.from(bytes))).length).toBeLessThan(
-          200 + 10 * bytes.length,
-        );
-      } catch (error) {
-        if (!(error instanceof refusal)) throw error;
-      }
-    },
-  );
+  const property = fc.property(fc.array(edit, { minLength: 1, maxLength: 2 }), async (edits) => {
+    const bytes = [...valid];
+    for (const [at, removed, added] of edits) bytes.splice(at % valid.length, removed, ...added);
+    try {
+      expect(serialize(await decode(Uint8Array.from(bytes))).length).toBeLessThan(
+        200 + 10 * bytes.length,
+      );
+    } catch (error) {
+      if (!(error instanceof refusal)) throw error;
+    }
+  });
   await fc.assert(property, { numRuns: 1_000 });
 });
 

@@ -1,7 +1,7 @@
 // Listeners on an AbortSignal: any number of waits share a single one, which is removed after the last.
 
 import { getEventListeners } from "node:events";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { chan, NotACancelError, recv, select, sleep } from "../../src/index.ts";
 import { collectGarbage } from "./garbage.ts";
@@ -85,7 +85,7 @@ it.each([1, 15, 16, 17, 40])(
 
 it("an abort rejects exactly the waits that are left, whichever have ended before", async () => {
   await fc.assert(
-    fc.asyncProperty(fc.shuffledSubarray([0, 1, 2, 3, 4]), async (served) => {
+    fc.property(fc.shuffledSubarray([0, 1, 2, 3, 4]), async (served) => {
       const controller = new AbortController();
       const channels = Array.from({ length: 5 }, () => chan<string>());
       const ends = channels.map((ch) => ch.recv(controller.signal).catch(() => "aborted"));

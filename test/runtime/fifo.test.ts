@@ -1,12 +1,12 @@
 /** The FIFO queue, against an array. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { Fifo } from "../../src/runtime/fifo.ts";
 import { collectGarbage } from "./garbage.ts";
 
 describe("a Fifo", () => {
-  it("behaves like an array", () => {
+  it("behaves like an array", async () => {
     const step = fc.constantFrom("push", "push", "unshift", "shift", "shift");
     const agrees = fc.property(fc.array(step, { maxLength: 80, size: "max" }), (steps) => {
       const fifo = new Fifo<number>();
@@ -19,7 +19,7 @@ describe("a Fifo", () => {
       expect(fifo.takeAll()).toEqual(model);
       expect(fifo.length).toBe(0);
     });
-    fc.assert(agrees);
+    await fc.assert(agrees);
   });
 
   it("does not keep a removed value alive", async () => {

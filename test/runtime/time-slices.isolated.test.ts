@@ -106,7 +106,7 @@ async function mostInATurn(loop: Loop, cheap: number, slow = SLOW_CALLS): Promis
     if (++count <= cheap) return;
     if (inTurn === 0) setImmediate(() => (inTurn = 0));
     most = Math.max(most, ++inTurn);
-    for (const endMs = performance.now() + 1; performance.now() < endMs; );
+    for (const endMs = performance.now() + 1; performance.now() < endMs;);
   };
   await loop(work, cheap + slow);
   expect(count).toBe(cheap + slow);
@@ -135,7 +135,7 @@ it("goroutines that are slow between their waits", async () => {
   const mutex = new Mutex();
   for (let n = 0; n < 1200; n++) {
     using _ = await mutex.lock();
-    for (const endMs = performance.now() + 0.05; performance.now() < endMs; );
+    for (const endMs = performance.now() + 0.05; performance.now() < endMs;);
   }
   expect(await mostInATurn(pingPong, 0)).toBeLessThanOrEqual(MOST_IN_A_TURN);
 });
@@ -173,7 +173,7 @@ it("the event loop does not come between two goroutines that start together, alt
 });
 
 function spin(ms: number): void {
-  for (const endMs = performance.now() + ms; performance.now() < endMs; );
+  for (const endMs = performance.now() + ms; performance.now() < endMs;);
 }
 
 it.each([

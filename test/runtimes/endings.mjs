@@ -231,7 +231,7 @@ export async function endings(cancellations) {
   const bytesInUse = await watchMemory();
   GOMAXPROCS(LANES);
   await stress(cancellations);
-  for (const endMs = Date.now() + LIMIT_MS; bytesInUse() > MAX_BYTES && Date.now() < endMs; )
+  for (const endMs = Date.now() + LIMIT_MS; bytesInUse() > MAX_BYTES && Date.now() < endMs;)
     await sleep(200);
   const bytes = bytesInUse();
   return {

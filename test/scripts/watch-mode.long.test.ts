@@ -49,7 +49,7 @@ it("reruns a test on the new code after an edit, a syntax error and a deletion",
   });
   const chunks = on(watcher.stdout, "data", { close: ["end"] });
   async function verdict() {
-    for (let output = ""; ; ) {
+    for (let output = ""; ;) {
       const { done, value } = await chunks.next();
       if (done) throw new Error(`the watcher has exited:\n${output}`);
       output += String(value[0]);

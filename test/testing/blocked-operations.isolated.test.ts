@@ -22,6 +22,7 @@ const tools: Record<string, (program: Program) => Promise<unknown>> = {
   exploreAll: (program) => exploreAll(program, { maxSchedules: 20 }),
 };
 
+// oxlint-disable-next-line typescript/no-floating-promises -- nobody may wait for it.
 const start = (fn: () => PromiseLike<unknown>) => void fn();
 const delay = (ms: number) => new Promise((resolve) => setTimeout(resolve, ms));
 const daemon = (target: () => unknown) => new py.Thread({ target, daemon: true }).start();
@@ -208,6 +209,7 @@ describe.each(Object.entries(tools))("%s", (tool, run) => {
       await began.recv();
     };
     expect(await leakOf(program)).toBeUndefined();
+    // oxlint-disable-next-line typescript/no-floating-promises -- nobody may wait for it.
     const leak = await leakOf(() => program().then(() => void chan().send(1)));
     expect(leak?.dump.match(/\[.*\]/g)).toEqual([expect.stringContaining("chan send")]);
   });
@@ -240,10 +242,12 @@ describe("a simulation whose program has returned", () => {
 
   it("sees a leak beside a loop of immediates", async () => {
     const poll = (): void => void setImmediate(poll);
+    // oxlint-disable-next-line typescript/no-floating-promises -- nobody may wait for it.
     await expect(simulate(1, () => void [poll(), chan().recv()])).rejects.toThrow(LeakError);
   });
 
   it('ignores blocked operations with leaks: "abandon"', async () => {
+    // oxlint-disable-next-line typescript/no-floating-promises -- nobody may wait for it.
     await expect(simulate(1, () => void chan().recv(), { leaks: "abandon" })).resolves.toBe(
       undefined,
     );

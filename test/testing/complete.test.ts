@@ -1,7 +1,7 @@
 // The law of `complete`: a complete search has the outcome of every seed, and of every real run, whoever calls it.
 // @module-tag slow-platform
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { Gosched, go, singleflight, sleep, WaitGroup } from "../../src/index.ts";
 import { explore, exploreAll, simulate } from "../../src/testing/index.ts";
@@ -40,7 +40,7 @@ async function checkLaw(plan: Plan, maxSchedules: number, seeds: number): Promis
 describe("a complete search has the outcomes of all seeds and real runs", () => {
   it("for generated programs", { tags: "slow-platform" }, async () => {
     let complete = 0;
-    const law = fc.asyncProperty(plans, async (plan) => {
+    const law = fc.property(plans, async (plan) => {
       if (await checkLaw(plan, 400, 40)) complete++;
     });
     await fc.assert(law, { numRuns: 40, endOnFailure: true });

@@ -1,7 +1,7 @@
 // Small random programs that use every primitive of `sync`, channels, plain awaits and the platform's callbacks. None
 // can deadlock or throw. Each returns the order of its events, with what each event saw.
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import * as gen from "../../src/gen.ts";
 import {
   Cond,

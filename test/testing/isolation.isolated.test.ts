@@ -167,6 +167,7 @@ describe("a goroutine that a simulation leaves behind", () => {
       async () => {
         const ch = chan<number>();
         leaked = ch;
+        // oxlint-disable-next-line typescript/no-floating-promises -- nobody may wait for it.
         go(() => void ch.recv());
         await sleep(1);
       },

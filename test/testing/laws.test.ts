@@ -1,7 +1,7 @@
 // Properties of simulations, checked on small random programs: goroutines of both kinds that send, receive,
 // select, sleep and yield on a few channels.
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import * as gen from "../../src/gen.ts";
 import {
@@ -142,7 +142,7 @@ function casesOf(
 describe("every simulation", () => {
   it("has the same transcript if it runs again with its seed", async () => {
     await fc.assert(
-      fc.asyncProperty(seed, scenario, async (seed, scenario) => {
+      fc.property(seed, scenario, async (seed, scenario) => {
         const first = await record(seed, programOf(scenario), { leaks: "abandon" });
         expect(await record(seed, programOf(scenario), { leaks: "abandon" })).toEqual(first);
       }),
@@ -151,7 +151,7 @@ describe("every simulation", () => {
 
   it("neither loses nor duplicates values", async () => {
     await fc.assert(
-      fc.asyncProperty(seed, scenario, async (seed, scenario) => {
+      fc.property(seed, scenario, async (seed, scenario) => {
         const { sent, received } = await simulate(seed, programOf(scenario), { leaks: "abandon" });
         expect(new Set(received).size).toBe(received.length);
         expect(received).toEqual(expect.arrayContaining(sent));
@@ -161,7 +161,7 @@ describe("every simulation", () => {
 
   it("never moves time backwards", async () => {
     await fc.assert(
-      fc.asyncProperty(seed, scenario, async (seed, scenario) => {
+      fc.property(seed, scenario, async (seed, scenario) => {
         const { timesMs } = await simulate(seed, programOf(scenario), { leaks: "abandon" });
         expect(timesMs).toEqual(timesMs.toSorted((a, b) => a - b));
       }),
@@ -174,7 +174,7 @@ describe("sleeps and timers", () => {
 
   it("end in the order of their durations", async () => {
     await fc.assert(
-      fc.asyncProperty(seed, durations, async (seed, durations) => {
+      fc.property(seed, durations, async (seed, durations) => {
         const woken = await simulate(seed, async () => {
           const order: number[] = [];
           const wg = new WaitGroup();
@@ -196,23 +196,19 @@ describe("sleeps and timers", () => {
 
   it("end exactly at their time", async () => {
     await fc.assert(
-      fc.asyncProperty(
-        seed,
-        fc.array(fc.nat({ max: 1e6 }), { maxLength: 30 }),
-        async (seed, all) => {
-          await simulate(seed, async () => {
-            const startMs = now();
-            const wg = new WaitGroup();
-            for (const ms of all) {
-              wg.go(async () => {
-                await sleep(ms);
-                expect(now() - startMs).toBe(ms);
-              });
-            }
-            await wg.wait();
-          });
-        },
-      ),
+      fc.property(seed, fc.array(fc.nat({ max: 1e6 }), { maxLength: 30 }), async (seed, all) => {
+        await simulate(seed, async () => {
+          const startMs = now();
+          const wg = new WaitGroup();
+          for (const ms of all) {
+            wg.go(async () => {
+              await sleep(ms);
+              expect(now() - startMs).toBe(ms);
+            });
+          }
+          await wg.wait();
+        });
+      }),
     );
   });
 
@@ -222,7 +218,7 @@ describe("sleeps and timers", () => {
       maxLength: 60,
     });
     await fc.assert(
-      fc.asyncProperty(seed, settings, async (seed, settings) => {
+      fc.property(seed, settings, async (seed, settings) => {
         const { fired, kept } = await simulate(seed, async () => {
           const fired: number[] = [];
           const timers = settings.map(({ ms }) => afterFunc(ms + 1, () => void fired.push(ms)));

@@ -19,6 +19,7 @@ async function drain(values: Chan<unknown>): Promise<void> {
 }
 
 /** Leaves a plain async function waiting on `ch`. */
+// oxlint-disable-next-line typescript/no-floating-promises -- nobody may wait for it.
 const block = (ch: Chan<unknown>) => void drain(ch);
 
 /** Calls `fn` in an async context that it cannot change for its caller, as a test runner calls a hook. */
@@ -72,6 +73,7 @@ it("ignores an older loop that the test has used, but not a second one", async (
 
 it("ignores what a simulation has abandoned", async () => {
   const check = leakCheck();
+  // oxlint-disable-next-line typescript/no-floating-promises -- nobody may wait for it.
   await simulate(1, () => void [go(() => chan().recv()), chan().recv()], { leaks: "abandon" });
   expect(await verdictOf(check)).toBe("passes");
 });
@@ -164,6 +166,7 @@ describe("a check that is never verified", () => {
     ["a hook", () => asHook(() => leakCheck())],
   ])("does not blind one that %s begins later", async (_, begin) => {
     const forgotten = leakCheck();
+    // oxlint-disable-next-line typescript/no-floating-promises -- nobody may wait for it.
     onTestFinished(() => void verdictOf(forgotten));
     await turn();
     const check = begin();

@@ -2,7 +2,7 @@
 // @module-tag slow-platform
 
 import { randomInt } from "node:crypto";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { fromAsyncIterable } from "../../src/csp/interop/events.ts";
 import { chan, Gosched, go, Mutex, sleep, WaitGroup } from "../../src/index.ts";
@@ -119,7 +119,7 @@ describe("the outcome of a real run", () => {
   };
 
   it("is among the explored ones, for generated programs", { tags: "slow-platform" }, async () => {
-    const law = fc.asyncProperty(scripts, async (all) => {
+    const law = fc.property(scripts, async (all) => {
       const program = programOf(all);
       for (const { outcomes } of [
         await explore(1, program),
@@ -178,6 +178,7 @@ describe("a rejection", () => {
   };
 
   it.each<[string, Program<unknown>]>([
+    // oxlint-disable-next-line typescript/no-floating-promises -- nobody may wait for it.
     ["never", () => void Promise.reject(reason)],
     ["after a sleep", handledAfter(() => sleep(1))],
     ["after an immediate", handledAfter(() => new Promise((resolve) => setImmediate(resolve)))],

@@ -2,7 +2,7 @@
 // run in virtual time. Their results, and the threads that wait and wake, must match the model.
 // @module-tag slow
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { simulate } from "../../src/testing/index.ts";
 import {
@@ -96,7 +96,7 @@ describe.each([
 ])("a %s behaves like a list", (_, Kind, next) => {
   it("for random puts and gets", async () => {
     await fc.assert(
-      fc.asyncProperty(fc.nat(), fc.nat(3), operationsOfQueue, (seed, maxsize, program) =>
+      fc.property(fc.nat(), fc.nat(3), operationsOfQueue, (seed, maxsize, program) =>
         simulate(
           seed,
           async () => {
@@ -139,23 +139,19 @@ describe.each([
 
 it("a PriorityQueue sorts random values", async () => {
   await fc.assert(
-    fc.asyncProperty(
-      fc.array(fc.nat(20), { maxLength: 60 }),
-      fc.nat(60),
-      async (numbers, early) => {
-        const q = new PriorityQueue<number>();
-        const left = numbers.slice();
-        for (const n of numbers) q.putNowait(n);
-        const got: number[] = [];
-        for (let i = 0; i < Math.min(early, numbers.length); i++) got.push(await q.get());
-        expect(got).toEqual(left.sort((a, b) => a - b).splice(0, got.length));
-        for (const n of numbers) q.putNowait(n);
-        while (!q.empty()) got.push(q.getNowait());
-        expect(got.slice(-left.length - numbers.length)).toEqual(
-          [...left, ...numbers].sort((a, b) => a - b),
-        );
-      },
-    ),
+    fc.property(fc.array(fc.nat(20), { maxLength: 60 }), fc.nat(60), async (numbers, early) => {
+      const q = new PriorityQueue<number>();
+      const left = numbers.slice();
+      for (const n of numbers) q.putNowait(n);
+      const got: number[] = [];
+      for (let i = 0; i < Math.min(early, numbers.length); i++) got.push(await q.get());
+      expect(got).toEqual(left.sort((a, b) => a - b).splice(0, got.length));
+      for (const n of numbers) q.putNowait(n);
+      while (!q.empty()) got.push(q.getNowait());
+      expect(got.slice(-left.length - numbers.length)).toEqual(
+        [...left, ...numbers].sort((a, b) => a - b),
+      );
+    }),
   );
 });
 
@@ -184,7 +180,7 @@ describe.each([
 ])("a %s behaves like a number", (_, Kind, room) => {
   it("for random acquires and releases", async () => {
     await fc.assert(
-      fc.asyncProperty(fc.nat(), fc.nat(3), operationsOfSemaphore, (seed, initial, program) =>
+      fc.property(fc.nat(), fc.nat(3), operationsOfSemaphore, (seed, initial, program) =>
         simulate(
           seed,
           async () => {
@@ -249,7 +245,7 @@ const operationsOfRLock = fc.array(
 describe("an RLock behaves like an owner and a depth", () => {
   it("for random operations of three threads", async () => {
     await fc.assert(
-      fc.asyncProperty(fc.nat(), operationsOfRLock, (seed, program) =>
+      fc.property(fc.nat(), operationsOfRLock, (seed, program) =>
         simulate(
           seed,
           async () => {

@@ -1,6 +1,6 @@
 // The width of text on a terminal, in cells, and the expansion of tabs.
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { alignColumns, cellsOf, expandTabs, padToCells } from "../../src/tools/cells.ts";
 
@@ -42,8 +42,8 @@ describe("the width of text", () => {
     expect(padToCells("channel", 4)).toBe("channel");
   });
 
-  it("reaches the next tab stop after a tab", () => {
-    fc.assert(
+  it("reaches the next tab stop after a tab", async () => {
+    await fc.assert(
       fc.property(fc.string({ unit: "grapheme" }), (text) => {
         const line = text.replace(/[\t\n]/g, "");
         const cells = cellsOf(expandTabs(`${line}\t`, 4));

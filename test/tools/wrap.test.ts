@@ -1,6 +1,6 @@
 // Wrapping of long lines.
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { cellsOf, charactersOf } from "../../src/tools/cells.ts";
 import { wrapLine } from "../../src/tools/wrap.ts";
@@ -39,10 +39,10 @@ describe("wrapLine", () => {
     expect(wrapLine("通道通道", 5, "")).toEqual(["通道", "通道"]);
   });
 
-  it("keeps all text except spaces, in pieces that fit", () => {
+  it("keeps all text except spaces, in pieces that fit", async () => {
     const line = fc.string({ unit: fc.constantFrom("a", "bc", " ", "通", "nai\u0308ve", ".") });
     const withoutSpaces = (text: string) => text.replaceAll(" ", "");
-    fc.assert(
+    await fc.assert(
       fc.property(line, fc.integer({ min: 2, max: 30 }), (text, cells) => {
         const pieces = wrapLine(text, cells, "  ");
         expect(withoutSpaces(pieces.join(""))).toBe(withoutSpaces(text));

@@ -1,6 +1,6 @@
 // Text and bytes are copied exactly, with the platform's Buffer and without.
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it, vi } from "vitest";
 
 const lengths = fc.constantFrom(1, 3, 30, 5000);
@@ -20,7 +20,7 @@ it.each(["with", "without"])("%s Buffer", async (kind) => {
     ["latin1", 1],
     ["utf16le", 2],
   ] as const)
-    fc.assert(
+    await fc.assert(
       fc.property(textOf(256 ** width - 1), fc.nat(3), (text, at) => {
         const end = at + width * text.length;
         const [shared, other] = [0, 1].map(() =>

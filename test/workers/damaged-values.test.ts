@@ -1,7 +1,7 @@
 // The decoder of values between threads: any bytes give a value or a DamagedValueError, and never more than they hold.
 // @module-tag slow-platform
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { Attachments } from "../../src/workers/wire/attachments.ts";
 import { GraphPacker } from "../../src/workers/wire/graph-packer.ts";
@@ -59,9 +59,9 @@ const anyPacked = fc
   )
   .map(packed);
 
-it("changed bytes give a value or a typed error, whatever follows them", () => {
+it("changed bytes give a value or a typed error, whatever follows them", async () => {
   const change = fc.tuple(fc.nat(), fc.oneof(fc.nat(32), fc.nat(255)));
-  fc.assert(
+  await fc.assert(
     fc.property(
       anyPacked,
       fc.array(change, { minLength: 1, maxLength: 3 }),
@@ -75,8 +75,8 @@ it("changed bytes give a value or a typed error, whatever follows them", () => {
   );
 });
 
-it("a value that is cut short is refused", () => {
-  fc.assert(
+it("a value that is cut short is refused", async () => {
+  await fc.assert(
     fc.property(anyPacked, fc.nat(), (bytes, cut) => {
       expect(outcome(bytes)).not.toBe("damaged");
       expect(outcome(bytes.slice(0, cut % bytes.length))).toBe("damaged");

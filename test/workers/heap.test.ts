@@ -2,7 +2,7 @@
 // any step leaves the heap consistent.
 // @module-tag slow-platform
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { TooManyThreadsError } from "../../src/workers/errors.ts";
 import { enrol, makeHeap, SharedHeap } from "../../src/workers/memory/heap.ts";
@@ -23,12 +23,12 @@ function overlaps(a: Block, b: Block): boolean {
 }
 
 describe("a heap", () => {
-  it("allocates blocks that do not overlap, and reclaims freed ones", () => {
+  it("allocates blocks that do not overlap, and reclaims freed ones", async () => {
     const sizes = fc.oneof(fc.integer({ min: 1, max: 70 }), fc.integer({ min: 1, max: 20_000 }));
     const steps = fc.array(fc.record({ words: sizes, choice: fc.nat(), heap: fc.nat(1) }), {
       maxLength: 150,
     });
-    fc.assert(
+    await fc.assert(
       fc.property(steps, (operations) => {
         const memory = makeHeap(MEMORY_BYTES);
         const heaps = [new SharedHeap(memory), new SharedHeap(memory)] as const;
@@ -138,7 +138,7 @@ describe("a thread that dies at any step while it holds the heap's lock", () => 
       }
       segments.repair();
       // The neighbour stays allocated, and at most the block or run of the interrupted operation is lost.
-      for (let at = 0; ; ) {
+      for (let at = 0; ;) {
         at = segments.takeBlock(6, segments.end);
         if (at === 0) break;
         expect(at).not.toBe(neighbour);

@@ -2,7 +2,7 @@
 // structured clone would deliver them.
 // @module-tag slow-platform
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { Agent } from "../../src/workers/agent.ts";
 import { makeHeap } from "../../src/workers/index.ts";
@@ -22,8 +22,8 @@ const text = fc
   .map(([unit, characters]) => unit.repeat(characters).slice(0, characters));
 const bytes = length.map((size) => Uint8Array.from({ length: size }, (_, at) => at * 7));
 
-it("strings and byte arrays of any length arrive whole, at any position", () => {
-  fc.assert(
+it("strings and byte arrays of any length arrive whole, at any position", async () => {
+  await fc.assert(
     fc.property(
       fc.array(fc.oneof(text, bytes, fc.boolean()), { maxLength: 5 }),
       fc.boolean(),
@@ -67,14 +67,14 @@ it.each([
     "records with dates, maps, instances and repeated references",
     recordsOf(part, ["a", "b", "__proto__", "toString"]),
   ],
-])("%s keep their keys, their order and their identities", (_name, records) => {
+])("%s keep their keys, their order and their identities", async (_name, records) => {
   const identities = (all: object[]) => {
     const objects = all.flatMap(Object.values).filter((value) => typeof value === "object");
     return objects.map((value) => objects.indexOf(value));
   };
   const described = (all: object[]) =>
     all.map((each) => [Object.getPrototypeOf(each), Object.entries(each)]);
-  fc.assert(
+  await fc.assert(
     fc.property(records, (sent) => {
       const [received, cloned] = [roundTrip(sent), structuredClone(sent)];
       expect(described(received)).toEqual(described(cloned));
@@ -90,8 +90,8 @@ it("a record among many can refer to itself", () => {
   expect(roundTrip(sent).filter((each) => each.self === each)).toHaveLength(20);
 });
 
-it("each getter of many records runs once, in order", () => {
-  fc.assert(
+it("each getter of many records runs once, in order", async () => {
+  await fc.assert(
     fc.property(fc.nat(40), fc.boolean(), (count, isGraph) => {
       let reads = 0;
       const read = { get: () => reads++, enumerable: true };

@@ -10,6 +10,6 @@ const say = parallel(import.meta.url, (text: string) => {
 if (isMainThread) {
   for (let n = 0; n < 200; n++) await say("");
   const call = say("last words");
-  for (const endMs = Date.now() + 100; Date.now() < endMs; );
+  for (const endMs = Date.now() + 100; Date.now() < endMs;);
   await call;
 }

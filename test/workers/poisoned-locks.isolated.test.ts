@@ -162,6 +162,7 @@ describe.each<new () => Lock>([SharedMutex, SharedRWMutex, SharedLock, SharedRLo
         expect(take(lock)).rejects.toThrow(PoisonedLockError),
         expect(failing).rejects.toThrow("no backup"),
       ]);
+      // oxlint-disable-next-line typescript/no-floating-promises -- nobody may wait for it.
       await new Promise((begun) => void theirs.repair(() => new Promise(() => begun(0))));
       die();
       expect(await lock.repair()).toBe(true);

@@ -85,7 +85,7 @@ export function promiseChannelPrograms<Channel, Received>(
   }
 
   async function oneSenderInTurn(channels: readonly Channel[], size: number): Promise<void> {
-    for (let i = 0; i < size; ) {
+    for (let i = 0; i < size;) {
       for (const channel of channels) await send(channel, i++);
     }
   }

@@ -18,14 +18,7 @@ import { firstPrimes, handOvers } from "./sieve.ts";
 
 /** Decides which libraries take part in a row; see program-list.ts. */
 export type Kind =
-  | "ping-pong"
-  | "buffered"
-  | "unbuffered"
-  | "spawn"
-  | "lock"
-  | "use"
-  | "parked"
-  | "latency";
+  "ping-pong" | "buffered" | "unbuffered" | "spawn" | "lock" | "use" | "parked" | "latency";
 
 export interface Workload extends Judged {
   readonly kind: Kind;

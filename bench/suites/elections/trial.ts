@@ -89,7 +89,7 @@ class Trial {
       await node.start();
       if (node.id === 1 && needsHeadStart) await sleep(this.#heartbeatMs);
     }
-    for (const endMs = now() + SETUP_TIMEOUTS * maxMs; now() < endMs; ) {
+    for (const endMs = now() + SETUP_TIMEOUTS * maxMs; now() < endMs;) {
       await sleep(maxMs);
       const leader = (await this.#statuses()).find(
         ({ role, commitIndex }) => role === "leader" && commitIndex > 0,

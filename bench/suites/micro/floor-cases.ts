@@ -116,6 +116,7 @@ export const floorCases: Record<string, Case> = {
     }
     return done;
   },
+  // oxlint-disable-next-line typescript/no-floating-promises -- the bare job is what is measured.
   "start, a promise job for each": starting((fn) => void SENT.then(fn)),
   "start, go": starting((fn) => go(fn)),
 };

@@ -21,8 +21,7 @@ export type Request = { readonly ask: keyof Operations; readonly args: readonly 
 
 /** The result, or the error. */
 export type Answer =
-  | { readonly value: unknown }
-  | { readonly error: string; readonly lost: boolean };
+  { readonly value: unknown } | { readonly error: string; readonly lost: boolean };
 
 /** Sends a request and waits for its answer. Only one request may be pending. */
 export type Exchange = (request: Request) => Promise<Answer>;

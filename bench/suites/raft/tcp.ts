@@ -57,6 +57,7 @@ async function serve([settings, id, ports]: [ClusterSettings, number, number[]])
   );
   process.on(
     "message",
+    // oxlint-disable-next-line typescript/no-floating-promises -- a failure must end this process.
     (request: Request) => void exchange(request).then((answer) => process.send?.(answer)),
   );
   process.send?.("ready");

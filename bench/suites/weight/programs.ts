@@ -42,7 +42,9 @@ async function numberFrom(
     timeout: 60_000,
   }).catch(({ code, signal, stderr = "", message }: ExecFileException) => {
     throw new Error(
-      typeof code === "string" ? message : explainExit(code ?? null, signal ?? null, stderr),
+      typeof code === "string"
+        ? message
+        : explainExit(code ?? null, signal ?? null, stderr.toString()),
     );
   });
   const printed = Number.parseFloat(stdout);

@@ -101,8 +101,7 @@ export interface Schema<In, Out = In> {
 
 /** The result of a validation: a value, or the reasons for its rejection. */
 type Checked<Out> =
-  | { readonly value: Out; readonly issues?: undefined }
-  | { readonly issues: readonly Issue[] };
+  { readonly value: Out; readonly issues?: undefined } | { readonly issues: readonly Issue[] };
 
 export interface Issue {
   readonly message: string;

@@ -169,7 +169,7 @@ function afterCrash({ bytes, synced }: Inode, draw: (n: number) => number): Uint
   const kept = shorter.length + draw(longer.length - shorter.length + 1);
   const left = longer.slice(0, kept);
   if (longer === synced || draw(2) === 0) return left;
-  for (let page = shorter.length; page < kept; ) {
+  for (let page = shorter.length; page < kept;) {
     const end = Math.min(kept, (Math.floor(page / PAGE_BYTES) + 1) * PAGE_BYTES);
     if (draw(2) === 0) left.fill(0, page, end);
     page = end;

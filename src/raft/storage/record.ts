@@ -111,7 +111,7 @@ export function encodeRecords(records: readonly LogRecord[], start = 0): Uint8Ar
 export function decodeRecords(bytes: Uint8Array): readonly LogRecord[] {
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
   const records: LogRecord[] = [];
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const hard = view.getUint8(at);
     const flags = view.getUint8(at + 1);
     const votedFor = hard & 2 ? wholeAt(view, at + 10) : null;

@@ -65,7 +65,7 @@ export class SnapshotWriter {
   }
 
   async add(chunk: Uint8Array): Promise<void> {
-    for (let at = 0; at < chunk.length; ) {
+    for (let at = 0; at < chunk.length;) {
       const block = Math.floor(this.#stateBytes / BLOCK_BYTES);
       const room = (block + 1) * BLOCK_BYTES - this.#stateBytes;
       const part = chunk.subarray(at, at + room);

@@ -48,7 +48,6 @@ import {
 const performance = unfaked(globalThis, "performance");
 // Sinon and spies also shadow `now` on the original object.
 export const realMs = attempt(() =>
-  // oxlint-disable-next-line typescript/unbound-method -- it is bound here.
   (Object.getPrototypeOf(performance).now ?? performance.now).bind(performance),
 ) as () => number;
 

@@ -23,8 +23,7 @@ export interface ChannelIterator<out T> extends AsyncIterator<T, undefined>, Asy
 }
 
 type Received<T> =
-  | { readonly value: T; readonly ok: true }
-  | { readonly value: undefined; readonly ok: false };
+  { readonly value: T; readonly ok: true } | { readonly value: undefined; readonly ok: false };
 
 /** The result of an iterator that has ended. */
 export const END: IteratorReturnResult<undefined> = { value: undefined, done: true };

@@ -38,7 +38,7 @@ export class PriorityQueue<T> extends Queue<T> {
   protected override insert(value: T): void {
     const heap = this.#heap;
     const path: number[] = [];
-    for (let at = heap.length; at > 0; ) {
+    for (let at = heap.length; at > 0;) {
       const above = (at - 1) >> 1;
       if (!this.#before(value, heap[above] as T)) break;
       path.push(above);
@@ -57,7 +57,7 @@ export class PriorityQueue<T> extends Queue<T> {
     const end = heap.length - 1;
     const last = heap[end] as T;
     const path: number[] = [];
-    for (let child = 1; child < end; ) {
+    for (let child = 1; child < end;) {
       const right = child + 1;
       if (right < end && this.#before(heap[right] as T, heap[child] as T)) child = right;
       if (!this.#before(heap[child] as T, last)) break;

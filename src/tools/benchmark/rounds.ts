@@ -69,7 +69,7 @@ export async function measureRow(
   /** The outcomes of each round that has started. */
   const found: Map<string, Outcome>[] = [];
   const runLane = async (lane: number): Promise<void> => {
-    for (let lastMs = 0; found.length < rounds.most && !signal.aborted; ) {
+    for (let lastMs = 0; found.length < rounds.most && !signal.aborted;) {
       const [index, beganMs] = [found.length, clock()];
       const due = dueIn(row, index < rounds.all, joined(found));
       if (due.length === 0 || (index >= rounds.least && beganMs + lastMs > untilMs)) return;

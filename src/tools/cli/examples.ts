@@ -93,8 +93,7 @@ interface Show {
 }
 
 type Request =
-  | Show
-  | { readonly kind: "list"; readonly examples: readonly Example[]; readonly json: boolean };
+  Show | { readonly kind: "list"; readonly examples: readonly Example[]; readonly json: boolean };
 
 function requestOf(
   { json, source, output, lang }: Values<typeof command.options>,

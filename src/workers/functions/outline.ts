@@ -99,7 +99,7 @@ function publishPart(heap: SharedHeap, address: number, outline: Outline): void 
 
 export function outlineAt(heap: SharedHeap, address: number): Outline {
   const parts: Outline[] = [];
-  for (let at = Atomics.load(heap.words, address); at !== 0; ) {
+  for (let at = Atomics.load(heap.words, address); at !== 0;) {
     const [previous, part] = JSON.parse(published(heap, at)) as Part;
     parts.unshift(part);
     at = previous;

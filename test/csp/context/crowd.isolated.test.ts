@@ -3,7 +3,7 @@
 // With thousands of waits, the runtime holds most of them weakly, so that goroutines which nothing can wake are collected.
 // Each goroutine here follows its own random script, and nothing but the server's context leads to it.
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it, vi } from "vitest";
 import { map, retry } from "../../../src/csp/pipeline/index.ts";
 import * as gen from "../../../src/gen.ts";
@@ -42,7 +42,9 @@ const derivations: Record<string, (work: Work, parent: Context) => Promise<void>
   "a request": (work, parent) => work(contextFromSignal(new AbortController().signal, parent)),
   "a call": (work, parent) => once(work, parent),
   "an attempt": (work, parent) => attempt(work, parent),
+  // oxlint-disable-next-line typescript/no-floating-promises -- nobody may wait for it.
   "a call that has ended": (work, parent) => once(async (own) => void work(own), parent),
+  // oxlint-disable-next-line typescript/no-floating-promises -- nobody may wait for it.
   "an attempt that has ended": (work, parent) => attempt(async (own) => void work(own), parent),
   async "a call that has used its done channel and ended"(work, parent) {
     let kept = parent;
@@ -150,7 +152,11 @@ describe.each(schedules)("with $during.0, $during.1 and $during.2", ({ during, t
       if (script.callsReturn === "before") await finish(script, (await later.recv())!);
     }
 
-    for (const script of fc.sample(scripts, { seed: SEED, numRuns: CROWD, unbiased: true }))
+    for (const script of await fc.sample<Script>(scripts, {
+      seed: SEED,
+      numRuns: CROWD,
+      plugins: [fc.unbiased()],
+    }))
       go(run, script);
     for (const [step, event] of during.entries()) {
       await expect.poll(() => arrived[step]).toBe(CROWD);

@@ -3,7 +3,7 @@
 import { once } from "node:events";
 import { readFile } from "node:fs/promises";
 import { setTimeout as delay } from "node:timers/promises";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { AbortError } from "../../../src/csp/pipeline/index.ts";
 import {
@@ -66,8 +66,8 @@ describe("errorIs", () => {
     ["the AbortError of retry", new AbortError("no such user"), [false, false]],
     ["another error", new Error("context canceled"), [false, false]],
     ["null", null, [false, false]],
-  ])("finds %s through any wrappers", (_name, error, expected) => {
-    fc.assert(
+  ])("finds %s through any wrappers", async (_name, error, expected) => {
+    await fc.assert(
       fc.property(chains, (chain) => {
         const wrapped = wrap(chain, error);
         expect(verdicts(wrapped)).toEqual(expected);
@@ -76,9 +76,9 @@ describe("errorIs", () => {
     );
   });
 
-  it("finds any error beside a failure, except a cancellation or a deadline", () => {
+  it("finds any error beside a failure, except a cancellation or a deadline", async () => {
     const own = new Error("own");
-    fc.assert(
+    await fc.assert(
       fc.property(chains, fc.constantFrom(...withFailure), chains, (inner, join, outer) => {
         const isFound = (error: Error) => errorIs(wrap([...inner, join, ...outer], error), error);
         expect([own, Canceled, DeadlineExceeded].map(isFound)).toEqual([true, false, false]);

@@ -2,7 +2,7 @@
 
 import { EventEmitter, getEventListeners } from "node:events";
 import { Readable } from "node:stream";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it, vi } from "vitest";
 import {
   fromAsyncIterable,
@@ -28,7 +28,7 @@ const oops = new Error("oops");
 describe("fromAsyncIterable", () => {
   it("delivers every value in order, and reads at most one ahead of its buffer", () =>
     fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.array(fc.anything(), { maxLength: 20 }),
         fc.nat({ max: 5 }),
         fc.array(fc.boolean(), { maxLength: 20 }),

@@ -2,7 +2,7 @@
 // propagation of ends, errors and cancellation.
 
 import { getEventListeners } from "node:events";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import {
   fromReadableStream,
@@ -66,7 +66,7 @@ const paces = fc.array(fc.boolean(), { maxLength: 20 });
 describe("values arrive in order", () => {
   it("from a readable stream, which is read at most one value ahead of the buffer", () =>
     fc.assert(
-      fc.asyncProperty(fc.nat({ max: 20 }), capacities, paces, async (count, capacity, pace) => {
+      fc.property(fc.nat({ max: 20 }), capacities, paces, async (count, capacity, pace) => {
         const { state, stream } = numbers(count);
         const { channel, done } = fromReadableStream(stream, { capacity });
         const received: number[] = [];
@@ -86,7 +86,7 @@ describe("values arrive in order", () => {
 
   it("from a channel to a readable stream, which receives none ahead", () =>
     fc.assert(
-      fc.asyncProperty(fc.array(fc.anything()), capacities, paces, async (sent, capacity, pace) => {
+      fc.property(fc.array(fc.anything()), capacities, paces, async (sent, capacity, pace) => {
         const ch = chan<unknown>(capacity);
         let taken = 0;
         go(async () => {
@@ -112,7 +112,7 @@ describe("values arrive in order", () => {
 
   it("from a writable stream to a channel, at most one value ahead of the buffer", () =>
     fc.assert(
-      fc.asyncProperty(fc.nat({ max: 20 }), capacities, paces, async (count, capacity, pace) => {
+      fc.property(fc.nat({ max: 20 }), capacities, paces, async (count, capacity, pace) => {
         const ch = chan<number>(capacity);
         let written = 0;
         const writing = (async () => {
@@ -140,7 +140,7 @@ describe("values arrive in order", () => {
 
   it("from a stream through a channel to another stream", () =>
     fc.assert(
-      fc.asyncProperty(fc.array(fc.anything()), capacities, async (sent, capacity) => {
+      fc.property(fc.array(fc.anything()), capacities, async (sent, capacity) => {
         const out = chan<unknown>(capacity);
         const { channel, done } = fromReadableStream(streamOf(sent), { capacity });
         const piped = toReadableStream(channel, { done }).pipeTo(toWritableStream(out));

@@ -1,6 +1,6 @@
 // Batches: many values sent to or received from a shared channel at once.
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { go } from "goroutine-kit";
 import { describe, expect, it } from "vitest";
 import { sharedChan } from "../../../src/csp/parallel/index.ts";
@@ -13,7 +13,7 @@ describe("a batch", () => {
       maxLength: 700,
     });
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.integer({ min: 0, max: 300 }),
         fc.array(values, { maxLength: 4 }),
         fc.integer({ min: 1, max: 600 }),

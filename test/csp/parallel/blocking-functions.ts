@@ -59,7 +59,9 @@ export const lastOperations: Record<string, () => unknown> = {
   "a send": () => sharedChan<number>(1).sendSync(1),
   "a timeout": () => new SharedEvent().waitSync(0),
   "a trySelect": () => trySelect([recv(sharedChan()), recv(sharedChan())]),
+  // oxlint-disable-next-line typescript/no-floating-promises -- nobody may wait for it.
   "the start of a receive": () => void sharedChan().recv(),
+  // oxlint-disable-next-line typescript/no-floating-promises -- nobody may wait for it.
   "the start of a select": () => void select([recv(sharedChan()), recv(sharedChan())]),
 };
 

@@ -24,6 +24,7 @@ export interface Setup {
 const setup = getEnvironmentData("setup") as Setup;
 if (!isMainThread) {
   const faults = new BroadcastChannel("faults");
+  // oxlint-disable-next-line typescript/no-floating-promises -- nobody may wait for it.
   faults.onmessage = () => void Promise.reject(new Error("stray"));
   Atomics.add(setup.imports, 0, 1);
   if (setup.isFatal) process.exit(7);

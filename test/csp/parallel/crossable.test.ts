@@ -5,7 +5,7 @@ import type { Blob as NodeBlob, File as NodeFile } from "node:buffer";
 import type { Hash, KeyObject, webcrypto, X509Certificate } from "node:crypto";
 import type { FileHandle } from "node:fs/promises";
 import type { BlockList, SocketAddress } from "node:net";
-import type { Histogram, IntervalHistogram, RecordableHistogram } from "node:perf_hooks";
+import type { ELDHistogram, Histogram, RecordableHistogram } from "node:perf_hooks";
 import { afterAll, describe, expect, expectTypeOf, it } from "vitest";
 import type { SendChan } from "../../../src/csp/chan-types.ts";
 import type { Context } from "../../../src/csp/context/index.ts";
@@ -73,7 +73,7 @@ describe("the type of a parallel function", () => {
   it("rejects the objects that the platform refuses, or that lose methods", () => {
     interface Refused {
       hash: Hash;
-      interval: IntervalHistogram;
+      interval: ELDHistogram;
       url: URL;
       headers: Headers;
       table: WebAssembly.Table;

@@ -1,7 +1,7 @@
 // The timing of garbage collections changes no outcome for contexts and signals on a worker, wherever they are in the
 // arguments. Each call follows its own random script, and nothing but the server's context leads to it.
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterEach, expect, it } from "vitest";
 import { GOMAXPROCS, sharedChan, shutdown } from "../../../src/csp/parallel/index.ts";
 import { map, retry } from "../../../src/csp/pipeline/index.ts";
@@ -128,7 +128,9 @@ async function drain(steps: AsyncIterable<unknown>): Promise<void> {
 
 it("cancelling ends every wait, and finished work is freed on both threads", async () => {
   const crowd = new Crowd();
-  await crowd.start(fc.sample(scripts, { seed: SEED, numRuns: 600, unbiased: true }));
+  await crowd.start(
+    await fc.sample<Script>(scripts, { seed: SEED, numRuns: 600, plugins: [fc.unbiased()] }),
+  );
   const kept = async () => Object.values(await crowd.kept()).map((each) => each.slice(0, 3));
   await expect.poll(kept, POLL).toEqual([[], []]);
   await crowd.collect();

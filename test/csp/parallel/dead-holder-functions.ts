@@ -41,6 +41,7 @@ export const KINDS = {
   semaphore: kind({ make: () => new SharedSemaphore(1), take: (lock) => lock.acquire() }),
   once: kind({
     make: () => new SharedOnce(),
+    // oxlint-disable-next-line typescript/no-floating-promises -- nobody may wait for it.
     take: (once) => void once.do(() => new Promise(() => {})),
     follow: (once) => once.do(() => {}),
   }),

@@ -1,7 +1,7 @@
 // Every case of a select on shared channels that can fire is equally likely to, in each pass of the select. The tests take
 // no samples: they run a select once for each outcome of its random choices, and add up the probabilities.
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { type Cases, chan, go, recv, select, send, trySelect } from "goroutine-kit";
 import * as gen from "goroutine-kit/gen";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
@@ -86,7 +86,7 @@ function casesOf(layout: readonly Place[]): () => Cases {
 describe.each(Object.entries(forms))("%s", (name, form) => {
   it("chooses evenly among the ready cases, shared or local", () =>
     fc.assert(
-      fc.asyncProperty(layouts(5), async (layout) => {
+      fc.property(layouts(5), async (layout) => {
         const cases = casesOf(layout);
         expect(await oddsOf(() => form(cases()))).toEqual(evenAmong(layout, isReady));
       }),
@@ -98,7 +98,7 @@ describe.each(Object.entries(forms))("%s", (name, form) => {
       vi.spyOn(prototype, "attempt").mockReturnValue(false);
     onTestFinished(() => void vi.restoreAllMocks());
     return fc.assert(
-      fc.asyncProperty(layouts(4), async (drawn) => {
+      fc.property(layouts(4), async (drawn) => {
         const layout = drawn.map((each) => ({ ...each, isShared: each.isShared || isReady(each) }));
         const cases = casesOf(layout);
         expect(await oddsOf(() => form(cases()))).toEqual(evenAmong(layout, isReady));

@@ -1,6 +1,6 @@
 // Equivalence of shared and local channels: random sequences of operations have the same results on both.
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { type Chan, chan, Gosched, go, recv, select, send, trySelect } from "goroutine-kit";
 import * as gen from "goroutine-kit/gen";
 import { describe, expect, it } from "vitest";
@@ -117,7 +117,7 @@ async function run(ch: Chan<unknown>, operations: readonly Operation[]): Promise
 describe("a shared and a local channel", () => {
   it("give the same results for the same operations of one thread", async () => {
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.integer({ min: 0, max: 3 }),
         fc.array(operation, { maxLength: 24 }),
         async (capacity, operations) => {

@@ -1,6 +1,6 @@
 // The real pool with model threads and virtual time: random sequences of calls and faults, and the time limits of imports.
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterEach, describe, expect, it, vi } from "vitest";
 import { thePool } from "../../../src/csp/parallel/pool/pool.ts";
 import { configureWorkers } from "../../../src/csp/parallel/pool/settings.ts";
@@ -285,7 +285,7 @@ class Run {
 
 it("settles every call, keeps their order and the state of other modules, and bounds its threads", async () => {
   const steps = fc.array(anyStep, { maxLength: 40, size: "max" });
-  const property = fc.asyncProperty(fc.constantFrom(1, 2), steps, async (processors, sequence) => {
+  const property = fc.property(fc.constantFrom(1, 2), steps, async (processors, sequence) => {
     pool.processors = processors;
     const run = new Run();
     world.afterEvent = () => run.check();
@@ -295,7 +295,7 @@ it("settles every call, keeps their order and the state of other modules, and bo
     }
     await run.finish();
   });
-  await fc.assert(property.afterEach(reset), { numRuns: 300 });
+  await fc.assert(property, { plugins: [fc.afterEach(reset)], numRuns: 300 });
 });
 
 it("runs a call of until while a surplus worker is stuck in its exit handlers", async () => {

@@ -66,7 +66,7 @@ export const computeUntilTimeout = parallel(
   import.meta.url,
   (parent: Context, ask: keyof typeof questions) => {
     const [ctx] = withTimeout(parent, 5);
-    for (const hasEnded = questions[ask](ctx); !hasEnded(); );
+    for (const hasEnded = questions[ask](ctx); !hasEnded(););
     return ctx.err();
   },
 );

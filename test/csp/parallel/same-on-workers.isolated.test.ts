@@ -89,7 +89,7 @@ it("a call with a small transferred buffer begins while the main thread computes
   const [begun, bytes] = [new AtomicInt32(), new Uint8Array(1000)];
   await Promise.all([1, 2].map(() => job(begun, 2, bytes)));
   const call = job(begun, 0, transfer(bytes, [bytes.buffer]));
-  for (const endMs = Date.now() + 20_000; begun.load() < 3 && Date.now() < endMs; );
+  for (const endMs = Date.now() + 20_000; begun.load() < 3 && Date.now() < endMs;);
   expect(begun.load()).toBe(3);
   await call;
 });

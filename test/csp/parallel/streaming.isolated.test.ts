@@ -3,7 +3,7 @@
 import { Readable, Writable } from "node:stream";
 import { pipeline } from "node:stream/promises";
 import { threadId } from "node:worker_threads";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from "vitest";
 import {
   AtomicInt32,
@@ -107,7 +107,7 @@ describe("a generator on a worker", () => {
     ["called plainly", interpret],
     ["called by until", (...args) => interpret.until(background(), ...args)],
   ] as [string, typeof interpretHere][])("takes the same steps as here, %s", async (_, run) => {
-    const law = fc.asyncProperty(block, groups, async (body, steps) => {
+    const law = fc.property(block, groups, async (body, steps) => {
       expect(await transcript(run, body, steps)).toEqual(
         await transcript(interpretHere, body, steps),
       );

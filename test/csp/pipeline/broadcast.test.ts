@@ -2,7 +2,7 @@
 
 import { getEventListeners } from "node:events";
 import { setImmediate as turn } from "node:timers/promises";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it, onTestFinished } from "vitest";
 import * as events from "../../../src/csp/interop/events.ts";
 import {
@@ -81,7 +81,7 @@ describe("each reader", () => {
   }, async () => {
     const reader = fc.record({ most: fc.integer({ min: 1, max: 12 }), pauseMs: fc.nat(3) });
     const readers = fc.array(reader, { minLength: 1, maxLength: 4 });
-    const law = fc.asyncProperty(fc.nat(), fc.nat(3), readers, (seed, capacity, plans) =>
+    const law = fc.property(fc.nat(), fc.nat(3), readers, (seed, capacity, plans) =>
       simulate(seed, async () => {
         const { source, state } = counter(8, failure);
         const shared = broadcast(source, { capacity });
@@ -290,7 +290,7 @@ describe("with keepOpen", () => {
       fc.constantFrom("send" as const, "join" as const),
       fc.record({ leave: fc.nat(), isCancelled: fc.boolean() }),
     );
-    const law = fc.asyncProperty(fc.nat(), fc.array(step, { maxLength: 20 }), (seed, steps) =>
+    const law = fc.property(fc.nat(), fc.array(step, { maxLength: 20 }), (seed, steps) =>
       simulate(seed, async () => {
         const source = chan<number>();
         const shared = broadcast(source, { keepOpen: true });

@@ -3,7 +3,7 @@
 // A call ends only when a step says so, and virtual time passes between the steps. So the outcome of a program does not depend
 // on the order in which goroutines run.
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { map, mapUnordered, retry, type Stream } from "../../../src/csp/pipeline/index.ts";
 import {
   background,

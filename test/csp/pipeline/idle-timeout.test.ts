@@ -1,6 +1,6 @@
 // idleTimeout: when it gives up, and when it must not. The rules of all stages are in contract.test.ts.
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { IdleTimeoutError, idleTimeout, SourceError } from "../../../src/csp/pipeline/index.ts";
 import {
@@ -22,7 +22,7 @@ import { consumers } from "./consumers.ts";
 
 it("gives up at the first gap above the limit, however slow the reader is", async () => {
   const gaps = fc.array(fc.constantFrom(0, 40, 99, 101), { minLength: 1, maxLength: 6 });
-  const law = fc.asyncProperty(fc.nat(), gaps, fc.constantFrom(0, 500), (seed, gapsMs, pauseMs) =>
+  const law = fc.property(fc.nat(), gaps, fc.constantFrom(0, 500), (seed, gapsMs, pauseMs) =>
     simulate(seed, async () => {
       // The last gap comes before the end.
       async function* source() {

@@ -2,7 +2,7 @@
 // The test fills all places, and compares random histories from there with a list.
 // @module-tag slow-platform
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { map, retry } from "../../../src/csp/pipeline/index.ts";
 import { background, type Context, contextFromSignal, withCancel } from "../../../src/index.ts";
@@ -93,7 +93,7 @@ const steps = fc.array(fc.oneof(newCall, change), { minLength: 30, maxLength: 60
 
 it("a context keeps the latest calls that have a listener and have not ended", () =>
   fc.assert(
-    fc.asyncProperty(steps, async (script) => {
+    fc.property(steps, async (script) => {
       const [server, stop] = withCancel(background());
       const heard = new Set<number>();
       const history = new History(server, heard);

@@ -4,7 +4,7 @@
 import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { sharedChan } from "../../../src/csp/parallel/index.ts";
 import { MapError, map, mapUnordered } from "../../../src/csp/pipeline/index.ts";
@@ -84,7 +84,7 @@ describe.each([map, mapUnordered])("%o", (start) => {
     }));
 
   it("accounts for every value with stopOnError: false, even if the source fails", async () => {
-    const complete = fc.asyncProperty(
+    const complete = fc.property(
       fc.array(fc.nat(9)),
       fc.boolean(),
       fc.nat(),

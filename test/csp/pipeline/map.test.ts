@@ -1,7 +1,7 @@
 // `map` and `mapUnordered`: on every schedule, they return the results of Array.map, respect their limit, and leave
 // no goroutine behind when they end, fail or are stopped.
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import {
   ConcurrencyError,
@@ -68,29 +68,20 @@ describe.each(consumers)("map, $name,", ({ all }) => {
       const sources = fc.array(fc.integer({ min: -9, max: 9 }), { maxLength: 12 });
       const seeds = fc.integer({ min: 0, max: 0xffff_ffff });
       await fc.assert(
-        fc.asyncProperty(
-          sources,
-          fc.integer({ min: 1, max: 5 }),
-          seeds,
-          async (source, limit, seed) => {
-            const { count, mappers } = counted();
-            const fn = mappers[kind] as Mapper<number, number>;
-            const squares = source.map((n) => n * n);
-            const ordered = await simulate(
-              seed,
-              () => all(map(source, fn, { limit })),
-              failOnLeaks,
-            );
-            expect(ordered).toEqual(squares);
-            const unordered = await simulate(
-              seed,
-              () => all(mapUnordered(source, fn, { limit })),
-              failOnLeaks,
-            );
-            expect(unordered.sort(byValue)).toEqual(squares.sort(byValue));
-            expect(count.most).toBeLessThanOrEqual(limit);
-          },
-        ),
+        fc.property(sources, fc.integer({ min: 1, max: 5 }), seeds, async (source, limit, seed) => {
+          const { count, mappers } = counted();
+          const fn = mappers[kind] as Mapper<number, number>;
+          const squares = source.map((n) => n * n);
+          const ordered = await simulate(seed, () => all(map(source, fn, { limit })), failOnLeaks);
+          expect(ordered).toEqual(squares);
+          const unordered = await simulate(
+            seed,
+            () => all(mapUnordered(source, fn, { limit })),
+            failOnLeaks,
+          );
+          expect(unordered.sort(byValue)).toEqual(squares.sort(byValue));
+          expect(count.most).toBeLessThanOrEqual(limit);
+        }),
         { numRuns: 30 },
       );
     },

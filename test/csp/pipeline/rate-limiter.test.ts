@@ -3,7 +3,7 @@
 
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import {
   BurstError,
@@ -111,41 +111,36 @@ describe.each(Object.entries(waiters))("RateLimiter.wait in an %s goroutine", (_
     const events = fc.array(fc.integer({ min: 1, max: 5 }), { minLength: 1, maxLength: 15 });
     const seeds = fc.integer({ min: 0, max: 0xffff_ffff });
     await fc.assert(
-      fc.asyncProperty(
-        events,
-        fc.integer({ min: 1, max: 500 }),
-        seeds,
-        async (all, perSecond, seed) => {
-          const burst = 5;
-          const passed = await simulate(seed, async () => {
-            const limiter = new RateLimiter(perSecond, burst);
-            const workers = new WaitGroup();
-            const log: [atMs: number, n: number][] = [];
-            const begun = now();
-            for (const n of all) {
-              workers.go(async () => {
-                await sleep(randomBelow(100));
-                await wait(limiter, n);
-                log.push([now() - begun, n]);
-              });
-            }
-            await workers.wait();
-            return log;
-          });
-          expect(passed).toHaveLength(all.length);
-          for (let from = 0; from < passed.length; from++) {
-            let sum = 0;
-            for (const [atMs, n] of passed.slice(from)) {
-              sum += n;
-              const [fromMs] = passed[from] as [number, number];
-              expect(sum).toBeLessThanOrEqual(burst + (perSecond * (atMs - fromMs)) / 1000 + 1e-3);
-            }
+      fc.property(events, fc.integer({ min: 1, max: 500 }), seeds, async (all, perSecond, seed) => {
+        const burst = 5;
+        const passed = await simulate(seed, async () => {
+          const limiter = new RateLimiter(perSecond, burst);
+          const workers = new WaitGroup();
+          const log: [atMs: number, n: number][] = [];
+          const begun = now();
+          for (const n of all) {
+            workers.go(async () => {
+              await sleep(randomBelow(100));
+              await wait(limiter, n);
+              log.push([now() - begun, n]);
+            });
           }
-          const total = all.reduce((a, b) => a + b);
-          const [lastMs] = passed.at(-1) as [number, number];
-          expect(lastMs).toBeLessThanOrEqual(100 + (Math.max(0, total - burst) / perSecond) * 1000);
-        },
-      ),
+          await workers.wait();
+          return log;
+        });
+        expect(passed).toHaveLength(all.length);
+        for (let from = 0; from < passed.length; from++) {
+          let sum = 0;
+          for (const [atMs, n] of passed.slice(from)) {
+            sum += n;
+            const [fromMs] = passed[from] as [number, number];
+            expect(sum).toBeLessThanOrEqual(burst + (perSecond * (atMs - fromMs)) / 1000 + 1e-3);
+          }
+        }
+        const total = all.reduce((a, b) => a + b);
+        const [lastMs] = passed.at(-1) as [number, number];
+        expect(lastMs).toBeLessThanOrEqual(100 + (Math.max(0, total - burst) / perSecond) * 1000);
+      }),
       { numRuns: 50 },
     );
   });
@@ -222,7 +217,7 @@ it("a RateLimiter rejects invalid rates, bursts and numbers of events", () => {
 
 describe("the waiters of a RateLimiter", () => {
   it("are served in order, and move up when others are cancelled", async () => {
-    const moveUp = fc.asyncProperty(fc.array(fc.boolean()), (cancelled) =>
+    const moveUp = fc.property(fc.array(fc.boolean()), (cancelled) =>
       simulate(1, async () => {
         const limiter = new RateLimiter(10, 1);
         limiter.allow();

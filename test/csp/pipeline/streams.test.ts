@@ -1,6 +1,6 @@
 // merge, batch, throttle and debounce in virtual time, and the behaviour that all streams have in common.
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import {
   BatchSizeError,
@@ -71,7 +71,7 @@ describe.each(consumers)("streams $name", ({ all }) => {
   it("batch delivers every value in order, in full batches except the last", async () => {
     const sources = fc.array(fc.integer(), { maxLength: 20 });
     await fc.assert(
-      fc.asyncProperty(sources, fc.integer({ min: 1, max: 6 }), async (source, size) => {
+      fc.property(sources, fc.integer({ min: 1, max: 6 }), async (source, size) => {
         const batches = await simulate(1, () => all(batch(source, size)), failOnLeaks);
         expect(batches.flat()).toEqual(source);
         expect(batches.slice(0, -1).every((each) => each.length === size)).toBe(true);

@@ -1,6 +1,6 @@
 // RWMutex, after Go's sync/rwmutex_test.go, and against a model of its contract.
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { SharedRWMutex } from "../../../src/csp/parallel/index.ts";
 import { lock, rLock } from "../../../src/gen.ts";
@@ -343,7 +343,7 @@ async function perform(steps: readonly Step[]): Promise<Comparison> {
 describe("RWMutex against a model", { tags: "slow" }, () => {
   it("admits exactly the goroutines that Go's contract admits, for random sequences", async () => {
     const steps = fc.array(step, { size: "max", maxLength: 60 });
-    const property = fc.asyncProperty(steps, async (steps) => {
+    const property = fc.property(steps, async (steps) => {
       const { observed, expected } = await perform(steps);
       expect(observed).toEqual(expected);
     });

@@ -1,6 +1,6 @@
 // What a Semaphore has beyond Go's: `held`, `waiting`, `resize`, and the priorities of `withLock`.
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { SharedSemaphore } from "../../../src/csp/parallel/index.ts";
 import * as gen from "../../../src/gen.ts";
@@ -68,7 +68,7 @@ describe.each([withLock, generatorWithLock])("%o", (locked) => {
     ["without priorities", fc.constant(0)],
     ["with priorities", fc.integer({ min: -2, max: 3 })],
   ])("serves as the model does, %s", { tags: "slow" }, async (_name, priorities) => {
-    const law = fc.asyncProperty(fc.nat(3), stepsWith(priorities), (size, steps) =>
+    const law = fc.property(fc.nat(3), stepsWith(priorities), (size, steps) =>
       simulate(1, async () => {
         const [slots, model] = [new Semaphore(size), new Model(size)];
         const running = new Set<number>();

@@ -1,6 +1,6 @@
 // Semaphore, after golang.org/x/sync/semaphore's semaphore_test.go, with property-based tests.
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { SharedSemaphore } from "../../../src/csp/parallel/index.ts";
 import { acquire } from "../../../src/gen.ts";
@@ -287,7 +287,7 @@ describe("Semaphore with random requests", () => {
     tags: "slow",
   }, async () => {
     const steps = fc.array(step, { size: "max", maxLength: 60 });
-    const property = fc.asyncProperty(steps, async (steps) => {
+    const property = fc.property(steps, async (steps) => {
       const semaphore = new Observed();
       for (const { operation, weight, nth } of steps) {
         semaphore.perform(operation, weight, nth);

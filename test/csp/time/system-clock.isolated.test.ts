@@ -1,6 +1,6 @@
 // `now`, `since` and `until` when the machine sleeps or its clock is set.
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import { now, since, until } from "../../../src/csp/time/index.ts";
 import { after, background, withDeadline, withTimeout } from "../../../src/index.ts";
@@ -32,8 +32,8 @@ it("after a sleep, now() and deadlines are on one scale", async () => {
   cancelEarlier();
 });
 
-it("whatever the clock does, now() goes neither back nor behind it, and since() ignores it", () => {
-  fc.assert(
+it("whatever the clock does, now() goes neither back nor behind it, and since() ignores it", async () => {
+  await fc.assert(
     fc.property(fc.array(fc.integer({ min: -5, max: 5 })), (hours) => {
       const readings = [now()];
       for (const hour of hours) {

@@ -1,7 +1,7 @@
 // The replicated key-value store, with servers and clients over TCP, while leaders stop, links are cut and members
 // change. All tests run with both implementations.
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterEach, beforeEach, describe, expect, it, onTestFinished } from "vitest";
 import { KvClient } from "../../../src/extras/kv/client/client.ts";
 import {
@@ -88,7 +88,7 @@ describe.each(bothRafts)("a store of nodes in %s", (_twin, makeNode) => {
     );
     let run = 0;
     await fc.assert(
-      fc.asyncProperty(steps, async (sequence) => {
+      fc.property(steps, async (sequence) => {
         const map = new Map<string, string>();
         const prefix = `${++run}/`;
         for (const step of sequence) {
@@ -116,7 +116,7 @@ describe.each(bothRafts)("a store of nodes in %s", (_twin, makeNode) => {
     await clients[0]?.set("count", "0");
     const leader = await cluster.leader();
     const counting = clients.map(async (client) => {
-      for (let added = 0; added < 25; ) {
+      for (let added = 0; added < 25;) {
         const held = await client.getText("count");
         if (await client.compareAndSwap("count", held, String(Number(held) + 1))) added++;
       }

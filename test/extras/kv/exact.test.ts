@@ -5,7 +5,7 @@ import { deepStrictEqual } from "node:assert";
 import { mkdtemp, rm, stat } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import {
   type Change,
@@ -160,7 +160,7 @@ async function expectContent(history: readonly Change[]): Promise<void> {
 it("arbitrary writes survive the log, snapshots, a restart and a restore, or are refused", async () => {
   const client = cluster.client();
   const history: Change[] = [];
-  for (const { key, value, overHttp } of fc.sample(writes, { numRuns: 150 })) {
+  for (const { key, value, overHttp } of await fc.sample(writes, { numRuns: 150 })) {
     const bytes = new Uint8Array(Buffer.from(value));
     const canBeSent =
       isText(key) && (typeof value !== "string" || isText(value)) && bytes.length <= 480 << 10;

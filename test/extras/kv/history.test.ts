@@ -1,7 +1,7 @@
 // Watches that start in the past or fall behind, compared with a list of all changes; and the work that they cost.
 
 import { buffer } from "node:stream/consumers";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { type Change, type Keys, WatchLaggedError } from "../../../src/extras/kv/index.ts";
 import { Changes } from "../../../src/extras/kv/store/changes.ts";
@@ -30,7 +30,7 @@ const someKeys = fc.constantFrom<Keys>(
 it("a watch returns every kept change once, however its reads fall between writes and snapshots", {
   tags: "slow",
 }, async () => {
-  const property = fc.asyncProperty(
+  const property = fc.property(
     someKeys,
     fc.nat(3_000),
     fc.array(step, { maxLength: 5 }),

@@ -1,7 +1,7 @@
 // The ordered map and its captures, compared with a Map that is sorted each time.
 
 import { deepStrictEqual } from "node:assert";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import type { KvEntry } from "../../../src/extras/kv/store/commands.ts";
 import { OrderedMap } from "../../../src/extras/kv/store/ordered-map.ts";
@@ -20,8 +20,8 @@ const step = fc.record({
   bytes: fc.constantFrom(null, null, null, 0, 1, 90, 512, 512, 513, 5_000, 40_000),
 });
 
-it("an OrderedMap has the entries of a Map in order, and its captures remain unchanged", () => {
-  fc.assert(
+it("an OrderedMap has the entries of a Map in order, and its captures remain unchanged", async () => {
+  await fc.assert(
     fc.property(fc.array(step, { minLength: 300, maxLength: 2_000, size: "max" }), (steps) => {
       const model = new Map<string, KvEntry>();
       const map = new OrderedMap();

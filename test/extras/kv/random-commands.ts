@@ -1,6 +1,6 @@
 // Generators of random commands for the key-value store.
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { Condition, KvCommand, Operation } from "../../../src/extras/kv/store/commands.ts";
 
 export const keys = fc.constantFrom("a", "ab", "abc", "b", "ключ", "𝒳");

@@ -1,7 +1,7 @@
 // The state machine of the key-value store, compared with a Map under random commands; its snapshots, sessions and
 // watches.
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import {
   HistoryGoneError,
@@ -75,8 +75,8 @@ async function take(feed: AsyncIterator<Change>, count: number): Promise<readonl
 }
 
 describe("a key-value store", () => {
-  it("has the same contents and answers as a map", () => {
-    fc.assert(
+  it("has the same contents and answers as a map", async () => {
+    await fc.assert(
       fc.property(fc.array(operations, { maxLength: 40 }), (sequence) => {
         const store = new KvStore();
         const map = new Map<string, Held>();
@@ -91,8 +91,8 @@ describe("a key-value store", () => {
     );
   });
 
-  it("never throws, and is deterministic for any sequence of commands", () => {
-    fc.assert(
+  it("never throws, and is deterministic for any sequence of commands", async () => {
+    await fc.assert(
       fc.property(
         fc.array(fc.oneof(commands.map(encodeCommand), fc.uint8Array({ maxLength: 40, max: 4 }))),
         (log) => {
@@ -108,7 +108,7 @@ describe("a key-value store", () => {
 
   it("behaves the same after it was restored from a snapshot", async () => {
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.array(commands, { maxLength: 30 }),
         fc.array(commands, { maxLength: 30 }),
         async (before, after) => {
@@ -207,8 +207,8 @@ describe("a key-value store", () => {
     expect(pageOf(1)).toEqual(["a", "b"]);
   });
 
-  it("counts the bytes of its entries", () => {
-    fc.assert(
+  it("counts the bytes of its entries", async () => {
+    await fc.assert(
       fc.property(fc.array(operations, { maxLength: 40 }), (sequence) => {
         const store = new KvStore();
         sequence.forEach((operation, at) => {
@@ -259,8 +259,8 @@ describe("sessions", () => {
       operation,
     });
 
-  it("make each change once, in any order and with any number of repetitions", () => {
-    fc.assert(
+  it("make each change once, in any order and with any number of repetitions", async () => {
+    await fc.assert(
       fc.property(
         fc.array(fc.tuple(fc.integer({ min: 1, max: 6 }), keys), { maxLength: 40 }),
         (sequence) => {
@@ -291,7 +291,7 @@ describe("sessions", () => {
 describe("a watch", () => {
   it("gets each change of its keys once and in order, after any version", async () => {
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.array(operations, { minLength: 1, maxLength: 30 }),
         fc.nat(30),
         fc.constantFrom("", "a", "ab"),

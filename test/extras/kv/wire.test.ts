@@ -1,6 +1,6 @@
 // The encodings of commands, requests and responses: valid values survive a round trip, and invalid ones are rejected.
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { CommandError } from "../../../src/extras/kv/errors.ts";
 import {
@@ -90,16 +90,16 @@ const anything = fc.oneof(
 );
 
 describe("commands in the log", () => {
-  it("are the same after encoding and decoding", () => {
-    fc.assert(
+  it("are the same after encoding and decoding", async () => {
+    await fc.assert(
       fc.property(commands, (command) => {
         expect(decodeCommand(encodeCommand(command))).toEqual(command);
       }),
     );
   });
 
-  it("are rejected with a CommandError if the bytes are invalid", () => {
-    fc.assert(
+  it("are rejected with a CommandError if the bytes are invalid", async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 60, max: 5 }), (bytes) => {
         try {
           decodeCommand(bytes);
@@ -111,8 +111,8 @@ describe("commands in the log", () => {
     );
   });
 
-  it("are never decoded completely from truncated bytes", () => {
-    fc.assert(
+  it("are never decoded completely from truncated bytes", async () => {
+    await fc.assert(
       fc.property(commands, fc.nat(100), (command, kept) => {
         const bytes = encodeCommand(command);
         if (kept >= bytes.length) return;
@@ -127,8 +127,8 @@ describe("commands in the log", () => {
 });
 
 describe("requests and responses", () => {
-  it("are the same after encoding and decoding", () => {
-    fc.assert(
+  it("are the same after encoding and decoding", async () => {
+    await fc.assert(
       fc.property(requests, responses, (request, response) => {
         expect(requestOf(overTheWire(valueOfRequest(request)))).toEqual(request);
         expect(responseOf(overTheWire(valueOfResponse(response)))).toEqual(response);
@@ -137,8 +137,8 @@ describe("requests and responses", () => {
     );
   });
 
-  it("are rejected with a FrameError if the value is invalid", () => {
-    fc.assert(
+  it("are rejected with a FrameError if the value is invalid", async () => {
+    await fc.assert(
       fc.property(anything, (value) => {
         for (const read of [requestOf, responseOf])
           try {

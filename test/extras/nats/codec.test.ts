@@ -1,6 +1,6 @@
 // The default codec refuses what JSON would empty, and is JSON otherwise.
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { json } from "../../../src/extras/nats/codec.ts";
 
@@ -46,8 +46,8 @@ it.each<[string, unknown]>([
   expect(() => json.encode({ list: [1, part] })).toThrow(TypeError);
 });
 
-it("keeps every JSON value", () => {
-  fc.assert(
+it("keeps every JSON value", async () => {
+  await fc.assert(
     fc.property(fc.jsonValue(), (value) => {
       expect(new TextDecoder().decode(json.encode(value))).toBe(JSON.stringify(value));
     }),

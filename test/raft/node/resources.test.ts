@@ -1,7 +1,7 @@
 // A node closes its transport and its storage when it ends, however its start has gone, and whichever nodes have had them
 // before. But if it has never run, it spares those that another node is using.
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it, vi } from "vitest";
 import { sleep } from "../../../src/index.ts";
 import { configurationOf } from "../../../src/raft/rules/index.ts";
@@ -130,7 +130,7 @@ const scripts = fc.record({
 describe.each(bothRafts)("nodes in %s", (_name, newNode) => {
   it("close each part once before they end, unless they have not run and another node uses it", () =>
     fc.assert(
-      fc.asyncProperty(scripts, ({ failsToClose, plans, steps }) =>
+      fc.property(scripts, ({ failsToClose, plans, steps }) =>
         simulate(1, async () => {
           const parts = failsToClose.map(reusable);
           const lives = plans.map(

@@ -1,6 +1,6 @@
 // A leader's first no-op names the origin of its cluster, and the founders for a node that was not given them.
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import {
   configurationOf,
@@ -54,8 +54,8 @@ describe("an announcement", () => {
     expect(textOf(announced([first, change]))).toBe('{"origin":"first"}');
   });
 
-  it("is learnt from an append and from the disk, however it is divided", () => {
-    fc.assert(
+  it("is learnt from an append and from the disk, however it is divided", async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: 1, max: 80 }), fc.nat(3), (maxBytes, before) => {
         const earlier = logOf(Array(before).fill(1));
         const parts = announced(earlier, maxBytes);

@@ -234,7 +234,7 @@ export class Cluster {
 
   /** Handles messages, writes and entries until nothing is left to do. No time passes. */
   quiesce(): void {
-    for (let busy = true; busy; ) {
+    for (let busy = true; busy;) {
       busy = false;
       for (const message of this.network.splice(0)) {
         busy = true;

@@ -1,7 +1,7 @@
 // The log, compared with a simple model (a list of terms and the number of purged ones) under random appends,
 // truncations, purges and resets; and the hints that find conflicts (5.3).
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { RangeOfStateError } from "../../../src/raft/rules/index.ts";
 import {
@@ -95,8 +95,8 @@ function modelTermAt({ terms, purged }: Model, index: number): number | undefine
 }
 
 describe("the log", () => {
-  it("behaves like the model after any sequence of operations", () => {
-    fc.assert(
+  it("behaves like the model after any sequence of operations", async () => {
+    await fc.assert(
       fc.property(steps, (all) => {
         const { log, model } = build(all);
         const last = model.terms.length;
@@ -116,8 +116,8 @@ describe("the log", () => {
     );
   });
 
-  it("gives the same conflict hint as a search entry by entry", () => {
-    fc.assert(
+  it("gives the same conflict hint as a search entry by entry", async () => {
+    await fc.assert(
       fc.property(steps, fc.nat(40), fc.nat(12), (all, from, term) => {
         const { log, model } = build(all);
         let index = Math.min(from, model.terms.length);
@@ -131,8 +131,8 @@ describe("the log", () => {
     );
   });
 
-  it("returns as many entries as both limits allow, but at least one", () => {
-    fc.assert(
+  it("returns as many entries as both limits allow, but at least one", async () => {
+    await fc.assert(
       fc.property(
         fc.array(fc.nat(50), { minLength: 1, maxLength: 20 }),
         fc.integer({ min: 1, max: 25 }),

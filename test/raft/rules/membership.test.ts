@@ -2,7 +2,7 @@
 // thesis 4.3) and learners (thesis 4.2.1). Most cases are short scripts in etcd's notation: v1 makes node 1 a voter, l1
 // a learner, and r1 removes it.
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import {
   type Configuration,
@@ -236,8 +236,8 @@ function nodesOf(roles: ReadonlyMap<number, string>, role: string): number[] {
 }
 
 describe("any membership change", () => {
-  it("leads to the requested configuration through a joint one in which old and new voters vote", () => {
-    fc.assert(
+  it("leads to the requested configuration through a joint one in which old and new voters vote", async () => {
+    await fc.assert(
       fc.property(someConfiguration, someChanges, (before, all) => {
         const roles = wanted(before, all);
         const voters = nodesOf(roles, "addVoter");
@@ -255,8 +255,8 @@ describe("any membership change", () => {
     );
   });
 
-  it("has the same result as a single-server change and by joint consensus, if both are possible", () => {
-    fc.assert(
+  it("has the same result as a single-server change and by joint consensus, if both are possible", async () => {
+    await fc.assert(
       fc.property(someConfiguration, someChanges, (before, all) => {
         if (nodesOf(wanted(before, all), "addVoter").length === 0) return;
         if (needsJoint(before, all))
@@ -290,8 +290,8 @@ describe("a configuration", () => {
     expect(describeConfiguration(noConfiguration)).toBe("voters none");
   });
 
-  it("is the same after encoding and decoding", () => {
-    fc.assert(
+  it("is the same after encoding and decoding", async () => {
+    await fc.assert(
       fc.property(someConfiguration, someChanges, fc.boolean(), (before, all, auto) => {
         if (nodesOf(wanted(before, all), "addVoter").length === 0) return;
         const joint = enterJoint(before, all, auto ? "automatic" : "explicit");

@@ -1,7 +1,7 @@
 // The check of received messages, which accepts every kind of valid message and rejects any with a missing or wrong
 // field; and the descriptions of messages and nodes.
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import {
   checkMessage,
@@ -160,8 +160,8 @@ describe("a received message", () => {
     );
   });
 
-  it("is rejected with a MessageError whatever value it is", () => {
-    fc.assert(
+  it("is rejected with a MessageError whatever value it is", async () => {
+    await fc.assert(
       fc.property(fc.anything(), (value) => {
         expect(() => checkMessage(value, 2, limits)).toThrow(MessageError);
       }),

@@ -1,7 +1,7 @@
 // Majorities, compared with a brute-force search through all sets of voters, and special cases: even numbers, no
 // voters, and joint halves with and without common voters.
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import {
   jointTally,
@@ -55,8 +55,8 @@ describe("quorum arithmetic", () => {
     expect([1, 2, 3, 4, 5, 6, 7].map(majority)).toEqual([1, 2, 2, 3, 3, 4, 4]);
   });
 
-  it("majorityValue returns the same as trying every majority", () => {
-    fc.assert(
+  it("majorityValue returns the same as trying every majority", async () => {
+    await fc.assert(
       fc.property(someVoters, someValues, (voters, values) => {
         const valueOf = (voter: number) => values[voter] as number;
         expect(majorityValue(voters, valueOf)).toBe(valueByForce(voters, valueOf));
@@ -65,8 +65,8 @@ describe("quorum arithmetic", () => {
     );
   });
 
-  it("majorityValue returns the same as sorting for many voters", () => {
-    fc.assert(
+  it("majorityValue returns the same as sorting for many voters", async () => {
+    await fc.assert(
       fc.property(
         fc.array(fc.nat(40), { minLength: 17, maxLength: 120, size: "max" }),
         (values) => {
@@ -81,8 +81,8 @@ describe("quorum arithmetic", () => {
     );
   });
 
-  it("section 6: jointValue is the lower value of both halves", () => {
-    fc.assert(
+  it("section 6: jointValue is the lower value of both halves", async () => {
+    await fc.assert(
       fc.property(someVoters, someVoters, someValues, (one, other, values) => {
         const valueOf = (voter: number) => values[voter] as number;
         expect(jointValue(one, other, valueOf)).toBe(
@@ -93,8 +93,8 @@ describe("quorum arithmetic", () => {
     );
   });
 
-  it("majorityTally returns the same as trying every outcome", () => {
-    fc.assert(
+  it("majorityTally returns the same as trying every outcome", async () => {
+    await fc.assert(
       fc.property(someVoters, someVotes, (voters, votes) => {
         const voteOf = (voter: number) => votes[voter];
         expect(majorityTally(voters, voteOf)).toBe(tallyByForce(voters, voteOf));
@@ -103,8 +103,8 @@ describe("quorum arithmetic", () => {
     );
   });
 
-  it("section 6: jointTally is won only if both halves are won", () => {
-    fc.assert(
+  it("section 6: jointTally is won only if both halves are won", async () => {
+    await fc.assert(
       fc.property(someVoters, someVoters, someVotes, (one, other, votes) => {
         const voteOf = (voter: number) => votes[voter];
         const halves = [tallyByForce(one, voteOf), tallyByForce(other, voteOf)];
@@ -119,8 +119,8 @@ describe("quorum arithmetic", () => {
     );
   });
 
-  it("any two majorities share a voter, even if the configurations differ by one voter (4.1)", () => {
-    fc.assert(
+  it("any two majorities share a voter, even if the configurations differ by one voter (4.1)", async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: 1, max: 6 }), fc.boolean(), (size, grows) => {
         const before = Array.from({ length: size }, (_, i) => i + 1);
         const after = grows ? [...before, size + 1] : before.slice(0, Math.max(1, size - 1));

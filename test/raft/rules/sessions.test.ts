@@ -1,6 +1,6 @@
 // Client sessions, with which each command takes effect only once (Raft paper section 8, thesis 6.3).
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { SessionTable } from "../../../src/extras/kv/store/session-table.ts";
 import {
@@ -145,8 +145,8 @@ const steps = fc.array(
 );
 
 describe("any sequence of commands", () => {
-  it("executes no command twice", () => {
-    fc.assert(
+  it("executes no command twice", async () => {
+    await fc.assert(
       fc.property(steps, (log) => {
         const sessions = newSessions<string>(3, 4);
         const executed = new Set<string>();
@@ -170,7 +170,7 @@ describe("any sequence of commands", () => {
 
   it("gives the same responses if a snapshot is restored in between", async () => {
     await fc.assert(
-      fc.asyncProperty(steps, fc.nat(80), async (log, half) => {
+      fc.property(steps, fc.nat(80), async (log, half) => {
         const whole = newSessions<string>(3, 4);
         let restored = newSessions<string>(3, 4);
         for (const [i, step] of log.entries()) {

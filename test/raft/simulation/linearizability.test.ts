@@ -1,6 +1,6 @@
 // The linearizability checker, with histories that are linearizable and ones that are not.
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { Answer, Call, Operation } from "../../../src/raft/simulation/history.ts";
 import {
@@ -111,20 +111,24 @@ describe("a history of registers", () => {
   it.each([
     ["with any values", histories],
     ["with distinct values", historiesOfDistinctValues],
-  ])("gets the same result as from trying every order, %s", { tags: "slow" }, (_name, drawn) => {
-    fc.assert(
-      fc.property(drawn, (history) => {
-        let isLinearizable = true;
-        try {
-          checkLinearizability(history);
-        } catch {
-          isLinearizable = false;
-        }
-        expect(isLinearizable).toBe(someOrderExplains(history, null));
-      }),
-      { numRuns: 3_000 },
-    );
-  });
+  ])(
+    "gets the same result as from trying every order, %s",
+    { tags: "slow" },
+    async (_name, drawn) => {
+      await fc.assert(
+        fc.property(drawn, (history) => {
+          let isLinearizable = true;
+          try {
+            checkLinearizability(history);
+          } catch {
+            isLinearizable = false;
+          }
+          expect(isLinearizable).toBe(someOrderExplains(history, null));
+        }),
+        { numRuns: 3_000 },
+      );
+    },
+  );
 });
 
 /** Up to seven operations on one register, with random answers or none. */

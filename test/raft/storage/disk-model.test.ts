@@ -2,7 +2,7 @@
 // writes, which includes all acknowledged ones.
 // @module-tag slow
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { FaultyDirectory } from "../../../src/raft/simulation/faulty-directory.ts";
 import { DiskStorage } from "../../../src/raft/storage/disk.ts";
@@ -32,11 +32,11 @@ describe("DiskStorage", () => {
     tags: "slow",
   }, async () => {
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         steps,
         fc.nat(150),
         fc.integer({ min: 1, max: 400 }),
-        fc.infiniteStream(fc.nat(1000)),
+        fc.iterator(fc.nat(1000), { minLength: Infinity }),
         async (bursts, stopAt, segmentBytes, stream) => {
           const directory = new FaultyDirectory();
           directory.stopAt = stopAt;

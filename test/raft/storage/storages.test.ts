@@ -3,7 +3,7 @@
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, describe, expect, it } from "vitest";
 import type { SnapshotChunk } from "../../../src/raft/rules/index.ts";
 import { FaultyDirectory } from "../../../src/raft/simulation/faulty-directory.ts";
@@ -65,7 +65,7 @@ describe.each(storages)("%s", (_name, numRuns, create) => {
   }
 
   it("recovers the same state as the model", { tags: "slow" }, async () => {
-    await fc.assert(fc.asyncProperty(steps, expectModel), { numRuns });
+    await fc.assert(fc.property(steps, expectModel), { numRuns });
   });
 
   it("replaces the log with an installed snapshot once its last chunk is written", async () => {
@@ -103,7 +103,7 @@ describe.each(storages)("%s", (_name, numRuns, create) => {
     await storage.saveSnapshot(description(1, 1), state);
     for (const bytes of [1 << 16, 70_000, 199_999, 200_000, 1_000_000]) {
       const parts: Uint8Array[] = [];
-      for (let offset = 0, done = false; !done; ) {
+      for (let offset = 0, done = false; !done;) {
         const chunk = await storage.readChunk(offset, bytes);
         expect(chunk?.snapshot).toEqual(description(1, 1));
         parts.push(chunk?.data as Uint8Array);

@@ -1,6 +1,6 @@
 // A random workload on a storage, with a model of the states that the storage should recover.
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { Entry, Recovered, Write } from "../../../src/raft/rules/index.ts";
 import type { Storage, StoredSnapshot } from "../../../src/raft/storage/storage.ts";
 import { Disk } from "../rules/disk.ts";

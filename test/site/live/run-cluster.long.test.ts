@@ -1,6 +1,6 @@
 // Both clusters behave identically under the same actions, and a URL restores a scene.
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { type Action, fromHash, NODES, toHash, whyNoLink } from "../../../site/live/actions.ts";
 import { eventLogOf, SCENARIOS } from "../../../site/live/event-log.ts";
@@ -145,8 +145,8 @@ describe("a URL", () => {
     peer: fc.integer({ min: 0, max: NODES }),
   });
 
-  it("restores the scene that it was made from", () => {
-    fc.assert(
+  it("restores the scene that it was made from", async () => {
+    await fc.assert(
       fc.property(
         fc.nat(999_999_999),
         fc.array(action, { maxLength: 60 }),
@@ -163,9 +163,9 @@ describe("a URL", () => {
     );
   });
 
-  it("is refused exactly if it would lose a part of the scene", () => {
+  it("is refused exactly if it would lose a part of the scene", async () => {
     const late = fc.integer({ min: 59_990, max: 60_001 });
-    fc.assert(
+    await fc.assert(
       fc.property(late, late, fc.integer({ min: 59, max: 61 }), (atMs, lastMs, length) => {
         const kill: Action = { atMs: lastMs, kind: "kill", node: 1, peer: 0, text: "" };
         const scene = { seed: 7, actions: Array.from({ length }, () => kill), atMs };
@@ -175,8 +175,8 @@ describe("a URL", () => {
     );
   });
 
-  it("gives a valid scene whatever it contains", () => {
-    fc.assert(
+  it("gives a valid scene whatever it contains", async () => {
+    await fc.assert(
       fc.property(fc.string(), (text) => {
         const { seed, actions } = fromHash(`#${text}`);
         expect(Number.isSafeInteger(seed)).toBe(true);

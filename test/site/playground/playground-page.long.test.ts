@@ -57,6 +57,7 @@ describe.runIf(hasBrowser)("the playground", () => {
     const { page } = await site.open("about:blank");
     const sign = () => page.$eval("#output", (pre) => getComputedStyle(pre, "::before").content);
     // The script is held back, so there can be no answer yet.
+    // oxlint-disable-next-line typescript/no-floating-promises -- a failure must fail the run.
     const script = new Promise<Route>((resolve) => void page.route("**/playground.js", resolve));
     await page.goto(`${site.address}playground.html`, { waitUntil: "commit" });
     await expect.poll(sign, { timeout: 30_000 }).toBe('"Running…"');

@@ -111,8 +111,7 @@ export type Request = { readonly command: keyof Commands; readonly args: readonl
 
 /** The result of a command, or its error. */
 export type Response =
-  | { readonly result: unknown }
-  | { readonly name: string; readonly message: string };
+  { readonly result: unknown } | { readonly name: string; readonly message: string };
 
 /** Runs the requested commands until it gets null. */
 export const serve = portable(

@@ -1,6 +1,6 @@
 // Human-readable figures.
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import {
   amount,
@@ -28,8 +28,8 @@ describe("amount", () => {
     expect(amount(value, unit)).toBe(shown);
   });
 
-  it("rounds by less than one percent", () => {
-    fc.assert(
+  it("rounds by less than one percent", async () => {
+    await fc.assert(
       fc.property(fc.double({ min: 1e-3, max: 1e12, noNaN: true }), (value) => {
         const shown = Number(digits(value).replaceAll(",", ""));
         expect(Math.abs(shown / value - 1)).toBeLessThan(0.01);

@@ -1,6 +1,6 @@
 // The figures of a row whose programs have different numbers of rounds.
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { besideInWords } from "../../../src/tools/benchmark/report/blocks.ts";
 import { comparedRow } from "../../../src/tools/benchmark/report/comparisons.ts";
@@ -43,12 +43,12 @@ it("the figures of a row come from the same rounds, so a machine that speeds up 
   expect(row.programs.map(besideInWords)).toEqual(["p99 40 ms", "p99 10 ms", ""]);
 });
 
-it("the quotient of two figures is their ratio, so that a table and a sentence never name different winners", () => {
+it("the quotient of two figures is their ratio, so that a table and a sentence never name different winners", async () => {
   const rounds = fc.array(
     fc.tuple(fc.integer({ min: 1, max: 1e6 }), fc.integer({ min: 1, max: 1e6 })),
     { minLength: 3 },
   );
-  fc.assert(
+  await fc.assert(
     fc.property(rounds, (pairs) => {
       const programs = ([0, 1] as const).map((i) =>
         measured(

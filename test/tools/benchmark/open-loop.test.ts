@@ -1,7 +1,7 @@
 // The open-loop generator, against servers with known behaviour on a virtual clock.
 
 import { setImmediate as settle } from "node:timers/promises";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { offerLoad } from "../../../src/tools/benchmark/raft/open-loop.ts";
 import { median, quantile } from "../../../src/tools/benchmark/statistics.ts";
@@ -44,7 +44,7 @@ async function offer(
 
 it("achieves the offered rate whenever there are enough clients, however long a commit takes", async () => {
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.integer({ min: 10, max: 200 }),
       fc.integer({ min: 1, max: 400 }),
       async (rate, ms) => {

@@ -32,7 +32,7 @@ function follow(
     reports: [] as object[],
   }));
   const script = slicesOf(parts, loads, { ...PHASES, ...more });
-  for (let next = script.next([]); !next.done; ) {
+  for (let next = script.next([]); !next.done;) {
     const tookMs = next.value.map((line, i) => {
       const [kind, clients = 0, each = 0] = line?.split(" ") ?? [];
       const [cluster, commits] = [

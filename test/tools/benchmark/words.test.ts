@@ -1,6 +1,6 @@
 /** Comparisons and ratios in words. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { comparisonInWords, figure } from "../../../src/tools/benchmark/report/words.ts";
 import type { RowPlan } from "../../../src/tools/benchmark/row.ts";
@@ -34,9 +34,9 @@ describe("comparisonInWords", () => {
     expect(wordsOf(ratio, row)).toBe(says);
   });
 
-  it("always has the ratio, and says close only within 20%, for a lead of under 10% or none", () => {
+  it("always has the ratio, and says close only within 20%, for a lead of under 10% or none", async () => {
     const end = fc.double({ min: 0.7, max: 1.4, noNaN: true });
-    fc.assert(
+    await fc.assert(
       fc.property(end, end, fc.constantFrom(computes, memory), (a, b, row) => {
         const words = wordsOf([Math.sqrt(a * b), Math.min(a, b), Math.max(a, b)], row);
         expect(words).toMatch(/\dx .*\(\S+ to \S+\)$/);

@@ -1,7 +1,7 @@
 // Laws of the metrics for random programs: the same complexity in every language, no effect of formatting and
 // comments, and figures that add up over files.
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { type FileMetrics, openMeasurer, totalsOf } from "../../../src/tools/metrics/measure.ts";
 import { knownComplexity, type Line, linesOf, programs } from "./programs.ts";
@@ -70,8 +70,8 @@ function contentMetrics({ tokens, functions, cyclomatic, cognitive, nesting, lin
 describe.each(LANGUAGES)("a random program in $language", ({ language, path, head, comment }) => {
   const measure = (source: string) => measurer.measure(path, head + source);
 
-  it("has the complexity that follows from its structure", () => {
-    fc.assert(
+  it("has the complexity that follows from its structure", async () => {
+    await fc.assert(
       fc.property(programs, (program) => {
         const measured = measure(plain(linesOf(language, program, "f")));
         expect(measured).toMatchObject(knownComplexity(program));
@@ -80,8 +80,8 @@ describe.each(LANGUAGES)("a random program in $language", ({ language, path, hea
     );
   });
 
-  it("keeps its metrics with comments, blank lines, other indentation and wider gaps", () => {
-    fc.assert(
+  it("keeps its metrics with comments, blank lines, other indentation and wider gaps", async () => {
+    await fc.assert(
       fc.property(programs, formats, (program, format) => {
         const lines = linesOf(language, program, "f");
         const reformatted = measure(formatted(lines, format, comment));
@@ -93,8 +93,8 @@ describe.each(LANGUAGES)("a random program in $language", ({ language, path, hea
     );
   });
 
-  it("adds its metrics to those of another program in the same file", () => {
-    fc.assert(
+  it("adds its metrics to those of another program in the same file", async () => {
+    await fc.assert(
       fc.property(programs, programs, formats, (one, other, format) => {
         const first = measure(formatted(linesOf(language, one, "f"), format, comment));
         const secondText = formatted(linesOf(language, other, "g"), format, comment);
@@ -111,8 +111,8 @@ describe.each(LANGUAGES)("a random program in $language", ({ language, path, hea
     );
   });
 
-  it("has metrics that are the sum or the maximum of its functions'", () => {
-    fc.assert(
+  it("has metrics that are the sum or the maximum of its functions'", async () => {
+    await fc.assert(
       fc.property(programs, (program) => {
         const { functionList, ...file } = measure(plain(linesOf(language, program, "f")));
         const outermost = functionList.filter(({ nested }) => !nested);
@@ -130,8 +130,8 @@ describe.each(LANGUAGES)("a random program in $language", ({ language, path, hea
 });
 
 describe("a random program in TypeScript", () => {
-  it("changes only its number of lines when broken at every space", () => {
-    fc.assert(
+  it("changes only its number of lines when broken at every space", async () => {
+    await fc.assert(
       fc.property(programs, (program) => {
         const text = plain(linesOf("TypeScript", program, "f"));
         const whole = measurer.measure("f.ts", text);

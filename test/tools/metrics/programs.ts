@@ -3,7 +3,7 @@
  * their complexity computed from the program itself instead of its text.
  */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { LanguageName } from "./snippets.ts";
 
 type Condition =

@@ -24,7 +24,7 @@ const oneSenderEach = (queues: readonly Queue.Queue<number>[], size: number) =>
 const oneSenderInTurn = (queues: readonly Queue.Queue<number>[], size: number) =>
   Effect.forkChild(
     Effect.gen(function* () {
-      for (let i = 0; i < size; ) {
+      for (let i = 0; i < size;) {
         for (const queue of queues) yield* Queue.offer(queue, i++);
       }
     }),

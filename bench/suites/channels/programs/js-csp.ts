@@ -31,7 +31,7 @@ function oneSenderEach(channels: readonly Channel<number>[], size: number): void
 
 function oneSenderInTurn(channels: readonly Channel<number>[], size: number): void {
   csp.go(function* (): Goroutine<void> {
-    for (let i = 0; i < size; ) {
+    for (let i = 0; i < size;) {
       for (const channel of channels) yield csp.put(channel, i++);
     }
   });

@@ -22,7 +22,7 @@ function oneSenderEach(channels: Channels, size: number): void {
 
 function oneSenderInTurn(channels: Channels, size: number): void {
   go(async () => {
-    for (let i = 0; i < size; ) {
+    for (let i = 0; i < size;) {
       for (const channel of channels) {
         if (!channel.trySend(i)) await channel.send(i);
         i++;

@@ -44,7 +44,7 @@ function oneSenderEach(channels: Channels, size: number): void {
 
 function oneSenderInTurn(channels: Channels, size: number): void {
   go(async () => {
-    for (let i = 0; i < size; ) {
+    for (let i = 0; i < size;) {
       for (const channel of channels) await channel.send(i++);
     }
   });

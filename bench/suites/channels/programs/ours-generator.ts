@@ -48,7 +48,7 @@ function oneSenderEach(channels: Channels, size: number): void {
 
 function oneSenderInTurn(channels: Channels, size: number): void {
   go(function* () {
-    for (let i = 0; i < size; ) {
+    for (let i = 0; i < size;) {
       for (const channel of channels) yield* send(channel, i++);
     }
   });

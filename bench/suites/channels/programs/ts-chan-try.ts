@@ -40,7 +40,7 @@ async function sendEvery(channel: Chan, first: number, step: number, end: number
 }
 
 async function sendInTurn(channels: readonly Chan[], size: number): Promise<void> {
-  for (let i = 0; i < size; ) {
+  for (let i = 0; i < size;) {
     for (const channel of channels) {
       if (!channel.trySend(i)) await channel.send(i);
       i++;

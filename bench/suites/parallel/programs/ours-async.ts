@@ -35,7 +35,7 @@ const batches = async (size: number): Promise<number> => {
   const values = sharedChan<number>(BATCH * BATCHES);
   const producing = produceBatches(values, size);
   let sum = 0;
-  for (let got = 0; got < size; ) {
+  for (let got = 0; got < size;) {
     const batch = await values.recvBatch(BATCH);
     for (const n of batch) sum += n;
     got += batch.length;

@@ -96,7 +96,7 @@ export async function runTrial(driver: Driver, { clusters, nodes }: Shape): Prom
 }
 
 async function firstSample(driver: Driver): Promise<Sample> {
-  for (let firstMs: number | undefined; ; ) {
+  for (let firstMs: number | undefined; ;) {
     const { counts, ...usage } = await driver.poll("report");
     if (counts !== undefined) return { ...counts, ...usage };
     firstMs ??= usage.ms;

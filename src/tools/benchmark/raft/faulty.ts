@@ -55,7 +55,7 @@ export class FaultyCluster extends EventLoopCluster {
   }
 
   override async propose(command: Uint8Array): Promise<number> {
-    for (const endMs = performance.now() + TIMEOUT_MS; ; ) {
+    for (const endMs = performance.now() + TIMEOUT_MS; ;) {
       try {
         return await super.propose(command);
       } catch (error) {

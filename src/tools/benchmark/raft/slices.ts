@@ -141,7 +141,7 @@ function* together<Result>(
 ): Phase<readonly (Result | undefined)[]> {
   const running = new Map(cohorts.map((cohort, i) => [cohort, phaseOf(cohort, i)]));
   const results = new Map<Cohort, Result>();
-  for (let tookMs: readonly number[] | undefined; ; ) {
+  for (let tookMs: readonly number[] | undefined; ;) {
     const lines: (string | null)[] = [];
     for (const [cohort, phase] of running) {
       const ownMs = cohort.map((part, i) => (part ? (tookMs?.[i] ?? 1) : 0));
@@ -185,7 +185,7 @@ function* warmUp(
   const { clients } = load;
   // A cluster that waits for a timer would spend seconds on a larger first slice.
   let [each, commandMs] = [MIN_EACH, 0];
-  for (let [spentMs, done] = [0, 0]; spentMs < lengthMs && done < commits; ) {
+  for (let [spentMs, done] = [0, 0]; spentMs < lengthMs && done < commits;) {
     const tookMs = Math.max(...(yield linesOf(parts, { ...load, isMeasured: false, each })));
     commandMs = tookMs / each;
     spentMs += tookMs;
@@ -198,7 +198,7 @@ function* warmUp(
 
 function* measure(parts: Cohort, instruction: Instruction, runMs: number): Phase<void> {
   let owed = parts.map(() => 0);
-  for (let spentMs = 0; spentMs < runMs; ) {
+  for (let spentMs = 0; spentMs < runMs;) {
     spentMs += Math.max(...(yield linesOf(parts, instruction)));
     owed = parts.map((part, i) => (owed[i] as number) + (part?.planted ?? 0) * instruction.each);
     if (Math.max(...owed) < instruction.each && spentMs < runMs) continue;

@@ -60,7 +60,7 @@ interface Use {
 /** Returns the use of memory once it is within `limit`, or has not fallen in so many collections. */
 async function settledUse(limit: Use, patience: number): Promise<Use> {
   let last: Use | undefined;
-  for (let unchanged = 0; ; ) {
+  for (let unchanged = 0; ;) {
     const use = {
       bytes: await bytesInUse(),
       buffers: buffersInUse(),

@@ -16,6 +16,7 @@ const linger = parallel(import.meta.url, () => {
   go(() => sleep(1020).then(() => writeSync(1, "finished\n")));
 });
 const stray = parallel(import.meta.url, () => {
+  // oxlint-disable-next-line typescript/no-floating-promises -- nobody may wait for it.
   setTimeout(() => void Promise.reject(new Error("stray")));
 });
 

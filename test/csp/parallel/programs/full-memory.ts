@@ -18,7 +18,7 @@ performance.now = () => realNow() * 50;
 /** Allocates all blocks of at least `minWords` words that this thread can get. */
 function fill(minWords = 16): void {
   const { heap } = currentAgent();
-  for (let words = 2 ** 28; words >= minWords; ) if (heap.tryAllocate(words) === 0) words >>= 1;
+  for (let words = 2 ** 28; words >= minWords;) if (heap.tryAllocate(words) === 0) words >>= 1;
 }
 
 /** Also allocates the memory that is reserved for waits, as thousands of waiting goroutines would. */

@@ -45,7 +45,7 @@ async function transfers(): Promise<void> {
 function keptValues(): void {
   const { heap, slots } = new Agent(makeHeap(1 << 22));
   const blocks: number[] = [];
-  for (let block; (block = heap.tryAllocate(BLOCK_WORDS)) !== 0; ) blocks.push(block);
+  for (let block; (block = heap.tryAllocate(BLOCK_WORDS)) !== 0;) blocks.push(block);
   const texts = ROUNDS.map((round) => `${round}`.repeat(100_000));
   const kept = texts.map(() => newSlot());
   for (const [at, slot] of kept.entries()) slots.putOrKeep(texts[at], slot, 0);

@@ -72,6 +72,7 @@ const server = createServer((request, response) => {
     );
 });
 await once(server.listen(parseAddress(values.http)), "listening");
+// oxlint-disable-next-line typescript/no-floating-promises -- a failure must end this process.
 process.once("SIGTERM", () => void node.stop());
 console.log(`node ${id}: ready`);
 await node.ended();

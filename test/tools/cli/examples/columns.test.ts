@@ -1,6 +1,6 @@
 // The layout of panels in columns, or below each other if the terminal is too narrow.
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { cellsOf } from "../../../../src/tools/cells.ts";
 import { type Panel, PLAIN, renderPanels } from "../../../../src/tools/cli/examples/columns.ts";
@@ -115,9 +115,9 @@ describe("panels", () => {
     expect(painted.split("\n")[0]).toMatch(/^\[─\] <a\.ts> \[─+\]\[─┬─\]\[─\] <b\.ts> \[─+\]$/);
   });
 
-  it("never exceed the width", () => {
+  it("never exceed the width", async () => {
     const text = fc.array(fc.string({ unit: fc.constantFrom("a", "bc", " ", "\t", "通") }));
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.array(text, { minLength: 1, maxLength: 4 }),
         fc.integer({ min: 20, max: 220 }),
