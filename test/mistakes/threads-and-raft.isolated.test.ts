@@ -21,6 +21,9 @@ const server = (options: object) =>
     membership: "founder",
     ...options,
   });
+const disk = (options: object) => new raft.DiskStorage(raft.nodeDirectory("unused"), options);
+const cluster = (options: object) =>
+  new raft.Cluster({ makeNode: raft.newNode, voters: 1, ...options });
 const remote = parallel.parallel(import.meta.url, () => {});
 
 function started(thread: { start(): void; join(timeoutMs?: unknown): Promise<void> }) {
@@ -59,7 +62,7 @@ it.each<[warning: string, call: () => unknown, result?: unknown]>([
   ["cut: each argument", () => new raft.MemoryNetwork().cut("1", 2)],
   ["TcpTransport: listen must", () => tcp({ listen: "127.0.0.1:0", exposure: "insecure" })],
   ["KvServer: membership must", () => server({ membership: "leader" })],
-  ["Cluster: voters must", () => new raft.Cluster({ makeNode: raft.newNode, voters: [1, 2] })],
+  ["Cluster: voters must", () => cluster({ voters: [1, 2] })],
 ])("warns once: %s", async (warning, call, result) => {
   const warnings = collectWarnings();
   const results = [await call(), await call()];
@@ -122,6 +125,23 @@ it.each<[message: string, call: () => unknown]>([
   expect(warnings).toEqual([]);
 });
 
+it.each<[caller: string, create: (options: object) => unknown, callbacks: string]>([
+  ["DiskStorage: ", disk, "onSync onTornTail"],
+  ["TcpTransport: ", tcp, "clusterId service report acceptClient"],
+  ["TcpTransport: observer.", (observer) => tcp({ observer }), "connected disconnected left"],
+  ["KvServer: observer.", (observer) => server({ observer }), "led"],
+  ["Cluster: ", cluster, "makeNode corruptDisk transcript"],
+])("refuses a callback that is no function at once: %s", (caller, create, callbacks) => {
+  for (const name of callbacks.split(" "))
+    for (const value of [false, {}])
+      expect(() => create({ [name]: value })).toThrow(
+        expect.objectContaining({
+          name: "TypeError",
+          message: expect.stringContaining(`${caller}${name} must be a function`),
+        }),
+      );
+});
+
 /** Each class with its arguments, and its methods whose first parameter is a timeout. */
 const timed: [name: string, args: unknown[], methods: string][] = [
   ["Lock", [], "acquire"],
@@ -167,6 +187,8 @@ it.each<[name: string, message: string, call: () => unknown]>([
   ["NotPortableError", "new OsThread({ target: fn })", () => new py.OsThread(nothing)],
   ["ModuleUrlError", "portable: the first argument", () => py.portable(nothing)],
   ["TypeError", "parallel: fn must be a function", () => parallel.parallel("#missing")],
+  ["TypeError", "portable: fn must be a function", () => py.portable("#object", {})],
+  ["TypeError", "parallel: fn must be a function", () => parallel.parallel("#object", {})],
   ["TypeError", "transfer: list must", () => parallel.transfer(new ArrayBuffer(1))],
   ["NotACancelError", "null", () => parallel.sharedChan().send(1, null)],
   ["TypeError", "configurationOf: voters must", () => raft.configurationOf(1, 2, 3)],

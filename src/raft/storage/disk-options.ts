@@ -1,6 +1,11 @@
 /** The options of the log on disk. */
 
-import { hasMethod, requireOptions, warnOfTypes } from "../../runtime/errors/argument-kinds.ts";
+import {
+  hasMethod,
+  requireCallbacks,
+  requireOptions,
+  warnOfTypes,
+} from "../../runtime/errors/argument-kinds.ts";
 import { checkInteger } from "../../runtime/errors/arguments.ts";
 import { warnOfArgument } from "../../runtime/errors/options.ts";
 import { type NodeId, OptionError, withDefaults } from "../rules/index.ts";
@@ -61,7 +66,7 @@ export function checkDiskOptions(options: DiskOptions): CheckedDiskOptions {
     checkInteger(`DiskStorage: ${name}`, checked[name], 1, MOST_BYTES, OptionError);
   const { node, founders, onSync, onTornTail } = checked;
   warnOfTypes("DiskStorage", "number", { node });
-  warnOfTypes("DiskStorage", "function", { onSync, onTornTail });
+  requireCallbacks("DiskStorage: ", { onSync, onTornTail });
   if (!hasMethod(founders ?? [], Symbol.iterator))
     warnOfArgument("DiskStorage: founders", "an array of node ids", founders);
   return checked;

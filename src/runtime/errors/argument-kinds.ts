@@ -46,13 +46,15 @@ export function isContext(value: unknown): boolean {
 }
 
 /** Warns of each of `values` that is given and has another type. */
-export function warnOfTypes(
-  caller: string,
-  type: "number" | "boolean" | "function",
-  values: object,
-): void {
+export function warnOfTypes(caller: string, type: "number" | "boolean", values: object): void {
   for (const [name, value] of Object.entries(values))
     warnUnlessType(`${caller}: ${name}`, type, value ?? undefined);
+}
+
+/** Throws a TypeError if one of `callbacks` is given and is not a function. Its subject is `prefix` and its name. */
+export function requireCallbacks(prefix: string, callbacks: object, hint?: string): void {
+  for (const [name, fn] of Object.entries(callbacks))
+    requireThat(isMissing(fn) || typeof fn === "function", prefix + name, "a function", fn, hint);
 }
 
 /** Warns unless `value` is one of `choices`. */
