@@ -69,7 +69,7 @@ npx tsx site/front/first.ts</code></pre>
 <dl>
 <div><dt>${(gzippedBytes(results) / 1000).toFixed(1)} kB</dt><dd>minified and gzipped, for goroutines, channels and <code>select</code></dd></div>
 <div><dt>0</dt><dd>dependencies</dd></div>
-<div><dt>Node 20 to 26</dt><dd>Bun, Deno, Chromium, Firefox and WebKit, each tested with the release tarball</dd></div>
+<div><dt>Node 26</dt><dd>Bun, Deno, Chromium, Firefox and WebKit, each tested with the release tarball</dd></div>
 </dl>
 </section>
 </div>`,

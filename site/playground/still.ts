@@ -17,9 +17,7 @@ export interface Still {
 
 /** Runs `source` under `seed` and draws its timeline. */
 export async function drawStill(source: string, seed = 0): Promise<Still> {
-  // Node 20 does not support `using`.
-  const { code } = await transform(source, { loader: "ts", target: "es2022" });
-  const recorded = await record(compile(code), seed);
+  const recorded = await record(compile(source), seed);
   const { document } = parseHTML("<html><body></body></html>");
   Object.assign(globalThis, { document });
   try {

@@ -252,11 +252,6 @@ export class Timeout implements Due {
     return this.#loop.has(this);
   }
 
-  /** Node's `clearImmediate` would miscount its own immediates if it got this handle after the run. */
-  get _destroyed(): boolean {
-    return this.#isClosed || this.delayMs === IMMEDIATE;
-  }
-
   fire(): void {
     const loop = this.#loop;
     const { starts } = loop;

@@ -1,4 +1,4 @@
-// A select over an array must not make V8 recompile `select` over and over. Only Node 24 and later are prone to that.
+// A select over an array must not make V8 recompile `select` over and over.
 
 import { expect, it } from "vitest";
 import { runProgram } from "../conformance/process.ts";

@@ -34,8 +34,7 @@ it.each(FILES)(
       "for (const copy of [$2, $2]) afterFunc(60 * Math.random(), () => void $1(copy));",
     );
     source = edited(source, /#announce\(\) \{/, '$& console.log("leader of term", this.#term);');
-    // Node 20 does not support `using`.
-    const program = compile((await transform(source, { loader: "ts", target: "es2022" })).code);
+    const program = compile(source);
     for (let seed = 0; seed < 30; seed++) {
       const { lines } = await run(program, seed);
       expect(lines.at(-1), `seed ${seed}`).toBe("all nodes have stopped");

@@ -1,12 +1,10 @@
-// From Node 24 on, where it costs nothing, the calling goroutine is known after an await without being asked for in advance.
+// The calling goroutine is known after an await without being asked for in advance.
 // @module-tag slow-platform
 
 import { expect, it } from "vitest";
 import { runProgram } from "../conformance/process.ts";
 
-const isFree = Number.parseInt(process.versions.node, 10) >= 24;
-
-it("a thread knows itself after an await only where tracking is free", async () => {
+it("a thread knows itself after an await", async () => {
   const { stdout } = await runProgram(`
     import { currentThread, Thread } from "goroutine-kit/threading";
     async function target() {
@@ -18,10 +16,10 @@ it("a thread knows itself after an await only where tracking is free", async () 
       }
     }
     new Thread({ target, name: "worker" }).start();`);
-  expect(stdout).toBe(isFree ? "worker\n" : "ThreadIdentityError\n");
+  expect(stdout).toBe("worker\n");
 });
 
-it("a flight recorder knows whose wait follows an await only where tracking is free", async () => {
+it("a flight recorder knows whose wait follows an await", async () => {
   const { stdout } = await runProgram(`
     import { flightRecorder } from "goroutine-kit/observe";
     const recorder = flightRecorder();
@@ -35,5 +33,5 @@ it("a flight recorder knows whose wait follows an await only where tracking is f
       const { tid } = events.find(({ name }) => name === "sleep");
       console.log(events.some((each) => each.tid === tid && each.args?.name?.startsWith("worker")));
     });`);
-  expect(stdout).toBe(`${isFree}\n`);
+  expect(stdout).toBe("true\n");
 });

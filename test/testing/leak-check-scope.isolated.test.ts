@@ -4,7 +4,6 @@ import { AsyncResource } from "node:async_hooks";
 import { setImmediate as turn } from "node:timers/promises";
 import { afterEach, beforeEach, describe, expect, it, onTestFinished } from "vitest";
 import { type Chan, chan, Gosched, go } from "../../src/index.ts";
-import { asyncLocalIsCheap } from "../../src/runtime/platform/async-context.ts";
 import { observed } from "../../src/runtime/scheduler/observer.ts";
 import { type LeakCheck, LeakError, leakCheck, simulate } from "../../src/testing/index.ts";
 
@@ -118,8 +117,7 @@ describe("checks that overlap", () => {
   });
 });
 
-// Before Node 24, the async context that one hook enters also reaches the other tests.
-describe.runIf(asyncLocalIsCheap).concurrent("concurrent tests whose checks a hook begins", () => {
+describe.concurrent("concurrent tests whose checks a hook begins", () => {
   const checks = new Map<string, LeakCheck>();
   const [began, firstEnded] = [chan<void>(1), chan<never>()];
   beforeEach(({ task }) => void checks.set(task.name, leakCheck()));

@@ -15,8 +15,8 @@ function ours(name: string, title: string): ProgramEntry {
   return entry(program, { kind: "node", packageName: "goroutine-kit" });
 }
 
-function library(name: string, preload?: string): ProgramEntry {
-  const runtime = { kind: "node", packageName: name, ...(preload && { preload }) } as const;
+function library(name: string): ProgramEntry {
+  const runtime = { kind: "node", packageName: name } as const;
   return entry({ name, title: name, side: "library" }, runtime);
 }
 
@@ -36,7 +36,7 @@ export const PROGRAM_LIST: readonly ProgramEntry[] = [
   library("piscina"),
   library("tinypool"),
   library("comlink"),
-  library("multithreading", "standard.js"),
+  library("multithreading"),
   entry(
     { ...go, name: "go-free", title: "Go, two cores", deployment: "goroutines" },
     { kind: "go", maxProcs: 2 },

@@ -1,6 +1,6 @@
 /**
- * CRC-32C (Castagnoli, RFC 3720 appendix B.4), which detects every burst of up to 32 flipped bits. Node 20
- * has no CRC-32C, and before 20.15 no CRC at all. It takes eight bytes at a time ("slicing-by-8").
+ * CRC-32C (Castagnoli, RFC 3720 appendix B.4), which detects every burst of up to 32 flipped bits. Node
+ * has only the plain CRC-32. This code takes eight bytes at a time ("slicing-by-8").
  */
 
 /** Entry `256 * n + byte` is the checksum of that byte followed by n zeros. */

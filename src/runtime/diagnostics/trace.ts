@@ -1,6 +1,6 @@
 /**
  * Tracing: where each goroutine was started and where it waits. It is off by default, because capturing a
- * stack takes microseconds and following async functions doubles the cost of an await on Node 20 and 22.
+ * stack takes microseconds.
  */
 
 import { callerStack, recordStarts } from "../goroutines/panic.ts";

@@ -125,13 +125,13 @@ export abstract class CancelSignal {
 const BUSY = 16;
 
 /**
- * Caches the follower that became busy last, until the pending microtasks have run. That saves a look-up, which is slow
- * on Node 20, where no two AbortSignals have the same shape.
+ * Caches the follower that became busy last, until the pending microtasks have run. That saves a look-up in each
+ * wait of a loop.
  */
 const busy: { follower: Follower | null } = { follower: null };
 
 const platformPrototype: object | undefined = globalThis.AbortSignal?.prototype;
-/** The getter of `aborted`. Calling it saves a look-up that is slow for the same reason. */
+/** The getter of `aborted`. Calling it saves a look-up, which is slow once V8 has seen signals of many shapes. */
 // oxlint-disable-next-line typescript/unbound-method -- it is called on a signal.
 const isAborted = Object.getOwnPropertyDescriptor(platformPrototype ?? {}, "aborted")?.get;
 

@@ -37,8 +37,7 @@ const steps = {
  * apart both OS threads and the owners within one OS thread, which are the same as for an RLock.
  *
  * Callers that cannot be told apart count as one owner, together with the main code of their OS thread. In a
- * browser, that is all of them. On Node 20 and 22, it is those that were already running when their OS thread made or received
- * its first SharedRLock, unless it had called `currentThread()` before they started.
+ * browser, that is all of them.
  *
  * While an OS thread blocks, none of its Threads can run. So `acquireSync` without a timeout, and a condition's `waitSync`,
  * throw a RuntimeError if another Thread of the same OS thread holds the lock or waits for it.

@@ -1,4 +1,4 @@
-/** The number of cores that this process can use. Node 20 does not take a container's CPU quota into account. */
+/** The number of cores that this process can use. As in Go, a container's CPU quota counts, and is rounded up. */
 
 import { attempt } from "../../runtime/platform/host.ts";
 import { builtIn, node } from "./node.ts";

@@ -32,7 +32,7 @@ it.each([
     bundle: true,
     format: "esm",
     platform: "node",
-    target: "node20",
+    target: "node26",
     ignoreAnnotations: true,
     plugins: [lateCounters],
   });

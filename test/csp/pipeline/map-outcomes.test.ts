@@ -49,7 +49,7 @@ describe.each([map, mapUnordered])("%o", (start) => {
   });
 
   it("leaves a response of fetch itself readable after its loop is left", async () => {
-    // Not a data: URL. From Node 24, aborting the fetch of one throws an uncaught error.
+    // Not a data: URL. In Node, aborting the fetch of one throws an uncaught error.
     const server = createServer((_, response) => response.end("page"));
     await once(server.listen(0, "127.0.0.1"), "listening");
     onTestFinished(() => server.close().closeAllConnections());

@@ -10,9 +10,7 @@ import { readText } from "../../../src/tools/root.ts";
 import { BANK_RACE } from "./bank-race.ts";
 
 async function outcomesOf(source: string) {
-  // Node 20 does not support `using`.
-  const { code } = await transform(source, { loader: "ts", target: "es2022" });
-  return (await search(compile(code), 10, Infinity)).outcomes;
+  return (await search(compile(source), 10, Infinity)).outcomes;
 }
 
 it("finds a race across a plain await, with a seed that replays it", async () => {

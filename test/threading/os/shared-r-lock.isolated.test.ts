@@ -11,7 +11,7 @@ import {
 import { Bunch } from "../bunch.ts";
 import { countWithSibling } from "./targets.ts";
 
-// This comes first, since Node 20 tracks no Thread that has started before the first lock was made.
+// This comes first, while no lock has been made.
 it("works on both sides if it is made and received after an OsThread has started", async () => {
   const [locks, totals] = [new SharedQueue<SharedRLock>(), new SharedQueue<number>()];
   const thread = new OsThread({ target: countWithSibling, args: [locks, totals] });

@@ -1,4 +1,4 @@
-// A SharedRLock whose callers were not tracked from their start, as on Node 20 and 22, or cannot be tracked, as in a browser.
+// A SharedRLock whose callers were not tracked from their start, or cannot be tracked, as in a browser.
 
 import { describe, expect, it, vi } from "vitest";
 // Compiles the modules before any test's time limit applies.

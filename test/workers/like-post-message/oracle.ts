@@ -8,5 +8,5 @@ const answer = (summary: unknown) => parentPort?.postMessage(summary);
 parentPort?.on("message", (value) => {
   summaryOf(value).then(answer, answer);
 });
-// Node 20 posts some values that it then cannot deliver.
+// Node may post some values that it then cannot deliver.
 parentPort?.on("messageerror", () => answer(undefined));

@@ -4,11 +4,8 @@ import type { ProgramPlan, RunLength } from "../row.ts";
 import { type ClusterConfig, waits } from "./rows.ts";
 import type { PhaseLengths } from "./slices.ts";
 
-/**
- * The commits of one client until V8 has compiled a node. From Node 24 on, it compiles in two steps, the last much
- * later.
- */
-const ONE_CLIENT_WARM_UP = Number.parseInt(process.versions.node, 10) >= 24 ? 140_000 : 10_000;
+/** The commits of one client until V8 has compiled a node. It compiles in two steps, the last much later. */
+const ONE_CLIENT_WARM_UP = 140_000;
 
 /** The usual durations for each run length. */
 export const PHASES: Readonly<Record<RunLength, PhaseLengths>> = {

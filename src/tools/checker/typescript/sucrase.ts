@@ -1,5 +1,5 @@
 /**
- * The parts of Sucrase that compile a user's TypeScript, which Node 20 cannot do. The build bundles Sucrase into this
+ * The parts of Sucrase that compile a user's TypeScript. The build bundles Sucrase into this
  * file, so it is not a dependency of the package. Do not re-export from Sucrase: Rollup would bypass this file.
  */
 

@@ -24,7 +24,7 @@ async function loseError(): Promise<void> {
   // In a function of its own, since a paused one may keep the group alive.
   const fail = () => new errgroup.Group().go(() => Promise.reject(new Error("lost")));
   await fail();
-  // With an argument, even undefined, the gc of Node 24 collects only young objects.
+  // With an argument, even undefined, `gc` collects only young objects.
   while (!isReported) await sleep(1).then(() => gc());
 }
 
