@@ -9,7 +9,7 @@
 import type { GoroutineInfo, Observer, WaitInfo } from "../../src/observe/index.ts";
 import { postponedAt, postponedCount } from "../../src/runtime/scheduler/scheduler.ts";
 import { Waiter } from "../../src/runtime/scheduler/waiter.ts";
-import { now } from "../../src/runtime/time/clock.ts";
+import { monotonicNow } from "../../src/runtime/time/clock.ts";
 import { Held } from "../../src/threading/lockable.ts";
 import type { Beat } from "./recording.ts";
 
@@ -111,7 +111,7 @@ export class BeatRecorder implements Observer {
 
   #beatOf({ node, name }: Routine): Beat {
     return {
-      t: now(),
+      t: monotonicNow(),
       step: this.#step,
       node,
       name,

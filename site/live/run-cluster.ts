@@ -22,7 +22,7 @@ import { Cluster, encodeCommand, type RegisterAnswer } from "../../src/raft/simu
 import { pause, within } from "../../src/raft/simulation/waiting.ts";
 import { newNode as newThreadsNode } from "../../src/raft/threads/index.ts";
 import { spawn } from "../../src/runtime/goroutines/goroutine.ts";
-import { now } from "../../src/runtime/time/clock.ts";
+import { monotonicNow } from "../../src/runtime/time/clock.ts";
 import { external, simulate } from "../../src/testing/index.ts";
 import { Recorder } from "../trace/recorder.ts";
 import { type Action, EVERYONE, linkOf, linksAt, linksOf, NODES } from "./actions.ts";
@@ -79,7 +79,7 @@ class ClusterRun {
       this.#note(this.#momentOf(raft));
     },
     sent: (message) => this.#takeOff(message),
-    arrived: (_, { id }) => this.#landings.push({ id, ms: now(), arrived: true }),
+    arrived: (_, { id }) => this.#landings.push({ id, ms: monotonicNow(), arrived: true }),
   });
   /** The latest state and the election timeout of each node. */
   readonly #latest: Map<number, Moment> = new Map();
@@ -112,13 +112,13 @@ class ClusterRun {
     for (const sequence of [switches, ...others.map((action) => [action])]) {
       spawn(async () => {
         for (const action of sequence) {
-          await pause(Math.max(action.atMs - now(), 0));
+          await pause(Math.max(action.atMs - monotonicNow(), 0));
           await this.#act(cluster, action);
         }
       }, []);
     }
     for (let ms = chunkMs; ; ms += chunkMs) {
-      await pause(ms - now());
+      await pause(ms - monotonicNow());
       const over = this.#options.give(this.#take());
       if (typeof over === "boolean" ? over : await external(() => over)) return;
     }
@@ -126,7 +126,7 @@ class ClusterRun {
 
   #take(): Chunk {
     const chunk: Chunk = {
-      untilMs: now(),
+      untilMs: monotonicNow(),
       beats: this.beats.take(),
       moments: this.#moments,
       flights: this.#flights,
@@ -166,7 +166,7 @@ class ClusterRun {
 
   /** Applies the current state of the links to the network. */
   #wire({ network }: Cluster): void {
-    const { cut, slow } = linksAt(this.#options.actions, now());
+    const { cut, slow } = linksAt(this.#options.actions, monotonicNow());
     network.heal();
     for (const [link, farMs] of this.#distances) {
       const [one = 0, other = 0] = link.split("-").map(Number);
@@ -228,7 +228,7 @@ class ClusterRun {
 
   #showDown(node: number, reason?: Pick<Moment, "isRemoved">): void {
     const latest = this.#latest.get(node) ?? followerOf(node);
-    this.#note({ ...latest, t: now(), role: "down", due: 0, ...reason });
+    this.#note({ ...latest, t: monotonicNow(), role: "down", due: 0, ...reason });
     this.#down.add(node);
     this.#lose(({ to }) => to === node);
   }
@@ -240,8 +240,8 @@ class ClusterRun {
     question: (id: number, signal: AbortSignal) => Promise<unknown>,
   ): Promise<void> {
     const node = action.kind === "write" ? action.node : 0;
-    const endMs = now() + CLIENT_MS;
-    while (now() < endMs) {
+    const endMs = monotonicNow() + CLIENT_MS;
+    while (monotonicNow() < endMs) {
       const asked = node > 0 ? node : cluster.leaderNow();
       if (asked !== null && cluster.member(asked).life !== null) {
         try {
@@ -254,7 +254,7 @@ class ClusterRun {
       }
       await pause(RETRY_MS);
     }
-    this.#unanswered.push({ t: now(), action });
+    this.#unanswered.push({ t: monotonicNow(), action });
   }
 
   // ------------------------------------------------------------------------------- what is recorded
@@ -271,7 +271,7 @@ class ClusterRun {
     if (latest !== undefined && latest.role !== "leader") {
       const role = latest.role === "down" ? "follower" : latest.role;
       const { isRemoved: _, ...state } = latest;
-      this.#note({ ...state, t: now(), role, due: now() + timeoutMs });
+      this.#note({ ...state, t: monotonicNow(), role, due: monotonicNow() + timeoutMs });
     }
     return drawn;
   }
@@ -280,7 +280,7 @@ class ClusterRun {
     const node = raft.options.id;
     const waits = raft.role !== "leader";
     return {
-      t: now(),
+      t: monotonicNow(),
       node,
       role: raft.role,
       term: raft.term,
@@ -302,15 +302,15 @@ class ClusterRun {
   #takeOff(message: Message): Flight | undefined {
     const { from, to, kind } = message;
     const link = linkOf(from, to);
-    const { cut, slow } = linksAt(this.#options.actions, now());
+    const { cut, slow } = linksAt(this.#options.actions, monotonicNow());
     const takesMs = NEAR_MS + (this.#distances.get(link) ?? 0) + (slow.has(link) ? SLOW_MS : 0);
     const flight: Flight = {
       id: this.#flightCount++,
       from,
       to,
       kind,
-      sentMs: now(),
-      arrivesMs: now() + takesMs,
+      sentMs: monotonicNow(),
+      arrivesMs: monotonicNow() + takesMs,
       lost: cut.has(link),
       entries: message.kind === "append" ? message.entries.length : 0,
       granted: "granted" in message ? message.granted : true,
@@ -325,7 +325,7 @@ class ClusterRun {
     for (const [message, flight] of inFlight) {
       if (!isLost(flight)) continue;
       inFlight.delete(message);
-      this.#landings.push({ id: flight.id, ms: now(), arrived: false });
+      this.#landings.push({ id: flight.id, ms: monotonicNow(), arrived: false });
     }
   }
 }

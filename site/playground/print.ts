@@ -1,6 +1,6 @@
 /** A program's `console`. It prints values like JSON, extended to the values that JSON would lose. */
 
-import { now } from "../../src/runtime/time/clock.ts";
+import { monotonicNow } from "../../src/runtime/time/clock.ts";
 
 /** Returns a console whose timers measure virtual time. */
 export function consoleOf(print: (line: string) => void): object {
@@ -8,11 +8,15 @@ export function consoleOf(print: (line: string) => void): object {
   const startsMs = new Map<string, number>();
   const timeLog = (label = "default"): void => {
     const startMs = startsMs.get(label);
-    print(startMs === undefined ? `No such label '${label}'` : `${label}: ${now() - startMs}ms`);
+    print(
+      startMs === undefined
+        ? `No such label '${label}'`
+        : `${label}: ${monotonicNow() - startMs}ms`,
+    );
   };
   return {
     ...Object.fromEntries(["log", "info", "warn", "error", "debug"].map((name) => [name, write])),
-    time: (label = "default"): void => void startsMs.set(label, now()),
+    time: (label = "default"): void => void startsMs.set(label, monotonicNow()),
     timeLog,
     timeEnd(label = "default"): void {
       timeLog(label);

@@ -1,6 +1,5 @@
 /** Draws the timeline of a run when the site is built, so that it is visible without JavaScript. */
 
-import { transform } from "esbuild";
 import { parseHTML } from "linkedom";
 import { compile } from "./program.ts";
 import { record } from "./run.ts";

@@ -8,7 +8,7 @@ import type { Message, NodeId, Role } from "../../src/raft/rules/index.ts";
 import { Cluster } from "../../src/raft/simulation/cluster.ts";
 import { encodeCommand } from "../../src/raft/simulation/registers.ts";
 import { pause } from "../../src/raft/simulation/waiting.ts";
-import { now } from "../../src/runtime/time/clock.ts";
+import { monotonicNow } from "../../src/runtime/time/clock.ts";
 import { simulate } from "../../src/testing/index.ts";
 import { Recorder } from "./recorder.ts";
 import { clipped, type RoleSpan, type Trace, type TraceMark, type TraceMessage } from "./trace.ts";
@@ -47,24 +47,24 @@ async function live(): Promise<Traces> {
     syncMs: [0.5, 2],
     network,
   });
-  const startMs = now();
+  const startMs = monotonicNow();
   await cluster.startAll();
   const { id } = await cluster.leader();
   await cluster.settle(NODES);
-  const electedMs = now() + AFTER_MS;
+  const electedMs = monotonicNow() + AFTER_MS;
   const command = encodeCommand({ kind: "set", key: "x", value: "1" });
   await pause(AFTER_MS);
   await cluster.node(id).propose(command);
   await cluster.settle(NODES);
   await pause(BEFORE_MS * 4);
-  const crashMs = now() - BEFORE_MS;
+  const crashMs = monotonicNow() - BEFORE_MS;
   timeline.goesDown(id);
   await cluster.crash(id);
   const next = await cluster.leader();
   await cluster.node(next.id).propose(command);
   await cluster.settle(NODES.filter((each) => each !== id));
   await pause(AFTER_MS);
-  const endMs = now();
+  const endMs = monotonicNow();
   await cluster.stopAll();
   const whole = { nodes: NODES, ...timeline.seen(endMs) };
   return {
@@ -77,8 +77,9 @@ async function live(): Promise<Traces> {
 class Timeline {
   readonly recorder = new Recorder<number>({
     turned: (raft) => this.#turned(raft.options.id, raft.role, raft.term),
-    sent: now,
-    arrived: (message, sentMs) => this.#messages.push(traceMessageOf(message, sentMs, now())),
+    sent: monotonicNow,
+    arrived: (message, sentMs) =>
+      this.#messages.push(traceMessageOf(message, sentMs, monotonicNow())),
   });
   readonly #ended: RoleSpan[] = [];
   readonly #present: Map<NodeId, Omit<RoleSpan, "toMs">> = new Map();
@@ -86,7 +87,7 @@ class Timeline {
   readonly #marks: TraceMark[] = [];
 
   goesDown(node: NodeId): void {
-    this.#marks.push({ node, ms: now(), text: "loses power" });
+    this.#marks.push({ node, ms: monotonicNow(), text: "loses power" });
     this.becomes(node, "down", 0);
   }
 
@@ -111,8 +112,8 @@ class Timeline {
 
   becomes(node: NodeId, role: RoleSpan["role"], term: number): void {
     const before = this.#present.get(node);
-    if (before !== undefined) this.#ended.push({ ...before, toMs: now() });
-    this.#present.set(node, { node, role, term, fromMs: now() });
+    if (before !== undefined) this.#ended.push({ ...before, toMs: monotonicNow() });
+    this.#present.set(node, { node, role, term, fromMs: monotonicNow() });
   }
 }
 

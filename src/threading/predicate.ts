@@ -3,7 +3,7 @@
 import { requireFunction } from "../runtime/errors/argument-kinds.ts";
 import { isThenable } from "../runtime/goroutines/goroutine.ts";
 import { returned, thrown } from "../runtime/scheduler/scheduler.ts";
-import { now } from "../runtime/time/clock.ts";
+import { monotonicNow } from "../runtime/time/clock.ts";
 import { checkTimeoutType } from "./timeout.ts";
 
 /** Waits on `condition` until `predicate` gives a truthy value or the time has run out. Returns its last value. */
@@ -16,13 +16,13 @@ export async function waitFor<T>(
     requireFunction("waitFor: predicate", predicate);
     checkTimeoutType("waitFor: timeoutMs", timeoutMs);
     let leftMs = Number(timeoutMs);
-    const endMs = now() + leftMs;
+    const endMs = monotonicNow() + leftMs;
     for (let waited = false; ; waited = true) {
       const answer = predicate();
       const result = isPromiseLike(answer) ? await answer : answer;
       if (result || (waited && leftMs <= 0)) return returned(result as Awaited<T>) as Awaited<T>;
       await condition.wait(leftMs);
-      leftMs = endMs - now();
+      leftMs = endMs - monotonicNow();
     }
   } catch (error) {
     return thrown(error);

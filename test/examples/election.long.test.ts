@@ -1,6 +1,5 @@
 // The TypeScript programs of the election example share their rules, and never elect two leaders in a term.
 
-import { transform } from "esbuild";
 import { expect, it } from "vitest";
 import { compile } from "../../site/playground/program.ts";
 import { run } from "../../site/playground/run.ts";

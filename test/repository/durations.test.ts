@@ -33,7 +33,7 @@ it.each([
   ['import { now } from "../../csp/time/index.ts";', true],
   ['import { sleep, now as time } from "../../index.ts";', true],
   ['import * as time from "../../csp/time/now.ts";', true],
-  ['import { now } from "../runtime/time/clock.ts";', false],
+  ['import { monotonicNow } from "../runtime/time/clock.ts";', false],
   ['import { sleep } from "../../csp/time/index.ts";', false],
 ])("%s counts as such an import: %s", (text, counts) => {
   expect(importsJumpingClock({ path: "src/extras/nats/lease.ts", text })).toBe(counts);

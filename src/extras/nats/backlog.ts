@@ -12,7 +12,7 @@
  */
 
 import { sleep } from "../../csp/time/index.ts";
-import { now } from "../../runtime/time/clock.ts";
+import { monotonicNow } from "../../runtime/time/clock.ts";
 import type { Cancel } from "../../runtime/waits/cancel.ts";
 import { awaitUntil } from "./waiting.ts";
 
@@ -53,7 +53,7 @@ export class Backlog {
 
   /** Waits for room and reserves it. Each successful call must be followed by one of `settle`. */
   async reserve(cancel: Cancel | undefined): Promise<void> {
-    let isStale = now() - this.#heardMs > LONGEST_PAUSE_MS;
+    let isStale = monotonicNow() - this.#heardMs > LONGEST_PAUSE_MS;
     while (isStale || this.#isFull) {
       this.#reading ??= this.#read().finally(() => {
         this.#reading = null;
@@ -70,7 +70,7 @@ export class Backlog {
    */
   settle(sequence: number): void {
     this.#inFlight--;
-    if (sequence > this.#lastSequence) this.#heardMs = now();
+    if (sequence > this.#lastSequence) this.#heardMs = monotonicNow();
     this.#lastSequence = Math.max(this.#lastSequence, sequence);
   }
 
@@ -81,7 +81,7 @@ export class Backlog {
     const { messages, last_seq, created } = await this.#readState();
     if (created !== this.#created) this.#lastSequence = 0;
     this.#created = created;
-    this.#heardMs = now();
+    this.#heardMs = monotonicNow();
     this.#lastSequence = Math.max(this.#lastSequence, last_seq);
     this.#removed = last_seq - messages;
   }

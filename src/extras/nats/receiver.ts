@@ -25,7 +25,7 @@ import { recv } from "../../csp/operations.ts";
 import { select } from "../../csp/select.ts";
 import { newTicker, newTimer, sleep } from "../../csp/time/index.ts";
 import { returned, thrown } from "../../runtime/scheduler/scheduler.ts";
-import { now } from "../../runtime/time/clock.ts";
+import { monotonicNow } from "../../runtime/time/clock.ts";
 import { spend } from "../../runtime/time/time-slice.ts";
 import type { Cancel } from "../../runtime/waits/cancel.ts";
 import { Delivery, type ReceiverLink, type StoreAgain } from "./delivery.ts";
@@ -106,10 +106,10 @@ export class Receiver<T> implements AsyncDisposable {
   readonly #stopped = withCancel(background());
   #request: Request;
   /** The time of the last message from the server. */
-  #lastMessageMs = now();
-  #keptAliveMs = now();
+  #lastMessageMs = monotonicNow();
+  #keptAliveMs = monotonicNow();
   /** The time at which the last delivery was settled. */
-  #settledMs = now();
+  #settledMs = monotonicNow();
   #closed = false;
   #isRenewing = false;
   #error: Error | undefined;
@@ -297,14 +297,14 @@ export class Receiver<T> implements AsyncDisposable {
     const limits = this.#size.next(free);
     this.#request.left = limits.batch;
     const terms = { ...limits, ...(this.#limitsAttempts ? shortRequest : longRequest) };
-    this.#lastMessageMs = now();
+    this.#lastMessageMs = monotonicNow();
     connection.publish(this.#pullSubject, JSON.stringify(terms), {
       reply: this.#request.inbox,
     });
   }
 
   #onMessage(request: Request, message: Msg): void {
-    if (request === this.#request) this.#lastMessageMs = now();
+    if (request === this.#request) this.#lastMessageMs = monotonicNow();
     if (message.subject !== request.inbox) {
       request.left--;
       this.#size.received(message.data.length);
@@ -380,7 +380,7 @@ export class Receiver<T> implements AsyncDisposable {
   /** Makes up for a handler that has computed for long, during which no timer could run. */
   #afterHandler(): void {
     const sinceMs = this.#settledMs;
-    this.#settledMs = now();
+    this.#settledMs = monotonicNow();
     // Make the scheduler check its time slice, so that the next `recv` lets overdue timers run, such as a lease's.
     if (this.#settledMs - sinceMs >= SLOW_HANDLER_MS) spend(Number.POSITIVE_INFINITY);
     this.#keepAliveIfDue();
@@ -388,8 +388,8 @@ export class Receiver<T> implements AsyncDisposable {
 
   #keepAliveIfDue(): void {
     const { connection, ackWaitMs } = this.#origin;
-    if (now() - this.#keptAliveMs < ackWaitMs / 3 || isClosed(connection)) return;
-    this.#keptAliveMs = now();
+    if (monotonicNow() - this.#keptAliveMs < ackWaitMs / 3 || isClosed(connection)) return;
+    this.#keptAliveMs = monotonicNow();
     for (const delivery of this.#unsettled) delivery.keepAlive();
     // The client would write only after the handlers that are ready have run. `#watch` reports a lost connection.
     if (this.#unsettled.size > 0) connection.flush().catch(() => {});
@@ -409,8 +409,12 @@ export class Receiver<T> implements AsyncDisposable {
         return;
       }
       this.#keepAliveIfDue();
-      if (!this.#closed && this.#request.left > 0 && now() - this.#lastMessageMs > SILENCE_MS) {
-        this.#lastMessageMs = now();
+      if (
+        !this.#closed &&
+        this.#request.left > 0 &&
+        monotonicNow() - this.#lastMessageMs > SILENCE_MS
+      ) {
+        this.#lastMessageMs = monotonicNow();
         this.#inBackground(() => this.#renewRequest());
       }
     }

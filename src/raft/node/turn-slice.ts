@@ -7,7 +7,7 @@
  * Invariant: a slice ends with the step that uses up its time. Only in such a flood can up to seven more follow.
  */
 
-import { now } from "../../runtime/time/clock.ts";
+import { monotonicNow } from "../../runtime/time/clock.ts";
 import { MAX_SLICE_MS } from "../storage/work-slice.ts";
 
 const PERIOD_MS = 10;
@@ -22,7 +22,7 @@ export class TurnSlice {
   /** Begins a slice for these steps. Returns null for a single step, which cannot be divided. */
   begin(steps: readonly unknown[]): this | null {
     if (steps.length <= 1) return null;
-    this.#beganMs = now();
+    this.#beganMs = monotonicNow();
     if (this.#beganMs - this.#periodBeganMs >= PERIOD_MS) {
       this.#periodBeganMs = this.#beganMs;
       this.#steps = 0;
@@ -33,6 +33,6 @@ export class TurnSlice {
   /** Counts the step at this position of the slice, and reports whether the slice is over. */
   endsAfterStep(at: number): boolean {
     if (++this.#steps > EXACT_STEPS && at % STEPS_PER_READING !== 0) return false;
-    return now() - this.#beganMs >= MAX_SLICE_MS;
+    return monotonicNow() - this.#beganMs >= MAX_SLICE_MS;
   }
 }

@@ -5,7 +5,7 @@
  */
 
 import { randomUnit } from "../../runtime/scheduler/random.ts";
-import { now } from "../../runtime/time/clock.ts";
+import { monotonicNow } from "../../runtime/time/clock.ts";
 import type { NodeClock } from "../node/options.ts";
 
 /** The maximum initial difference between two clocks, which exceeds every timeout. */
@@ -15,5 +15,8 @@ const LARGEST_OFFSET_MS = 1_000_000;
 export function drawClock(driftBound: number): NodeClock {
   const rate = driftBound ** (randomUnit() - 0.5);
   const offsetMs = randomUnit() * LARGEST_OFFSET_MS;
-  return { now: () => offsetMs + now() * rate, lastsMs: (durationMs) => durationMs / rate };
+  return {
+    now: () => offsetMs + monotonicNow() * rate,
+    lastsMs: (durationMs) => durationMs / rate,
+  };
 }

@@ -6,24 +6,24 @@
 import { Fifo } from "../../runtime/fifo.ts";
 import { macrotask } from "../../runtime/platform/tasks.ts";
 import { sched } from "../../runtime/running.ts";
-import { now } from "../../runtime/time/clock.ts";
+import { monotonicNow } from "../../runtime/time/clock.ts";
 
 export const MAX_SLICE_MS = 5;
 
 export class WorkSlice {
-  #beganMs = now();
+  #beganMs = monotonicNow();
   #next: Promise<void> | null = null;
 
   /** True once it is time to await `next`. */
   get isOver(): boolean {
-    return !sched.simulated && now() - this.#beganMs >= MAX_SLICE_MS;
+    return !sched.simulated && monotonicNow() - this.#beganMs >= MAX_SLICE_MS;
   }
 
   /** Waits for the next slice. Several callers share it. */
   next(): Promise<void> {
     this.#next ??= new Promise<void>(macrotask).then(() => {
       this.#next = null;
-      this.#beganMs = now();
+      this.#beganMs = monotonicNow();
     });
     return this.#next;
   }
@@ -75,11 +75,11 @@ export class WorkQueue {
   }
 
   #timed<T>(step: () => T): T {
-    const beganMs = now();
+    const beganMs = monotonicNow();
     try {
       return step();
     } finally {
-      this.spend(now() - beganMs);
+      this.spend(monotonicNow() - beganMs);
     }
   }
 

@@ -1,6 +1,17 @@
 /**
  * The thread's clock and timers: the platform's own, unless a simulation has installed another clock.
  *
+ * Four functions read monotonic milliseconds. They differ only in a test, and none is the public `now`, which can jump.
+ *
+ * | Function               | In a simulation | Under a fake `performance` | Once fake timers are removed |
+ * |------------------------|-----------------|----------------------------|------------------------------|
+ * | `monotonicNow`         | virtual time    | starts at the real time    | back at the real time        |
+ * | `nowOutsideSimulation` | real time       | starts at the real time    | back at the real time        |
+ * | `nowAsFaked`           | virtual time    | starts at 0                | back at the real time        |
+ * | `nowWithRemovedTime`   | virtual time    | starts at 0                | keeps their time             |
+ *
+ * The last one is in removed-fake-time.ts.
+ *
  * Invariants:
  * - A timer never fires early, and fires at most once.
  * - A real timer does not fire while another clock is installed; it waits until the real clock is back.
@@ -8,7 +19,6 @@
  * - When a test replaces `setTimeout` with fake timers, these determine the time: a timer fires when its fake
  *   one does, and the clock has then advanced by the same amount, whether or not `performance` is faked too.
  * - Fake time counts only while its timers are installed. Removing them sets the clock back to the real time.
- *   `steadyNow` is the exception.
  */
 
 import { fakeTimers, isolatesRequests, unfaked } from "../platform/host.ts";
@@ -43,16 +53,11 @@ const PlatformDate = /* @__PURE__ */ unfaked(globalThis, "Date");
 
 /** The time by which fake timers have advanced the clock beyond `performance.now()`, and the timers that did so. */
 let lead: { ms: number; readonly timers: unknown } | undefined;
-/** The sum of the leads of the fake timers that have been removed. */
-let pastLeadsMs = 0;
 /** The real time at which each fake `performance` was first read. It is whole, so that fake durations stay exact. */
 const startsMs: WeakMap<object, number> = /* @__PURE__ */ new WeakMap();
 
 function leadMs(): number {
-  if (lead !== undefined && lead.timers !== (fakeTimers() ?? areTimersFaked())) {
-    pastLeadsMs += lead.ms;
-    lead = undefined;
-  }
+  if (lead !== undefined && lead.timers !== (fakeTimers() ?? areTimersFaked())) lead = undefined;
   return lead?.ms ?? 0;
 }
 
@@ -66,7 +71,7 @@ export function currentLead(): { ms: number } | undefined {
 }
 
 /** Like `platformMs`, but a fake clock starts at the real time. It ignores `swapClock`. */
-export function monotonicMs(): number {
+export function nowOutsideSimulation(): number {
   if (!isPerformanceFaked()) return platformMs();
   if (!startsMs.has(performance)) startsMs.set(performance, Math.ceil(realMs()));
   return platformMs() + (startsMs.get(performance) as number);
@@ -139,7 +144,7 @@ class RealTimer implements ClockTimer {
   #handle: ReturnType<typeof setTimeout>;
 
   constructor(delayMs: number, fire: () => void) {
-    const nowMs = monotonicMs();
+    const nowMs = nowOutsideSimulation();
     this.#dueMs = nowMs + delayMs;
     this.#fire = fire;
     this.#handle = this.#arm(nowMs, delayMs);
@@ -155,7 +160,7 @@ class RealTimer implements ClockTimer {
   // Leaves the platform's timer running. When that fires too early, `#elapsed` arms it again for the remaining time.
   postpone(delayMs: number): boolean {
     if (!this.pending || clock !== realClock || this.#isFake || areTimersFaked()) return false;
-    const dueMs = monotonicMs() + delayMs;
+    const dueMs = nowOutsideSimulation() + delayMs;
     if (dueMs < this.#dueMs || dueMs === Number.POSITIVE_INFINITY) return false;
     this.#dueMs = dueMs;
     return true;
@@ -167,7 +172,7 @@ class RealTimer implements ClockTimer {
   }
 
   #arm(
-    nowMs: number = monotonicMs(),
+    nowMs: number = nowOutsideSimulation(),
     remainingMs: number = Math.max(0, this.#dueMs - nowMs),
   ): ReturnType<typeof setTimeout> {
     const delayMs = Math.min(remainingMs, LONGEST_TIMEOUT_MS);
@@ -184,10 +189,10 @@ class RealTimer implements ClockTimer {
       return;
     }
     const own = currentLead();
-    if (own !== undefined) own.ms += Math.max(0, untilMs - monotonicMs());
+    if (own !== undefined) own.ms += Math.max(0, untilMs - nowOutsideSimulation());
     // Removing a fake `performance` has set the clock back. The delay has passed all the same, so only the rest is left.
-    else if (monotonicMs() < fromMs) this.#dueMs -= untilMs - monotonicMs();
-    if (monotonicMs() < this.#dueMs) {
+    else if (nowOutsideSimulation() < fromMs) this.#dueMs -= untilMs - nowOutsideSimulation();
+    if (nowOutsideSimulation() < this.#dueMs) {
       this.#handle = this.#arm();
       return;
     }
@@ -197,7 +202,7 @@ class RealTimer implements ClockTimer {
 }
 
 const realClock: Clock = {
-  now: monotonicMs,
+  now: nowOutsideSimulation,
   wall: wallMs,
   start: (delayMs, fire) => new RealTimer(Math.max(0, delayMs), fire),
 };
@@ -236,23 +241,18 @@ export function clockMoved(): void {
 }
 
 /** Monotonic milliseconds; the origin is arbitrary. */
-export function now(): number {
+export function monotonicNow(): number {
   return clock.now();
 }
 
-/** Like `now`, but under fake timers it is their own time, which a test may expect. */
-export function visibleNow(): number {
+/** Like `monotonicNow`, but under fake timers it is their own time, which a test may expect. */
+export function nowAsFaked(): number {
   return readClock();
 }
 
-/**
- * Like `visibleNow`, but it keeps the time of fake timers that have been removed, unless they faked `performance` too. A
- * simulation or a fake `performance` shows only its own time.
- */
-export function steadyNow(): number {
-  // This comes first, since it is the reading that notices a removal.
-  const ms = readClock();
-  return isClockSwapped || isPerformanceFaked() ? ms : ms + pastLeadsMs;
+/** True if a simulation or a fake `performance` has replaced the machine's clock. */
+export function isClockReplaced(): boolean {
+  return isClockSwapped || isPerformanceFaked();
 }
 
 /** Milliseconds since the Unix epoch. */

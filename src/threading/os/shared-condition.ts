@@ -14,7 +14,7 @@ import { setting } from "../../runtime/errors/describe.ts";
 import { warnOfArgument } from "../../runtime/errors/options.ts";
 import { thrown } from "../../runtime/scheduler/scheduler.ts";
 import { WaitQueue } from "../../runtime/scheduler/waiter.ts";
-import { now } from "../../runtime/time/clock.ts";
+import { monotonicNow } from "../../runtime/time/clock.ts";
 import {
   BlockingOp,
   condition,
@@ -202,12 +202,12 @@ export class SharedCondition extends SharedObject {
   waitForSync<T>(predicate: () => T, timeoutMs: number = Number.POSITIVE_INFINITY): T {
     requireThat(typeof predicate === "function", "waitForSync: predicate", "a function", predicate);
     checkTimeoutType("waitForSync: timeoutMs", timeoutMs);
-    const endMs = now() + Number(timeoutMs);
+    const endMs = monotonicNow() + Number(timeoutMs);
     let result = predicate();
-    for (let leftMs = timeoutMs; !result; leftMs = endMs - now()) {
+    for (let leftMs = timeoutMs; !result; leftMs = endMs - monotonicNow()) {
       this.waitSync(leftMs);
       result = predicate();
-      if (endMs - now() <= 0) break;
+      if (endMs - monotonicNow() <= 0) break;
     }
     if (!isPromiseLike(result)) return result;
     throw new TypeError(

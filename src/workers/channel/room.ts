@@ -5,7 +5,7 @@
 
 import { SendOnClosedError } from "../../runtime/errors/channel-errors.ts";
 import { realTimer } from "../../runtime/platform/host.ts";
-import { monotonicMs } from "../../runtime/time/clock.ts";
+import { nowOutsideSimulation } from "../../runtime/time/clock.ts";
 import { type Cancel, rejectionIfAborted } from "../../runtime/waits/cancel.ts";
 import type { Agent } from "../agent.ts";
 import { isTemporary, type SharedMemoryError } from "../errors.ts";
@@ -38,7 +38,7 @@ export async function sendWhenRoom<T>(
   full: SharedMemoryError,
   cancel: Cancel | undefined,
 ): Promise<void> {
-  const giveUpAtMs = monotonicMs() + GIVE_UP_MS;
+  const giveUpAtMs = nowOutsideSimulation() + GIVE_UP_MS;
   const { heap } = channel.agent;
   let lastError = full;
   for (;;) {
@@ -46,7 +46,7 @@ export async function sendWhenRoom<T>(
     const refused = cancel && rejectionIfAborted(cancel);
     if (refused) return refused;
     if (isClosed(heap.words, channel.address)) throw new SendOnClosedError();
-    const isLastTry = monotonicMs() >= giveUpAtMs;
+    const isLastTry = nowOutsideSimulation() >= giveUpAtMs;
     if (!isLastTry && !heap.hasRoomAfter(lastError)) continue;
     try {
       return channel.sending.enter(channel.bring(value), cancel && { cancel });

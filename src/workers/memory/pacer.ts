@@ -11,7 +11,7 @@
  * and a new thread does not mistake the memory that is already in use for growth.
  */
 
-import { monotonicMs } from "../../runtime/time/clock.ts";
+import { nowOutsideSimulation } from "../../runtime/time/clock.ts";
 
 const KIB = 1024;
 const MIN_STEP = 2 ** 24;
@@ -53,7 +53,7 @@ export class Pacer {
    * although more of the memory may have become garbage.
    */
   noteFull(): void {
-    const nowMs = monotonicMs();
+    const nowMs = nowOutsideSimulation();
     // The clock goes back when a test removes its fake timers.
     if (Math.abs(nowMs - this.#fullSinceMs) < FULL_INTERVAL_MS) return;
     this.#fullSinceMs = nowMs;

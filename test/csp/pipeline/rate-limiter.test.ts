@@ -26,7 +26,7 @@ import {
   withCancel,
   withTimeout,
 } from "../../../src/index.ts";
-import { now as monotonicMs } from "../../../src/runtime/time/clock.ts";
+import { monotonicNow } from "../../../src/runtime/time/clock.ts";
 import { explore, randomBelow, simulate } from "../../../src/testing/index.ts";
 import { inGenerator } from "./consumers.ts";
 
@@ -57,7 +57,7 @@ describe("RateLimiter decides as Go's rate.Limiter", () => {
         const limiter = new RateLimiter(perSecond, burst);
         const reserved: Reservation[] = [];
         for (const [atNs, method, argument, result] of calls) {
-          await sleep(atNs / NANOSECONDS_PER_MS - monotonicMs());
+          await sleep(atNs / NANOSECONDS_PER_MS - monotonicNow());
           const actual = call(limiter, reserved, method, argument);
           expect([atNs, method, actual]).toEqual([atNs, method, result]);
         }
@@ -223,9 +223,9 @@ describe("the waiters of a RateLimiter", () => {
         limiter.allow();
         const [ctx, cancel] = withCancel(background());
         const times = cancelled.map((is) =>
-          limiter.wait(1, is ? ctx : undefined).then(monotonicMs, () => null),
+          limiter.wait(1, is ? ctx : undefined).then(monotonicNow, () => null),
         );
-        const beganMs = monotonicMs();
+        const beganMs = monotonicNow();
         limiter.reserve()?.cancel();
         cancel();
         const served = (await Promise.all(times)).filter((ms) => ms !== null);

@@ -17,7 +17,7 @@ import { ServerCluster } from "./servers.ts";
 const clock = vi.hoisted(() => ({ stoppedMs: null as number | null }));
 vi.mock("../../../src/runtime/time/clock.ts", async (original) => {
   const real = await original<typeof import("../../../src/runtime/time/clock.ts")>();
-  return { ...real, now: () => clock.stoppedMs ?? real.now() };
+  return { ...real, monotonicNow: () => clock.stoppedMs ?? real.monotonicNow() };
 });
 
 /** Stops the clock. Each `step` takes 2 ms; `most` is the largest number of them in one time slice. */

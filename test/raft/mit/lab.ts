@@ -12,7 +12,7 @@ import { type NetworkFaults, reliableNetwork } from "../../../src/raft/transport
 import { weightOf } from "../../../src/raft/transport/message-frames.ts";
 import { spawn } from "../../../src/runtime/goroutines/goroutine.ts";
 import { randomBelow } from "../../../src/runtime/scheduler/random.ts";
-import { now } from "../../../src/runtime/time/clock.ts";
+import { monotonicNow } from "../../../src/runtime/time/clock.ts";
 
 /** The time limit for electing a leader. */
 const ELECTION_BUDGET_MS = 5_000;
@@ -105,11 +105,11 @@ export class Lab {
 
   /** The lab's checkOneLeader: waits until a connected server leads, and returns it. */
   async leader(): Promise<NodeId> {
-    const endMs = now() + ELECTION_BUDGET_MS;
+    const endMs = monotonicNow() + ELECTION_BUDGET_MS;
     for (;;) {
       const leader = this.leaderNow();
       if (leader !== null) return leader;
-      expect(now(), "there is a leader within 5 s").toBeLessThan(endMs);
+      expect(monotonicNow(), "there is a leader within 5 s").toBeLessThan(endMs);
       await pause(20);
     }
   }
@@ -164,9 +164,9 @@ export class Lab {
 
   /** The lab's one: proposes a command, repeatedly if needed, until `servers` servers have applied it. */
   async agree(servers: number, value: string = this.newValue()): Promise<string> {
-    const endMs = now() + AGREEMENT_BUDGET_MS;
+    const endMs = monotonicNow() + AGREEMENT_BUDGET_MS;
     while (this.appliedOn(value) < servers) {
-      expect(now(), `${servers} servers agree within 10 s`).toBeLessThan(endMs);
+      expect(monotonicNow(), `${servers} servers agree within 10 s`).toBeLessThan(endMs);
       const leader = this.leaderNow();
       if (leader === null) await pause(20);
       else {
@@ -178,8 +178,8 @@ export class Lab {
   }
 
   async #applied(value: string, servers: number, timeoutMs: number): Promise<void> {
-    const endMs = now() + timeoutMs;
-    while (this.appliedOn(value) < servers && now() < endMs) await pause(10);
+    const endMs = monotonicNow() + timeoutMs;
+    while (this.appliedOn(value) < servers && monotonicNow() < endMs) await pause(10);
   }
 
   /** Checks that no server applies the values within two seconds. */

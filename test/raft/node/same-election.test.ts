@@ -4,7 +4,7 @@
 import { expect, it } from "vitest";
 import { Cluster } from "../../../src/raft/simulation/index.ts";
 import { reliableNetwork } from "../../../src/raft/transport/memory.ts";
-import { now } from "../../../src/runtime/time/clock.ts";
+import { monotonicNow } from "../../../src/runtime/time/clock.ts";
 import { simulate } from "../abandoning.ts";
 import { bothRafts, type NewNode } from "../both-rafts.ts";
 
@@ -22,7 +22,7 @@ async function election(newNode: NewNode, seed: number): Promise<{ id: number; a
     });
     await cluster.startAll();
     const { id } = await cluster.leader();
-    return { id, atMs: now() };
+    return { id, atMs: monotonicNow() };
   });
 }
 

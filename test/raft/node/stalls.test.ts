@@ -4,7 +4,7 @@ import { describe, expect, it } from "vitest";
 import { sleep } from "../../../src/index.ts";
 import { Cluster, type ClusterOptions, encodeCommand } from "../../../src/raft/simulation/index.ts";
 import { LastingFaults } from "../../../src/raft/simulation/lasting-faults.ts";
-import { now } from "../../../src/runtime/time/clock.ts";
+import { monotonicNow } from "../../../src/runtime/time/clock.ts";
 import { simulate } from "../../../src/testing/index.ts";
 import { bothRafts } from "../both-rafts.ts";
 
@@ -81,7 +81,7 @@ describe.each(bothRafts)("in %s", (_, newNode) => {
         await sleep(200 * TIMEOUT_MS);
         cluster.member(4).slowDiskMs = 0;
         expect((await added).voters).toContain(4);
-        expect(now()).toBeGreaterThan(240 * TIMEOUT_MS);
+        expect(monotonicNow()).toBeGreaterThan(240 * TIMEOUT_MS);
       }),
     );
 
@@ -116,11 +116,11 @@ describe.each(bothRafts)("in %s", (_, newNode) => {
           cluster.member(id).slowDiskMs = 6 * TIMEOUT_MS;
           await sleep(3 * TIMEOUT_MS);
         }
-        const sinceMs = now();
+        const sinceMs = monotonicNow();
         await change(cluster, "remove", 3);
         isChanged = true;
         await loaded;
-        expect((now() - sinceMs) / TIMEOUT_MS).toBeLessThan(20);
+        expect((monotonicNow() - sinceMs) / TIMEOUT_MS).toBeLessThan(20);
       }));
 
     it("names the leader's disk if that cannot read the snapshot", () =>
@@ -160,10 +160,10 @@ describe.each(bothRafts)("in %s", (_, newNode) => {
       withCluster({}, async (cluster, faults) => {
         faults.hang(1, "disk");
         cluster.network[cut](from, to);
-        const sinceMs = now();
+        const sinceMs = monotonicNow();
         await expect(cluster.node(1).propose(command)).rejects.toThrow("lost its leadership");
-        expect((now() - sinceMs) / TIMEOUT_MS).toBeGreaterThan(19);
-        expect((now() - sinceMs) / TIMEOUT_MS).toBeLessThan(25);
+        expect((monotonicNow() - sinceMs) / TIMEOUT_MS).toBeGreaterThan(19);
+        expect((monotonicNow() - sinceMs) / TIMEOUT_MS).toBeLessThan(25);
         await write(cluster);
       }),
     );

@@ -4,7 +4,7 @@ import { describe, expect, it } from "vitest";
 import { sleep } from "../../../src/index.ts";
 import type { MembershipChange, RaftNode } from "../../../src/raft/node/index.ts";
 import type { Message } from "../../../src/raft/rules/index.ts";
-import { now } from "../../../src/runtime/time/clock.ts";
+import { monotonicNow } from "../../../src/runtime/time/clock.ts";
 import { simulate } from "../abandoning.ts";
 import { bothRafts, type NewNode } from "../both-rafts.ts";
 import { altered, HEARTBEAT_MS, startTrio } from "./trio.ts";
@@ -101,9 +101,9 @@ describe.each(bothRafts)("a node in %s", (_name, newNode) => {
           await sleep(phaseMs);
           await stop(2, 3);
           await sleep(HEARTBEAT_MS);
-          const sinceMs = now();
+          const sinceMs = monotonicNow();
           expect(String(await errorOf(ask(leader)))).toContain("node 2 is down");
-          expect(now() - sinceMs).toBeLessThan(13 * TIMEOUT_MS);
+          expect(monotonicNow() - sinceMs).toBeLessThan(13 * TIMEOUT_MS);
         };
         await simulate(1, run, limits);
       }

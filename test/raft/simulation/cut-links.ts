@@ -4,7 +4,7 @@
 import { Cluster, encodeCommand } from "../../../src/raft/simulation/index.ts";
 import { pause } from "../../../src/raft/simulation/waiting.ts";
 import { reliableNetwork } from "../../../src/raft/transport/index.ts";
-import { now } from "../../../src/runtime/time/clock.ts";
+import { monotonicNow } from "../../../src/runtime/time/clock.ts";
 import { simulate } from "../../../src/testing/index.ts";
 import type { NewNode } from "../both-rafts.ts";
 
@@ -91,11 +91,11 @@ export async function stalls(newNode: NewNode, size: number, sets: readonly Cuts
 // A leader that is no hub gets no command, since that would make the logs unequal.
 async function commits(cluster: Cluster, mayAsk: (id: number) => boolean): Promise<boolean> {
   const command = encodeCommand({ kind: "set", key: "x", value: "1" });
-  for (const endMs = now() + 10 * TIMEOUT_MS; now() < endMs; await pause(50)) {
+  for (const endMs = monotonicNow() + 10 * TIMEOUT_MS; monotonicNow() < endMs; await pause(50)) {
     const leader = cluster.leaderNow();
     if (leader === null || !mayAsk(leader)) continue;
     const [outcome] = await Promise.allSettled([cluster.node(leader).propose(command)]);
-    if (outcome.status === "fulfilled") return now() <= endMs;
+    if (outcome.status === "fulfilled") return monotonicNow() <= endMs;
   }
   return false;
 }

@@ -1,6 +1,5 @@
 // The playground finds the outcome of a real run, and runs programs in every form that the guides use.
 
-import { transform } from "esbuild";
 import { expect, it } from "vitest";
 import { compile } from "../../../site/playground/program.ts";
 import { tutorialPrograms } from "../../../site/playground/programs.ts";

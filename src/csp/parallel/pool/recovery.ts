@@ -15,7 +15,7 @@
 
 import { Fifo } from "../../../runtime/fifo.ts";
 import { macrotask } from "../../../runtime/platform/tasks.ts";
-import { monotonicMs } from "../../../runtime/time/clock.ts";
+import { nowOutsideSimulation } from "../../../runtime/time/clock.ts";
 import { type CallEnd, copyOfThrown, type HostEnd } from "../../../workers/index.ts";
 import { ImportLimits } from "./import-limits.ts";
 import { died, diedRetrying, reportFailedImport } from "./lost-workers.ts";
@@ -116,7 +116,7 @@ export class Recovery {
   #serve(outage: Outage): void {
     if (outage.calls.length === 0 && outage.warmUps.length === 0 && !outage.isRetryWanted) return;
     // The clock goes back when a test removes its fake timers.
-    const isDue = Math.abs(monotonicMs() - outage.pausedAtMs) >= outage.pauseMs;
+    const isDue = Math.abs(nowOutsideSimulation() - outage.pausedAtMs) >= outage.pauseMs;
     outage.isRetryWanted = isDue && outage.state.name === "releasing";
     if (isDue && outage.state.name === "paused") this.#retry(outage);
     this.#scheduler.offerAll(outage.calls, true);
@@ -294,7 +294,7 @@ export class Recovery {
   #retryFailed(outage: Outage, error: unknown, standby?: PoolWorker): void {
     outage.error = error;
     const pauses = ++outage.failedRetries - PROMPT_RETRIES;
-    outage.pausedAtMs = monotonicMs();
+    outage.pausedAtMs = nowOutsideSimulation();
     if (pauses >= 0) outage.pauseMs = FIRST_PAUSE_MS * PAUSE_GROWTH ** pauses;
     if (!this.#refuse(outage) && standby !== undefined)
       reportFailedImport(standby, outage.module, error);

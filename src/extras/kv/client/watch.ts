@@ -11,7 +11,7 @@
  *   outlasts any time in which no node can be reached, such as a restart of the whole cluster.
  */
 
-import { now, startTimer } from "../../../runtime/time/clock.ts";
+import { monotonicNow, startTimer } from "../../../runtime/time/clock.ts";
 import { HistoryGoneError, KvInputError, KvTimeoutError, WatchLaggedError } from "../errors.ts";
 import type { Response } from "../protocol.ts";
 import { ChangeFeed, type Keys } from "../store/change-feed.ts";
@@ -65,8 +65,10 @@ export function startWatch(
         });
       // A long gap between two refusals is time in which the nodes were down, so only a part of it counts.
       const forMs =
-        refused === null ? 0 : refused.forMs + Math.min(now() - refused.lastMs, timeoutMs / 3);
-      refused = { forMs, lastMs: now() };
+        refused === null
+          ? 0
+          : refused.forMs + Math.min(monotonicNow() - refused.lastMs, timeoutMs / 3);
+      refused = { forMs, lastMs: monotonicNow() };
       if (forMs >= timeoutMs) timeOut(message);
     },
     answered: (response) => {

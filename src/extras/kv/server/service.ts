@@ -25,7 +25,7 @@ import { describeAddress, parseAddress } from "../../../raft/transport/address.t
 import type { PeerStatus, TcpTransport } from "../../../raft/transport/tcp.ts";
 import { mustBeInteger } from "../../../runtime/errors/arguments.ts";
 import { randomBelow } from "../../../runtime/scheduler/random.ts";
-import { now } from "../../../runtime/time/clock.ts";
+import { monotonicNow } from "../../../runtime/time/clock.ts";
 import { CommandError, CutOffError, KvBusyError, KvInputError, QuotaError } from "../errors.ts";
 import { checkKey, checkOperation, type KvLimits } from "../limits.ts";
 import type { KvConsistency } from "../protocol.ts";
@@ -123,13 +123,13 @@ export class KvService {
    * @throws {QuotaError} if the store is full.
    */
   async command(bytes: Uint8Array): Promise<KvAnswer> {
-    const startMs = now();
+    const startMs = monotonicNow();
     let reservedBytes = 0;
     try {
       reservedBytes = await this.#reserveRoom(this.#check(bytes));
       await this.foundCluster();
       const answer = await this.node.propose(bytes);
-      this.metrics.changes.observe(now() - startMs);
+      this.metrics.changes.observe(monotonicNow() - startMs);
       return answer;
     } catch (error) {
       this.metrics.refusedChanges++;

@@ -15,7 +15,7 @@
 
 import { Fifo } from "../../../runtime/fifo.ts";
 import { returned } from "../../../runtime/scheduler/scheduler.ts";
-import { now } from "../../../runtime/time/clock.ts";
+import { monotonicNow } from "../../../runtime/time/clock.ts";
 import { HistoryGoneError, WatchLaggedError } from "../errors.ts";
 
 /** A change of one key. */
@@ -159,13 +159,13 @@ export class ChangeFeed implements AsyncIterableIterator<Change> {
     this.#version = change.version;
     const waiting = this.#waiting.shift();
     if (waiting !== undefined) {
-      this.#batchEndMs = now() + BATCH_MS;
+      this.#batchEndMs = monotonicNow() + BATCH_MS;
       waiting.resolve(this.#resultOf(change));
       return;
     }
     const mayJoinBatch = this.#queue.length === this.#uncounted && this.#uncounted < maxBatch;
     this.#queue.push(change);
-    if (mayJoinBatch && now() < this.#batchEndMs) {
+    if (mayJoinBatch && monotonicNow() < this.#batchEndMs) {
       this.#uncounted++;
       return;
     }

@@ -5,7 +5,7 @@
  */
 
 import { afterFunc, go, PanicError, sleep } from "../../../index.ts";
-import { now } from "../../../runtime/time/clock.ts";
+import { monotonicNow } from "../../../runtime/time/clock.ts";
 import {
   RealIOError,
   type SimulateOptions,
@@ -43,7 +43,7 @@ export function runnerOf(
         const exports = await program.load();
         await script({
           isVirtual: true,
-          now,
+          now: monotonicNow,
           after: (delayMs, fire) => afterFunc(delayMs, () => guard.run(fire)),
           sleep(durationMs) {
             onProgress?.();

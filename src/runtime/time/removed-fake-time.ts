@@ -1,11 +1,11 @@
 /**
  * Adds up the time that has passed on fake timers which are no longer installed.
  *
- * That time leaves the clock together with its timers (clock.ts). But a rate limiter may have earned tokens in it, and the
- * channel of an `after` that a test has made may have become ready, so these two add it back.
+ * That time leaves the clock together with its timers (clock.ts). But a rate limiter may have earned tokens in it, the
+ * channel of an `after` that a test has made may have become ready, and a thread's `monotonic()` must not go back. So these add it.
  */
 
-import { currentLead } from "./clock.ts";
+import { currentLead, isClockReplaced, nowAsFaked } from "./clock.ts";
 
 /** The two parts of fake time: a fake `performance`, and the clock's lead over it. */
 interface FakeTime {
@@ -19,8 +19,8 @@ const msOn = ({ source, lead }: FakeTime): number => (source?.now() ?? 0) + (lea
 let last: (FakeTime & { readonly ms: number }) | undefined;
 let totalMs = 0;
 
-/** Returns a whole number, whose sum with `now()` never goes back. It counts only the fake timers under which it was called. */
-export function earlierFakeMs(): number {
+/** Returns a whole number, whose sum with `monotonicNow()` never goes back. It counts only the fake timers under which it was called. */
+export function removedFakeMs(): number {
   const source = "clock" in performance ? performance : undefined;
   const lead = currentLead();
   const isFake = source !== undefined || lead !== undefined;
@@ -31,4 +31,10 @@ export function earlierFakeMs(): number {
     totalMs += Math.ceil(Math.max(last.ms, msOn(last))) + 1;
   last = isFake ? { source, lead, ms } : undefined;
   return totalMs;
+}
+
+/** Like `nowAsFaked`, plus the removed time. A simulation or a fake `performance` shows only its own time. */
+export function nowWithRemovedTime(): number {
+  const removedMs = removedFakeMs();
+  return isClockReplaced() ? nowAsFaked() : nowAsFaked() + removedMs;
 }
