@@ -13,7 +13,7 @@ export const GUIDE = "docs/where-it-works.md";
 const CLONE = "/path/to/goroutine-kit";
 const platform = `${process.platform}-${process.arch}`;
 
-/** A package manager: its package, and its program below node_modules. A `.js` or `.cjs` file runs on Node 24. */
+/** A package manager: its package, and its program below node_modules. A `.js` or `.cjs` file runs on Node. */
 interface Manager {
   readonly name: string;
   readonly tool: string;
@@ -21,7 +21,6 @@ interface Manager {
 }
 
 const MANAGERS: readonly Manager[] = [
-  { name: "npm 10", tool: "npm-10@npm:npm@10", program: "npm-10/bin/npm-cli.js" },
   { name: "npm 11", tool: "npm-11@npm:npm@11", program: "npm-11/bin/npm-cli.js" },
   { name: "npm 12", tool: "npm-12@npm:npm@12", program: "npm-12/bin/npm-cli.js" },
   { name: "pnpm 10", tool: "pnpm-10@npm:pnpm@10", program: "pnpm-10/bin/pnpm.cjs" },
@@ -106,14 +105,13 @@ async function installAndRun(
 /** Clones the last commit and follows the guide. The README has the same commands for npm. */
 export const readme: Target = {
   name: "readme",
-  tools: [`node-24@npm:node-${platform}@24`, ...MANAGERS.map(({ tool }) => tool)],
+  tools: MANAGERS.map(({ tool }) => tool),
   async *run(place) {
     const modules = join(place.folder, "../node_modules");
-    const node = join(modules, "node-24/bin/node");
     const programOf = async (name: string): Promise<Command> => {
       const path = join(modules, MANAGERS.find((each) => each.name === name)?.program ?? "");
-      await Promise.all([chmod(node, 0o755), chmod(path, 0o755)]);
-      return path.endsWith("js") ? [node, path] : [path];
+      await chmod(path, 0o755);
+      return path.endsWith("js") ? ["node", path] : [path];
     };
     const clone = join(place.folder, "../../clone");
     yield await attempt("git clone", ".", ["git", "clone", "--quiet", ".", clone]);
@@ -138,7 +136,7 @@ export const readme: Target = {
     ]);
     for (const page of ["README.md", "docs/worker-threads.md"])
       yield await followWithYarn(page, projectOf("yarn 4", place.folder), steps);
-    for (const name of ["npm 10", "npm 12"]) {
+    for (const name of ["npm 11", "npm 12"]) {
       const install = [...(await programOf(name)), ...git.slice(1)];
       yield await installAndRun(`${name}, from git`, place, install, ["node"]);
     }

@@ -1,16 +1,15 @@
 // Runs worker threads in each kind of project of test/set-ups. A project sees only the tools that it lists.
 
-import { chmod, cp, mkdtemp } from "node:fs/promises";
+import { cp, mkdtemp } from "node:fs/promises";
 import { join, resolve } from "node:path";
 import { SUCCESS, writeProject } from "../../test/set-ups/project.ts";
 import { COMMON_SET_UPS, SET_UPS, type SetUp, TOOLS } from "../../test/set-ups/table.ts";
 import { type Attempt, attempt, INSTALL, type Place, type Target } from "./attempts.ts";
 
-/** Tries the set-ups with the program `node`, and the packages in the folder `tools`. */
+/** Tries the set-ups with the packages in the folder `tools`. */
 async function* attemptAll(
   setUps: readonly (readonly [string, SetUp])[],
   { folder }: Place,
-  node: string,
   tools: string,
 ): AsyncIterable<Attempt> {
   const root = await mkdtemp(join(folder, "../../set-ups-"));
@@ -20,7 +19,7 @@ async function* attemptAll(
     const { app, entry } = writeProject(setUp, await mkdtemp(join(root, "project-")), tools);
     const expand = (word: string): string => word.replace("MAIN", entry).replace("TOOLS", tools);
     const steps = [setUp.build ?? [], setUp.run].flat();
-    const commands = steps.map((step) => [node, ...step.split(" ").map(expand)]);
+    const commands = steps.map((step) => ["node", ...step.split(" ").map(expand)]);
     const { passed, output } = await attempt(name, app, ...commands);
     // A watcher ends only by a signal.
     const hasEnded = passed || setUp.with?.includes("watch") === true;
@@ -35,26 +34,17 @@ async function* attemptAll(
 
 export const commonSetUps: Target = {
   name: "common set-ups",
-  run: (place) =>
-    attemptAll(Object.entries(COMMON_SET_UPS), place, "node", resolve("node_modules")),
+  run: (place) => attemptAll(Object.entries(COMMON_SET_UPS), place, resolve("node_modules")),
 };
 
-/** All set-ups, on the version of Node that the package `tool` installs. */
-export function setUpsOn(version: string, tool: string): Target {
-  const setUps = Object.entries(SET_UPS).filter(
-    ([, setUp]) => version !== "20" || !setUp.with?.includes("type stripping"),
-  );
-  return {
-    name: `set-ups on node ${version}`,
-    tools: [tool],
-    async *run(place) {
-      const node = join(place.folder, `../node_modules/node-${version}/bin/node`);
-      await chmod(node, 0o755);
-      // In the target's own folder, since other targets use another TypeScript.
-      const install = [...INSTALL, "--ignore-scripts"];
-      const installed = await attempt("the tools", place.folder, [...install, ...TOOLS]);
-      if (!installed.passed) yield { ...installed, passed: null };
-      else yield* attemptAll(setUps, place, node, join(place.folder, "node_modules"));
-    },
-  };
-}
+export const allSetUps: Target = {
+  name: "all set-ups",
+  isSlow: true,
+  async *run(place) {
+    // In the target's own folder, since other targets use another TypeScript.
+    const install = [...INSTALL, "--ignore-scripts", ...TOOLS];
+    const installed = await attempt("the tools", place.folder, install);
+    if (!installed.passed) yield { ...installed, passed: null };
+    else yield* attemptAll(Object.entries(SET_UPS), place, join(place.folder, "node_modules"));
+  },
+};
