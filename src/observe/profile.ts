@@ -6,9 +6,10 @@
 import { secondsWaited } from "../runtime/diagnostics/report.ts";
 import { mustBe } from "../runtime/errors/arguments.ts";
 import { goroutineLeaks, liveGoroutines } from "../runtime/goroutines/live.ts";
-import { startStack } from "../runtime/goroutines/panic.ts";
+import { startStack } from "../runtime/goroutines/start-stacks.ts";
+import { type AnyGoroutine } from "../runtime/running.ts";
 import type { GoroutineLeak } from "../runtime/scheduler/observer.ts";
-import { type AnyGoroutine, occupiedQueues } from "../runtime/scheduler/waiter.ts";
+import { occupiedQueues } from "../runtime/scheduler/waiter.ts";
 import { coarseSecond } from "../runtime/time/clock.ts";
 import { selectOf } from "../runtime/waits/selecting.ts";
 

@@ -28,7 +28,7 @@
  * Invariant: a timeout that is not reached never fires.
  */
 
-import { warnOnce } from "../runtime/errors/options.ts";
+import { warnOnce } from "../runtime/errors/warnings.ts";
 import { startTimer } from "../runtime/time/clock.ts";
 import { DeadlockError } from "./errors.ts";
 import { firedAtEnd, type Timeout } from "./event-loop.ts";

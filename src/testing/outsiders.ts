@@ -12,7 +12,8 @@ import { type FoundWait, parkedWaits } from "../runtime/diagnostics/report.ts";
 import { locateWaits } from "../runtime/diagnostics/wait-stacks.ts";
 import { Goroutine } from "../runtime/goroutines/goroutine.ts";
 import { liveGoroutines, lives } from "../runtime/goroutines/live.ts";
-import type { AnyGoroutine, Waiter, WaitQueue } from "../runtime/scheduler/waiter.ts";
+import type { AnyGoroutine } from "../runtime/running.ts";
+import type { Waiter, WaitQueue } from "../runtime/scheduler/waiter.ts";
 import { OlderGoroutineError } from "./errors.ts";
 import { afterOutside } from "./host.ts";
 import {

@@ -1,7 +1,7 @@
 /** Checks the arguments of a simulation, and runs it. */
 
 import { isGenerator } from "../runtime/goroutines/goroutine.ts";
-import type { GoroutineFunction } from "../runtime/scheduler/runqueue.ts";
+import type { GoroutineFunction } from "../runtime/running.ts";
 import type { Parked } from "../runtime/waits/operation.ts";
 import { ConcurrentSimulationError, ProgramError, SeedError } from "./errors.ts";
 import type { Timeout } from "./event-loop.ts";

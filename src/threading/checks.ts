@@ -7,7 +7,7 @@ import {
   requireThat,
   warnOfCancel,
 } from "../runtime/errors/argument-kinds.ts";
-import { checkInteger } from "../runtime/errors/arguments.ts";
+import { requireInteger } from "../runtime/errors/arguments.ts";
 import type { Known } from "../runtime/errors/options.ts";
 import { ValueError } from "./errors.ts";
 
@@ -21,7 +21,7 @@ export function checkCount(
 ): void {
   if (typeof value === "number" && value < min)
     throw new ValueError(`${tooSmall}, but got ${value}`);
-  checkInteger(subject, value, min, max, ValueError);
+  requireInteger(subject, value, min, max, ValueError);
 }
 
 /** Throws a TypeError unless `args` is a list of arguments, or missing. A string would be spread into its characters. */

@@ -7,7 +7,8 @@
 
 import { mustBe } from "../../runtime/errors/arguments.ts";
 import { setting } from "../../runtime/errors/describe.ts";
-import { checkKnown, type Known, warnOfExtra, warnOnce } from "../../runtime/errors/options.ts";
+import { checkKnown, type Known, warnOfExtra } from "../../runtime/errors/options.ts";
+import { warnOnce } from "../../runtime/errors/warnings.ts";
 import { thrown } from "../../runtime/scheduler/scheduler.ts";
 import { WaitQueue } from "../../runtime/scheduler/waiter.ts";
 import type { Cancel } from "../../runtime/waits/cancel.ts";

@@ -11,7 +11,8 @@
  * - It never goes back, except when a test replaces `Date.now` or puts it back.
  */
 
-import { warnOfArgument, warnOnce } from "../../runtime/errors/options.ts";
+import { warnOfArgument } from "../../runtime/errors/options.ts";
+import { warnOnce } from "../../runtime/errors/warnings.ts";
 import { isTimeReal, skewMs, wallTime } from "../../runtime/time/clock.ts";
 
 /** A step of `now`, after a sleep of the machine or a correction of its clock. */

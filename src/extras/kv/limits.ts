@@ -1,7 +1,7 @@
 /** The limits of a node. They are checked before a command is appended to the log. */
 
 import { isBytes } from "../../raft/rules/index.ts";
-import { checkInteger, mustBe } from "../../runtime/errors/arguments.ts";
+import { mustBe, requireInteger } from "../../runtime/errors/arguments.ts";
 import { setting } from "../../runtime/errors/describe.ts";
 import { KvInputError } from "./errors.ts";
 import { consistencies, type KvConsistency } from "./protocol.ts";
@@ -98,7 +98,7 @@ export function checkPrefix(what: string, prefix: string, { maxKeyBytes }: KvLim
 
 /** Throws KvInputError unless it is a non-negative integer. */
 export function checkVersion(version: number): void {
-  checkInteger("version", version, 0, undefined, KvInputError);
+  requireInteger("version", version, 0, undefined, KvInputError);
 }
 
 function checkValue(what: string, value: Uint8Array, { maxValueBytes }: KvLimits): void {

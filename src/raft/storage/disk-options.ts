@@ -6,7 +6,7 @@ import {
   requireOptions,
   warnOfTypes,
 } from "../../runtime/errors/argument-kinds.ts";
-import { checkInteger } from "../../runtime/errors/arguments.ts";
+import { requireInteger } from "../../runtime/errors/arguments.ts";
 import { warnOfArgument } from "../../runtime/errors/options.ts";
 import { type NodeId, OptionError, withDefaults } from "../rules/index.ts";
 import type { TornTail } from "./recovery.ts";
@@ -63,7 +63,7 @@ export function checkDiskOptions(options: DiskOptions): CheckedDiskOptions {
   requireOptions("DiskStorage", options, knownOptions);
   const checked: CheckedDiskOptions = withDefaults(defaults, options);
   for (const name of Object.keys(defaults) as (keyof typeof defaults)[])
-    checkInteger(`DiskStorage: ${name}`, checked[name], 1, MOST_BYTES, OptionError);
+    requireInteger(`DiskStorage: ${name}`, checked[name], 1, MOST_BYTES, OptionError);
   const { node, founders, onSync, onTornTail } = checked;
   warnOfTypes("DiskStorage", "number", { node });
   requireCallbacks("DiskStorage: ", { onSync, onTornTail });

@@ -3,12 +3,13 @@
  * stack takes microseconds.
  */
 
-import { callerStack, recordStarts } from "../goroutines/panic.ts";
+import { callerStack, recordStarts } from "../goroutines/start-stacks.ts";
 import { asyncLocal } from "../platform/async-context.ts";
 import { environment } from "../platform/host.ts";
+import type { AnyGoroutine } from "../running.ts";
 import { followGoroutines, sched } from "../running.ts";
 import { addObserver, type Wait } from "../scheduler/observer.ts";
-import type { AnyGoroutine, Waiter } from "../scheduler/waiter.ts";
+import type { Waiter } from "../scheduler/waiter.ts";
 
 let waitStacks: WeakMap<Waiter, string> | null = null;
 

@@ -40,8 +40,8 @@ export function hasMethod(value: unknown, name: PropertyKey): boolean {
   return typeof (value as Record<PropertyKey, unknown> | undefined)?.[name] === "function";
 }
 
-/** A context in second place need not be a mistake, since `map` passes one to its callback. */
-export function isContext(value: unknown): boolean {
+/** Recognises a context. One in second place need not be a mistake, since `map` passes one to its callback. */
+export function hasDeadline(value: unknown): boolean {
   return hasMethod(value, "deadline");
 }
 
@@ -65,7 +65,7 @@ export function warnOfChoice(subject: string, value: unknown, choices: readonly 
 
 /** Warns if `extra` is a context or a signal. Any other value may come from a promise or an emitter. */
 export function warnOfCancel(caller: string, extra: unknown): void {
-  if (hasMethod(extra, "throwIfAborted") || isContext(extra))
+  if (hasMethod(extra, "throwIfAborted") || hasDeadline(extra))
     warnOfAnyExtra(caller, extra, "this call cannot be cancelled");
 }
 

@@ -43,7 +43,7 @@ export function mustBeInteger(
 }
 
 /** Throws an error of the class `Failure` unless `value` passes `isInteger`. */
-export function checkInteger(
+export function requireInteger(
   subject: string,
   value: unknown,
   min?: number,
@@ -54,7 +54,7 @@ export function checkInteger(
 }
 
 /** Throws a TypeError for null options, which a default parameter does not replace. */
-export function refuseNull(caller: string, options: unknown): void {
+export function requireNonNull(caller: string, options: unknown): void {
   if (options === null)
     throw new TypeError(mustBe(`${caller}: options`, "an object or undefined", options));
 }

@@ -5,7 +5,7 @@
  */
 
 import { someCause } from "../errors/cancel-errors.ts";
-import { type Failure, noteFailure, noteWait } from "./unreported-errors.ts";
+import { type Failure, noteFailure, noteHandled } from "./unreported-errors.ts";
 
 let inDoubt: WeakMap<object, Failure> | undefined;
 
@@ -22,7 +22,7 @@ export function noteCaught(error: unknown): void {
   if (inDoubt === undefined) return;
   someCause(error, (part) => {
     const failure = inDoubt?.get(part as object);
-    if (failure !== undefined) noteWait(failure);
+    if (failure !== undefined) noteHandled(failure);
     return false;
   });
 }

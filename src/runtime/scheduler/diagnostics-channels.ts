@@ -6,7 +6,8 @@
  */
 
 import { diagnosticsChannel } from "../platform/host.ts";
-import type { AnyGoroutine, Waiter } from "./waiter.ts";
+import type { AnyGoroutine } from "../running.ts";
+import type { Waiter } from "./waiter.ts";
 
 /** A goroutine or thread has started: `{ goroutine }`, with its id and name. */
 export const starts = /* @__PURE__ */ diagnosticsChannel("goroutine-kit:start");

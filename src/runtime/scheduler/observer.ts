@@ -9,8 +9,9 @@
 
 import { warnOfArgument } from "../errors/options.ts";
 import { failLater, throwUncaught } from "../platform/exit.ts";
+import type { AnyGoroutine } from "../running.ts";
 import { currentGoroutine } from "../running.ts";
-import type { AnyGoroutine, WaitedOn, Waiter, WaitQueue } from "./waiter.ts";
+import type { WaitedOn, Waiter, WaitQueue } from "./waiter.ts";
 import { CALL_FAILURE, FAILURE, THROW } from "./waiter.ts";
 
 /** A goroutine, or a thread of `goroutine-kit/threading`. */

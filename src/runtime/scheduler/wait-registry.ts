@@ -134,20 +134,20 @@ export function nextWaitedOnId(): number {
 }
 
 /** The occupied queues and the last number assigned, saved while a simulation runs. */
-export interface Waits {
+export interface SavedQueues {
   readonly occupied: ListedQueue[];
   readonly lastId: number;
   readonly id?: number;
   readonly weaklyHeld?: WeakRef<ListedQueue>[];
 }
 
-/** Installs the waits of another world and returns the previous ones. */
-export function swapWaits(waits: Waits): Waits {
-  const before: Waits = { occupied, lastId, weaklyHeld, id: world.id };
-  world.id = waits.id ?? ++worlds;
-  occupied = waits.occupied;
-  weaklyHeld = waits.weaklyHeld ?? [];
-  lastId = waits.lastId;
+/** Installs the queues of another world and returns the previous ones. */
+export function swapQueues(saved: SavedQueues): SavedQueues {
+  const before: SavedQueues = { occupied, lastId, weaklyHeld, id: world.id };
+  world.id = saved.id ?? ++worlds;
+  occupied = saved.occupied;
+  weaklyHeld = saved.weaklyHeld ?? [];
+  lastId = saved.lastId;
   pruneAt = nextPruneAt();
   return before;
 }

@@ -4,7 +4,7 @@
  */
 
 import { describe } from "../../runtime/errors/describe.ts";
-import { warnOnce } from "../../runtime/errors/options.ts";
+import { warnOnce } from "../../runtime/errors/warnings.ts";
 import { currentAgent, newSlot, putArguments } from "../../workers/index.ts";
 import { wasCopiedAsData } from "../../workers/wire/refusal.ts";
 import { Barrier } from "../barrier.ts";

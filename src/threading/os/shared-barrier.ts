@@ -8,7 +8,7 @@
  */
 
 import { printWithFields } from "../../runtime/diagnostics/printing.ts";
-import { checkInteger } from "../../runtime/errors/arguments.ts";
+import { requireInteger } from "../../runtime/errors/arguments.ts";
 import { describe } from "../../runtime/errors/describe.ts";
 import { WaitQueue } from "../../runtime/scheduler/waiter.ts";
 import {
@@ -158,7 +158,7 @@ function check(parties: number, timeoutMs: number | undefined): void {
     );
   }
   checkTimeoutType("SharedBarrier: timeoutMs", timeoutMs);
-  checkInteger("SharedBarrier: timeoutMs", timeoutMs, 0, MOST, ValueError);
+  requireInteger("SharedBarrier: timeoutMs", timeoutMs, 0, MOST, ValueError);
 }
 
 registerShared(plan, (at) => new SharedBarrier(at));

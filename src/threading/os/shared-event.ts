@@ -9,7 +9,7 @@
  */
 
 import { printWithFields } from "../../runtime/diagnostics/printing.ts";
-import { refuseExtra } from "../../runtime/errors/options.ts";
+import { requireNoExtra } from "../../runtime/errors/options.ts";
 import { WaitQueue } from "../../runtime/scheduler/waiter.ts";
 import {
   BlockingOp,
@@ -48,7 +48,7 @@ export class SharedEvent extends SharedObject {
    */
   constructor(at?: SharedLocation) {
     if (new.target === SharedEvent && !(at instanceof SharedLocation))
-      refuseExtra("SharedEvent", at, "a new event is not set");
+      requireNoExtra("SharedEvent", at, "a new event is not set");
     super(at, plan);
     const { agent, address } = locationOf(this);
     this.#waiting = new BlockingOp(agent, address, new WaitQueue("Event.wait", this), {

@@ -1,7 +1,7 @@
 /** The errors and reports for a pool worker that has died, or has failed an import. */
 
 import { fullTextOf } from "../../../runtime/errors/error-text.ts";
-import { warnOnce } from "../../../runtime/errors/options.ts";
+import { warnOnce } from "../../../runtime/errors/warnings.ts";
 import { throwUncaught } from "../../../runtime/platform/exit.ts";
 import { writeReport } from "../../../runtime/platform/output.ts";
 import {

@@ -9,7 +9,7 @@
  */
 
 import { warnOfCancel } from "../../../runtime/errors/argument-kinds.ts";
-import { refuseExtra } from "../../../runtime/errors/options.ts";
+import { requireNoExtra } from "../../../runtime/errors/options.ts";
 import { thrown } from "../../../runtime/scheduler/scheduler.ts";
 import { WaitQueue } from "../../../runtime/scheduler/waiter.ts";
 import { type Cancel, rejectionIfAborted } from "../../../runtime/waits/cancel.ts";
@@ -51,7 +51,7 @@ export class SharedOnce
    */
   constructor(at?: SharedLocation) {
     if (new.target === SharedOnce && !(at instanceof SharedLocation))
-      refuseExtra("SharedOnce", at, "pass the function to do()");
+      requireNoExtra("SharedOnce", at, "pass the function to do()");
     super(at, plan);
     const { agent, address } = locationOf(this);
     this.#thread = agent.thread.threadNumber;

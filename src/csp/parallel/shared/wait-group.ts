@@ -8,7 +8,7 @@
 
 import { printAs } from "../../../runtime/diagnostics/printing.ts";
 import { warnOfCancel } from "../../../runtime/errors/argument-kinds.ts";
-import { refuseExtra } from "../../../runtime/errors/options.ts";
+import { requireNoExtra } from "../../../runtime/errors/options.ts";
 import { GOEXIT } from "../../../runtime/goroutines/panic.ts";
 import { WaitQueue } from "../../../runtime/scheduler/waiter.ts";
 import type { Cancel } from "../../../runtime/waits/cancel.ts";
@@ -50,7 +50,7 @@ export class SharedWaitGroup extends SharedObject implements Waitable {
    */
   constructor(at?: SharedLocation) {
     if (new.target === SharedWaitGroup && !(at instanceof SharedLocation))
-      refuseExtra("SharedWaitGroup", at, "call add(n) to set the counter");
+      requireNoExtra("SharedWaitGroup", at, "call add(n) to set the counter");
     super(at, plan);
     const { agent, address } = locationOf(this);
     this.#waiting = new BlockingOp(agent, address, new WaitQueue("sync.WaitGroup.Wait", this), {

@@ -11,7 +11,7 @@
  *   same on all nodes.
  */
 
-import { checkInteger } from "../../../runtime/errors/arguments.ts";
+import { requireInteger } from "../../../runtime/errors/arguments.ts";
 import { OptionError } from "../errors.ts";
 
 interface Session<Response> {
@@ -62,7 +62,7 @@ export function newSessions<Response>(
   maxResponses: number,
 ): Sessions<Response> {
   for (const [name, limit] of Object.entries({ maxSessions, maxResponses }))
-    checkInteger(name, limit, 1, undefined, OptionError);
+    requireInteger(name, limit, 1, undefined, OptionError);
   return { maxSessions, maxResponses, byId: new Map() };
 }
 
