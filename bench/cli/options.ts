@@ -21,8 +21,8 @@ import { installedLanguages, smallRafts } from "../suites/small-raft/suite.ts";
 import { SUITES, suiteNamed } from "../suites.ts";
 import { commitOf, withCommit } from "./baseline.ts";
 import { withProfiles } from "./profile.ts";
-import { suiteNameOf } from "./results-file.ts";
 import { readSavedRun, type SavedRun, savedRows, withSavedRun } from "./saved-run.ts";
+import { presentationOf, suiteNameOf } from "./upgrade-run.ts";
 
 export const OPTIONS = {
   ...SESSION_OPTIONS,
@@ -130,11 +130,7 @@ export function savedReport(typed: string, values: Options): readonly Findings[]
   const { file, ...results } = readSavedRun(inputFile(typed) ?? typed);
   if ([values.csv, values.markdown, values.latex].some((path) => path && resolve(path) === file))
     throw new UsageError(`the export would overwrite ${typed}`);
-  return results.suites.map((suite) => {
-    const own = suiteNamed(suiteNameOf(suite));
-    const hasNamedRows = suite.rows.every(({ metric }) => metric === undefined);
-    return new Findings(results, suite, (hasNamedRows && own?.named) || own);
-  });
+  return results.suites.map((suite) => new Findings(results, suite, presentationOf(suite)));
 }
 
 const isGiven = (value: unknown): boolean => value !== undefined && value !== false;

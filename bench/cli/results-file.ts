@@ -6,9 +6,9 @@
  */
 
 import { z } from "zod";
-import { comparedRow } from "../../src/tools/benchmark/report/comparisons.ts";
-import type { ResultSet, RowResult, SuiteResult } from "../../src/tools/benchmark/results.ts";
+import type { ResultSet } from "../../src/tools/benchmark/results.ts";
 import { withCurrentNames } from "../../src/tools/benchmark/saved-names.ts";
+import { upgradeRun } from "./upgrade-run.ts";
 
 const [number, text] = [z.number(), z.string()];
 const numbers = z.array(number);
@@ -55,9 +55,7 @@ export function parseResults(json: string): ResultSet {
   if (saved?.format !== 2) throw new Error("it is not a saved run in results format 2");
   const issue = run.safeParse(saved).error?.issues[0];
   if (issue !== undefined) throw new Error(explain(issue, saved));
-  const results = withCurrentNames(saved);
-  const suites = results.suites.map((suite) => ({ ...suite, rows: suite.rows.map(withMeans) }));
-  return { ...results, suites };
+  return upgradeRun(withCurrentNames(saved));
 }
 
 const EXPECTED: Readonly<Record<string, string>> = { array: "a list", object: "an object" };
@@ -80,27 +78,4 @@ function explain(issue: z.core.$ZodIssue, saved: unknown): string {
       : "a list that is not empty";
   const shown = typeof value === "number" ? value : JSON.stringify(value).slice(0, 40);
   return `${titles}${path} must be ${expected}, but got ${shown}`;
-}
-
-/** Reports show each program's mean, which older saved runs lack. This computes it for them. */
-function withMeans(row: RowResult): RowResult {
-  const lacksMeans = row.programs.some(({ summary }) => summary && summary.mean === undefined);
-  return lacksMeans ? { ...row, programs: comparedRow(row, []).programs } : row;
-}
-
-/** Older saved runs can have the named rows of a Raft suite under "raft-peers" or "small-raft-peers". */
-export function suiteNameOf({ name }: SuiteResult): string {
-  return name.replace(/^((?:small-)?raft)-peers$/, "$1");
-}
-
-/** The phrases of older saved runs, and today's. */
-const REWORDED = [
-  ["a command from a client, committed and applied by the leader", "commits per second"],
-  ["one of 8 places", "one of 8 permits"],
-  ["two hand-overs", "two handoffs"],
-] as const;
-
-/** Returns a row's `operation` in today's words, by which `--against` recognises the row. */
-export function reworded(operation: string): string {
-  return REWORDED.reduce((text, [old, current]) => text.replace(old, current), operation);
 }

@@ -3,8 +3,8 @@
  * machine and the commit that the results record.
  *
  * Saved runs open in every later release, so a reader must expect that older ones lack these: `command`, `dirty` and
- * `variables`; the machine's `canPin` and `pinnedCores`; a row's parameters; a summary's `mean`; the mean latency; and the
- * sizes in a suite of functions.
+ * `variables`; the machine's `canPin` and `pinnedCores`; a row's parameters; and the sizes in a suite of functions.
+ * bench/cli/upgrade-run.ts adds whatever can be derived.
  */
 
 import { spawnSync } from "node:child_process";

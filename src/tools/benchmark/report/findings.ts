@@ -95,11 +95,7 @@ export class Findings {
   }
 
   get conditions(): string {
-    const { sideBySide, setting = "" } = this.suite;
-    // Older sweeps saved the conditions of their first setting only.
-    return this.sideBySide && !sideBySide
-      ? conditionsOf(this.presentation, settingsOf(this.rows)).join(" ")
-      : setting;
+    return this.suite.setting ?? "";
   }
 
   /** States the cores that the programs could use. */

@@ -9,9 +9,8 @@
  */
 
 import type { Comparison, ProgramResult, RowResult } from "../results.ts";
-import { type Figure, type Measured, samplesBeside } from "../row.ts";
+import { type Measured, samplesBeside } from "../row.ts";
 import { typical } from "../statistics.ts";
-import { IN_FLIGHT } from "../work.ts";
 import { comparedRow, pairOf } from "./comparisons.ts";
 import type { Caveat } from "./presentation.ts";
 import { estimateOf } from "./words.ts";
@@ -29,9 +28,8 @@ const MAX_SKEW = 5;
 const MAX_RELATIVE_SKEW = 1.5;
 
 /** Marks the programs whose median misleads, if the row's figure is the median latency of a closed loop. */
-export function withUnevenMarked(saved: RowResult): RowResult {
-  if (saved.unit !== "ms") return saved;
-  const row = { ...saved, programs: saved.programs.map((each) => withMean(saved, each)) };
+export function withUnevenMarked(row: RowResult): RowResult {
+  if (row.unit !== "ms") return row;
   const flattered = row.comparisons.map((comparison) => flatteredIn(row, comparison));
   const programs = row.programs.map((program) =>
     skewOf(program) > MAX_SKEW || flattered.includes(program)
@@ -50,18 +48,6 @@ function flatteredIn(row: RowResult, comparison: Comparison): ProgramResult | un
   if (comparison.ratio === undefined || comparison.verdict === "noisy") return undefined;
   const [byMeans] = comparedRow(rowOfMeans(row), [pairOf(comparison)]).comparisons;
   return byMeans?.verdict === comparison.verdict ? undefined : skewed;
-}
-
-/** Older saved runs lack the mean. With several clients, it follows from the median times the throughput. */
-function withMean({ parameters }: RowResult, program: ProgramResult): ProgramResult {
-  const { outcome } = program;
-  if (outcome.kind !== "measured" || samplesBeside(program, MEAN_LATENCY)) return program;
-  const clients = Number(parameters?.["clients"]);
-  const inFlight = outcome.work?.find(({ what }) => what === IN_FLIGHT)?.samples ?? [];
-  const samples = outcome.samples.map((ms, i) => (1_000 * ms * clients) / Number(inFlight[i]));
-  if (!samples.every(Number.isFinite)) return program;
-  const mean: Figure = { what: MEAN_LATENCY, unit: "us", samples };
-  return { ...program, outcome: { ...outcome, beside: [...(outcome.beside ?? []), mean] } };
 }
 
 /**
