@@ -53,7 +53,7 @@ describe.each(["csp", "threads"])("a server of %s", (style) => {
     const [port, web] = await freePorts(2);
     const http = `http://127.0.0.1:${web}`;
     const peers = ["--peers", `1=127.0.0.1:${port}`];
-    const one = node(1, [...peers, "--http", `127.0.0.1:${web}`, "--twin", style]);
+    const one = node(1, [...peers, "--http", `127.0.0.1:${web}`, "--style", style]);
     await one.start();
     await putUntil(201, http);
     await one.fillDisk();
@@ -69,7 +69,7 @@ describe.each(["csp", "threads"])("a server of %s", (style) => {
 
   it.runIf(hasSignals)("stops with status 0 when its terminal is closed", async () => {
     const [port] = await freePorts(1);
-    const one = node(1, ["--peers", `1=127.0.0.1:${port}`, "--twin", style]);
+    const one = node(1, ["--peers", `1=127.0.0.1:${port}`, "--style", style]);
     await one.start();
     expect(await one.closeTerminal()).toBe(0);
   });
@@ -78,11 +78,11 @@ describe.each(["csp", "threads"])("a server of %s", (style) => {
     const [a, b, c, webA, webB, webC] = await freePorts(6);
     const http = (port: number | undefined) => `127.0.0.1:${port}`;
     const all = `1=127.0.0.1:${a},2=127.0.0.1:${b},3=127.0.0.1:${c}`;
-    const alone = node(3, ["--peers", `3=127.0.0.1:${c}`, "--http", http(webC), "--twin", style]);
+    const alone = node(3, ["--peers", `3=127.0.0.1:${c}`, "--http", http(webC), "--style", style]);
     await alone.start();
     await putUntil(201, `http://${http(webC)}`);
-    const one = node(1, ["--peers", all, "--http", http(webA), "--twin", style]);
-    const two = node(2, ["--peers", all, "--http", http(webB), "--twin", style]);
+    const one = node(1, ["--peers", all, "--http", http(webA), "--style", style]);
+    const two = node(2, ["--peers", all, "--http", http(webB), "--style", style]);
     await Promise.all([one.start(), two.start()]);
     await putUntil(201, `http://${http(webA)}`);
     // Either the new cluster already had an id when they met, or node 3 finds another leader in its term.

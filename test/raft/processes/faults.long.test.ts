@@ -24,7 +24,7 @@ afterEach(async () => {
 describe.each(["csp", "threads"])("a cluster of %s processes", (style) => {
   it("remains linearizable under each kind of fault", { timeout: 240_000 }, async () => {
     const times = ["--election-timeout-ms", "500", "--heartbeat-ms", "50"];
-    const more = ["--twin", style, "--snapshot-every", "200", ...times];
+    const more = ["--style", style, "--snapshot-every", "200", ...times];
     cluster = await ProcessCluster.make(base, 3, more);
     const report = await soak({
       cluster,

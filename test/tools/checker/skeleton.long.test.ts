@@ -120,7 +120,7 @@ it("writes and finds a relative path in the folder where npm was started, and ov
   });
   expect((await run(["--init", "taken.ts/a.ts"])).err).toContain("cannot write");
   expect(readText(join(folder, "taken.ts"))).toBe("mine");
-  expect((await run(["--init", "lab/new.ts", "--twin", "threads"])).status).toBe(0);
+  expect((await run(["--init", "lab/new.ts", "--style", "locks"])).status).toBe(0);
   expect(readText(join(folder, "lab/new.ts"))).toMatch(
     /goroutine-kit\/threading.*TODO\(elections\)/s,
   );

@@ -172,7 +172,7 @@ describe("raft backup and restore", () => {
     const failed = await run(restore, [...args, "--backup", file]);
     expect(failed).toMatchObject({ status: 1, err: "raft restore: interrupted\n" });
     for (const style of ["csp", "threads"]) {
-      const refused = await run(startAndStop, [...args, "--twin", style]);
+      const refused = await run(startAndStop, [...args, "--style", style]);
       expect(refused).toMatchObject({ status: 1 });
       expect(refused.err).toContain("was interrupted; run it again");
     }

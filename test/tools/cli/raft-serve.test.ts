@@ -51,8 +51,8 @@ describe("the command line", () => {
       'a node id in --peers must be a positive integer, but got ""',
     ],
     [
-      ["--id", "1", "--data", "d", "--peers", "1=:1", "--twin", "go"],
-      '--twin: unknown name "go"; choose from csp, threads',
+      ["--id", "1", "--data", "d", "--peers", "1=:1", "--style", "go"],
+      '--style: unknown name "go"; choose from channels, locks',
     ],
     [["--id", "1", "--data", "d", "--peers", "1=:1", "--heartbeat-ms", "x"], "must be a duration"],
     [["--id", "1", "--data", "d", "--peers", "1=:1", "--loud"], "--loud"],
@@ -88,7 +88,7 @@ it("refuses to start if --peers names other founders than the first start, which
 describe.each(["csp", "threads"])("a node of %s", (style) => {
   it("starts, stops when aborted, and starts again", async () => {
     const [port, http] = await freePorts(2);
-    const args = ["--id", "1", "--data", join(base, style), "--twin", style];
+    const args = ["--id", "1", "--data", join(base, style), "--style", style];
     const where = ["--peers", `1=127.0.0.1:${port}`, "--http", `127.0.0.1:${http}`];
     for (const _ of ["first", "second"]) {
       const { status, out, err } = await run([...args, ...where], "ready");
@@ -103,7 +103,7 @@ describe.each(["csp", "threads"])("a node of %s", (style) => {
 
   it("says why it cannot start", async () => {
     const [port] = await freePorts(1);
-    const peers = ["--peers", `1=127.0.0.1:${port}`, "--twin", style];
+    const peers = ["--peers", `1=127.0.0.1:${port}`, "--style", style];
     const stop = new AbortController();
     let ready = () => {};
     const isReady = new Promise<void>((resolve) => {

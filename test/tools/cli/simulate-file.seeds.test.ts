@@ -98,7 +98,7 @@ describe("the command", () => {
     [["missing.ts"], /missing.ts does not exist/],
     [[ROOT], /must be a file that ends in/],
     [[EXAMPLE, EXAMPLE], /expected one FILE/],
-    [[EXAMPLE, "--twin", "csp"], /--twin applies .* not to a FILE/],
+    [[EXAMPLE, "--style", "channels"], /--style applies .* not to a FILE/],
     [[EXAMPLE, "--out", "picture.png"], /must be an .svg file or a folder/],
     [["--out", "a.svg"], /--out needs a FILE/],
     [

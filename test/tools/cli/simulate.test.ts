@@ -30,7 +30,15 @@ describe("simulate", () => {
   });
 
   it("runs one Raft from a given seed, and prints JSON", { tags: "slow" }, async () => {
-    const { status, out } = await run(["--seeds", "2", "--from", "7", "--twin", "csp", "--json"]);
+    const { status, out } = await run([
+      "--seeds",
+      "2",
+      "--from",
+      "7",
+      "--style",
+      "channels",
+      "--json",
+    ]);
     expect(status).toBe(0);
     const [seedRun, ...more] = JSON.parse(out) as [{ total: { answered: number } }];
     expect(more).toEqual([]);
@@ -38,13 +46,13 @@ describe("simulate", () => {
     expect(seedRun.total.answered).toBeGreaterThan(0);
   });
 
-  it("takes --style in place of --twin", async () => {
+  it("runs the Raft that --style names", async () => {
     const { out } = await run(["--seeds", "1", "--style", "locks", "--json"]);
     expect(JSON.parse(out)).toMatchObject([{ style: "locks", passed: 1 }]);
   });
 
   it("prints a readable transcript, the same one for the same seed", { tags: "slow" }, async () => {
-    const args = ["--seed", "4", "--twin", "threads", "--transcript"];
+    const args = ["--seed", "4", "--style", "locks", "--transcript"];
     const [one, other] = [await run(args), await run(args)];
     expect(other).toEqual(one);
     expect(one.status).toBe(0);
@@ -60,7 +68,7 @@ describe("simulate", () => {
     const none = await run(["--seeds", "1000"], interruption);
     expect(none.status).toBe(130);
     const later = new AbortController();
-    const running = run(["--seeds", "1000", "--twin", "csp"], later);
+    const running = run(["--seeds", "1000", "--style", "channels"], later);
     setTimeout(() => later.abort(), 0);
     const { status, out } = await running;
     expect(status).toBe(130);
@@ -77,7 +85,7 @@ describe("simulate", () => {
     [["--seeds", "0"], /--seeds must be an integer .*, but got "0"/],
     [["--seeds", "many"], /--seeds must be an integer .*, but got "many"/],
     [["--from", "4294967295", "--seeds", "2"], /the largest is 4294967295/],
-    [["--twin", "python"], /--twin: unknown name "python"; choose from csp, threads/],
+    [["--style", "python"], /--style: unknown name "python"; choose from channels, locks/],
     [["--transcript"], /--transcript needs --seed/],
     [["--seed", "1", "--seeds", "2"], /--seed cannot be combined/],
     [["--bugs", "--seed", "1"], /--bugs chooses its own seeds/],

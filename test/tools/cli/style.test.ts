@@ -18,6 +18,9 @@ it("refuses an unknown style, and flags that disagree", () => {
   expect(() => readStyle({ style: "go", twin: undefined })).toThrow(
     '--style: unknown name "go"; choose from channels, locks',
   );
+  expect(() => readStyle({ style: undefined, twin: "go" })).toThrow(
+    '--twin: unknown name "go"; choose from csp, threads',
+  );
   expect(() => readStyle({ style: "locks", twin: "csp" })).toThrow(
     "--style is locks, but its alias --twin is csp",
   );
