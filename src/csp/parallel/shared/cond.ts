@@ -29,7 +29,7 @@ import {
 import { steps } from "../../sync/call.ts";
 import { NotALockerError } from "../../sync/errors.ts";
 import { WAITING, type Waitable } from "../../sync/operations.ts";
-import { RELOCKING, type Relocking, type SharedLocker, SharedMutex } from "./mutex.ts";
+import { LOCKING_DESPITE_POISON, type Relocking, type SharedLocker, SharedMutex } from "./mutex.ts";
 import { ReadSide, SharedRWMutex } from "./rw-mutex.ts";
 
 /** The address of the locker, and whether it is the read side of an RWMutex. */
@@ -155,7 +155,7 @@ export class SharedCond extends SharedObject implements Waitable {
   }
 
   #relocking(): Relocking {
-    return (this.L as SharedMutex | SharedRWMutex | ReadSide)[RELOCKING]();
+    return (this.L as SharedMutex | SharedRWMutex | ReadSide)[LOCKING_DESPITE_POISON]();
   }
 
   #checkPoison(): void {

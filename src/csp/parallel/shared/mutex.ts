@@ -50,7 +50,7 @@ export interface SharedLocker extends Lockable {
   describe(): string;
 }
 
-export const RELOCKING: unique symbol = Symbol("relocking");
+export const LOCKING_DESPITE_POISON: unique symbol = Symbol("locking despite poison");
 
 /** The operation that takes a locker even if it is poisoned. A repair uses it, and so does a SharedCond after a wait. */
 export interface Relocking {
@@ -152,11 +152,11 @@ export class SharedMutex extends SharedObject implements SharedLocker {
   /** Like `repair(fix)`, but blocks the thread while it waits. `fix` must be synchronous. */
   repair(fix: (() => unknown) | undefined, options: { sync: true }): boolean;
   repair(fix?: () => unknown, options?: { sync: true }): boolean | Promise<boolean> {
-    return repairLock(this, this[RELOCKING](), fix, options);
+    return repairLock(this, this[LOCKING_DESPITE_POISON](), fix, options);
   }
 
   /** @internal */
-  [RELOCKING](): Relocking {
+  [LOCKING_DESPITE_POISON](): Relocking {
     return { op: this.#locking, request: () => this.#request(DESPITE_POISON) };
   }
 

@@ -33,7 +33,7 @@ import {
 import { RUnlockOfUnlockedRWMutexError, UnlockOfUnlockedRWMutexError } from "../../sync/errors.ts";
 import { Guard } from "../../sync/guard.ts";
 import { LOCKING, READ_LOCKING, type ReadLockable } from "../../sync/operations.ts";
-import { RELOCKING, type Relocking, type SharedLocker } from "./mutex.ts";
+import { LOCKING_DESPITE_POISON, type Relocking, type SharedLocker } from "./mutex.ts";
 
 const plan = { kind: KIND.rwMutex, words: rwMutex.RW_MUTEX_WORDS };
 
@@ -171,11 +171,11 @@ export class SharedRWMutex extends SharedObject implements SharedLocker, ReadLoc
   /** Like `repair(fix)`, but blocks the thread while it waits. `fix` must be synchronous. */
   repair(fix: (() => unknown) | undefined, options: { sync: true }): boolean;
   repair(fix?: () => unknown, options?: { sync: true }): boolean | Promise<boolean> {
-    return repairLock(this, this[RELOCKING](), fix, options);
+    return repairLock(this, this[LOCKING_DESPITE_POISON](), fix, options);
   }
 
   /** @internal */
-  [RELOCKING](): Relocking {
+  [LOCKING_DESPITE_POISON](): Relocking {
     return { op: this.#writing, request: () => this.#request(DESPITE_POISON) };
   }
 
@@ -237,10 +237,10 @@ export class ReadSide implements SharedLocker, WaitedOn {
   repair(fix?: () => unknown): Promise<boolean>;
   repair(fix: (() => unknown) | undefined, options: { sync: true }): boolean;
   repair(fix?: () => unknown, options?: { sync: true }): boolean | Promise<boolean> {
-    return repairLock(this.rw, this.rw[RELOCKING](), fix, options);
+    return repairLock(this.rw, this.rw[LOCKING_DESPITE_POISON](), fix, options);
   }
 
-  [RELOCKING](): Relocking {
+  [LOCKING_DESPITE_POISON](): Relocking {
     return { op: this.#reading, request: () => this.#request(DESPITE_POISON) };
   }
 
