@@ -12,11 +12,10 @@
  *   condition  0 none | 1 version f64 | 2 value length u32, value | 3 absent
  *
  * Numbers are little-endian. Whole numbers that can exceed 2^32 are doubles, which are exact up to 2^53. The
- * id of the cluster has the same kind as a member, so that version 0.1 can read it: as the address of node 0,
- * which does not exist.
+ * id of the cluster has the same kind as a member: it is stored as the address of node 0, which does not exist.
  *
- * One leading U+FEFF is not part of the key. Version 0.1 dropped it when it applied a command, and every version
- * must derive the same state from the same log. So a key that starts with that mark is written with one more.
+ * One leading U+FEFF is not part of the key, so a key that starts with that mark is written with one more. This rule
+ * cannot change, since every release must derive the same state from the same log.
  *
  * Invariant: `decodeCommand` returns a command or throws CommandError, whatever the bytes are.
  */

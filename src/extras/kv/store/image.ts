@@ -6,7 +6,7 @@
  *
  * Invariants:
  * - An image without its end, because it was truncated, is refused.
- * - New kinds of frames may be added, since version 0.1 skips those that it does not know.
+ * - New kinds of frames may be added, since a reader skips those that it does not know.
  */
 
 import type { NodeId } from "../../../raft/rules/index.ts";
