@@ -5,7 +5,7 @@ import {
   checkExposure,
   denialOf,
   type HttpAccess,
-} from "../../../src/extras/kv/server/http-request.ts";
+} from "../../../src/extras/kv/server/http-access.ts";
 import { parseAddress } from "../../../src/raft/transport/address.ts";
 
 const open: HttpAccess = { scheme: "http", token: undefined, hosts: new Set(["raft-1"]) };

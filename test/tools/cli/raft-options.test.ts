@@ -11,7 +11,7 @@ import { json } from "node:stream/consumers";
 import { fileURLToPath } from "node:url";
 import { afterAll, expect, it } from "vitest";
 import { KvClient } from "../../../src/extras/kv/index.ts";
-import { denialOf } from "../../../src/extras/kv/server/http-request.ts";
+import { denialOf } from "../../../src/extras/kv/server/http-access.ts";
 import { encodeBackup } from "../../../src/extras/kv/store/image.ts";
 import { TcpTransport } from "../../../src/raft/transport/index.ts";
 import { backup } from "../../../src/tools/cli/raft/backup.ts";

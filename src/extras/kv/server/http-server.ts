@@ -37,11 +37,10 @@ import type { TlsCertificates } from "../../../raft/transport/tcp-options.ts";
 import { refusalOf } from "../protocol.ts";
 import { ChangeFeed } from "../store/change-feed.ts";
 import { respondTo } from "./http.ts";
+import { denialOf, type HttpAccess } from "./http-access.ts";
 import { type AwaitEarlier, Pipeline } from "./http-pipeline.ts";
 import {
-  denialOf,
   forwardedHeader,
-  type HttpAccess,
   headDenialOf,
   MAX_HEADER_BYTES,
   malformed,

@@ -16,15 +16,9 @@ import { KvBusyError, KvInputError } from "../errors.ts";
 import { consistencies, type KvConsistency, type Refusal, refusalOf } from "../protocol.ts";
 import { encodeCommand, type KvAnswer, type Operation } from "../store/commands.ts";
 import { MAX_LISTED } from "../store/store.ts";
-import {
-  changeIf,
-  checkForwarder,
-  failedHeader,
-  preconditionsOf,
-  type Query,
-  utf8,
-} from "./http-request.ts";
+import { checkForwarder, type Query, utf8 } from "./http-request.ts";
 import { errorResponse, type HttpResponse, json } from "./http-response.ts";
+import { changeIf, failedHeader, preconditionsOf } from "./preconditions.ts";
 import type { KvService } from "./service.ts";
 import { metricsText } from "./status.ts";
 import { statusPage } from "./status-page.ts";
