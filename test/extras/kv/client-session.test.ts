@@ -1,7 +1,8 @@
 // Client sessions, which make each change once even if the session expires (thesis 6.3).
 
 import { describe, expect, it } from "vitest";
-import type { Call, ClientCalls, Pending } from "../../../src/extras/kv/client/calls.ts";
+import type { Call, ClientCalls } from "../../../src/extras/kv/client/calls.ts";
+import type { Pending } from "../../../src/extras/kv/client/pending.ts";
 import { ClientSession } from "../../../src/extras/kv/client/session.ts";
 import { SessionExpiredError } from "../../../src/extras/kv/errors.ts";
 import type { Response } from "../../../src/extras/kv/protocol.ts";

@@ -13,7 +13,8 @@
 import { KvInputError, QuotaError, SessionExpiredError } from "../errors.ts";
 import type { Request, Response } from "../protocol.ts";
 import { encodeCommand, type KvOutcome, type Operation } from "../store/commands.ts";
-import type { Call, ClientCalls, Pending } from "./calls.ts";
+import type { Call, ClientCalls } from "./calls.ts";
+import type { Pending } from "./pending.ts";
 
 /** A requested change and its pending outcome. */
 export interface RequestedChange {
