@@ -1,5 +1,5 @@
 /**
- * The reads of a node with `forwardProposals`. Unlike `Reads` (requests.ts), they wait through elections and survive lost
+ * The reads of a node with `forwardProposals`. Unlike `Reads` (reads.ts), they wait through elections and survive lost
  * messages. A read changes nothing, so it is always safe to ask again.
  *
  * Invariants:
@@ -12,8 +12,8 @@ import { ReadAbandonedError } from "./errors.ts";
 import { whyOverdue } from "./forwarding.ts";
 import { liveLeader } from "./leader-watch.ts";
 import { type CheckedNodeOptions, maxLeaderWaitMs } from "./options.ts";
-import type { ConfirmedRead, Read } from "./requests.ts";
-import { readRuleFor } from "./requests.ts";
+import type { ConfirmedRead, Read } from "./reads.ts";
+import { readRuleFor } from "./reads.ts";
 
 interface OpenRead {
   readonly read: Read;

@@ -1,7 +1,8 @@
 // Dashboards and alerts depend on the names, types and labels of the Prometheus metrics, so none of them may change.
 
 import { expect, it } from "vitest";
-import { KvMetrics, type KvStatus, metricsText } from "../../../src/extras/kv/server/status.ts";
+import { KvMetrics, metricsText } from "../../../src/extras/kv/server/metrics.ts";
+import { type KvStatus } from "../../../src/extras/kv/server/status.ts";
 
 const status = {
   leader: 2,

@@ -1,7 +1,7 @@
 // Callers that wait for the state of a node to change.
 
 import { expect, it } from "vitest";
-import { AppliedWaits } from "../../../src/raft/node/requests.ts";
+import { AppliedWaits } from "../../../src/raft/node/applied-waits.ts";
 import type { Raft } from "../../../src/raft/rules/index.ts";
 
 it("a caller that has cancelled is forgotten, even if its entry is never applied", () => {

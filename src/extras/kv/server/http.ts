@@ -18,9 +18,9 @@ import { encodeCommand, type KvAnswer, type Operation } from "../store/commands.
 import { MAX_LISTED } from "../store/store.ts";
 import { checkForwarder, type Query, utf8 } from "./http-request.ts";
 import { errorResponse, type HttpResponse, json } from "./http-response.ts";
+import { metricsText } from "./metrics.ts";
 import { changeIf, failedHeader, preconditionsOf } from "./preconditions.ts";
 import type { KvService } from "./service.ts";
-import { metricsText } from "./status.ts";
 import { statusPage } from "./status-page.ts";
 import { errorEvent, eventStreamHeaders, jsonOf } from "./watches.ts";
 

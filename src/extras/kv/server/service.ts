@@ -41,8 +41,9 @@ import {
 } from "../store/commands.ts";
 import { encodeBackup } from "../store/image.ts";
 import { type KvListed, type KvPage, type KvStore, MAX_LISTED } from "../store/store.ts";
+import { KvMetrics } from "./metrics.ts";
 import { Quota } from "./quota.ts";
-import { type KvMember, KvMetrics, type KvStatus, readReport, reportOn } from "./status.ts";
+import { type KvMember, type KvStatus, readReport, reportOn } from "./status.ts";
 import type { RoamingWatcher, Watches } from "./watches.ts";
 
 /**
