@@ -17,7 +17,7 @@ export const WAITING: number = COUNT + 1;
 export const COUNTER_WORDS: number = WAITING + QUEUE_WORDS;
 
 /** The outcome if a change would make the counter negative or too large for Go's 32 bits. */
-export const OUT_OF_RANGE = -1;
+const OUT_OF_RANGE = -1;
 
 /** The outcome for those that had to wait. */
 export const WAITED = 1;

@@ -19,7 +19,7 @@ export const WAITING: number = OWNER + 1;
 export const MUTEX_WORDS: number = WAITING + QUEUE_WORDS;
 
 /** The outcome of unlocking an unlocked mutex. */
-export const NOT_LOCKED = -1;
+const NOT_LOCKED = -1;
 
 /** Locks the mutex for the requesting thread. */
 export function lockMutex(words: Int32Array, mutex: MonitorAddress, entry: EntryAddress): number {

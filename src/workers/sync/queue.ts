@@ -41,7 +41,7 @@ export const SHARED_QUEUE_WORDS: number = JOINERS + QUEUE_WORDS;
  */
 export const SHUT = -1;
 /** The outcome of a `taskDone` without a `put`. */
-export const TOO_MANY_DONE = -2;
+const TOO_MANY_DONE = -2;
 
 /** Adds a cell to the queue. The request carries the cell's address in its amount. */
 export function put(words: Int32Array, queue: MonitorAddress, entry: EntryAddress): number {

@@ -23,7 +23,7 @@ export const WAITING: number = DEPTH + 1;
 export const R_LOCK_WORDS: number = WAITING + QUEUE_WORDS;
 
 /** The outcome of a release by anyone but the owner. */
-export const NOT_OWNED = -1;
+const NOT_OWNED = -1;
 
 /** Acquires the lock as many times as requested. */
 export function acquireRLock(words: Int32Array, lock: MonitorAddress, entry: EntryAddress): number {

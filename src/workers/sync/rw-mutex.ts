@@ -29,7 +29,7 @@ export const WAITING_READERS: number = WAITING_WRITERS + QUEUE_WORDS;
 export const RW_MUTEX_WORDS: number = WAITING_READERS + QUEUE_WORDS;
 
 /** The outcome of an unlock without the corresponding lock. */
-export const NOT_LOCKED = -1;
+const NOT_LOCKED = -1;
 
 export function lockForWriting(words: Int32Array, rw: MonitorAddress, entry: EntryAddress): number {
   if (words[rw + WRITER] !== 0 || words[rw + READERS] !== 0) return rw + WAITING_WRITERS;

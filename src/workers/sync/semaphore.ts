@@ -28,7 +28,7 @@ export const SEMAPHORE_WORDS: number = OVERSIZED + QUEUE_WORDS;
 export const NO_LIMIT = -1;
 
 /** The outcome of releasing more than is held. */
-export const TOO_MUCH = -1;
+const TOO_MUCH = -1;
 
 /** The maximum value of FREE. */
 export const MOST = 0x7fff_ffff;
