@@ -93,6 +93,7 @@ export class SharedRWMutex extends SharedObject implements SharedLocker, ReadLoc
    *
    * @param cancel ends the wait: the promise rejects with the signal's reason, the lock is not held, and
    *   readers that waited for this writer go on.
+   * @throws {PoisonedLockError} (as a rejection) if a thread has died while it held the lock for writing; see `repair`.
    */
   lock(cancel?: Cancel): Promise<Guard> {
     return this.#writing.enter(this.#request(), { cancel });
@@ -132,6 +133,7 @@ export class SharedRWMutex extends SharedObject implements SharedLocker, ReadLoc
    * between, the two wait for each other forever, as in Go.
    *
    * @param cancel ends the wait: the promise rejects with the signal's reason, and the lock is not held.
+   * @throws {PoisonedLockError} (as a rejection) if a thread has died while it held the lock for writing; see `repair`.
    */
   rLock(cancel?: Cancel): Promise<Guard> {
     return this.#readSide.lock(cancel);
