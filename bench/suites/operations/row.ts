@@ -1,6 +1,6 @@
 /** A row of the operations suite, and the ways to measure one. Invariant: every run's answer is checked. */
 
-import { processorMs } from "../../../src/tools/benchmark/processes/slice.ts";
+import { processorMs } from "../../../src/tools/cpu-time.ts";
 import {
   BRIEF_PHASES,
   HERE,

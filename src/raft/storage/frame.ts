@@ -15,7 +15,7 @@
 
 import { crc32c } from "./checksum.ts";
 import { DamagedFileError } from "./errors.ts";
-import { encodeRecords, type LogRecord } from "./record.ts";
+import { encodeRecords, type LogRecord, viewOf } from "./record.ts";
 import { WorkSlice } from "./work-slice.ts";
 
 const SEGMENT_HEADER_BYTES = 16;
@@ -62,7 +62,7 @@ export async function readFrames(
   segment: number,
   bytes: Uint8Array,
 ): Promise<Frames> {
-  const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
+  const view = viewOf(bytes);
   const head = bytes.subarray(0, SEGMENT_HEADER_BYTES);
   if (
     head.length < SEGMENT_HEADER_BYTES ||

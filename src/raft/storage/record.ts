@@ -109,7 +109,7 @@ export function encodeRecords(records: readonly LogRecord[], start = 0): Uint8Ar
  * @throws {RangeError} if the bytes are not the output of `encodeRecords`.
  */
 export function decodeRecords(bytes: Uint8Array): readonly LogRecord[] {
-  const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
+  const view = viewOf(bytes);
   const records: LogRecord[] = [];
   for (let at = 0; at < bytes.length;) {
     const hard = view.getUint8(at);
@@ -140,6 +140,10 @@ export function decodeRecords(bytes: Uint8Array): readonly LogRecord[] {
     records.push(record);
   }
   return records;
+}
+
+export function viewOf(bytes: Uint8Array): DataView {
+  return new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
 }
 
 /** Reads a whole number that is stored as a little-endian double. Throws RangeError for any other number. */

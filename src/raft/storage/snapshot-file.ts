@@ -21,6 +21,7 @@ import {
 import { crc32c } from "./checksum.ts";
 import type { Directory, DiskFile } from "./directory.ts";
 import { DamagedFileError } from "./errors.ts";
+import { viewOf } from "./record.ts";
 
 const HEADER_BYTES = 8;
 const TRAILER_BYTES = 16;
@@ -233,8 +234,4 @@ async function readBlocks(
       );
   }
   return bytes.subarray(offset - start, end - start);
-}
-
-function viewOf(bytes: Uint8Array): DataView {
-  return new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
 }

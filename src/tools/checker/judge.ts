@@ -9,7 +9,6 @@
  * Invariant: a stage counts as passed only after a search that includes it has found nothing.
  */
 
-import process from "node:process";
 import type { Run } from "./faults/run.ts";
 import { SCENARIO_COUNT } from "./faults/scenarios.ts";
 import type { Event } from "./properties/events.ts";
@@ -48,12 +47,6 @@ export interface Searcher {
   search(search: Search): Promise<SearchResult>;
   /** Returns the CPU time that the check has used. */
   cpuMs(): number;
-}
-
-/** Returns the CPU time of this process. */
-export function ownCpuMs(): number {
-  const { user, system } = process.cpuUsage();
-  return (user + system) / 1000;
 }
 
 export async function judge(

@@ -21,7 +21,7 @@
  */
 
 import type { NodeId, SessionCommand } from "../../../raft/rules/index.ts";
-import { wholeAt } from "../../../raft/storage/record.ts";
+import { viewOf, wholeAt } from "../../../raft/storage/record.ts";
 import { bytesOf, listOf, textOf, wholeOf } from "../../../raft/transport/unpack.ts";
 import { CommandError, KvInputError } from "../errors.ts";
 
@@ -264,8 +264,4 @@ function decodeCondition(
   const end = at + 4 + view.getUint32(at, true);
   if (end > bytes.length) throw new CommandError("the condition extends beyond the command");
   return { kind, value: bytes.subarray(at + 4, end) };
-}
-
-function viewOf(bytes: Uint8Array): DataView {
-  return new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
 }

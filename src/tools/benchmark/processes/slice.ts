@@ -71,12 +71,6 @@ export async function printResult(line: object): Promise<void> {
   });
 }
 
-/** The processor time of all threads of this process so far, those of the collector and the compiler too. */
-export function processorMs(): number {
-  const { user, system } = process.cpuUsage();
-  return (user + system) / 1_000;
-}
-
 const STATUS = "/proc/self/status";
 
 /**

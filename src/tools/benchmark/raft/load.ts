@@ -8,7 +8,8 @@
  * not a share of the core.
  */
 
-import { isAlone, nextSlice, peakBytes, processorMs } from "../processes/slice.ts";
+import { processorMs } from "../../cpu-time.ts";
+import { isAlone, nextSlice, peakBytes } from "../processes/slice.ts";
 import { quantile, sum } from "../statistics.ts";
 import { type Loaded, type Offer, offerLoad } from "./open-loop.ts";
 

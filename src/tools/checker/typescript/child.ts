@@ -2,9 +2,10 @@
 
 import { writeFileSync } from "node:fs";
 import process from "node:process";
+import { processorMs } from "../../cpu-time.ts";
 import type { Execution, Runner } from "../faults/harness.ts";
 import { measureTimeout } from "../faults/run.ts";
-import { type Job, judge, ownCpuMs } from "../judge.ts";
+import { type Job, judge } from "../judge.ts";
 import { search } from "../search.ts";
 import type { Update } from "./check.ts";
 import { Program } from "./program.ts";
@@ -55,7 +56,7 @@ const runner: Runner = {
 const timeoutMs = await measureTimeout(runner);
 const verdict = await judge(
   job,
-  { search: (range) => search(runner, { ...range, timeoutMs }), cpuMs: ownCpuMs },
+  { search: (range) => search(runner, { ...range, timeoutMs }), cpuMs: processorMs },
   post,
 );
 post({ verdict, isFinal: true });
