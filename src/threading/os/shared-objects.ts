@@ -13,5 +13,5 @@ export { SharedEvent } from "./shared-event.ts";
 export { SharedLock } from "./shared-lock.ts";
 export type { SharedLockable } from "./shared-lockable.ts";
 export { SharedQueue } from "./shared-queue.ts";
-export { SharedRLock } from "./shared-r-lock.ts";
+export { SharedRLock } from "./shared-rlock.ts";
 export { SharedBoundedSemaphore, SharedSemaphore } from "./shared-semaphore.ts";

@@ -12,8 +12,8 @@ import { amountOf, DONE } from "../sync/monitor.ts";
 import * as mutex from "../sync/mutex.ts";
 import * as once from "../sync/once.ts";
 import * as queue from "../sync/queue.ts";
-import * as rLock from "../sync/r-lock.ts";
-import * as rw from "../sync/rw-mutex.ts";
+import * as rLock from "../sync/rlock.ts";
+import * as rw from "../sync/rwmutex.ts";
 import * as semaphore from "../sync/semaphore.ts";
 import { VALUE } from "../waiting/shared-waiter.ts";
 

@@ -12,8 +12,8 @@ import * as monitor from "../../../src/workers/sync/monitor.ts";
 import * as mutex from "../../../src/workers/sync/mutex.ts";
 import * as once from "../../../src/workers/sync/once.ts";
 import * as queue from "../../../src/workers/sync/queue.ts";
-import * as rLock from "../../../src/workers/sync/r-lock.ts";
-import * as rwMutex from "../../../src/workers/sync/rw-mutex.ts";
+import * as rLock from "../../../src/workers/sync/rlock.ts";
+import * as rwMutex from "../../../src/workers/sync/rwmutex.ts";
 import * as semaphore from "../../../src/workers/sync/semaphore.ts";
 import * as waiter from "../../../src/workers/waiting/shared-waiter.ts";
 import * as thread from "../../../src/workers/waiting/thread.ts";
@@ -30,8 +30,8 @@ const monitors: Monitors = {
   mutex,
   once,
   queue,
-  "r-lock": rLock,
-  "rw-mutex": rwMutex,
+  rlock: rLock,
+  rwmutex: rwMutex,
   semaphore,
   "shared-waiter": waiter,
   thread,

@@ -30,7 +30,7 @@ import { steps } from "../../sync/call.ts";
 import { NotALockerError } from "../../sync/errors.ts";
 import { WAITING, type Waitable } from "../../sync/operations.ts";
 import { LOCKING_DESPITE_POISON, type Relocking, type SharedLocker, SharedMutex } from "./mutex.ts";
-import { ReadSide, SharedRWMutex } from "./rw-mutex.ts";
+import { ReadSide, SharedRWMutex } from "./rwmutex.ts";
 
 /** The address of the locker, and whether it is the read side of an RWMutex. */
 const LOCKER = condition.CONDITION_WORDS;

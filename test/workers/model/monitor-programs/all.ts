@@ -5,8 +5,8 @@ import { barriers } from "./barriers.ts";
 import { conditions } from "./conditions.ts";
 import { mutexes } from "./mutexes.ts";
 import { queues } from "./queues.ts";
-import { rLocks } from "./r-locks.ts";
-import { rwMutexes } from "./rw-mutexes.ts";
+import { rLocks } from "./rlocks.ts";
+import { rwMutexes } from "./rwmutexes.ts";
 import { semaphores } from "./semaphores.ts";
 
 export const programs: Readonly<Record<string, Program>> = {

@@ -1,5 +1,5 @@
 /**
- * Go's sync.RWMutex, shared between threads. Its algorithm is in workers/sync/rw-mutex.ts.
+ * Go's sync.RWMutex, shared between threads. Its algorithm is in workers/sync/rwmutex.ts.
  *
  * Invariants, as in Go's contract:
  * - A waiting writer blocks new readers, so readers cannot starve writers.

@@ -12,11 +12,9 @@ import {
 } from "../monitors.ts";
 import { increments } from "./results.ts";
 
-const acquire: Action = (a) => perform(a, a.p["r-lock"].acquireRLock, a.t.threadNumber, 1);
+const acquire: Action = (a) => perform(a, a.p.rlock.acquireRLock, a.t.threadNumber, 1);
 const release: Action = (a) =>
-  attempt(a, a.p["r-lock"].releaseRLock, a.t.threadNumber, 1) === a.p.monitor.DONE
-    ? 0
-    : "not owned";
+  attempt(a, a.p.rlock.releaseRLock, a.t.threadNumber, 1) === a.p.monitor.DONE ? 0 : "not owned";
 const acquireAndIncrement: Action = (a) => {
   acquire(a);
   increment(a);
@@ -33,7 +31,7 @@ const acquireTwiceAndIncrement: Action = (a) => {
 function unlockedAndCounted(end: FinalState): string | null {
   const { p, memory, results } = end;
   if (results.flat().includes("not owned")) return "released a lock that was not owned";
-  if (memory[MONITOR + p["r-lock"].OWNER] !== 0) return "the lock stays locked";
+  if (memory[MONITOR + p.rlock.OWNER] !== 0) return "the lock stays locked";
   return memory[GUARDED] === increments(end)
     ? null
     : `${memory[GUARDED]} of ${increments(end)} increments counted`;

@@ -19,33 +19,33 @@ import {
 import { increments, valuesRead } from "./results.ts";
 
 const write: Action = (a) => {
-  const rw = a.p["rw-mutex"];
+  const rw = a.p.rwmutex;
   perform(a, rw.lockForWriting, a.t.threadNumber);
   increment(a);
   return attempt(a, rw.unlockWriter, 0);
 };
 const writeOrCancel: Action = (a) => {
-  const rw = a.p["rw-mutex"];
+  const rw = a.p.rwmutex;
   const outcome = performOrCancel(a, rw.lockForWriting, rw.writerWithdrawn, a.t.threadNumber);
   if (outcome === CANCELLED) return CANCELLED;
   increment(a);
   return attempt(a, rw.unlockWriter, 0);
 };
 const read: Action = (a) => {
-  const rw = a.p["rw-mutex"];
+  const rw = a.p.rwmutex;
   perform(a, rw.lockForReading, a.holder);
   const seen = readGuarded(a);
   attempt(a, rw.unlockReader, a.holder);
   return seen;
 };
 const readAndWaitForFlag: Action = (a) => {
-  const rw = a.p["rw-mutex"];
+  const rw = a.p.rwmutex;
   perform(a, rw.lockForReading, a.holder);
   Atomics.wait(a.words, FLAG, 0);
   return attempt(a, rw.unlockReader, a.holder);
 };
 const readAndSetFlag: Action = (a) => {
-  const rw = a.p["rw-mutex"];
+  const rw = a.p.rwmutex;
   perform(a, rw.lockForReading, a.holder);
   Atomics.store(a.words, FLAG, 1);
   Atomics.notify(a.words, FLAG);
@@ -53,7 +53,7 @@ const readAndSetFlag: Action = (a) => {
 };
 
 function unlocked({ p, memory }: FinalState): string | null {
-  const rw = p["rw-mutex"];
+  const rw = p.rwmutex;
   if (memory[MONITOR + rw.WRITER] !== 0) return "the mutex stays locked for writing";
   if (memory[MONITOR + rw.READERS] !== 0) return "the mutex stays locked for reading";
   return null;
@@ -67,7 +67,7 @@ function unlockedAndCounted(end: FinalState): string | null {
 
 const withHolders = (list: (p: Monitors) => number) => (p: Monitors, words: Int32Array) =>
   addHolders(p, words, MONITOR + list(p));
-const rwMutex = { make: withHolders((p) => p["rw-mutex"].HOLDERS) };
+const rwMutex = { make: withHolders((p) => p.rwmutex.HOLDERS) };
 
 export const rwMutexes: Readonly<Record<string, Program>> = {
   "one thread writes and one reads": {
