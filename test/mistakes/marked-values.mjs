@@ -8,7 +8,7 @@ import { pathToFileURL } from "node:url";
 import * as kit from "goroutine-kit";
 
 // The program runs in the folder of the compiled sources.
-const { forgetWarnings } = await import(pathToFileURL("src/runtime/errors/options.js").href);
+const { forgetWarnings } = await import(pathToFileURL("src/runtime/errors/warnings.js").href);
 const MARK = "alice@example.org";
 const { exports } = JSON.parse(readFileSync("package.json", "utf8"));
 const entries = Object.keys(exports).filter((path) => !path.endsWith(".json"));

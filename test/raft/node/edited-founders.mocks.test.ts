@@ -13,7 +13,7 @@ import { write } from "../storage/writes.ts";
 
 // A process emits each warning only once, which would hide it from all tests but the first.
 const warnings = vi.hoisted(() => new Set<string>());
-vi.mock(import("../../../src/runtime/errors/options.ts"), async (original) => ({
+vi.mock(import("../../../src/runtime/errors/warnings.ts"), async (original) => ({
   ...(await original()),
   warnOnce: (text: string, code: string) => void warnings.add(`${code}: ${text}`),
 }));

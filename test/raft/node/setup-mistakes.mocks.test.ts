@@ -16,7 +16,7 @@ import { altered, type Parts, startTrio } from "./trio.ts";
 
 // A process emits each warning only once, which would hide it from all tests but the first.
 const warnings = vi.hoisted(() => new Set<string>());
-vi.mock(import("../../../src/runtime/errors/options.ts"), async (original) => ({
+vi.mock(import("../../../src/runtime/errors/warnings.ts"), async (original) => ({
   ...(await original()),
   warnOnce: (_text: string, code: string) => void warnings.add(code.replace("GOROUTINE_KIT_", "")),
 }));
