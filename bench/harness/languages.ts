@@ -25,7 +25,7 @@ import {
 export const NODE: readonly string[] = [process.execPath, "--max-old-space-size=8192"];
 
 /** Returns the path of a compiled file in a program's build. `file` is relative to bench/suites. */
-export function builtFile({ tree }: Partial<ProgramPlan>, file: string): string {
+function builtFile({ tree }: Partial<ProgramPlan>, file: string): string {
   return join(tree?.folder ?? BENCH_DIST, "bench", "suites", file);
 }
 
