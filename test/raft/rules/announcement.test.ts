@@ -6,13 +6,23 @@ import {
   configurationOf,
   currentConfiguration,
   type Entry,
+  electionTimeout,
   encodeConfiguration,
   noConfiguration,
   receive,
 } from "../../../src/raft/rules/index.ts";
 import { valueOfMessage } from "../../../src/raft/transport/message-frames.ts";
 import { messageOf } from "../../../src/raft/transport/message-reader.ts";
-import { appendFrom, bytes, logOf, makeLeader, noop, startMs, startNode } from "./one-node.ts";
+import {
+  appendFrom,
+  bytes,
+  drain,
+  logOf,
+  makeLeader,
+  noop,
+  startMs,
+  startNode,
+} from "./one-node.ts";
 
 const founders = configurationOf([1, 2, 3], [4]);
 const TEXT = '{"origin":"000003e8","founders":{"voters":[1,2,3],"learners":[4]}}';
@@ -65,6 +75,18 @@ describe("an announcement", () => {
           expect([raft.origin, currentConfiguration(raft)]).toEqual(["000003e8", founders]);
       }),
     );
+  });
+
+  it.each([
+    [1, "preCandidate"],
+    [2, "follower"],
+  ])("with the commit index %i, leaves a joiner a %s at its timeout", (commit, role) => {
+    // Entry 2 may have replaced the founders.
+    const raft = startNode({ bootstrap: noConfiguration, options: { preVote: true } });
+    receive(raft, appendFrom(2, 1, 1, { entries: [announcement], commit }), startMs);
+    drain(raft);
+    electionTimeout(raft, startMs + 10_000);
+    expect(raft.role).toBe(role);
   });
 
   it("does not replace a bootstrap", () => {

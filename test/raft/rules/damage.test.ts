@@ -27,10 +27,10 @@ import {
 const LATER_MS = startMs + 1000;
 
 /** Returns a node with two entries, after a heartbeat that commits seven. */
-function doubting(origin: string | null = "ours", leader = 2): Raft {
+function doubting(origin: string | null = "ours"): Raft {
   const raft = startNode({ terms: [1, 5] });
   raft.origin = origin;
-  receive(raft, heartbeatFrom(leader, 1, 5, 7), startMs);
+  receive(raft, heartbeatFrom(2, 1, 5, 7), startMs);
   return raft;
 }
 
@@ -49,8 +49,8 @@ describe("a node that doubts its log", () => {
     expect(drain(raft)).toMatchObject({ messages: [question, question], writes: [] });
   });
 
-  it.each(["ours", null])("records a confirmed loss before it fails (origin %s)", (origin) => {
-    const raft = doubting(origin);
+  it("records a confirmed loss before it fails", () => {
+    const raft = doubting();
     receive(raft, confirmation(), startMs);
     electionTimeout(raft, LATER_MS);
     const hardState = { term: 5, votedFor: DAMAGED };
@@ -61,7 +61,7 @@ describe("a node that doubts its log", () => {
 
   it.each([
     ["names another origin", doubting(), confirmation({ origin: "theirs" })],
-    ["is no member, and it has no origin", doubting(null, 9), confirmation({}, 9)],
+    ["may be any cluster's, since the node has no origin", doubting(null), confirmation()],
   ])("fails without a record if the leader %s", (_what, raft, reply) => {
     expect(() => receive(raft, reply, startMs)).toThrow("belongs to another cluster");
     expect(raft.votedFor).toBeNull();
