@@ -6,7 +6,7 @@
  * only if the module spells it outside of such helpers, as in `job(function resize() {})` or `job("resize", fn)`.
  */
 
-import type { FoundSite, Search } from "./variables.ts";
+import { type FoundSite, type Search, withoutComments } from "./variables.ts";
 
 const WORD = /[\w$\x80-\xff]+/g;
 /** The name before the brackets of a call. */
@@ -14,9 +14,13 @@ const CALLED = /(?<!\bfunction[\s*]+|[\w$])[\w$]+(?=\s*\(\))/g;
 
 const wordsOf = (text: string): string[] => text.match(WORD) ?? [];
 
-/** Returns the words that a module may have given its functions as names, or undefined if it has no wrapper. */
-export function givenNamesOf({ sites, outerCode }: Search): string[] | undefined {
-  if (sites.every(({ helper, wrapped }) => (helper ?? wrapped) === undefined)) return undefined;
+/** Reports whether the source shows a wrapper. */
+export function hasWrapper({ sites }: Search): boolean {
+  return sites.some(({ helper, wrapped }) => (helper ?? wrapped) !== undefined);
+}
+
+/** Returns the words that a module may have given its functions as names. */
+export function givenNamesOf({ sites, outerCode }: Search): string[] {
   const lent = new Set(sites.flatMap(lentBy));
   const spelt = wordsOf([outerCode, ...sites.map(({ code }) => code)].join(" "));
   return [...new Set(spelt)].filter((word) => !lent.has(word));
@@ -24,7 +28,7 @@ export function givenNamesOf({ sites, outerCode }: Search): string[] | undefined
 
 /** Returns the words after which a wrapper at this site may be named. */
 function lentBy({ helper, code }: FoundSite): string[] {
-  return helper === undefined ? (code.match(CALLED) ?? []) : wordsOf(helper);
+  return helper === undefined ? (code.match(CALLED) ?? []) : wordsOf(withoutComments(helper));
 }
 
 /** Reports whether `name`, or a word of it, is among `givenNames`. */

@@ -140,13 +140,15 @@ function marksOf(theirs: Outline, ours: Outline): [Marks[], Marks[]] {
     theirs.declarations[at]?.[1] === ours.declarations[at]?.[1] &&
     sites[0]?.[at]?.wrapped === sites[1]?.[at]?.wrapped &&
     seriesOf(variable, variables[0]) === seriesOf(variable, variables[1]);
-  const marksIn = ({ declarations }: Outline, own: readonly CallSite[] = []): Marks[] =>
+  const marksIn = ({ declarations, givenNames }: Outline, own: readonly CallSite[] = []): Marks[] =>
     declarations.map(([name, hash], at) => {
       const site = own[at];
       const found = site?.variable ?? "";
       const variable = !looseVariables.has(found) || isUntouched(found, at) ? found : "";
       // The name and the text of a wrapped function are those of its wrapper, which any other may use next.
       if (variable && site?.wrapped) return { variable, name: "", text: site.wrapped };
+      if (searched.length > 0 && name && !isGiven(name, givenNames))
+        return { variable, name: "", text: "" };
       const hasName = !looseNames.has(name) || nameKeptAt(at, theirs, ours) === name;
       return { variable, name: hasName ? name : "", text: String(hash) };
     });

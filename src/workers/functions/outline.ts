@@ -5,7 +5,7 @@
 
 import { attempt } from "../../runtime/platform/host.ts";
 import { publish, published, type SharedHeap } from "../memory/heap.ts";
-import { givenNamesOf } from "./given-names.ts";
+import { givenNamesOf, hasWrapper } from "./given-names.ts";
 import { type CallSite, search } from "./variables.ts";
 
 /** A function's own name, which may be empty, and the hash of its text. */
@@ -20,7 +20,7 @@ export interface Outline {
   readonly givenNames?: readonly string[] | undefined;
 }
 
-type Findings = Pick<Outline, "sites" | "givenNames">;
+type Findings = Pick<Outline, "sites" | "givenNames"> & { readonly hasWrapper?: boolean };
 
 /** A larger file is a bundle, whose search would hold up the first call. */
 const MAX_SEARCHED_BYTES = 256 * 1024;
@@ -30,7 +30,7 @@ export function outlineOf(content: string): Outline {
   let unread = content.length > MAX_SEARCHED_BYTES ? "" : content;
   let found: Findings | undefined;
   const read = (): Findings => {
-    found ??= attempt(() => findingsIn(unread)) ?? { sites: [] };
+    found ??= attempt(() => (unread ? findingsIn(unread) : undefined)) ?? { sites: [] };
     unread = "";
     return found;
   };
@@ -41,15 +41,18 @@ export function outlineOf(content: string): Outline {
       return read().sites;
     },
     get givenNames() {
-      return read().givenNames;
+      // A wrapper that the source does not show gives itself away by its repeated name, unless there is only one.
+      return read().hasWrapper || this.declarations.length === 1 ? read().givenNames : undefined;
     },
   };
 }
 
 function findingsIn(source: string): Findings {
   const found = search(source);
-  const sites = found.sites.map(({ helper: _helper, code: _code, ...site }) => site);
-  return { sites, givenNames: givenNamesOf(found) };
+  const sites = found.sites.map(
+    ({ helper: _helper, isInScope: _isInScope, code: _code, ...site }) => site,
+  );
+  return { sites, givenNames: givenNamesOf(found), hasWrapper: hasWrapper(found) };
 }
 
 export function hashOf(fn: object): number {

@@ -22,6 +22,8 @@ export interface CallSite {
 export interface FoundSite extends CallSite {
   /** The source of the enclosing helper or loop up to here, if that declares one function of its own making. */
   readonly helper: string | undefined;
+  /** True if a loop or a function that takes values encloses it. */
+  readonly isInScope: boolean;
   /** Its statement so far and its arguments, without the contents of other brackets. */
   readonly code: string;
 }
@@ -81,6 +83,10 @@ const BEFORE_OBJECT = /(?:^|[=:,]|export default)\s*$/;
 
 /** Limits the work for a bundle whose statements are very long. */
 const MAX_CODE = 400;
+
+export function withoutComments(source: string): string {
+  return source.replace(TOKEN, (token, comment) => (comment === undefined ? token : " "));
+}
 
 /** Finds the calls in `source` that may declare functions. */
 export function search(source: string): Search {
@@ -149,6 +155,7 @@ function siteOf(outer: readonly Level[], args: Level, source: string): FoundSite
     isMinified: /^[^,]*,\S/.test(args.code) || /[\s=][\w$]{1,2}$/.test(callee),
     wrapped: !isDirect || WRAPPED.test(args.code) ? source.slice(args.start) : undefined,
     helper: scope !== undefined && makesFunction(scope, args.code) ? scope : undefined,
+    isInScope: scope !== undefined,
     code: `${callee}() ${args.code}`,
     block: statement.some((code) => ARROW.test(code)) ? args.start : args.block,
   };
@@ -166,7 +173,7 @@ function makesFunction(scope: string, args: string): boolean {
  * declares several others is their factory, and not a helper that each of them calls.
  */
 function amongOthers(site: FoundSite, sites: readonly FoundSite[]): FoundSite {
-  if (site.helper === undefined) return site;
+  if (!site.isInScope) return site;
   const isInFactory = sites.some((other) => other !== site && other.block === site.block);
   return isInFactory ? { ...site, helper: undefined } : { ...site, variable: "" };
 }
