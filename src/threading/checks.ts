@@ -36,7 +36,7 @@ export function checkArgs(subject: string, args: unknown): void {
   );
 }
 
-/** Checks the options of a `shutdown`. As a listener, it may also get a signal's name, an exit code, an event or an error. */
+/** Checks the options of a `shutdown`. As a listener, it may also get a signal's name, an event or an error. */
 export function checkShutdown<T>(
   caller: string,
   options: T,
@@ -49,6 +49,7 @@ export function checkShutdown<T>(
   if (
     options === null ||
     type === "boolean" ||
+    type === "number" ||
     type === "function" ||
     options?.constructor === Object
   )

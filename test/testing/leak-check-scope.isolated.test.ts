@@ -103,11 +103,10 @@ describe("checks that overlap", () => {
     });
   });
 
-  it.each([0, 1])("leave a wait to the last, if hooks have begun them (%i)", async (first) => {
-    const checks = [0, 1].map(() => asHook(leakCheck));
+  it("leave a wait to the later one, if hooks have begun them", async () => {
+    const [earlier, later] = [0, 1].map(() => asHook(leakCheck)) as [LeakCheck, LeakCheck];
     block(chan());
-    expect(await verdictOf(checks[first] as LeakCheck)).toBe("passes");
-    expect(await verdictOf(checks[1 - first] as LeakCheck)).toBe("leaks");
+    expect([await verdictOf(earlier), await verdictOf(later)]).toEqual(["passes", "leaks"]);
   });
 
   it("do not leave a wait to each other", async () => {
@@ -159,6 +158,13 @@ describe.concurrent("concurrent tests that begin their own checks", () => {
 });
 
 describe("a check that is never verified", () => {
+  it("does not blind the next one of the same hook, as after a subtest of node:test", async () => {
+    const [forgotten, check] = [0, 1].map(() => asHook(leakCheck)) as [LeakCheck, LeakCheck];
+    onTestFinished(async () => void (await verdictOf(forgotten)));
+    block(chan());
+    expect(await verdictOf(check)).toBe("leaks");
+  });
+
   it.each([
     ["the test", () => leakCheck()],
     ["a hook", () => asHook(() => leakCheck())],
