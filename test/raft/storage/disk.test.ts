@@ -335,8 +335,12 @@ describe("DiskStorage in a real directory", () => {
     const first = new DiskStorage(nodeDirectory(path));
     await first.load();
     const second = new DiskStorage(nodeDirectory(path));
-    await expect(second.load()).rejects.toBeInstanceOf(DirectoryLockedError);
-    await first.close();
+    try {
+      await expect(second.load()).rejects.toBeInstanceOf(DirectoryLockedError);
+    } finally {
+      // Under Wine both get the lock, and a file that is left open would fail the whole run.
+      await Promise.all([first.close(), second.close()]);
+    }
     const third = new DiskStorage(nodeDirectory(path));
     expect(await third.load()).toEqual(nothingRecovered);
     await third.close();
