@@ -68,14 +68,18 @@ it("requests that share a limiter or the channel of after outlive the one that c
     return requests.run(state, () => handle().then(() => (state.hasEnded = true)));
   };
 
-  const [limiter, paused, due] = [new RateLimiter(100, 1), new RateLimiter(0, 1), after(50)];
+  const [limiter, paused] = [new RateLimiter(100, 1), new RateLimiter(0, 1)];
   const leaving = new AbortController();
   const answers = [
     ...[1, 2, 3, 4].flatMap(() => [request(() => limiter.wait()), request(() => paused.wait())]),
     request(async () => (paused.perSecond = 100)),
+  ];
+  // If it were due already, the receiver that leaves would take its only value.
+  const due = after(1000);
+  answers.push(
     request(() => due.recv(leaving.signal).catch(() => {})),
     request(() => due.recv()),
-  ];
+  );
   leaving.abort();
   expect(await Promise.all(answers)).toEqual(answers.map(() => true));
 });
