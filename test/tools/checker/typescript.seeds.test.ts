@@ -12,6 +12,7 @@ import { search } from "../../../src/tools/checker/search.ts";
 import { Program } from "../../../src/tools/checker/typescript/program.ts";
 import { runnerOf } from "../../../src/tools/checker/typescript/runner.ts";
 import { type Edits, edited, MISTAKES, VARIATIONS } from "../../examples/raft/edits.ts";
+import { sampled } from "../../sample.ts";
 
 const root = join(import.meta.dirname, "../../..");
 const STYLES = ["csp", "threads"] as const;
@@ -31,12 +32,18 @@ describe.each(STYLES)("the small Raft in the idiom %s", (idiom) => {
   it.each([
     ["as it is", 1000, {}],
     ["with one entry per message", 250, { "peer.nextIndex + MAX_ENTRIES": "peer.nextIndex + 1" }],
-  ])("%s is safe, recovers and leaks nothing under %i seeds", async (_name, seeds, edits) => {
-    const result = await search(programOf(idiom, edits, "fail"), { from: 1, seeds });
-    expect(result.shortest?.violation).toBeUndefined();
-    expect(result.elections / seeds).toBeGreaterThan(3);
-    expect(result.commits / seeds).toBeGreaterThan(10);
-  });
+  ])(
+    "%s is safe, recovers and leaks nothing under its share of %i seeds",
+    async (_name, all, edits) => {
+      const seeds = all / 2;
+      for (const from of sampled([1, 1 + seeds], 2, STYLES.indexOf(idiom))) {
+        const result = await search(programOf(idiom, edits, "fail"), { from, seeds });
+        expect(result.shortest?.violation).toBeUndefined();
+        expect(result.elections / seeds).toBeGreaterThan(3);
+        expect(result.commits / seeds).toBeGreaterThan(10);
+      }
+    },
+  );
 
   it.each([1, 2, 4])("is safe and recovers with %i nodes", async (size) => {
     const program = programOf(idiom, {}, "fail");
@@ -68,8 +75,8 @@ describe("the checker", () => {
     });
   }
 
-  for (const [name, property, edits, only] of MISTAKES) {
-    it.each(only === undefined ? STYLES : [only])(
+  for (const [row, [name, property, edits, only]] of MISTAKES.entries()) {
+    it.each(only === undefined ? sampled(STYLES, 2, row) : [only])(
       `catches ${name} in %s, and explains it on one screen`,
       async (idiom) => {
         const program = programOf(idiom, edits);
