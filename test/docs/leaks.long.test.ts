@@ -1,37 +1,17 @@
 /**
- * No TypeScript program in a guide or on a page leaks a goroutine, unless that is its lesson. Readers copy these
- * programs into others that live on.
+ * No TypeScript program of the tutorial, the site or the examples leaks a goroutine, unless that is its lesson.
+ * snippets.long.test.ts checks those of the other guides.
  */
 
 import { rmSync } from "node:fs";
 import { join } from "node:path";
-import { pathToFileURL } from "node:url";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { readExamples } from "../../src/tools/cli/examples/catalogue.ts";
 import { readText } from "../../src/tools/root.ts";
-import { natsServer, Server } from "../extras/nats/server.ts";
 import { namesIn } from "../repository/sources.ts";
+import { writeGuard } from "./leak-guard.ts";
 import { type Ended, programFolder, root, runNode, writeProgram } from "./programs.ts";
-import { pagesIn, snippetsOf } from "./snippets.ts";
-
-/** Lets the program live on after `main`, and fails it if goroutines remain. */
-const GUARD = `import { isMainThread } from "node:worker_threads";
-import { dump, NumGoroutine } from "goroutine-kit";
-
-const exit = process.exit.bind(process);
-if (isMainThread) {
-  process.on("exit", () => {
-    if (NumGoroutine() === 0) return;
-    console.error("leaked:", dump());
-    process.exitCode = 70;
-  });
-  process.exit = (status) => {
-    if (status) exit(status);
-    // Goroutines that wait for timers or I/O may still end. The limit is for those that keep the process alive.
-    setInterval(() => NumGoroutine() === 0 && exit(), 5).unref();
-    setTimeout(exit, 15_000).unref();
-  };
-}`;
+import { snippetsOf } from "./snippets.ts";
 
 /** The programs of pages whose lesson is a deadlock. */
 const DEADLOCKS = /philosophers-deadlock|programs\/philosophers/;
@@ -39,14 +19,11 @@ const DEADLOCKS = /philosophers-deadlock|programs\/philosophers/;
 interface Program {
   readonly title: string;
   readonly source: string;
-  readonly needs?: string | undefined;
 }
 
-const ofGuides: Program[] = pagesIn(root).flatMap((page) =>
-  snippetsOf(readText(join(root, page)))
-    .filter(({ status, leaks, isVitest }) => status === 0 && !leaks && !isVitest)
-    .map((snippet) => ({ ...snippet, title: `${page}:${snippet.line}` })),
-);
+const ofTutorial: Program[] = snippetsOf(readText(join(root, "docs/tutorial.md")))
+  .filter(({ status, leaks }) => status === 0 && !leaks)
+  .map(({ line, source }) => ({ title: `docs/tutorial.md:${line}`, source }));
 
 const ofPages: Program[] = [
   "site/front/first.ts",
@@ -59,17 +36,18 @@ const ofPages: Program[] = [
   .map((path) => ({ title: path, source: readText(join(root, path)) }));
 
 const folder = programFolder();
+let guard: string[] = [];
 
 beforeAll(() => {
-  writeProgram(join(folder, "guard.ts"), GUARD);
+  guard = writeGuard(folder);
 });
 
 afterAll(() => rmSync(folder, { recursive: true }));
 
-function runGuarded({ title, source }: Program, env: NodeJS.ProcessEnv = {}): Promise<Ended> {
+function runGuarded({ title, source }: Program): Promise<Ended> {
   const file = join(folder, title.replace(/\W/g, "-"));
   writeProgram(`${file}.ts`, source);
-  return runNode(["--import", pathToFileURL(join(folder, "guard.js")).href, `${file}.js`], env);
+  return runNode([...guard, `${file}.js`]);
 }
 
 describe("the check for leaks", () => {
@@ -88,15 +66,12 @@ describe("the check for leaks", () => {
   });
 });
 
-describe("the programs in guides and on pages", () => {
-  it.for([...ofGuides, ...ofPages])(
+describe("the programs in the tutorial and on pages", () => {
+  it.for([...ofTutorial, ...ofPages])(
     "$title leaks no goroutine",
     { timeout: 120_000 },
-    async (program, { skip }) => {
-      if (program.needs === "nats-server" && natsServer === null) return skip("no nats-server");
-      await using server = program.needs === "nats-server" ? await Server.start() : null;
-      const env = server === null ? {} : { NATS_URL: `127.0.0.1:${server.port}` };
-      const { status, stderr } = await runGuarded(program, env);
+    async (program) => {
+      const { status, stderr } = await runGuarded(program);
       expect(status, stderr).toBe(0);
     },
   );

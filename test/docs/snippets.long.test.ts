@@ -1,9 +1,10 @@
-/** Every program in the README and the docs compiles, runs, and prints the output shown on the page. */
+/** Every program in the README and the docs compiles, prints the output shown on the page, and leaks no goroutine. */
 
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { natsServer, Server } from "../extras/nats/server.ts";
+import { writeGuard } from "./leak-guard.ts";
 import { programFolder, root, runNode, typeErrors, writeProgram } from "./programs.ts";
 import { pagesIn, portable, snippetsOf } from "./snippets.ts";
 
@@ -17,7 +18,10 @@ const programs = pagesIn(root).flatMap((page) =>
   }),
 );
 
+let guard: string[] = [];
+
 beforeAll(() => {
+  guard = writeGuard(folder);
   for (const { file, source } of programs) writeProgram(file, `${source}\nexport {};\n`);
 });
 
@@ -45,13 +49,14 @@ describe("the programs in the docs", () => {
 
   // packed.long.test.ts runs the tutorial, with its own commands.
   it.for(programs.filter(({ title, isVitest }) => !isVitest && !title.includes("tutorial.md")))(
-    "$title prints the output shown on the page",
+    "$title prints the output shown on the page, and leaks only if that is its lesson",
     { timeout: 120_000 },
     async (program, { skip }) => {
       if (program.needs === "nats-server" && natsServer === null) return skip("no nats-server");
       await using server = program.needs === "nats-server" ? await Server.start() : null;
       const env = server === null ? {} : { NATS_URL: `127.0.0.1:${server.port}` };
       const flags = program.stream === "stderr" ? ["--enable-source-maps"] : [];
+      if (program.status === 0 && !program.leaks) flags.push(...guard);
       const ended = await runNode([...flags, program.file.replace(/ts$/, "js")], env);
       expect(ended.status, ended.stderr).toBe(program.status);
       if (program.output !== undefined) {
