@@ -45,7 +45,7 @@ export async function buildProgram(folder: string): Promise<void> {
     bundle: true,
     format: "esm",
     platform: "node",
-    target: "node20",
+    target: "node26",
     // The package's list of side effects names the published files, not their sources.
     ignoreAnnotations: true,
     plugins: [siblings],
