@@ -49,6 +49,17 @@ export function set(element: Element, name: string, value: string): void {
   else element.setAttribute(name, value);
 }
 
+/** For a page whose hash holds its state: lets the skip link move the focus without replacing that hash. */
+export function keepHashOnSkip(): void {
+  document.querySelector(".skip")?.addEventListener("click", (event) => {
+    event.preventDefault();
+    const main = byId("main-content");
+    main.tabIndex = -1;
+    main.focus();
+    main.addEventListener("blur", () => main.removeAttribute("tabindex"), { once: true });
+  });
+}
+
 /** Copies `text`, and tells on the button whether it worked. */
 export async function copy(text: string, button: HTMLElement, refusal: string): Promise<void> {
   // Browsers offer the clipboard only to secure pages.

@@ -8,7 +8,7 @@
  * copy a link to a run that is too long for one.
  */
 
-import { byId, copy, set, tell } from "../browser/dom.ts";
+import { byId, copy, keepHashOnSkip, set, tell } from "../browser/dom.ts";
 import {
   type Action,
   type ActionKind,
@@ -314,6 +314,7 @@ class Clusters {
     pace.addEventListener("change", () => {
       this.#playback.pace = Number(pace.value);
     });
+    keepHashOnSkip();
     addEventListener("hashchange", () => {
       // In the paper, a hash may also name a heading.
       if (/^#?(\d|$)/.test(location.hash)) this.#open();

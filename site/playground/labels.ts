@@ -1,22 +1,51 @@
-/** The labels in the list of outcomes. Long outputs often begin alike, so a label keeps the lines that set it apart. */
+/**
+ * The words of the list of outcomes: its labels, and what it leaves out. Long outputs often begin alike, so a label keeps
+ * the lines that set it apart.
+ */
 
-import type { Counted } from "./search.ts";
+import type { Counted, Search } from "./search.ts";
 
 type Output = Pick<Counted, "text" | "failed">;
 
 /** About as many characters as fit in a row. */
 const SHORT = 40;
 
+/** The start of the line above an error that has ended a thread. */
+export const THREAD_FAILED = "Exception in thread ";
+
 /** Abridges a long output to its error, if any, and the first line in which it differs from each of the others. */
 export function labelOf({ text, failed }: Output, all: readonly Output[]): string {
   const lines = text.split("\n");
-  if (all.length === 1 || text.length <= SHORT) return lines.join(" ⏎ ") || "prints nothing";
+  if ((all.length === 1 && !failed) || text.length <= SHORT)
+    return lines.join(" ⏎ ") || "prints nothing";
   const last = lines.length - 1;
-  const kept = new Set(failed ? [last] : []);
+  const heading = lines.findIndex((line) => line.startsWith(THREAD_FAILED));
+  const kept = new Set(failed ? [heading === -1 ? last : heading + 1] : []);
   for (const other of all.filter((each) => each.text !== text)) {
     const theirs = other.text.split("\n");
     kept.add(lines.findIndex((line, i) => line !== theirs[i] || i === last));
   }
   const marked = lines.map((line, i) => (i === last || kept.has(i + 1) ? line : `${line} …`));
   return marked.filter((_, i) => kept.has(i)).join("\n");
+}
+
+const REASONS: Readonly<Record<keyof Search["leftOut"], string>> = {
+  unfaithful:
+    "could not run here: an RLock, a Condition or a local asked which thread was calling, and a browser cannot tell in that order",
+  stopped: "ran into the playground's limit on steps",
+  late: "had to be skipped, because the time ran out",
+};
+
+/** Says which seeds gave no outcome, and why; empty if all gave one. */
+export function noticeOf(leftOut: Search["leftOut"]): string {
+  const sentences = Object.entries(REASONS).flatMap(([key, reason]) => {
+    const count = leftOut[key as keyof typeof REASONS];
+    return count === 0 ? [] : `${seedsIn(count)} ${reason}.`;
+  });
+  if (sentences.length === 0) return "";
+  return `${sentences.join(" ")} The program may have other outcomes, which explore() can look for in Node.`;
+}
+
+export function seedsIn(count: number): string {
+  return count === 1 ? "1 seed" : `${count} seeds`;
 }

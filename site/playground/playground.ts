@@ -7,9 +7,10 @@
  */
 
 import { orderOf } from "../../src/testing/schedule.ts";
-import { byId, copy, html } from "../browser/dom.ts";
+import { byId, copy, html, keepHashOnSkip } from "../browser/dom.ts";
+import { dropDraft, readDraft, saveDraft } from "./draft.ts";
 import { Editor } from "./editor.ts";
-import { labelOf } from "./labels.ts";
+import { labelOf, noticeOf, seedsIn, THREAD_FAILED } from "./labels.ts";
 import type { ReadyProgram } from "./programs.ts";
 import type { Recorded } from "./run.ts";
 import { runInSandbox } from "./sandbox.ts";
@@ -22,7 +23,6 @@ import type { Answer } from "./worker.ts";
 declare const PROGRAMS: readonly ReadyProgram[];
 
 const SEEDS = 100;
-const MAX_OUTCOMES = 12;
 const TYPING_MS = 350;
 
 /** The ids of the elements that show the results of a program. */
@@ -31,6 +31,10 @@ const RESULTS = ["outcomes", "output", "timeline"];
 /** Scrolls to an element unless it starts in the upper three quarters of the window. */
 function reveal(element: HTMLElement): void {
   if (element.getBoundingClientRect().top > innerHeight * 0.75) element.scrollIntoView();
+}
+
+function failedText(text: string): HTMLElement {
+  return html("span", { class: "failed" }, text);
 }
 
 class Playground {
@@ -58,10 +62,8 @@ class Playground {
     byId("share").addEventListener("click", () => {
       this.#share().catch(reportError);
     });
-    addEventListener("hashchange", () => {
-      // The skip link changes the hash too.
-      if (location.hash !== "#main-content") this.#open();
-    });
+    addEventListener("hashchange", () => this.#open());
+    keepHashOnSkip();
     new ResizeObserver(() => this.#draw()).observe(byId("timeline"));
     this.#open();
   }
@@ -76,9 +78,11 @@ class Playground {
 
   async #readAddress(): Promise<void> {
     const shared = await fromHash(location.hash);
-    if (shared?.example === "") {
-      this.#load(shared.code, shared.seed, shared.lesson);
+    const code = readDraft() ?? (shared?.example === "" ? shared.code : undefined);
+    if (code !== undefined) {
+      this.#load(code, shared?.seed ?? 0, shared?.lesson ?? shared?.example);
       byId("shared").hidden = false;
+      await this.#writeAddress();
       return;
     }
     const known = shared ? PROGRAMS.find(({ id }) => id === shared.example) : PROGRAMS[0];
@@ -94,6 +98,7 @@ class Playground {
     const example = PROGRAMS.find(({ source }) => source === code)?.id ?? "";
     const hash = await toHash({ example, code, seed: this.#seed, lesson: this.#lesson });
     if (code !== this.#editor.text) return;
+    dropDraft();
     history.replaceState(null, "", hash);
     this.#markCurrent(example);
   }
@@ -123,11 +128,12 @@ class Playground {
     for (const id of [...RESULTS, "cut"]) byId(id).replaceChildren();
     byId("sum").textContent = "Outcomes";
     byId("run").textContent = `Seed ${seed}`;
-    for (const id of ["shared", "results"]) byId(id).hidden = true;
+    for (const id of ["shared", "results", "left-out"]) byId(id).hidden = true;
   }
 
   #typed(): void {
     this.#stop();
+    saveDraft(this.#editor.text);
     this.#typing = window.setTimeout(() => {
       if (byId("shared").hidden) this.#show(this.#seed);
       else this.#writeAddress().catch(reportError);
@@ -151,13 +157,14 @@ class Playground {
       this.#shownSource = order.source;
       this.#refuse("");
       byId("sum").textContent = "Running…";
+      byId("left-out").hidden = true;
       for (const id of RESULTS) byId(id).ariaBusy = "true";
     }
     this.#stopRun = runInSandbox(order, (answer) => this.#take(answer));
   }
 
   #take(answer: Answer): void {
-    if (answer.kind === "started") return;
+    if (answer.kind === "alive") return;
     if (answer.kind === "refused") {
       this.#refuse(answer.reason, answer.line);
       byId("sum").textContent = "Outcomes";
@@ -178,17 +185,17 @@ class Playground {
     document.body.classList.toggle("stale", reason !== "");
   }
 
-  #showOutcomes({ outcomes, seeds, isNodeCertain }: Search): void {
+  #showOutcomes({ outcomes, seeds, leftOut, isNodeCertain }: Search): void {
     const inNode = isNodeCertain ? "what Node prints" : "possible in Node";
     byId("outcomes").ariaBusy = null;
     const count = outcomes.length === 1 ? "one outcome" : `${outcomes.length} outcomes`;
-    byId("sum").textContent = `${seeds} seeds, ${count}`;
-    const shown = outcomes
-      .filter(({ isReal }, i) => (isReal && isNodeCertain) || i < MAX_OUTCOMES)
-      .map((outcome, _, listed) => this.#outcome(outcome, labelOf(outcome, listed), seeds, inNode));
-    const left = outcomes.length - shown.length;
-    if (left > 0) shown.push(html("li", { class: "more" }, `and ${left} more`));
-    byId("outcomes").replaceChildren(...shown);
+    byId("sum").textContent = seeds === 0 ? "No seed finished" : `${seedsIn(seeds)}, ${count}`;
+    byId("outcomes").replaceChildren(
+      ...outcomes.map((each) => this.#outcome(each, labelOf(each, outcomes), seeds, inNode)),
+    );
+    const notice = byId("left-out");
+    notice.textContent = noticeOf(leftOut);
+    notice.hidden = notice.textContent === "";
   }
 
   #outcome(
@@ -220,9 +227,13 @@ class Playground {
     this.#editor.mark(failure || "An exception ended a thread here.", failedAt);
     byId("run").textContent = `Seed ${seed}`;
     const output = byId("output");
-    output.replaceChildren(lines.map((line) => `${line}\n`).join(""));
-    if (failure !== "") output.append(html("span", { class: "failed" }, failure));
+    output.replaceChildren();
+    for (const line of lines)
+      output.append(line.startsWith(THREAD_FAILED) ? failedText(`${line}\n`) : `${line}\n`);
+    if (failure !== "") output.append(failedText(failure));
     if (lines.length === 0 && failure === "") output.append("(prints nothing)");
+    const error = output.querySelector<HTMLElement>(".failed");
+    output.scrollTop = error === null ? 0 : error.offsetTop - output.clientHeight / 3;
     this.#draw();
   }
 

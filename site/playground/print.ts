@@ -1,21 +1,58 @@
 /** A program's `console`. It prints values like JSON, extended to the values that JSON would lose. */
 
 import { monotonicNow } from "../../src/runtime/time/clock.ts";
+import { tableOf } from "./table.ts";
 
-/** Returns a console whose timers measure virtual time. */
-export function consoleOf(print: (line: string) => void): object {
-  const write = (...values: readonly unknown[]): void => print(formatted(values));
+/** Returns a console with the methods of Node's. Its timers measure virtual time. */
+export function consoleOf(printLine: (line: string) => void): object {
+  let indent = "";
+  const print = (text: string): void => printLine(indent + text.replaceAll("\n", `\n${indent}`));
+  const log = (...values: readonly unknown[]): void => print(formatted(values));
+  const group = (...label: readonly unknown[]): void => {
+    if (label.length > 0) log(...label);
+    indent += "  ";
+  };
+  const counts = new Map<string, number>();
+  return {
+    ...named(["log", "info", "warn", "error", "debug", "dirxml"], log),
+    ...named(["group", "groupCollapsed"], group),
+    // These need a terminal or an inspector.
+    ...named(["clear", "profile", "profileEnd", "timeStamp"], () => {}),
+    ...timersOf(print),
+    groupEnd: (): void => void (indent = indent.slice(2)),
+    dir: (value: unknown): void => print(nested(value, [])),
+    trace: (...values: readonly unknown[]): void => print(headed("Trace", values)),
+    assert(condition: unknown, ...values: readonly unknown[]): void {
+      if (!condition) print(headed("Assertion failed", values));
+    },
+    count(label = "default"): void {
+      counts.set(label, (counts.get(label) ?? 0) + 1);
+      print(`${label}: ${counts.get(label)}`);
+    },
+    countReset: (label = "default"): void => void counts.delete(label),
+    table(rows: unknown, columns?: readonly string[]): void {
+      if (typeof rows !== "object" || rows === null) log(rows);
+      else print(tableOf(rows, columns, (cell) => nested(cell, [])));
+    },
+  };
+}
+
+function named(names: readonly string[], method: () => void): object {
+  return Object.fromEntries(names.map((name) => [name, method]));
+}
+
+function headed(heading: string, values: readonly unknown[]): string {
+  return values.length === 0 ? heading : `${heading}: ${formatted(values)}`;
+}
+
+function timersOf(print: (text: string) => void): object {
   const startsMs = new Map<string, number>();
-  const timeLog = (label = "default"): void => {
+  const timeLog = (label = "default", ...values: readonly unknown[]): void => {
     const startMs = startsMs.get(label);
-    print(
-      startMs === undefined
-        ? `No such label '${label}'`
-        : `${label}: ${monotonicNow() - startMs}ms`,
-    );
+    if (startMs === undefined) print(`No such label '${label}'`);
+    else print([`${label}: ${monotonicNow() - startMs}ms`, ...values.map(textOf)].join(" "));
   };
   return {
-    ...Object.fromEntries(["log", "info", "warn", "error", "debug"].map((name) => [name, write])),
     time: (label = "default"): void => void startsMs.set(label, monotonicNow()),
     timeLog,
     timeEnd(label = "default"): void {

@@ -3,7 +3,7 @@
 import { furtherSeeds } from "../../src/testing/explore.ts";
 import { orderOf, seedIn } from "../../src/testing/schedule.ts";
 import type { Program } from "./program.ts";
-import { isFaithful, run, STOPPED } from "./run.ts";
+import { run, STOPPED } from "./run.ts";
 
 /** An outcome with a seed that produces it. */
 export interface Counted {
@@ -17,11 +17,13 @@ export interface Counted {
 }
 
 export interface Search {
-  /** The number of seeds tried. */
+  /** The number of seeds that gave an outcome. */
   readonly seeds: number;
+  /** The numbers of the other seeds, by the reason why they gave none. */
+  readonly leftOut: Readonly<Record<"unfaithful" | "stopped" | "late", number>>;
   /** The most frequent first. */
   readonly outcomes: readonly Counted[];
-  /** Whether enough runs in the real order agree to call their outcome the one that Node prints. */
+  /** Whether the runs in the real order are enough, and all agree, so that their outcome is the one that Node prints. */
   readonly isNodeCertain: boolean;
 }
 
@@ -45,12 +47,18 @@ export async function search(
   ]).flat();
   const outcomes = new Map<string, Counted>();
   const begun = performance.now();
-  let [tried, realRuns] = [0, 0];
+  const leftOut = { unfaithful: 0, stopped: 0, late: all.length };
+  let [tried, realRuns, isRealLeftOut] = [0, 0, false];
   for (const seed of all) {
     if (performance.now() - begun >= timeoutMs) break;
-    const { lines, failure, failedAt } = await run(program, seed);
-    if (!isFaithful(seed)) continue;
-    const isReal = orderOf(seed) === "real" && failure !== STOPPED;
+    leftOut.late--;
+    const { lines, failure, failedAt, isFaithful } = await run(program, seed);
+    const isReal = orderOf(seed) === "real";
+    if (!isFaithful || failure === STOPPED) {
+      leftOut[isFaithful ? "stopped" : "unfaithful"]++;
+      isRealLeftOut ||= isReal;
+      continue;
+    }
     const text = [...lines, failure.split("\n")[0] ?? ""].filter((line) => line !== "").join("\n");
     const known = outcomes.get(text);
     outcomes.set(text, {
@@ -65,6 +73,8 @@ export async function search(
   }
   const sorted = [...outcomes.values()].sort((a, b) => b.count - a.count);
   const isNodeCertain =
-    realRuns >= LEAST_REAL_RUNS && sorted.filter(({ isReal }) => isReal).length === 1;
-  return { seeds: tried, outcomes: sorted, isNodeCertain };
+    !isRealLeftOut &&
+    realRuns >= LEAST_REAL_RUNS &&
+    sorted.filter(({ isReal }) => isReal).length === 1;
+  return { seeds: tried, leftOut, outcomes: sorted, isNodeCertain };
 }

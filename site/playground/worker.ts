@@ -1,6 +1,8 @@
 /** The worker of the playground: runs one program, first under the given seed, then under many. */
 
+import { beforeImmediates } from "./event-loop.ts"; // first, before the library
 import { compile, HEADER_LINES, lineOf } from "./program.ts";
+import { failIfUnhandled, watchRejections } from "./rejections.ts";
 import { type Recorded, record } from "./run.ts";
 import { type Search, search } from "./search.ts";
 
@@ -12,14 +14,18 @@ export interface WorkerRequest {
 }
 
 export type Answer =
-  | { readonly kind: "started" }
+  | { readonly kind: "alive" }
   | { readonly kind: "recorded"; readonly recorded: Recorded }
   | ({ readonly kind: "outcomes" } & Search)
   | { readonly kind: "refused"; readonly reason: string; readonly line?: number | undefined };
 
+/** How often the worker shows that a long program has not blocked it. */
+const HEARTBEAT_MS = 1000;
+
 async function carryOut({ source, seed, seeds }: WorkerRequest): Promise<void> {
   const tell = (answer: Answer) => self.postMessage(answer);
-  tell({ kind: "started" });
+  tell({ kind: "alive" });
+  setInterval(() => tell({ kind: "alive" }), HEARTBEAT_MS);
   try {
     const program = compile(source);
     tell({ kind: "recorded", recorded: await record(program, seed) });
@@ -42,4 +48,6 @@ function syntaxLineOf(error: unknown): number | undefined {
   return line;
 }
 
+watchRejections();
+beforeImmediates(failIfUnhandled);
 self.onmessage = ({ data }: MessageEvent<WorkerRequest>) => carryOut(data);

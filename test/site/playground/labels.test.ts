@@ -14,6 +14,7 @@ it.each([
     ["a …\nc", "a …\nd", "b …"],
   ],
   ["the end of an output that another continues", [`${LONG}\na`, `${LONG}\na\nb`], ["a", "b"]],
+  ["the error of a single output", [`${LONG}\na\nError`], ["Error"]],
   ["the error of a failed run", [`${LONG}\na\nError`, `${LONG}\nb`], ["a\nError", "b"]],
 ])("shows %s", (_, texts, labels) => {
   const all = texts.map((text) => ({ text, failed: text.endsWith("Error") }));

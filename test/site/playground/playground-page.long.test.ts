@@ -27,6 +27,19 @@ function program(body: string): string {
   return `import { main } from "goroutine-kit";\nmain(async () => {\n${body}\n});`;
 }
 
+/** Opens the playground, and runs a program with the names that it needs. */
+async function runIn(site: Site, body: string): Promise<Page> {
+  const code = `import { chan, go, main, sleep, WaitGroup } from "goroutine-kit";
+import { currentThread, RLock, Thread } from "goroutine-kit/threading";\n${body}`;
+  const { page } = await site.open(
+    `playground.html${await toHash({ example: "", code, seed: 0 })}`,
+  );
+  onTestFinished(() => page.close());
+  await page.waitForSelector("#shared");
+  await page.click("#start");
+  return page;
+}
+
 async function type(page: Page, text: string): Promise<void> {
   await page.press("#code", "ControlOrMeta+a");
   await page.keyboard.insertText(text);
@@ -177,6 +190,101 @@ describe.runIf(hasBrowser)("the playground", () => {
     await other.page.click("#start");
     await other.page.waitForSelector('#output:has-text("-60")');
     expect(other.faults).toEqual([]);
+  });
+
+  it.for(["new RLock()", "currentThread()"])("finds a lost update after %s", async (call) => {
+    const page = await runIn(
+      site,
+      `main(async () => { ${call}; let n = 0; const group = new WaitGroup();
+        for (const _ of [1, 2]) group.go(async () => { const seen = n; await null; n = seen + 1; });
+        await group.wait(); console.log(n); });`,
+    );
+    expect(await outcomes(page, /outcomes?$/)).toEqual(["2", "1"]);
+  });
+
+  it("says which seeds a browser cannot run, even if the program catches the error", async () => {
+    const page = await runIn(
+      site,
+      `const lock = new RLock();
+      go(async () => {
+        await sleep(1);
+        await null;
+        try { await lock.acquire(); console.log("locked"); } catch { console.log("caught"); }
+      });`,
+    );
+    expect(await outcomes(page, /outcomes?$/)).toEqual(["locked"]);
+    expect(await page.innerText("#left-out")).toMatch(/^\d+ seeds could not run here/);
+    expect(await page.innerText("#outcomes")).not.toContain("what Node prints");
+  });
+
+  it("lists every outcome that it has found", async () => {
+    const page = await runIn(site, "console.log(Math.random());");
+    const listed = await outcomes(page, /outcomes$/);
+    expect(listed.length).toBeGreaterThan(12);
+    expect(await page.innerText("#sum")).toContain(` ${listed.length} outcomes`);
+  });
+
+  it.for([
+    ["save(); await sleep(10); console.log('done');", /^Error: disk full$/],
+    ["const saved = save(); await sleep(10); await saved.catch(() => {});", /^Error: disk full$/],
+    ["go(async () => {}); save();", /^Error: disk full$/],
+    ["Promise.reject(7); await sleep(1);", /^UnhandledPromiseRejection: .* reason "7"\.$/],
+    [
+      "const [saved, c] = [save(), chan()]; go(() => c.send(1)); await c.recv(); await saved.catch(() => console.log('handled'));",
+      /^handled$/,
+    ],
+  ] as const)("treats a rejection as Node does: %s", async ([body, text]) => {
+    const page = await runIn(
+      site,
+      `async function save() { throw new Error("disk full"); }\nmain(async () => { ${body} });`,
+    );
+    expect(await outcomes(page, /outcomes?$/)).toEqual([expect.stringMatching(text)]);
+    expect((await page.innerText("#output")).trim()).toMatch(text);
+  });
+
+  it("does not count a run that it has stopped as an outcome", async () => {
+    const page = await runIn(
+      site,
+      `main(async () => { for (let i = 0; i < 10000; i++) await sleep(1); console.log("done"); });`,
+    );
+    const listed = await outcomes(page, /seed/);
+    expect(listed.filter((text) => text !== "done")).toEqual([]);
+    expect(await page.innerText("#left-out")).toContain("limit on steps");
+    expect(await page.innerText("#output")).toContain("too long for the playground");
+  });
+
+  it.for([
+    "throw new Error('boom');",
+    "new Thread({ target() { throw new Error('boom'); } }).start(); await sleep(1); print();",
+  ])("shows the error in a long output: %s", async (end) => {
+    const page = await runIn(
+      site,
+      `const print = () => { for (let i = 0; i < 100; i++) console.log("line", i); }; print(); ${end}`,
+    );
+    expect(await outcomes(page, /outcomes?$/)).toEqual([expect.stringMatching(/^Error: boom/)]);
+    const isInView = await page.$eval("#output .failed", (error) => {
+      const [inner, outer] = [error, error.parentElement].map((e) => e?.getBoundingClientRect());
+      return inner && outer && inner.top >= outer.top && inner.bottom <= outer.bottom;
+    });
+    expect(isInView).toBe(true);
+  });
+
+  it("keeps the last key through a reload, and the program through the skip link", async () => {
+    const { page } = await site.open("playground.html#example=philosophers&seed=1");
+    await outcomes(page, /outcomes$/);
+    // The pause in the typing never comes.
+    await page.evaluate("void (setTimeout = () => 0)");
+    await type(page, "// mine");
+    await page.reload();
+    await page.waitForURL(/#code=.*&seed=1$/);
+    await page.press(".skip", "Enter");
+    expect(await page.evaluate("document.activeElement.id")).toBe("main-content");
+    await page.reload();
+    await page.waitForSelector("#shared");
+    expect(await page.textContent("#code")).toBe("// mine");
+    await page.click('.programs a:has-text("Philosophers")');
+    await page.waitForSelector('#code:has-text("goroutine-kit")');
+    await page.close();
   });
 
   it("runs shared code only after Run, even if it is edited", async () => {

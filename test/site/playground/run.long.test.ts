@@ -1,6 +1,8 @@
 // Outcomes, failures and recordings of programs in the playground.
 
+import { Console } from "node:console";
 import { readFileSync } from "node:fs";
+import { PassThrough } from "node:stream";
 import { format } from "node:util";
 import { runInNewContext } from "node:vm";
 import { describe, expect, it } from "vitest";
@@ -64,6 +66,25 @@ describe("a program of the playground", () => {
     expect((await run(main(`console.log(${values});`), 0)).lines).toEqual([expected]);
   });
 
+  it.for([
+    "console.assert(true); console.assert(false); console.assert(0, 'is %d', 1);",
+    "console.count(); console.count('a'); console.count(); console.countReset(); console.count();",
+    "console.group('a'); console.log('b\\nc'); console.groupEnd(); console.dir(1); console.clear();",
+    "console.table([1, 22]); console.table(3); console.table({ x: { a: 1 }, y: { b: 2 }, z: 3 });",
+    "console.table([{ a: 1, b: 2 }], ['b']); console.table(new Map([[1, 2]]));",
+  ])("prints what Node does for %s", async (body) => {
+    const stdout = new PassThrough({ encoding: "utf8" });
+    runInNewContext(body, { console: new Console({ stdout }) });
+    expect(`${(await run(main(body), 0)).lines.join("\n")}\n`).toBe(stdout.read());
+  });
+
+  it("has every method of Node's console", async () => {
+    const names = Object.keys(new Console({ stdout: new PassThrough() }));
+    const program = main(`console.log(${JSON.stringify(names)}.filter((name) => !console[name]));`);
+    expect(names).toContain("table");
+    expect((await run(program, 0)).lines).toEqual(["[]"]);
+  });
+
   it("measures virtual time with console.time", async () => {
     const program = main(`console.time("nap"); await sleep(250); console.timeEnd("nap");`);
     expect((await run(program, 0)).lines).toEqual(["nap: 250ms"]);
@@ -85,6 +106,7 @@ describe("a program of the playground", () => {
       ],
       failure: "",
       failedAt: [3],
+      isFaithful: true,
     });
   });
 
@@ -110,6 +132,7 @@ describe("a program of the playground", () => {
       lines: ["1"],
       failure: "",
       failedAt: [],
+      isFaithful: true,
     });
   });
 
