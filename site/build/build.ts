@@ -1,10 +1,12 @@
 /**
  * Builds the whole site into a folder that works from any static server and from a file.
  *
- * Invariant: other files in the folder are kept.
+ * Invariants:
+ * - Other files in the folder are kept.
+ * - A link without a target fails the build.
  */
 
-import { statSync } from "node:fs";
+import { existsSync, statSync } from "node:fs";
 import { copyFile, cp, mkdir, writeFile } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
 import { resultCharts } from "../../bench/publish/results.ts";
@@ -15,10 +17,11 @@ import { type Example, readExamples } from "../../src/tools/cli/examples/catalog
 import { openingListingOf } from "../../src/tools/cli/examples/paper-path.ts";
 import { stepsOf } from "../../src/tools/cli/examples/steps.ts";
 import { contentsPage } from "../examples/contents.ts";
+import { linkedProgramPages } from "../examples/linked-programs.ts";
 import { type ExampleRun, examplePage } from "../examples/page.ts";
 import { variantPages } from "../examples/variants.ts";
 import { homePage } from "../front/page.ts";
-import { type Links, siteLinks } from "../guides/links.ts";
+import { type SiteLinks, siteLinks } from "../guides/links.ts";
 import { guidePages } from "../guides/pages.ts";
 import { layout, type Page } from "../layout/layout.ts";
 import { styleFiles } from "../layout/sheets.ts";
@@ -42,6 +45,7 @@ import { INDEX_FILES, indexScript } from "../search/entry.ts";
 import { searchPage } from "../search/page.ts";
 import { entriesOf } from "../search/sections.ts";
 import { clustersScript } from "./assets.ts";
+import { brokenLinks } from "./broken-links.ts";
 import { bundle } from "./bundle.ts";
 
 /** The scripts that need nothing from the build, by their names in `assets`. */
@@ -50,6 +54,7 @@ const SCRIPTS = {
   "guides.js": "site/guides/script.ts",
   "search-box.js": "site/search/box.ts",
   "search.js": "site/search/search.ts",
+  "source.js": "site/raft/script.ts",
 };
 
 /** Builds the site of the repository at `root` into `folder`, and returns its pages. */
@@ -64,6 +69,7 @@ export async function buildSite(root: string, folder: string): Promise<readonly 
     homePage(source, results),
     ...(await examplePages(root, links)),
     ...variantPages(root),
+    ...linkedProgramPages(root),
     paperPage(paper, links),
     clustersPage(),
     playgroundPage(programs),
@@ -71,9 +77,10 @@ export async function buildSite(root: string, folder: string): Promise<readonly 
     ...guidePages(root, links, [...chartsOf(paper), ...resultCharts(results)]),
     searchPage(),
   ];
-  for (const page of pages) {
-    await mkdir(dirname(join(folder, page.file)), { recursive: true });
-    await writeFile(join(folder, page.file), layout(page));
+  const texts = new Map(pages.map((page) => [page.file, layout(page)]));
+  for (const [file, text] of texts) {
+    await mkdir(dirname(join(folder, file)), { recursive: true });
+    await writeFile(join(folder, file), text);
   }
   await cp(join(root, "docs"), join(folder, "guides"), {
     recursive: true,
@@ -96,6 +103,10 @@ export async function buildSite(root: string, folder: string): Promise<readonly 
     ...playableExamples(root),
   ]);
   await writeFile(join(assets, "playground.js"), playground);
+  // Typedoc builds the API reference later.
+  const exists = (file: string) => file === "api/index.html" || existsSync(join(folder, file));
+  const broken = brokenLinks(texts, exists);
+  if (broken.length > 0) throw new Error(`these links have no target:\n${broken.join("\n")}`);
   return pages;
 }
 
@@ -104,7 +115,7 @@ function isPictureOrFolder(path: string): boolean {
   return statSync(path).isDirectory() ? basename(path) !== "api" : /\.(png|svg)$/.test(path);
 }
 
-async function examplePages(root: string, links: Links): Promise<Page[]> {
+async function examplePages(root: string, links: SiteLinks): Promise<Page[]> {
   const examples = readExamples(root);
   const pages = [contentsPage(examples)];
   for (const [i, example] of examples.entries()) {

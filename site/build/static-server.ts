@@ -25,7 +25,8 @@ export async function serveFolder(
   folder: string,
   { port = 0, isIsolated = false, onPost }: ServeOptions = {},
 ): Promise<Server> {
-  const sendFile = sirv(folder, { dev: true });
+  // Without ETags it sends `no-store`, and a browser then loads a page anew on Back, and loses the place in it.
+  const sendFile = sirv(folder, { dev: true, etag: true });
   const server = createServer((request, response) => {
     if (isIsolated) {
       response.setHeader("cross-origin-opener-policy", "same-origin");

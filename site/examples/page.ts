@@ -94,7 +94,10 @@ ${pager("Examples", neighbourOf(previous), neighbourOf(next))}`,
   };
 }
 
-/** The tabs that choose two or four programs, and those of a phone, which shows one. An opening listing is selected at first. */
+/**
+ * The tabs that choose two or four programs, and those of a phone, which shows one. An opening listing is shown beside its
+ * port, and a phone begins with that port.
+ */
 function choicesOf(example: Example, programs: readonly Program[]): string {
   const listing = openingListingOf(example);
   const languagesWith = (style: Language["style"]): string =>
@@ -113,7 +116,7 @@ function choicesOf(example: Example, programs: readonly Program[]): string {
     `${title} <small>${style}</small>`,
   ]);
   return `${choice("view", views, listing?.language.style)}
-${choice("single", Object.fromEntries(singles), listing?.language.name)}`;
+${choice("single", Object.fromEntries(singles), listing?.language.style === "threads" ? "threads" : "ts")}`;
 }
 
 function remarkOf(note: string): string {

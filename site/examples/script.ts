@@ -1,6 +1,16 @@
-/** The script of an example's page: adds a copy button to each program, and unfolds the section that a link leads to. */
+/**
+ * The script of an example's page: keeps the reader's choice of programs, adds a copy button to each program, and unfolds
+ * the section that a link leads to.
+ */
 
 import { copy, html } from "../browser/dom.ts";
+import { recall, remember } from "../browser/storage.ts";
+
+for (const tab of document.querySelectorAll<HTMLInputElement>(".choice input")) {
+  const key = `examples-${tab.name}`;
+  if (recall(key) === tab.id) tab.checked = true;
+  tab.addEventListener("click", () => remember(key, tab.id));
+}
 
 for (const head of document.querySelectorAll<HTMLElement>(".heads > [class]")) {
   const language = head.className;

@@ -38,7 +38,7 @@ export function homePage(source: (path: string) => string, results: Published): 
 <h2>One node in two styles</h2>
 ${comparison(results)}
 <h2>Use the channels in your own code</h2>
-<p>Coordinate async functions with backpressure, timeouts and cancellation, in Node, Bun, Deno and browsers. Deadlock reports show where each goroutine is stuck, and race conditions replay from a seed.</p>
+<p>Coordinate async functions with backpressure, timeouts and cancellation, in Node, Bun, Deno and browsers. Deadlock reports show where each goroutine is stuck, and race conditions replay from a seed. <a href="guides/results-library.html">The results for the library</a> compare its speed and size with those of others.</p>
 <section class="first" aria-label="A program with select">
 <div class="tabs">
 ${choice("first", { ts: "TypeScript", go: "Go" })}

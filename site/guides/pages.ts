@@ -9,7 +9,7 @@ import { REFERENCE_PAGES } from "../api/pages.ts";
 import { inline, type Page } from "../layout/layout.ts";
 import { type Neighbour, pager } from "../layout/pager.ts";
 import { tutorialPrograms } from "../playground/programs.ts";
-import type { Links } from "./links.ts";
+import type { SiteLinks } from "./links.ts";
 import { renderMarkdown } from "./markdown.ts";
 
 /** The guides by group, in order. Others follow at the end. */
@@ -65,7 +65,7 @@ interface Guide {
   readonly text: string;
 }
 
-export function guidePages(root: string, links: Links, charts: readonly Chart[] = []): Page[] {
+export function guidePages(root: string, links: SiteLinks, charts: readonly Chart[] = []): Page[] {
   const guides = ["docs", "docs/extras"]
     .filter((folder) => existsSync(join(root, folder)))
     .flatMap((folder) => readdirSync(join(root, folder)).map((name) => `${folder}/${name}`))

@@ -15,6 +15,8 @@ export interface Column {
   readonly source: string;
   /** Shown folded, above the source. */
   readonly imports?: string;
+  /** Adds anchors and links to the highlighted form of the source, and of the imports. */
+  readonly annotate?: (code: string, html: string) => string;
   /** The heading links to the first line that contains `code`. */
   readonly landmark?: { readonly code: string; readonly title: string } | undefined;
 }
@@ -22,13 +24,14 @@ export interface Column {
 export function sourceColumns(columns: readonly Column[]): string {
   const tabs = Object.fromEntries(columns.map(({ title }, i) => [i, title]));
   const rows = alignedRows(columns);
-  const sections = columns.map(({ kind, title, path, source, imports, landmark }, side) => {
-    const lines = highlighted(source.trimEnd(), languageOf(path)).split(/(?=<span class="line")/);
+  const sections = columns.map((column, side) => {
+    const { kind, title, path, source, imports, landmark } = column;
+    const lines = listingOf(column, source.trimEnd()).split(/(?=<span class="line")/);
     const at = source.split("\n").findIndex((line) => landmark && line.includes(landmark.code));
     if (at >= 0) lines[at] = `<span id="landmark-${side}"></span>${lines[at]}`;
     const link = at >= 0 ? ` <a href="#landmark-${side}">${landmark?.title}</a>` : "";
     const folded = imports
-      ? `<details><summary>Imports</summary><pre><code>${highlighted(imports, languageOf(path))}</code></pre></details>`
+      ? `<details><summary>Imports</summary><pre><code>${listingOf(column, imports)}</code></pre></details>`
       : "";
     const parts = rows?.map(
       ({ differs, lengths }) =>
@@ -39,6 +42,11 @@ export function sourceColumns(columns: readonly Column[]): string {
   return `${rows ? "<p>Tinted lines differ between the two files.</p>" : ""}
 ${columns.length > 1 ? choice("side", tabs) : ""}
 <div class="columns" style="--rows:${rows?.length ?? 1}">${sections.join("")}</div>`;
+}
+
+function listingOf({ path, annotate }: Column, code: string): string {
+  const html = highlighted(code, languageOf(path));
+  return annotate?.(code, html) ?? html;
 }
 
 /** Lines that start level in both columns. `lengths` counts them on each side. */

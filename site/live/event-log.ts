@@ -1,7 +1,7 @@
 /** Describes the events of a run in sentences, and lists the prepared scenarios that the page offers. */
 
 import { type Action, EVERYONE, type Links, linkOf, linksAt } from "./actions.ts";
-import type { Moment, Unanswered } from "./recording.ts";
+import type { Moment, Obstacle, Unanswered } from "./recording.ts";
 
 export interface LoggedEvent {
   readonly t: number;
@@ -34,6 +34,8 @@ export const SCENARIOS: readonly Scenario[] = [
 
 const START = "Five nodes start without a leader. Each waits a random time to hear from one.";
 
+const POWER_FIRST = "Power that node on first: it must catch up with the log before it can join.";
+
 export function eventLogOf(
   moments: readonly Moment[],
   actions: readonly Action[],
@@ -48,10 +50,11 @@ export function eventLogOf(
     if (next?.atMs === action.atMs && next.kind === action.kind && action.kind !== "write")
       continue;
     const text = partitionChangeOf(action, actions) ?? labelOf(action);
-    events.push({ t: action.atMs, node: action.node, mark: "click", text });
+    const advice = addsNodeWithoutPower(action, moments) ? ` ${POWER_FIRST}` : "";
+    events.push({ t: action.atMs, node: action.node, mark: "click", text: text + advice });
   }
-  for (const { t, action } of unanswered)
-    events.push({ t, node: action.node, mark: null, text: givingUpOf(action) });
+  for (const { t, action, obstacle } of unanswered)
+    events.push({ t, node: action.node, mark: null, text: givingUpOf(action, obstacle) });
   return events.sort((one, other) => one.t - other.t);
 }
 
@@ -191,9 +194,24 @@ function nodesIn(nodes: readonly number[]): string {
   return `nodes ${nodes.slice(0, -1).join(", ")} and ${nodes.at(-1)}`;
 }
 
-function givingUpOf({ kind, node, text }: Action): string {
+/** A node that has shut down because it was removed is started with the request. */
+function addsNodeWithoutPower({ kind, node, atMs }: Action, moments: readonly Moment[]): boolean {
+  if (kind !== "add") return false;
+  const latest = moments.findLast((moment) => moment.node === node && moment.t <= atMs);
+  return latest?.role === "down" && !latest.isRemoved;
+}
+
+function givingUpOf({ kind, node, text }: Action, obstacle: Obstacle): string {
+  const reasons: Record<Obstacle, string> = {
+    "no power": `node ${node} has no power`,
+    "no leader": "no node leads",
+    "not the leader": "the node that it asked is not the leader",
+    "not caught up": `node ${node} did not catch up with the log`,
+    refused: "the leader refused",
+    "no answer": "no answer came in time",
+  };
   const request = kind === "write" ? `write “${text}”` : `${kind} node ${node}`;
-  return `The client that asked to ${request} gives up without a confirmation. It cannot know whether its request will still take effect.`;
+  return `The client that asked to ${request} gives up without a confirmation: ${reasons[obstacle]}. It cannot know whether its request will still take effect.`;
 }
 
 function labelOf({ kind, node, peer, text }: Action): string {

@@ -93,4 +93,9 @@ export interface Landing {
 export interface Unanswered {
   readonly t: number;
   readonly action: Action;
+  /** What stood in the way of its last attempt. */
+  readonly obstacle: Obstacle;
 }
+
+export type Obstacle =
+  "no power" | "no leader" | "not the leader" | "not caught up" | "refused" | "no answer";

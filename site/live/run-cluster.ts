@@ -10,10 +10,13 @@
 
 import { observe } from "../../src/observe/index.ts";
 import { newNode as newGoroutineNode } from "../../src/raft/csp/index.ts";
+import { CatchUpError } from "../../src/raft/node/errors.ts";
 import {
   currentConfiguration,
   type Message,
+  NotLeaderError,
   type Raft,
+  RefusedError,
   RemovedError,
   votersOf,
 } from "../../src/raft/rules/index.ts";
@@ -27,7 +30,16 @@ import { external, simulate } from "../../src/testing/index.ts";
 import { Recorder } from "../trace/recorder.ts";
 import { type Action, EVERYONE, linkOf, linksAt, linksOf, NODES } from "./actions.ts";
 import { BeatRecorder } from "./beats.ts";
-import type { Chunk, Flight, Landing, LogCell, Moment, Style, Unanswered } from "./recording.ts";
+import type {
+  Chunk,
+  Flight,
+  Landing,
+  LogCell,
+  Moment,
+  Obstacle,
+  Style,
+  Unanswered,
+} from "./recording.ts";
 
 const ELECTION_MS = 300;
 const HEARTBEAT_MS = 100;
@@ -241,20 +253,23 @@ class ClusterRun {
   ): Promise<void> {
     const node = action.kind === "write" ? action.node : 0;
     const endMs = monotonicNow() + CLIENT_MS;
+    let obstacle: Obstacle = "no leader";
     while (monotonicNow() < endMs) {
       const asked = node > 0 ? node : cluster.leaderNow();
       if (asked !== null && cluster.member(asked).life !== null) {
         try {
           await within(ANSWER_MS, (signal) => question(asked, signal));
           return;
-        } catch {
+        } catch (error) {
+          obstacle = obstacleOf(error);
           // The node may have lost its leadership or its majority. Only a request to the leader is retried.
           if (node > 0) break;
         }
       }
       await pause(RETRY_MS);
     }
-    this.#unanswered.push({ t: monotonicNow(), action });
+    const isDown = action.kind !== "remove" && this.#down.has(action.node);
+    this.#unanswered.push({ t: monotonicNow(), action, obstacle: isDown ? "no power" : obstacle });
   }
 
   // ------------------------------------------------------------------------------- what is recorded
@@ -328,6 +343,12 @@ class ClusterRun {
       this.#landings.push({ id: flight.id, ms: monotonicNow(), arrived: false });
     }
   }
+}
+
+function obstacleOf(error: unknown): Obstacle {
+  if (error instanceof NotLeaderError) return "not the leader";
+  if (error instanceof CatchUpError) return "not caught up";
+  return error instanceof RefusedError ? "refused" : "no answer";
 }
 
 function followerOf(node: number): Moment {

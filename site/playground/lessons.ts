@@ -1,7 +1,7 @@
 /** The text of the tutorial's steps, which the playground shows above their programs. */
 
 import { anchorOf } from "../../bench/report/document/document.ts";
-import type { Links } from "../guides/links.ts";
+import type { SiteLinks } from "../guides/links.ts";
 import { renderMarkdown } from "../guides/markdown.ts";
 import { inline, TUTORIAL_PAGE } from "../layout/layout.ts";
 import { type Neighbour, pager } from "../layout/pager.ts";
@@ -11,7 +11,7 @@ import { type ReadyProgram, TUTORIAL_SOURCE } from "./programs.ts";
 export function withLessons(
   programs: readonly ReadyProgram[],
   source: (path: string) => string,
-  links: Links,
+  links: SiteLinks,
 ): ReadyProgram[] {
   const steps = source(TUTORIAL_SOURCE)
     .split(/^## /m)
@@ -27,7 +27,7 @@ export function withLessons(
   // The playground is at the root of the site, one folder above the tutorial.
   const render = (markdown: string): string =>
     renderMarkdown(markdown.replaceAll("](#", "](tutorial.md#"), (href) =>
-      links(TUTORIAL_SOURCE, href)?.replace("../", ""),
+      links(TUTORIAL_SOURCE, href).replace("../", ""),
     );
 
   return steps.flatMap(({ title, text, program, inTutorial }, i) => {

@@ -3,12 +3,13 @@
  *
  * Invariants:
  * - The URL contains the program and the seed, so a copied link shows the same run.
+ * - A reload loses no edit.
  * - Code from a link does not run, even when edited, until the reader asks for it.
  */
 
 import { orderOf } from "../../src/testing/schedule.ts";
 import { byId, copy, html, keepHashOnSkip } from "../browser/dom.ts";
-import { dropDraft, readDraft, saveDraft } from "./draft.ts";
+import { forget, recall, remember } from "../browser/storage.ts";
 import { Editor } from "./editor.ts";
 import { labelOf, noticeOf, seedsIn, THREAD_FAILED } from "./labels.ts";
 import type { ReadyProgram } from "./programs.ts";
@@ -31,6 +32,14 @@ const RESULTS = ["outcomes", "output", "timeline"];
 /** Scrolls to an element unless it starts in the upper three quarters of the window. */
 function reveal(element: HTMLElement): void {
   if (element.getBoundingClientRect().top > innerHeight * 0.75) element.scrollIntoView();
+}
+
+/**
+ * The key of the edits that the address does not have yet. The address follows only after a pause in the typing, since
+ * browsers limit how often a page may change it.
+ */
+function draftKey(): string {
+  return `playground-draft${location.hash}`;
 }
 
 function failedText(text: string): HTMLElement {
@@ -78,7 +87,7 @@ class Playground {
 
   async #readAddress(): Promise<void> {
     const shared = await fromHash(location.hash);
-    const code = readDraft() ?? (shared?.example === "" ? shared.code : undefined);
+    const code = recall(draftKey()) ?? (shared?.example === "" ? shared.code : undefined);
     if (code !== undefined) {
       this.#load(code, shared?.seed ?? 0, shared?.lesson ?? shared?.example);
       byId("shared").hidden = false;
@@ -98,7 +107,7 @@ class Playground {
     const example = PROGRAMS.find(({ source }) => source === code)?.id ?? "";
     const hash = await toHash({ example, code, seed: this.#seed, lesson: this.#lesson });
     if (code !== this.#editor.text) return;
-    dropDraft();
+    forget(draftKey());
     history.replaceState(null, "", hash);
     this.#markCurrent(example);
   }
@@ -133,7 +142,7 @@ class Playground {
 
   #typed(): void {
     this.#stop();
-    saveDraft(this.#editor.text);
+    remember(draftKey(), this.#editor.text);
     this.#typing = window.setTimeout(() => {
       if (byId("shared").hidden) this.#show(this.#seed);
       else this.#writeAddress().catch(reportError);

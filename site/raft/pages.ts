@@ -2,10 +2,11 @@
 
 import { join } from "node:path";
 import { readText } from "../../src/tools/root.ts";
-import type { Links } from "../guides/links.ts";
+import type { SiteLinks } from "../guides/links.ts";
 import { renderMarkdown } from "../guides/markdown.ts";
 import { type Column, sourceColumns } from "../layout/columns.ts";
 import { escapeHtml, type Page } from "../layout/layout.ts";
+import { References } from "./references.ts";
 import { CSP, README, type SourcePage, sourcePages, THREADS } from "./sources.ts";
 
 const GROUPS: readonly SourcePage["group"][] = [
@@ -21,7 +22,7 @@ const LANDMARKS: Readonly<Record<string, Column["landmark"]>> = {
   [`${THREADS}/monitor.ts`]: { code: "async turn(", title: "Go to the turn" },
 };
 
-export function raftPages(root: string, links: Links): Page[] {
+export function raftPages(root: string, links: SiteLinks): Page[] {
   const sources = sourcePages(root);
   const readme = readText(join(root, README));
   const index: Page = {
@@ -41,6 +42,8 @@ function filesOf(sources: readonly SourcePage[], current?: SourcePage): string {
   const groups = GROUPS.flatMap((group) => {
     const links = sources
       .filter((source) => source.group === group)
+      // These are too many to find one in the order of reading.
+      .sort((a, b) => (group === "Shared by both" ? a.title.localeCompare(b.title, "en") : 0))
       .map(
         (source) =>
           `<a href="../${source.file}"${source === current ? ' aria-current="page"' : ""}>${escapeHtml(source.title)}</a>`,
@@ -52,17 +55,20 @@ function filesOf(sources: readonly SourcePage[], current?: SourcePage): string {
 
 function pageOf(root: string, source: SourcePage, sources: readonly SourcePage[]): Page {
   const { file, title, group, paths } = source;
+  const references = new References(root, sources);
   const columns = paths.map((path): Column => {
     const whole = unwrapped(readText(join(root, path)));
     const [block = "", imports = ""] = /^((?:import [^;]*;\n)+)\n/m.exec(whole) ?? [];
     const rest = { source: whole.replace(block, ""), imports: imports.trimEnd() };
-    return { ...headOf(path), path, ...rest, landmark: LANDMARKS[path] };
+    const annotate = (code: string, html: string) => references.annotate(path, code, html);
+    return { ...headOf(path), path, ...rest, annotate, landmark: LANDMARKS[path] };
   });
   return {
     file,
     title: `${title} of the Raft node`,
     description: `The source of ${paths.join(" beside ")}.`,
     kind: "source",
+    scripts: ["source.js"],
     body: `<p class="chapter"><a href="index.html">How to read the two Rafts</a> · ${group} · <a href="#files">All files</a></p>
 <h1>${escapeHtml(title)}</h1>
 ${sourceColumns(columns)}

@@ -15,12 +15,12 @@ function suggestIn(form: HTMLFormElement, input: HTMLInputElement): void {
 
   async function show(): Promise<void> {
     popup.hidden = input.value.trim() === "";
-    const finder = await openIndex(root);
+    const { finder, notice } = await openIndex(root);
     // Read again, since the reader may have typed on while the index was loading.
     const query = input.value.trim();
     const found = finder.find(query);
     const more = found.length > MAX_SUGGESTIONS ? ". Press Enter for more." : "";
-    summary.textContent = summaryOf(found.length, MAX_SUGGESTIONS, query) + more;
+    summary.textContent = summaryOf(found.length, MAX_SUGGESTIONS, query, notice) + more;
     list.replaceChildren(...found.slice(0, MAX_SUGGESTIONS).map((each) => itemOf(each, root)));
   }
 
@@ -49,5 +49,24 @@ function suggestIn(form: HTMLFormElement, input: HTMLInputElement): void {
   });
 }
 
+/** "/" and Ctrl+K focus the box. They are captured, since typedoc would open its own search, which the site hides. */
+function addShortcuts(input: HTMLInputElement): void {
+  const onKey = (event: KeyboardEvent): void => {
+    const { key, ctrlKey, metaKey, altKey } = event;
+    const target = event.target as HTMLElement;
+    const isSlash = key === "/" && !ctrlKey && !metaKey && target !== input;
+    const isShortcut = isSlash || (key === "k" && (ctrlKey || metaKey));
+    if (!isShortcut || altKey || target.isContentEditable) return;
+    event.preventDefault();
+    event.stopPropagation();
+    input.focus();
+    input.select();
+  };
+  addEventListener("keydown", onKey, { capture: true });
+}
+
 const box = document.querySelector<HTMLInputElement>("header.site input");
-if (box?.form) suggestIn(box.form, box);
+if (box?.form) {
+  suggestIn(box.form, box);
+  addShortcuts(box);
+}

@@ -5,7 +5,7 @@
  * index is therefore a script, which adds its entries to a global array.
  */
 
-/** One search result: a section of a page, or an export of the API. */
+/** One search result: a section of a page, an export of the API, or a declaration in a source file. */
 export interface Entry {
   /** The address, from the root of the site. */
   readonly href: string;
@@ -20,7 +20,7 @@ export interface Entry {
   readonly names?: readonly string[];
 }
 
-export const AREAS = ["Guides", "Examples", "Paper", "API"] as const;
+export const AREAS = ["Guides", "Examples", "Paper", "API", "Source"] as const;
 
 export type Area = (typeof AREAS)[number];
 

@@ -21,11 +21,12 @@ function termsOf(word: string): string[] {
   return [...new Set([word, ...parts])].map((term) => term.toLowerCase());
 }
 
-/** A changelog entry, a benchmark or a minor member of a class mentions a word as often as the guide that explains it, but helps less. */
+/** A changelog entry, a benchmark, a source file or a minor member of a class mentions a word as often as the guide that explains it, but helps less. */
 function weightOf({ href, area, title }: Entry): number {
   if (href.startsWith("guides/changelog.")) return 0.2;
   if (href.startsWith("guides/tutorial.")) return 1.5;
   if (/^guides\/results[\w-]*\.html#/.test(href)) return 0.6;
+  if (area === "Source") return 0.2;
   if (area !== "API") return 1;
   return title.includes(".") ? 0.3 : 0.6;
 }

@@ -11,7 +11,7 @@ export function searchPage(): Page {
   return {
     file: SEARCH_PAGE,
     title: "Search",
-    description: "Search the guides, the examples, the paper and the API.",
+    description: "Search the guides, the examples, the paper, the API and the Rafts' source.",
     kind: "search",
     scripts: ["search.js"],
     body: `<h1>Search</h1>

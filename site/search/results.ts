@@ -4,24 +4,48 @@ import { html } from "../browser/dom.ts";
 import { ENTRIES, type Entry, INDEX_FILES } from "./entry.ts";
 import { Finder, type Found, passageOf, splitAtTerms } from "./finder.ts";
 
-/** Resolves even if the script is missing, since the other part of the index is still useful. */
-function load(src: string): Promise<unknown> {
-  return new Promise((resolve) => {
-    const script = html("script", { src });
-    script.addEventListener("load", resolve);
-    script.addEventListener("error", resolve);
-    document.head.append(script);
-  });
+/** The scripts that have loaded or are loading. One that fails is forgotten, so that the next search asks for it again. */
+const loads: Map<string, Promise<boolean>> = new Map();
+
+function load(src: string): Promise<boolean> {
+  const loading =
+    loads.get(src) ??
+    new Promise((resolve) => {
+      const script = html("script", { src });
+      script.addEventListener("load", () => resolve(true));
+      script.addEventListener("error", () => {
+        loads.delete(src);
+        script.remove();
+        resolve(false);
+      });
+      document.head.append(script);
+    });
+  loads.set(src, loading);
+  return loading;
 }
 
-let opening: Promise<Finder> | undefined;
+export interface Index {
+  readonly finder: Finder;
+  /** Says which part did not load; empty if both did. */
+  readonly notice: string;
+}
 
-/** Loads the index on the first call. */
-export function openIndex(root: string): Promise<Finder> {
-  opening ??= Promise.all(Object.values(INDEX_FILES).map((file) => load(root + file))).then(
-    () => new Finder((Reflect.get(globalThis, ENTRIES) as Entry[] | undefined) ?? []),
-  );
-  return opening;
+let [finder, indexed] = [new Finder([]), 0];
+
+/** Loads the parts of the index that are still missing. Either is useful without the other. */
+export async function openIndex(root: string): Promise<Index> {
+  const [hasPages, hasApi] = await Promise.all([
+    load(root + INDEX_FILES.pages),
+    load(root + INDEX_FILES.api),
+  ]);
+  const entries = (Reflect.get(globalThis, ENTRIES) as Entry[] | undefined) ?? [];
+  if (entries.length > indexed) [finder, indexed] = [new Finder(entries), entries.length];
+  if (!hasPages)
+    return {
+      finder,
+      notice: "The search index did not load. Check the connection, and type again.",
+    };
+  return { finder, notice: hasApi ? "" : "The index of the API reference did not load." };
 }
 
 function marked(text: string, terms: readonly string[]): (Node | string)[] {
@@ -39,8 +63,9 @@ export function itemOf(found: Found, root: string): HTMLElement {
   );
 }
 
-export function summaryOf(count: number, limit: number, query: string): string {
-  if (count === 0) return `Nothing matches “${query}”. Try fewer words, or the name of a function.`;
-  if (count > limit) return `The first ${limit} of ${count} results`;
-  return count === 1 ? "1 result" : `${count} results`;
+export function summaryOf(count: number, limit: number, query: string, notice: string): string {
+  if (count === 0)
+    return notice || `Nothing matches “${query}”. Try fewer words, or the name of a function.`;
+  const results = count === 1 ? "1 result" : `${count} results`;
+  return `${notice} ${count > limit ? `The first ${limit} of ` : ""}${results}`.trim();
 }

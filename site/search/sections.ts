@@ -13,6 +13,8 @@ const KEYWORDS: Readonly<Record<string, string>> = {
   "guides/tutorial.html#1-start-a-goroutine": "spawn goroutines go",
   "guides/tutorial.html#4-add-a-buffer": "buffered unbuffered channel",
   "guides/tutorial.html#12-collect-errors-with-an-errgroup": "error exception handling",
+  "guides/cancellation.html#looping-over-a-channel": "range for await",
+  "guides/go-to-typescript.html#equivalents": "range",
   "guides/raft.html": "start set up cluster",
   "guides/results.html": "faster slower speed performance goroutines threads channels locks",
 };
@@ -22,10 +24,13 @@ const NAMES: Readonly<Record<string, readonly string[]>> = {
   "guides/tutorial.html#1-start-a-goroutine": ["go"],
   "guides/results.html": ["benchmark", "results", "goroutines vs threads", "channels vs locks"],
   "guides/benchmarks.html": ["benchmark"],
+  "guides/cancellation.html#looping-over-a-channel": ["range", "for range"],
+  "guides/go-to-typescript.html#equivalents": ["range", "for range"],
 };
 
 /** Returns the entries of a page, or none if it only lists other pages, or has no text to find. */
 export function entriesOf(page: Page): Entry[] {
+  if (page.kind === "source") return entriesOfSource(page);
   const area = areaOf(page);
   if (area === undefined) return [];
   const { document } = parseHTML(`<main>${page.body}</main>`);
@@ -42,6 +47,23 @@ export function entriesOf(page: Page): Entry[] {
     const [keywords, names] = [KEYWORDS[entry.href], NAMES[entry.href]];
     return { ...entry, ...(keywords && { keywords }), ...(names && { names }) };
   });
+}
+
+/** A source page is found by its name and its opening comments, and by each name that it declares. */
+function entriesOfSource({ file, title, body }: Page): Entry[] {
+  const { document } = parseHTML(`<main>${body}</main>`);
+  const openings = [...document.querySelectorAll(".columns > section > pre")].map(
+    ({ textContent }) => /^(?:\/\*\*|\/\/|""")\W*(.*?)(?:\*\/)?$/m.exec(textContent)?.[1] ?? "",
+  );
+  const area = "Source";
+  // The fields of classes and interfaces are too many, and their names too common.
+  const declarations = [...document.querySelectorAll(".line[id]")]
+    .filter(({ textContent }) => !/^ +[\w ]+\??:/.test(textContent))
+    .map(({ id, textContent }): Entry => {
+      const [name, text] = [id.replace(/.*-/, ""), textContent.replace(/ ?\{?\s*$/, "").trim()];
+      return { href: `${file}#${id}`, title: name, parent: title, area, text };
+    });
+  return [{ href: file, title, parent: "", area, text: openings.join(" ") }, ...declarations];
 }
 
 function areaOf({ file, kind }: Page): Area | undefined {

@@ -160,7 +160,7 @@ describe("the page of an example", () => {
   ])("opens %s on the paper's listing, beside its port", (name, view, listing, port) => {
     const { document } = parseHTML(`<main>${bodyOf(name)}</main>`);
     const checked = [...document.querySelectorAll("[checked]")].map(({ id }) => id);
-    expect(checked).toEqual([`view-${view}`, `single-${listing}`]);
+    expect(checked).toEqual([`view-${view}`, `single-${port}`]);
     const head = document.querySelector(`.heads > .${listing}`);
     expect(head?.textContent).toContain("Kiederle's listing");
     expect(head?.nextElementSibling?.className).toBe(port);

@@ -2,6 +2,7 @@
 
 import { parseHTML } from "linkedom";
 import { describe, expect, it } from "vitest";
+import { brokenLinks } from "../../site/build/broken-links.ts";
 import { siteLinks } from "../../site/guides/links.ts";
 import { guidePages } from "../../site/guides/pages.ts";
 import { siteHeader } from "../../site/layout/layout.ts";
@@ -18,9 +19,11 @@ const repository = () =>
     "src/raft/README.md":
       "# Rafts\n\n[Roles](rules/roles.ts), then [the lock](threads/monitor.ts#L7).\n",
     "src/raft/rules/roles.ts": "",
-    "src/raft/rules/unlinked.ts": "",
+    "src/raft/rules/unlinked.ts": "export function rule() {}",
+    "src/raft/rules/index.ts": 'export { rule } from "./unlinked.ts";',
     "src/raft/csp/owner.ts": "/**\n * One\n * sentence.\n * - An item.\n */\nawait 1 < 2;",
-    "src/raft/csp/node.ts": "",
+    "src/raft/csp/node.ts":
+      'import { rule as law } from "../rules/index.ts";\n\nlaw(a.law, { law: "law" }); // law',
     "src/raft/csp/channels.ts": "",
     "src/raft/threads/monitor.ts": "",
     "src/raft/threads/node.ts": "",
@@ -35,6 +38,17 @@ describe("the sources of the Rafts", () => {
       ["channels.ts", "Only with goroutines"],
       ["node.ts", "In both Rafts"],
       ["inbox.ts", "Only with threads"],
+      ["rules/unlinked.ts", "Shared by both"],
+    ]);
+  });
+
+  it("link an imported name to its declaration, and nothing else of that name", () => {
+    const root = repository();
+    const page = raftPages(root, siteLinks(root)).find(({ file }) => file === "raft/node.ts.html");
+    const { document } = parseHTML(`<main>${page?.body}</main>`);
+    const links = [...document.querySelectorAll("section > pre a")];
+    expect(links.map((a) => a.getAttribute("href"))).toEqual([
+      "../raft/rules-unlinked.ts.html#rule",
     ]);
   });
 
@@ -66,18 +80,41 @@ it("the menu counts a one-page reference as part of the API", () => {
 
 describe("a link", () => {
   it.each([
-    ["src/raft/README.md", "threads/monitor.ts#L7", "../raft/owner.ts.html"],
+    ["src/raft/README.md", "threads/monitor.ts#L7", "../raft/owner.ts.html#side-1"],
     ["src/raft/README.md", "rules/roles.ts", "../raft/rules-roles.ts.html"],
-    ["src/raft/README.md", "rules/unlinked.ts", undefined],
+    ["src/raft/README.md", "rules/unlinked.ts#rule", "../raft/rules-unlinked.ts.html#rule"],
     ["src/raft/README.md", "../../docs/one.md#two", "../guides/one.html#two"],
     ["docs/one.md", "../src/raft/README.md", "../raft/index.html"],
     ["docs/one.md", "../examples/27-raft/raft.go", "../examples/27-raft.html"],
     ["docs/one.md", "../bench/README.md", "../guides/benchmark-method.html"],
-    ["docs/one.md", "../CONTRIBUTING.md", undefined],
     ["docs/one.md", "extras/store.md#limits", "../guides/store.html#limits"],
     ["docs/extras/store.md", "../one.md", "../guides/one.html"],
   ])("from %s to %s leads to %s", (from, href, address) => {
     expect(siteLinks(repository())(from, href)).toBe(address);
+  });
+
+  it("to a file without a page fails the build", () => {
+    expect(() => siteLinks(repository())("docs/one.md", "../CONTRIBUTING.md")).toThrow(
+      "docs/one.md links to ../CONTRIBUTING.md, which has no page",
+    );
+  });
+
+  it("is broken if its file or its anchor is missing", () => {
+    const good = [
+      "../b.html#1-here",
+      "../b.html#7/700w",
+      "../b.html#example=x",
+      "c.png",
+      "https://x.org/",
+    ];
+    const bad = ["b.html", "../b.html#2-gone", "#Here", "d.png"];
+    const pages = new Map([
+      ["in/a.html", [...good, ...bad].map((href) => `<a href="${href}">`).join("")],
+      ["b.html", '<h2 id="1-here">'],
+    ]);
+    expect(brokenLinks(pages, (file) => file === "in/c.png")).toEqual(
+      bad.map((href) => `in/a.html: ${href}`),
+    );
   });
 
   it("to docs/paper.md leads to the site's paper, which is not a guide", () => {

@@ -23,9 +23,6 @@ const SCREENS = [
   { viewport: { width: 390, height: 844 }, colorScheme: "light" },
 ] as const;
 
-/** The API documentation is not built for these tests, since typedoc would double their time. */
-const API = "api/index.html";
-
 /** The limit for the home page with its assets, gzipped and without fonts. */
 const MAX_HOME_PAGE_BYTES = 100_000;
 
@@ -245,9 +242,42 @@ describe.runIf(hasBrowser)("the site", () => {
       page
         .locator(".step pre:visible")
         .evaluateAll((all) => [...new Set(all.map(({ className }) => className))]);
-    expect(await shown()).toEqual(["go"]);
+    expect(await shown()).toEqual(["ts"]);
+    for (const [name, port] of [
+      ["01-goroutine", "ts"],
+      ["03-server-thread", "threads"],
+    ]) {
+      await page.goto(`${site.address}examples/${name}.html`);
+      expect(await shown()).toEqual([port]);
+    }
     await page.click("[for=single-py]");
     expect(await shown()).toEqual(["py"]);
+    await page.close();
+  });
+
+  it("keeps the chosen programs from one example to the next", async () => {
+    const { page } = await site.open("examples/01-goroutine.html", SCREENS[0]);
+    await page.click("[for=view-all]");
+    await page.click("a[rel=next]");
+    await page.waitForURL(/02-/);
+    expect(await page.isChecked("#view-all")).toBe(true);
+    await page.close();
+  });
+
+  it("leads from the Raft's guide through its sources to a rule, also on a phone", async () => {
+    const { page } = await site.open("raft/index.html", SCREENS[1]);
+    const follow = async (link: string, line: RegExp): Promise<void> => {
+      await page.locator(link).first().click();
+      const target = page.locator(".line:target", { hasText: line });
+      await target.waitFor();
+      await expect.poll(async () => (await target.boundingBox())?.y).toBeLessThan(600);
+    };
+    await follow('tr:has-text("becomeLeader") a', /function becomeLeader/);
+    await page.goto(`${site.address}raft/node.ts.html#side-1`);
+    await follow('.threads > pre a:text-is("Monitor")', /class Monitor/);
+    await page.goto(`${site.address}raft/election.ts.html`);
+    await follow('section > pre a:text-is("ElectionTiming")', /ElectionTiming/);
+    await follow('section > pre a:text-is("electionTimeout")', /function electionTimeout/);
     await page.close();
   });
 
@@ -337,28 +367,6 @@ describe.runIf(hasBrowser)("the site", () => {
     expect(await answer.isVisible()).toBe(true);
   });
 
-  it("has no broken links", async () => {
-    const missing: string[] = [];
-    const texts = new Map<string, string>();
-    for (const file of site.pages) texts.set(file, await readFile(join(site.folder, file), "utf8"));
-    for (const [file, text] of texts) {
-      for (const [, target = ""] of text.matchAll(/ href="([^"]*)"/g)) {
-        if (/^(https?|data):/.test(target)) continue;
-        const { pathname, hash } = new URL(target, `http://site/${file}`);
-        const path = pathname.slice(1);
-        if (path === API) continue;
-        const page = texts.get(path);
-        const exists = page !== undefined || (await isFile(join(site.folder, path)));
-        const anchor = decodeURIComponent(hash.slice(1));
-        // The clusters and the playground also store their state in the hash.
-        const isPlace = page !== undefined && /^[a-z][\w-]*$/.test(anchor);
-        if (!exists || (isPlace && !page.includes(`id="${anchor}"`)))
-          missing.push(`${file}: ${target}`);
-      }
-    }
-    expect(missing).toEqual([]);
-  });
-
   it("has a home page of less than 100 kB", async () => {
     const text = await readFile(join(site.folder, "index.html"), "utf8");
     const assets = [...text.matchAll(/ (?:href|src)="(assets\/[^"]*\.(?:css|js|svg))"/g)];
@@ -379,11 +387,4 @@ function sampleOf(pages: readonly string[]): string[] {
     const step = folder === "" ? 1 : Math.max(1, Math.floor(own.length / SCREENS.length));
     return own.filter((_, i) => i % step === 0);
   });
-}
-
-async function isFile(path: string): Promise<boolean> {
-  return readFile(path).then(
-    () => true,
-    () => false,
-  );
 }

@@ -44,6 +44,11 @@ describe.runIf(hasBrowser)("the site", { timeout: 120_000 }, () => {
       ["ThreadPoolExecutor", "guides/api-threading.html#threadpoolexecutor-class"],
       ["Queue.taskDone", "guides/api-threading.html#queuetaskdone"],
       ["TcpTransport", "api/classes/goroutine-kit_raft_transport.TcpTransport.html"],
+      ["becomeLeader", "raft/rules-roles.ts.html#becomeLeader"],
+      ["timeElections", "raft/election.ts.html#threads-timeElections"],
+      ["owner.ts", "raft/owner.ts.html"],
+      ["range", "guides/cancellation.html#looping-over-a-channel"],
+      ["range", "guides/go-to-typescript.html#equivalents"],
       ["rate limiter", "guides/pipelines.html#ratelimiter"],
     ] as const)
       expect.soft(await search(page, query), query).toContain(address);
@@ -110,6 +115,44 @@ describe.runIf(hasBrowser)("the site", { timeout: 120_000 }, () => {
       await page.close();
     },
   );
+
+  it.each(["/", "Control+k"])("focuses its own search on %s in the API reference", async (key) => {
+    const { page } = await site.open("api/index.html", LAPTOP);
+    await page.keyboard.press(key);
+    await page.keyboard.type("a/b");
+    await page.keyboard.press("Control+k");
+    expect(await page.inputValue("header.site input")).toBe("a/b");
+    expect(await page.locator("dialog[open]").count()).toBe(0);
+    await page.close();
+  });
+
+  it("says that the index did not load, and tries again", async () => {
+    const { page } = await site.open("index.html", LAPTOP);
+    await page.route("**/search-index.js", (route) => route.abort());
+    await page.fill("header.site input", "channel");
+    await page.waitForSelector('#suggestions :text("The search index did not load")');
+    await page.unrouteAll();
+    await page.fill("header.site input", "select");
+    await page.waitForSelector("#suggestions a");
+    expect(await page.textContent("#suggestions p")).toMatch(/^The first 5/);
+    await page.close();
+  });
+
+  it.each([
+    ["search.html?q=channel", "#found a"],
+    ["api/modules/goroutine-kit.html", ".tsd-member-summary-name a:not(.tsd-anchor-icon)"],
+  ])("returns to the same place in %s", async (file, links) => {
+    const { page } = await site.open(file, LAPTOP);
+    const link = page.locator(links).nth(30);
+    await link.scrollIntoViewIfNeeded();
+    const place = await page.evaluate("scrollY");
+    expect(place).toBeGreaterThan(500);
+    await link.click();
+    await page.waitForURL((url) => !url.href.endsWith(file));
+    await page.goBack();
+    await expect.poll(() => page.evaluate("scrollY"), { timeout: 10_000 }).toBe(place);
+    await page.close();
+  });
 
   it("limits the results to one area, and keeps that and the query in the address", async () => {
     const { page } = await site.open("search.html", LAPTOP);

@@ -16,7 +16,7 @@ function declares(source: string, name: string): boolean {
 
 const rows = [
   ...readFileSync(new URL("src/raft/README.md", home), "utf8").matchAll(
-    /^\| (.+) \| `(.+)` \| `(.+)` \|$/gm,
+    /^\| (.+) \| `(.+)` \| \[`(.+)`\]\(\3#\2\) \|$/gm,
   ),
 ].map(([, line = "", name = "", file = ""]) => ({ line, name, file }));
 

@@ -34,6 +34,27 @@ describe.runIf(hasBrowser)("the clusters page", () => {
   });
   afterAll(() => site.close());
 
+  it("says that a node needs power before it is added, and why its client gives up", async () => {
+    const { page } = await site.open("clusters.html#7/1000k2/1500x2/2000m2/@2001");
+    await page.waitForSelector('#story:has-text("Power that node on first")');
+    await page.goto(`${site.address}clusters.html#7/1000k2/1500x2/2000m2/@5600`);
+    await page.waitForSelector('#story:has-text("node 2 has no power")');
+    await page.press(".skip", "Enter");
+    expect(page.url()).toContain("#7/1000k2");
+    await page.close();
+  });
+
+  it("has all its controls on a phone", async () => {
+    const { page } = await site.open("clusters.html#7/@635", {
+      viewport: { width: 390, height: 664 },
+    });
+    for (const control of await page.locator("#controls :is(button, select, input)").all()) {
+      const { x = 0, width = 0 } = (await control.boundingBox()) ?? {};
+      expect([width > 30, x + width <= 390], await control.innerText()).toEqual([true, true]);
+    }
+    await page.close();
+  });
+
   it("shows the same failover on both sides, and restores it from the URL", async () => {
     // The page opens paused, so the actions have the same times on any machine.
     const { page, faults } = await site.open("clusters.html#11/@635");

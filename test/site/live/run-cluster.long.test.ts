@@ -127,7 +127,10 @@ describe("the two clusters", () => {
     expect(await storyText("#7/900x2/2500s2", 4_000)).toMatch(
       /Node 2 learns .* shuts down[^]*Node 2 restarts[^]*Node 2 learns .* shuts down/,
     );
-    expect(await storyText("#7/800k1/800k2/800k4/900w", 5_000)).toMatch(/write “a” gives up/);
+    expect(await storyText("#7/800k1/800k2/800k4/900w", 5_000)).toMatch(
+      /write “a” gives up.*: no /,
+    );
+    expect(await storyText("#7/900w1", 2_000)).toMatch(/gives up.*is not the leader/);
     expect(await storyText("#7/900w", 5_000)).not.toMatch(/gives up/);
   });
 
