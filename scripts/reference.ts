@@ -11,10 +11,12 @@ import {
   objectionsTo,
   publishedWith,
   uninstalledIn,
+  withoutPaths,
 } from "../bench/publish/add-run.ts";
 import { README_SECTIONS } from "../bench/publish/readme.ts";
 import { RESULTS_PAGES, resultCharts } from "../bench/publish/results.ts";
 import { withSections } from "../bench/publish/tables.ts";
+import { withMedians } from "../bench/report/medians.ts";
 import { rowsCalled } from "../bench/report/published-rows.ts";
 import { PUBLISHED_RUNS, type Published, readPublished } from "../bench/report/published-runs.ts";
 import { REFERENCE_RUN, recordsOnLines } from "../bench/report/reference-run.ts";
@@ -32,8 +34,8 @@ const HELP = `usage: npm run reference -- [--only SUITE/ROW,...] [--from FILE,..
 
 Runs npm start -- --reference, and adds its figures to ${PUBLISHED_RUNS},
 which keeps the runs of the last three releases. A run with every row and
-program also becomes ${REFERENCE_RUN}, the source of the absolute
-figures. Then rewrites the figures in the README, the results and the paper. It
+program also becomes ${REFERENCE_RUN}, which has
+every sample. Then rewrites the figures in the README, the results and the paper. It
 takes about half an hour; use an idle machine.
 
   --only  measure only these suites, groups or rows
@@ -73,21 +75,23 @@ async function publish({ from, only }: Values<typeof OPTIONS>, output: Output): 
     output.err(`Nothing was published: ${[...objections].join("; ")}.\n`);
     return 1;
   }
+  // A release begins when the changelog's entries get its version.
+  const isReleasing = !/^## Unreleased/m.test(await readFile(join(ROOT, "CHANGELOG.md"), "utf8"));
   for (const run of runs) {
     if (published.history.some(({ startedAt }) => startedAt === run.startedAt))
       output.out(`The run of ${run.startedAt} is among the published ones already.\n`);
-    published = publishedWith(published, run, only === undefined);
+    published = publishedWith(published, run, only === undefined, isReleasing);
     for (const notice of run.notices) output.err(`Warning: ${notice}\n`);
     for (const what of uninstalledIn(run)) output.err(`Warning: ${what} was not installed.\n`);
-    if (isNew(run)) output.out("The absolute times stay, since they need a newer, complete run.\n");
   }
   await writePages(published);
   output.out(`Wrote ${PUBLISHED_RUNS}, ${REFERENCE_RUN}, and the figures in README.md and docs.\n`);
   return 0;
 }
 
-async function writePages(results: Published): Promise<void> {
-  const { history, ...reference } = results;
+async function writePages(published: Published): Promise<void> {
+  const { history, ...reference } = withoutPaths(published);
+  const results = withMedians(published);
   await writeFile(join(ROOT, PUBLISHED_RUNS), historyText(history));
   await writeFile(join(ROOT, REFERENCE_RUN), recordsOnLines(reference));
   for (const [path, sections] of Object.entries({ ...RESULTS_PAGES, "README.md": README_SECTIONS }))

@@ -50,7 +50,7 @@ edit, use npm run bench.
   --quick      run each program once on a small input to check its answer;
                compares nothing. With --all, checks every published suite
   --reference  one run of the published figures, with more rows and programs;
-               takes about 25 minutes
+               takes about half an hour
   --full       measure everything at full size; takes hours
   --all        include every program and variant in each row, with no time limit
   --only       measure only these suites or rows, for example

@@ -7,7 +7,12 @@ import type { ResultSet, RowResult, SuiteResult } from "../../src/tools/benchmar
 import { MIN_ROUNDS } from "../../src/tools/benchmark/rounds.ts";
 import { plainName } from "../../src/tools/benchmark/row.ts";
 import { isExact, publicationOf } from "../report/published-rows.ts";
-import { type Published, type PublishedRun, sortedVersions } from "../report/published-runs.ts";
+import {
+  type Published,
+  type PublishedRun,
+  sortedVersions,
+  UNRELEASED,
+} from "../report/published-runs.ts";
 import { setupOf } from "../report/reference-run.ts";
 
 /** The runs of older releases are only in git's history. */
@@ -24,8 +29,13 @@ function rowsOf({ suites }: ResultSet): readonly (readonly [id: string, row: Row
  * Otherwise it only lends it the rows that are new, and any newer size of a bundle, which has no range.
  * A notice names the set-up of a new row, if that differs.
  */
-export function publishedWith(before: Published, run: ResultSet, hasAllRows: boolean): Published {
-  const history = withRun(before.history, run);
+export function publishedWith(
+  before: Published,
+  run: ResultSet,
+  hasAllRows: boolean,
+  isReleasing = true,
+): Published {
+  const history = withRun(before.history, run, isReleasing);
   const isNewer = run.startedAt > before.startedAt;
   if (hasAllRows && isNewer && uninstalledIn(run).length === 0) return { ...run, history };
   const resized = (id: string): RowResult | undefined =>
@@ -50,17 +60,38 @@ export function publishedWith(before: Published, run: ResultSet, hasAllRows: boo
   return { ...before, notices, suites: suites.filter(({ rows }) => rows.length > 0), history };
 }
 
-/** Returns the history with `run`, unless it is there already, and without the runs of old releases. */
-export function withRun(history: readonly PublishedRun[], run: ResultSet): readonly PublishedRun[] {
+/**
+ * Returns the history with `run`, unless it is there already, and without the runs of old releases.
+ *
+ * @param isReleasing is false between releases, when the run's version names a release that lacks its commit. The run then
+ *   counts as unreleased, until one of the next release is added.
+ */
+export function withRun(
+  history: readonly PublishedRun[],
+  run: ResultSet,
+  isReleasing = true,
+): readonly PublishedRun[] {
   const isKnown = history.some(({ startedAt }) => startedAt === run.startedAt);
-  const all = (isKnown ? history : [...history, entryOf(run)]).flatMap((each) => {
+  const added = { ...entryOf(run), ...(!isReleasing && { release: UNRELEASED }) };
+  const labelled = history.map((each) =>
+    each.release === UNRELEASED ? { ...each, release: added.release } : each,
+  );
+  const all = (isKnown ? history : [...labelled, added]).flatMap((each) => {
     const ranged = Object.entries(each.figures).filter(([id]) => publicationOf(id) && !isExact(id));
     return ranged.length > 0 ? { ...each, figures: Object.fromEntries(ranged) } : [];
   });
-  const releases = sortedVersions(all.map(({ release }) => release)).slice(-KEPT_RELEASES);
+  const released = all.flatMap(({ release }) => (release === UNRELEASED ? [] : release));
+  const kept = [...sortedVersions(released).slice(-KEPT_RELEASES), UNRELEASED];
   return all
-    .filter(({ release }) => releases.includes(release))
+    .filter(({ release }) => kept.includes(release))
     .sort((a, b) => Date.parse(a.startedAt) - Date.parse(b.startedAt));
+}
+
+/** Drops `--out` from a run's command, since it names a folder of the measuring machine. */
+export function withoutPaths(run: Published): Published {
+  return run.command
+    ? { ...run, command: run.command.replace(/ --out[ =]("[^"]*"|'[^']*'|\S+)/, "") }
+    : run;
 }
 
 function entryOf(run: ResultSet): PublishedRun {

@@ -66,4 +66,4 @@ export function raftsChart(results: Published): Chart {
 
 /** Says how to read that chart. */
 export const RAFTS_CAPTION =
-  "Each bar is the range over repeated runs, and its dot is their median. The cluster has three nodes.";
+  "Each bar is the range over repeated runs, and its dot is their median. The cluster has three nodes. On one event loop, they use `sharesCommands`, which is off by default.";

@@ -28,7 +28,7 @@ function figures(results: Published): string {
   const ids = LIBRARIES.map(({ id }) => id);
   const note =
     "A speed ratio above 1x means that we are faster, and bold marks a lead of 20% in every run. " +
-    "Ranges are over [repeated runs](docs/results.md#how-to-read-the-tables), and the command below repeats the table on your machine.";
+    "Figures are medians, and brackets give the range of [repeated runs](docs/results.md#how-to-read-the-tables). The command below repeats the table on your machine.";
   return withCommands(results, `${table}\n\n${note}`, ids, commandsFor(["libraries"]));
 }
 

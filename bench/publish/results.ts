@@ -10,6 +10,7 @@ import type { Chart } from "../report/charts/draw.ts";
 import { sweepChart } from "../report/charts/sweep.ts";
 import { electionCharts, medianTables } from "../report/figures/elections.ts";
 import { LANGUAGES } from "../report/headlines/sentences.ts";
+import { spreadText } from "../report/medians.ts";
 import { type Line, MAIN_LINES, tableLines } from "../report/published-rows.ts";
 import {
   entriesOf,
@@ -147,12 +148,11 @@ function delaysTable(results: ResultSet): string {
 /** The search is too coarse for more than two digits. */
 function largestClusterTable(results: Published): string {
   const id = "scale/one-cluster";
+  const rounded = (size: number): string =>
+    size.toLocaleString("en", { maximumSignificantDigits: 2 });
   const sizeOf = (name: string): string => {
     const sizes = figuresOver(results, id, name);
-    const ends = [Math.min(...sizes), Math.max(...sizes)].map((size) =>
-      size.toLocaleString("en", { maximumSignificantDigits: 2 }),
-    );
-    return sizes.length > 0 ? [...new Set(ends)].join(" to ") : "not measured";
+    return sizes.length > 0 ? spreadText(sizes, rounded) : "not measured";
   };
   const rows = LANGUAGES.map(({ language, channels, lock }) => [
     language,
@@ -187,7 +187,7 @@ function offered(label: string, id: string): Sections[string] {
 function method({ history }: Published): string {
   const ids = new Set(history.flatMap(({ figures }) => Object.keys(figures)));
   const fewest = Math.min(...[...ids].map((id) => startsOf(entriesOf(history, id)).length));
-  return `Each range covers at least ${fewest} runs from the last three releases, on Linux with ${setupsOf(history)}.`;
+  return `Each median covers at least ${fewest} runs from the last three releases, on Linux with ${setupsOf(history)}.`;
 }
 
 const RAFT_SECTIONS: Sections = {

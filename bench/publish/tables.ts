@@ -64,7 +64,7 @@ export interface Columns {
   readonly other: string;
 }
 
-/** Returns a table of the reference run's figures and the range of all runs. A winner's figure is in bold. */
+/** Returns a table of figures, with the median and the range of their ratio. A winner's figure is in bold. */
 export function pairTable(results: Published, lines: readonly Line[], columns: Columns): string {
   const { label = "Benchmark", one, other } = columns;
   const rows = lines.map(([, id]) => rowIn(results.suites, id));
@@ -89,7 +89,7 @@ export function pairTable(results: Published, lines: readonly Line[], columns: C
         .map((cell, i) => (pair[i] === winner ? `**${cell}**` : cell)),
       floor > 0 ? unbroken(amount(floor, row.unit, 2)) : "",
       range
-        ? `${rangeText(row, range)}${isSpeed(row.unit) ? "" : " the size"}`
+        ? `${rangeText(row, range).replace("x", isSpeed(row.unit) ? "x" : "x the size")}`
         : (caveat?.status ?? (wasUnfit ? "often not comparable" : "")),
     ];
   });

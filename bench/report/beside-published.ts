@@ -43,7 +43,7 @@ export function besidePublished(
     const ratio = row?.comparisons.find((pair) => findings.hasLine(pair))?.ratio;
     const range = compared.find((each) => each.row === row)?.range;
     const [text = "", below] = row && ratio ? linesOf(shownRatio(row, ratio)) : [];
-    const ends = row && range ? rangeText(row, range).replace(/x to (.*)x/, "–$1") : "";
+    const ends = row && range ? rangeText(row, range).replace(/.*\((.*) to (.*)\)/, "$1–$2") : "";
     // The second line needs the headings of the first, but none of its text.
     const blank = [{ ...label, text: "", short: "" }, match, ...new Array(at - 2).fill("")];
     return [cells.toSpliced(at, 1, text, ends), ...(below ? [[...blank, below]] : [])];

@@ -1,6 +1,6 @@
 /**
  * The published runs, and the ranges of their ratios. A ratio varies more between days, machines and versions of Node
- * than between the rounds of one run, so we publish its range over several runs, and not the interval of one.
+ * than between the rounds of one run, so we publish its median and range over several runs, and not the interval of one.
  */
 
 import { join } from "node:path";
@@ -17,6 +17,8 @@ import { processorInWords, readReferenceRun } from "./reference-run.ts";
 
 export const PUBLISHED_RUNS = "site/published-runs.json";
 
+export const UNRELEASED = "unreleased";
+
 /** The factor by which a new measurement may miss a range, and still count as within it. */
 const TOLERANCE = 1.05;
 
@@ -24,6 +26,7 @@ const TOLERANCE = 1.05;
 export interface PublishedRun {
   readonly startedAt: string;
   readonly commit: string | null;
+  /** The first release that contains the commit, or UNRELEASED. */
   readonly release: string;
   readonly cpu: string;
   readonly cores: number;
@@ -36,7 +39,7 @@ export interface PublishedRun {
   readonly figures: Readonly<Record<string, Readonly<Record<string, number | null>>>>;
 }
 
-/** The reference run, which has the absolute figures, with all published runs from the oldest to the latest. */
+/** The reference run, which describes the rows, with all published runs from the oldest to the latest. */
 export interface Published extends ResultSet {
   readonly history: readonly PublishedRun[];
 }
@@ -74,7 +77,17 @@ export function readPublished(root: string = ROOT): Published {
 
 /** Returns a program's figure in each run that has one. */
 export function figuresOver({ history }: Published, id: string, name: string): readonly number[] {
-  return history.flatMap(({ figures }) => figures[id]?.[name] ?? []);
+  return perRun(entriesOf(history, id), ({ figures }) => figures[id]?.[name] ?? []);
+}
+
+/** Returns the median of the values of each run that has any. */
+function perRun(
+  entries: readonly PublishedRun[],
+  valuesOf: (entry: PublishedRun) => number | readonly number[],
+): readonly number[] {
+  return [...Map.groupBy(entries, ({ startedAt }) => startedAt).values()]
+    .map((passes) => passes.flatMap(valuesOf))
+    .flatMap((values) => (values.length > 0 ? median(values) : []));
 }
 
 /** `mean` is the median of the runs, `low` and `high` are the extremes that were measured, and `rounds` counts the runs. */
@@ -113,17 +126,18 @@ export function rangeOf(
   // With the smallest lead as its mean, a ratio has a winner only if every run has the same one.
   const canWin = ratios.length === pairs.length && !comparison.isWithinFloor;
   const lead = canWin ? Math.min(Math.max(least, 1), most) : 1;
-  const medians = startsOf(pairs)
-    .map((time) => ratiosIn(pairs.filter(({ startedAt }) => startedAt === time)))
-    .flatMap((own) => (own.length > 0 ? median(own) : []));
+  const medians = perRun(pairs, (entry) => ratiosIn([entry]));
   const ends = { low: least, high: most, rounds: medians.length };
   return { ...ends, mean: median(medians), verdict: verdictOf({ ...ends, mean: lead }, rival) };
 }
 
-/** For example "0.89x to 1.04x". Like any ratio, it compares sizes as they are, and times as speeds. */
+/** For example "0.98x (0.89 to 1.04)". Like any ratio, it compares sizes as they are, and times as speeds. */
 export function rangeText(row: Pick<RowResult, "unit" | "better">, range: Range): string {
-  const { mean, low, high } = shownRatio(row, range);
-  return range.isExact ? times(mean) : [...new Set([times(low), times(high)])].join(" to ");
+  const shown = shownRatio(row, range);
+  const [low, high] = [shown.low, shown.high].map((end) => times(end).replace("x", ""));
+  return range.isExact || low === high
+    ? times(shown.mean)
+    : `${times(shown.mean)} (${low} to ${high})`;
 }
 
 /** False only if the whole interval misses the range by more than the tolerance. */

@@ -1,4 +1,4 @@
-/** The reference run: the latest complete `npm run reference`, from which every published absolute figure comes. */
+/** The reference run: the latest complete `npm run reference`, with all its samples. */
 
 import { join } from "node:path";
 import type { ResultSet } from "../../src/tools/benchmark/results.ts";

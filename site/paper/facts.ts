@@ -39,6 +39,8 @@ export const ROWS: Readonly<Record<string, string>> = {
   nodes: "scale/one-cluster",
 };
 
+type Result = readonly [row: string, programName: string];
+
 export class Facts {
   readonly pageData: PageData;
 
@@ -87,12 +89,12 @@ export class Facts {
       : comparisonBetween(this.row(row), first, second)?.ratio;
   }
 
-  /** The ends of the published range of `times`, or else its one value. */
+  /** The ends and the median of the published range of `times`, or else its one value. */
   spread(row: string, one: string, other: string): readonly number[] {
     const ratio = this.ratio(row, one, other);
     if (ratio === undefined || !("verdict" in ratio)) return [this.times(row, one, other)];
-    const { low, high } = this.row(row)?.better === "higher" ? ratio : inverseOf(ratio);
-    return [low, high];
+    const { low, mean, high } = this.row(row)?.better === "higher" ? ratio : inverseOf(ratio);
+    return [low, mean, high];
   }
 
   /** The first value divided by the second. It agrees with `ratio`, which may rest on more rounds than the values. */
@@ -102,17 +104,20 @@ export class Facts {
     return this.row(row)?.better === "higher" ? ratio.mean : 1 / ratio.mean;
   }
 
-  /** A program's value in one row divided by that in another. */
-  gain(row: string, otherRow: string, programName: string): number {
-    return this.value(row, programName) / this.value(otherRow, programName);
+  /** Applies `combine` to two results, in each published run that has both, or in a reader's own. */
+  paired(one: Result, other: Result, combine: (a: number, b: number) => number): readonly number[] {
+    const { results } = this.pageData;
+    if (!("history" in results)) return [combine(this.value(...one), this.value(...other))];
+    return results.history.flatMap(({ figures }) => {
+      const [a, b] = [one, other].map(
+        ([row, name]) => figures[ROWS[row] ?? ""]?.[this.program(row, name)?.name ?? ""],
+      );
+      return a && b ? combine(a, b) : [];
+    });
   }
 
   /** The time of one commit, from a row of throughputs. */
   costNs(row: string, programName: string): number {
     return 1e9 / this.value(row, programName);
-  }
-
-  extraNs(row: string, one: string, other: string): number {
-    return this.costNs(row, one) - this.costNs(row, other);
   }
 }

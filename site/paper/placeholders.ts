@@ -3,6 +3,7 @@
 import { ANSWER } from "../../bench/publish/answer.ts";
 import { escaped } from "../../bench/report/document/document.ts";
 import { whole } from "../../bench/report/figures/scale.ts";
+import { spreadText } from "../../bench/report/medians.ts";
 import { rangeText } from "../../bench/report/published-runs.ts";
 import { amount, figureOf, ratioText } from "../../src/tools/benchmark/report/words.ts";
 import { verdictOf } from "../../src/tools/benchmark/verdicts.ts";
@@ -28,12 +29,20 @@ const FORMATS: Readonly<Record<string, Format>> = {
     const text = ratioText(ratio).replace(/\(.*\)/, unbroken);
     return verdictOf(ratio) === "noisy" ? `${text}, undecided` : text;
   },
-  times: (facts, row, one, other) => endsOf(facts.spread(row, one, other), twoDigits),
+  times: (facts, row, one, other) => spreadOf(facts.spread(row, one, other), twoDigits),
   percent: (facts, row, one, other) => shown(facts.times(row, one, other), percent),
-  gain: (facts, row, otherRow, program) => shown(facts.gain(row, otherRow, program), twoDigits),
+  gain: (facts, row, otherRow, program) =>
+    spreadOf(
+      facts.paired([row, program], [otherRow, program], (a, b) => a / b),
+      twoDigits,
+    ),
   cost: (facts, row, program) => shown(facts.costNs(row, program), duration),
-  extra: (facts, row, one, other) => shown(facts.extraNs(row, one, other), duration),
-  limit: (facts, row, program) => endsOf(facts.values(row, program), twoDigits),
+  extra: (facts, row, one, other) =>
+    spreadOf(
+      facts.paired([row, one], [row, other], (a, b) => 1e9 / a - 1e9 / b),
+      duration,
+    ),
+  limit: (facts, row, program) => spreadOf(facts.values(row, program), twoDigits),
   finding: (_facts) => ANSWER,
   version: ({ pageData }, name) => pageData.results.versions[name],
   run({ pageData }, field) {
@@ -79,11 +88,12 @@ function shown(value: number, format: (value: number) => string): string | undef
   return Number.isFinite(value) ? format(value) : undefined;
 }
 
-/** For example "5.0 to 6.3". */
-function endsOf(values: readonly number[], format: (value: number) => string): string | undefined {
-  const ends = [Math.min(...values), Math.max(...values)];
-  return ends.every(Number.isFinite)
-    ? unbroken([...new Set(ends.map(format))].join(" to "))
+function spreadOf(
+  values: readonly number[],
+  format: (value: number) => string,
+): string | undefined {
+  return values.length > 0 && values.every(Number.isFinite)
+    ? unbroken(spreadText(values, format))
     : undefined;
 }
 

@@ -60,7 +60,7 @@ page("docs/results.md", (over, figure) => [
   ["a quarter to a half longer", over("threads", "csp", `${FULL}-unbatched`), 1.2, 1.55],
   ["costs both Rafts most of their throughput", RAFTS.flatMap((name) => [`${FULL}-unbatched`, `${FULL}-disk`, "raft/throughput-256-clients-delayed"].map((row) => figure(row, name) / figure(FULL, name))), 0, 0.5],
   ["both Rafts slow down", RAFTS.map((name) => figure("raft/throughput-4096-clients", name) / figure(FULL, name)), 0, 0.97],
-  ["the threads have the lower median latency", over("csp", "threads", ...LOADS.map((rate) => `load/commit-latency@rate=${rate}`)), 1, ANY],
+  ["the threads have the lower median latency", over("csp", "threads", ...[...LOADS, 500_000].map((rate) => `load/commit-latency@rate=${rate}`)), 1, ANY],
   ["tens of microseconds at most", RAFTS.flatMap((name) => LOADS.map((rate) => figure(`load/commit-latency@rate=${rate}`, name))), 0, 0.1],
   ["the p99 is about a millisecond or more", RAFTS.flatMap((name) => LOADS.map((rate) => figure(`load/commit-latency-p99@rate=${rate}`, name))), 0.5, ANY],
 ]);
@@ -128,7 +128,7 @@ page("docs/results-library.md", (over, _figure, node) => [
   ["Go takes three to nine times as long to start many goroutines", over("go-1", "ours-async", "channels/spawn"), 2.8, 9.5],
   ["Most of that gap closes", over("go-1", "ours-async", "channels/spawn-100").map((each) => (each - 1) / (Number(over("go-1", "ours-async", "channels/spawn")[0]) - 1)), 0, 0.25],
   ["our concurrency limit is faster than p-limit", over("p-limit", "ours", "everyday/limit"), 1.1, ANY],
-  ["we take up to twice as long", [...over("ours", "p-map", "everyday/map-small", "everyday/map-source"), ...from24(node, over("ours", "p-retry", "everyday/retry", "everyday/retry-context"))], 1.03, 2.1],
+  ["`map` and `retry` take up to twice as long", [...over("ours", "p-map", "everyday/map-small", "everyday/map-source"), ...from24(node, over("ours", "p-retry", "everyday/retry", "everyday/retry-context"))], 1.03, 2.1],
   ["we take several times as long", [...over("ours", "p-map", "everyday/map-signals"), ...from24(node, over("ours", "p-retry", "everyday/retry-signals"))], 2.5, 10],
   ["there we are over ten times as fast", over("p-retry", "ours", "everyday/retry", "everyday/retry-context").map((each) => (node < 24 ? each : Number.NaN)), 10, ANY],
   ["A batch of long jobs takes about as long", over("ours-pool", "piscina-pool", "everyday/jobs-long"), 1 / 1.15, 1.15],

@@ -3,8 +3,11 @@
 import { join } from "node:path";
 import { afterEach, describe, expect, it, vi } from "vitest";
 import { START } from "../../bench/presets.ts";
+import { languagesInWords } from "../../bench/report/headlines/sentences.ts";
 import { stylesCaption, stylesTable } from "../../bench/report/headlines/small-raft.ts";
 import { headlinesOf } from "../../bench/report/headlines.ts";
+import { withMedians } from "../../bench/report/medians.ts";
+import { readPublished } from "../../bench/report/published-runs.ts";
 import { renderDecided, renderSummary } from "../../src/tools/benchmark/report/summary.ts";
 import type { ResultSet } from "../../src/tools/benchmark/results.ts";
 import { withCurrentNames } from "../../src/tools/benchmark/saved-names.ts";
@@ -69,7 +72,9 @@ describe("the headlines", () => {
         { machine: { platform } },
       );
       expect(headlines).toEqual([
-        expect.stringContaining(`Published, not measured here: ${reference.headlines[1]}`),
+        expect.stringContaining(
+          `Published, not measured here: ${languagesInWords(withMedians(readPublished()))}`,
+        ),
         `For your own figure, install Go 1.19 or later: ${advice}`,
         "With 16 clients, channels run at 0.50x the speed of a lock in TypeScript.",
       ]);

@@ -116,7 +116,10 @@ describe("adding a run", () => {
     );
     await fc.assert(
       fc.property(fc.shuffledSubarray(runs, { minLength: runs.length }), (arrivals) => {
-        const history = arrivals.reduce<readonly PublishedRun[]>(withRun, []);
+        const history = arrivals.reduce<readonly PublishedRun[]>(
+          (all, run) => withRun(all, run),
+          [],
+        );
         expect(history.map(({ figures }) => figures)).toEqual(
           [2, 1e6, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15].map((ours) => ({ [ROW]: { ours } })),
         );
@@ -124,6 +127,17 @@ describe("adding a run", () => {
       }),
       { numRuns: 10 },
     );
+  });
+
+  it("labels a run between two releases as unreleased, and then with the next", async () => {
+    const found = { [ROW]: { ours: [1] } };
+    const first = withRun([], await runOf(0, "1.0.0", found));
+    const between = withRun(first, await runOf(1, "1.0.0", found), false);
+    const next = withRun(between, await runOf(2, "1.1.0", found));
+    expect([between, next].map((all) => all.map(({ release }) => release))).toEqual([
+      ["1.0.0", "unreleased"],
+      ["1.0.0", "1.1.0", "1.1.0"],
+    ]);
   });
 
   it("keeps the passes of one run, which share a start", async () => {
@@ -255,7 +269,7 @@ it("the method counts the runs of the row with the fewest, and names every set-u
   const pass = entry(0, ["a/x", "b/x"], { cpu: "Intel(R) Xeon(R) CPU @ 2GHz" });
   const history = [pass, pass, entry(1, ["a/x", "b/x"]), entry(2, ["b/x"], { node: "20.3.0" })];
   expect(RESULTS_PAGES["docs/results.md"]?.["method"]?.({ ...readPublished(), history })).toBe(
-    "Each range covers at least 2 runs from the last three releases, on Linux with Node 20 or 26 and 2 cores of an AMD EPYC or an Intel Xeon.",
+    "Each median covers at least 2 runs from the last three releases, on Linux with Node 20 or 26 and 2 cores of an AMD EPYC or an Intel Xeon.",
   );
 });
 

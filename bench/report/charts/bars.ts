@@ -11,6 +11,7 @@ import { rowChart } from "./rows.ts";
 /** In a ranking, a bar is cut off at this multiple of the median, since it would reduce the others to slivers. */
 const MAX_OF_MEDIAN = 6;
 const BREAK = { stroke: colour("paper"), strokeWidth: 16, strokeDasharray: "3 3" };
+const WHISKER = { y: "label", x1: "min", x2: "max", stroke: colour("ink"), strokeWidth: 1.5 };
 
 /** Draws the programs from the best to the worst. */
 export function rankedBarsChart(name: string, title: string, row: RowResult): Chart | undefined {
@@ -41,6 +42,7 @@ export function barsChart(
       label: program.title,
       mean: Math.min(mean, longest),
       isCut: mean > longest,
+      range: mean > longest ? undefined : rangeOf(program, longest),
       value: `${figureOf(row, program)}${program.isUneven ? ", uneven" : ""}`,
       colour: colourFor(program),
     };
@@ -48,10 +50,12 @@ export function barsChart(
   if (bars.length < 2) return undefined;
   const description = `${title}: ${bars.map(({ label, value }) => `${label} ${value}`).join(", ")}.`;
   const reading = `${better === "higher" ? "Longer" : "Shorter"} is ${isSpeed(unit) ? "faster" : "smaller"}`;
+  const ranges = bars.flatMap(({ label, range }) => (range ? { label, ...range } : []));
   const gap = { y: "label", x1: 0.85 * longest, x2: longest };
   const marks = [
     Plot.ruleY(bars, { y: "label", stroke: colour("line") }),
     Plot.ruleY(bars, { y: "label", x1: 0, x2: "mean", stroke: "colour", strokeWidth: 14 }),
+    ranges.length > 0 ? Plot.ruleY(ranges, WHISKER) : null,
     ...bars.flatMap((bar) => (bar.isCut ? Plot.ruleY([bar], { ...gap, ...BREAK }) : [])),
     Plot.ruleX([0], { stroke: colour("faint") }),
   ];
@@ -59,4 +63,12 @@ export function barsChart(
     rowChart(bars, width, withClock(reading, row), { x: { axis: null }, marks }),
   );
   return { name, title, description, ...drawn };
+}
+
+/** Returns the range of the published runs, if the figure is their median. */
+function rangeOf(
+  { summary, isMedianOfRuns }: ProgramResult,
+  longest: number,
+): { min: number; max: number } | undefined {
+  return summary && isMedianOfRuns && { min: summary.min, max: Math.min(summary.max, longest) };
 }

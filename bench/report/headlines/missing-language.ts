@@ -7,7 +7,8 @@ import { existsSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import { rowIn } from "../../../src/tools/benchmark/report/comparisons.ts";
 import type { Run } from "../../../src/tools/benchmark/results.ts";
-import { readReferenceRun } from "../reference-run.ts";
+import { withMedians } from "../medians.ts";
+import { readPublished } from "../published-runs.ts";
 import { causeInWords, languagesInWords, SMALL_RAFT } from "./sentences.ts";
 
 /** The download pages, by the program of the small Raft. */
@@ -38,7 +39,7 @@ export function languagesOrPublished(run: Run): readonly string[] {
     return outcome?.kind === "not installed" ? { language, what: outcome.what } : [];
   });
   if (missing.length === 0) return [languagesInWords(run)];
-  const published = readReferenceRun();
+  const published = withMedians(readPublished());
   const finding = [languagesInWords(published), causeInWords(published)].filter(Boolean).join(" ");
   const advice = missing.map(
     ({ language, what }) => `For your own figure, install ${what}: ${howToInstall(language, run)}`,

@@ -37,16 +37,17 @@ it.each([
 });
 
 it.each([
-  ["ratio small go python", "higher", "2.0x to 4.0x"],
-  ["times small go python", "higher", "2.0 to 4.0"],
-  ["ratio small go python", "lower", "0.25x to 0.50x"],
-  ["times small go python", "lower", "2.0 to 4.0"],
-  ["limit nodes go", "higher", "2,000 to 4,000"],
+  ["ratio small go python", "higher", "3.0x (2.0 to 4.0)"],
+  ["times small go python", "higher", "3.0 (2.0 to 4.0)"],
+  ["ratio small go python", "lower", "0.33x (0.25 to 0.50)"],
+  ["times small go python", "lower", "3.0 (2.0 to 4.0)"],
+  ["limit nodes go", "higher", "3,000 (2,000 to 4,000)"],
 ] as const)(
-  "fills {{%s}} with the range of all published runs, if %s is better",
+  "fills {{%s}} with the median and range of all published runs, if %s is better",
   async (placeholder, better, text) => {
     const { results } = (await factsWith([3_000], better)).pageData;
-    const history = [2_000, 4_000].map((go) => ({
+    const history = [2_000, 4_000, 3_000].map((go) => ({
+      startedAt: `${go}`,
       figures: {
         "small-raft/commit-throughput": { go, python: 1_000 },
         "scale/one-cluster": { go },
