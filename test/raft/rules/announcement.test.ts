@@ -17,6 +17,7 @@ import {
   appendFrom,
   bytes,
   drain,
+  heartbeatFrom,
   logOf,
   makeLeader,
   noop,
@@ -84,6 +85,9 @@ describe("an announcement", () => {
     // Entry 2 may have replaced the founders.
     const raft = startNode({ bootstrap: noConfiguration, options: { preVote: true } });
     receive(raft, appendFrom(2, 1, 1, { entries: [announcement], commit }), startMs);
+    drain(raft);
+    // The next term ends its vote for nobody.
+    receive(raft, heartbeatFrom(3, 1, 2), startMs);
     drain(raft);
     electionTimeout(raft, startMs + 10_000);
     expect(raft.role).toBe(role);
