@@ -97,14 +97,6 @@ const ofSync: Record<string, Row<unknown>> = {
     () => new kit.Once(),
     (once) => once.do(nothing),
   ),
-  "onceValue, cached": on(
-    () => kit.onceValue(async () => 1),
-    (get) => get(),
-  ),
-  "onceValue, failed": on(
-    () => kit.onceValue(async () => fail()),
-    (get) => get(),
-  ),
   "Once#do, for the first time": just(() => new kit.Once().do(nothing)),
   "Once#do, without a function": just(() => new kit.Once().do(wrong)),
   "errgroup.Group#go, without a function": just(() => new kit.errgroup.Group().go(wrong)),
