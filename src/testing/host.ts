@@ -70,15 +70,24 @@ const threads = isNode ? node?.getBuiltinModule("node:worker_threads") : undefin
 const CRYPTO_CALLS =
   "argon2 checkPrime decapsulate diffieHellman encapsulate generateKey generateKeyPair generatePrime hkdf pbkdf2 randomBytes randomFill randomInt scrypt sign verify";
 
+/** Returns the prototypes of the native compressors, through which both the streams and the one-shot calls work. */
+function compressors(zlib: typeof import("node:zlib")): (object | undefined)[] {
+  const { Gzip, BrotliCompress, BrotliDecompress, ZstdCompress, ZstdDecompress } = zlib;
+  return [Gzip, BrotliCompress, BrotliDecompress, ZstdCompress, ZstdDecompress].map((Engine) =>
+    attempt(() => {
+      const handle = Reflect.get(new Engine(), "_handle") as { close(): void };
+      handle.close();
+      return Object.getPrototypeOf(handle) as object;
+    }),
+  );
+}
+
 export function unlistedWork(): Unlisted[] {
   if (node === undefined || threads === undefined) return [];
   const crypto = node.getBuiltinModule("node:crypto");
   const subtle: object = Object.getPrototypeOf(crypto.subtle);
   const dns = node.getBuiltinModule("node:dns");
   const queries = Object.keys(dns).filter((name) => /^(resolve|reverse)/.test(name));
-  // The base class of all compression streams.
-  let zlib: object | null = node.getBuiltinModule("node:zlib").Gzip.prototype;
-  while (zlib !== null && !Object.hasOwn(zlib, "_transform")) zlib = Object.getPrototypeOf(zlib);
   return [
     {
       kind: "a socket",
@@ -106,7 +115,11 @@ export function unlistedWork(): Unlisted[] {
       .flatMap((on) => [on, on.Resolver.prototype])
       .map((on) => ({ kind: "DNS", on, names: queries })),
     { kind: "vm.measureMemory", on: node.getBuiltinModule("node:vm"), names: ["measureMemory"] },
-    { kind: "zlib", on: zlib ?? undefined, names: ["_transform"] },
+    ...compressors(node.getBuiltinModule("node:zlib")).map((on) => ({
+      kind: "zlib",
+      on,
+      names: ["write"],
+    })),
     {
       kind: "crypto",
       on: crypto,

@@ -11,7 +11,7 @@ import { promisify } from "node:util";
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 import { Worker } from "node:worker_threads";
-import { gzip } from "node:zlib";
+import { brotliCompress, gzip, zstdCompress } from "node:zlib";
 import { parseSync } from "oxc-parser";
 import { afterAll, describe, expect, it } from "vitest";
 import { sleep } from "../../src/index.ts";
@@ -33,6 +33,8 @@ const raced = (work: () => unknown) =>
 describe("real I/O", () => {
   it.each<[string, () => unknown]>([
     ["compression", () => new Promise((resolve) => gzip("text", resolve))],
+    ["Brotli", () => promisify(brotliCompress)("text")],
+    ["Zstandard", () => promisify(zstdCompress)("text")],
     ["a digest", () => crypto.subtle.digest("SHA-256", new Uint8Array(1))],
     ["random bytes", () => promisify(randomBytes)(8)],
     ["a prime", () => new Promise((resolve) => generatePrime(16, resolve))],
@@ -67,6 +69,7 @@ describe("real I/O", () => {
     ],
     ["a saved timer function", () => new Promise((resolve) => savedTimeout(resolve, 1))],
   ])("does not lose against a virtual timeout: %s", async (_, work) => {
+    await new Promise(savedImmediate); // or these runs would make a long loop, which keeps the wrappers
     const race = raced(work);
     await expect(race).rejects.toThrow(RealIOError);
     await expect(race).rejects.toThrow("external()");

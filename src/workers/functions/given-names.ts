@@ -31,7 +31,12 @@ function lentBy({ helper, code }: FoundSite): string[] {
   return helper === undefined ? (code.match(CALLED) ?? []) : wordsOf(withoutComments(helper));
 }
 
+/** A source is read with a character for each byte. */
+const asInSource = (name: string): string => String.fromCharCode(...new TextEncoder().encode(name));
+
 /** Reports whether `name`, or a word of it, is among `givenNames`. */
 export function isGiven(name: string, givenNames: readonly string[] | undefined): boolean {
-  return givenNames === undefined || wordsOf(name).some((word) => givenNames.includes(word));
+  return (
+    givenNames === undefined || wordsOf(asInSource(name)).some((word) => givenNames.includes(word))
+  );
 }

@@ -132,7 +132,7 @@ describe.each([8, 65_536, 65_537])("a view of a transferred buffer of %i bytes",
 });
 
 it("a small transferred buffer stays resizable", async () => {
-  const buffer = Reflect.construct(ArrayBuffer, [4, { maxByteLength: 16 }]) as ArrayBuffer;
+  const buffer = new ArrayBuffer(4, { maxByteLength: 16 });
   const back = await giveBack(transfer(new Uint8Array(buffer), [buffer]));
   expect(Reflect.get(back.buffer, "maxByteLength")).toBe(16);
 });
