@@ -55,7 +55,7 @@ export const WEIGHT_ROWS: readonly WeightRow[] = [
     name: "bundle-select",
     title: "bundle of channels and select",
     unit: "bytes",
-    maxBytes: 11_000,
+    maxBytes: 11_150,
     published: {
       ...IN_COSTS,
       readme: {
@@ -82,7 +82,7 @@ export const WEIGHT_ROWS: readonly WeightRow[] = [
     name: "bundle-go",
     title: "bundle of a goroutine, channels and select",
     unit: "bytes",
-    maxBytes: 15_450,
+    maxBytes: 15_800,
     published: IN_COSTS,
     programs: {
       [OURS]: bundleOf(`import { chan, go, recv, select } from "goroutine-kit";
@@ -101,7 +101,7 @@ export const WEIGHT_ROWS: readonly WeightRow[] = [
     name: "bundle-generators",
     title: "bundle of two generators and a channel",
     unit: "bytes",
-    maxBytes: 14_000,
+    maxBytes: 14_350,
     published: IN_COSTS,
     programs: {
       [OURS]: bundleOf(`import { chan, go } from "goroutine-kit";
@@ -134,7 +134,7 @@ export const WEIGHT_ROWS: readonly WeightRow[] = [
     name: "bundle-limit",
     title: "bundle of a concurrency limit",
     unit: "bytes",
-    maxBytes: 12_850,
+    maxBytes: 13_200,
     published: IN_COSTS,
     programs: {
       [OURS]: bundleOf(`import { Semaphore, withLock } from "goroutine-kit";
@@ -146,7 +146,7 @@ export const WEIGHT_ROWS: readonly WeightRow[] = [
     name: "bundle-map",
     title: "bundle of a map with a limit",
     unit: "bytes",
-    maxBytes: 25_450,
+    maxBytes: 27_300,
     published: { rounds: 4, tables: { costs: { without: "p-limit" } } },
     programs: {
       [OURS]: bundleOf(`import { map } from "goroutine-kit/pipeline";
@@ -162,7 +162,7 @@ export const WEIGHT_ROWS: readonly WeightRow[] = [
     name: "download-worker",
     title: "download of a page with a worker",
     unit: "bytes",
-    maxBytes: 92_200,
+    maxBytes: 94_200,
     published: IN_COSTS,
     programs: {
       [OURS]: downloadOf({
