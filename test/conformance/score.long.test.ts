@@ -13,7 +13,7 @@ const section: Section = {
 };
 
 function result(kind: string, changes: Partial<TestResult> = {}): TestResult {
-  const titles = [`Mutex in '${kind}' goroutines`, "TestMutex: lets in one at a time"];
+  const titles = [`Mutex in ${kind} goroutines`, "TestMutex: lets in one at a time"];
   return { file: "sync/mutex.test.ts", titles, passed: true, ...changes };
 }
 

@@ -35,9 +35,9 @@ function kindOf({ titles }: TestResult): RunKind | "other" {
   const text = titles.join(" ");
   if (/\bover SharedChan\b/.test(text))
     return /\bworker threads\b/.test(text) ? "threads" : "shared";
-  if (/\bmixed(, simulated)? goroutines\b|\ba mixture of both\b/.test(text)) return "mixture";
-  if (/\bgenerators?(, simulated)? goroutines\b/.test(text)) return "generator";
-  return /\basync(, simulated)? goroutines\b/.test(text) ? "async" : "other";
+  if (/(\(|\bin )mixed\b|\ba mixture of both\b/.test(text)) return "mixture";
+  if (/(\(|\bin )generators?\b|\bgenerator goroutines\b/.test(text)) return "generator";
+  return /(\(|\bin )async\b|\basync goroutines\b/.test(text) ? "async" : "other";
 }
 
 export function scoreSection(section: Section, results: readonly TestResult[]): Line[] {
