@@ -59,8 +59,6 @@ one of the expected rare states.
                     every node
   --style NAME      channels or locks: the style of the skeleton, or the only
                     one of the library's Rafts to test
-  --twin NAME       an alias of --style, in which csp means channels and threads
-                    means locks
   --out PATH        draw the failure of FILE as a timeline, in this .svg file or
                     in a new file in this folder
   --json            print the result as JSON

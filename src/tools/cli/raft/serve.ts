@@ -70,7 +70,6 @@ credentials. Otherwise all three TLS files and a token are required:
                           or 128 MiB, whichever comes first
   --style channels|locks  run the Raft with goroutines and channels (default),
                           or with threads and a lock
-  --twin csp|threads      an alias of --style
   --help                  print this text
 
 Each option can also be set in the environment, for example --data as RAFT_DATA.
