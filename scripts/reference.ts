@@ -34,9 +34,9 @@ const HELP = `usage: npm run reference -- [--only SUITE/ROW,...] [--from FILE,..
 
 Runs npm start -- --reference, and adds its figures to ${PUBLISHED_RUNS},
 which keeps the runs of the last three releases. A run with every row and
-program also becomes ${REFERENCE_RUN}, which has
-every sample. Then rewrites the figures in the README, the results and the paper. It
-takes about half an hour; use an idle machine.
+program also becomes ${REFERENCE_RUN}, which has every sample. Then
+rewrites the figures in the README, the results and the paper. It takes about
+half an hour; use an idle machine.
 
   --only  measure only these suites, groups or rows
   --from  add the results.json of such runs instead of measuring, or regenerate
