@@ -3,7 +3,11 @@
 import { main, mainThread, sleep, Thread } from "goroutine-kit/threading";
 import { ProcessPoolExecutor, portable } from "goroutine-kit/threading/os";
 
-const printSquare = portable(import.meta.url, (n: number) => console.log(String(n * n)));
+const printSquare = portable(import.meta.url, (n: number) => {
+  // Two writes at once must not keep the worker busy for good.
+  process.stdout.write(String(n * n));
+  process.stdout.write("\n");
+});
 
 main(() => {
   const pool = new ProcessPoolExecutor({ maxWorkers: 1 });
