@@ -12,11 +12,11 @@ import { textOf } from "./print.ts";
 const reasons: Map<Promise<unknown>, unknown> = new Map();
 
 export function watchRejections(): void {
-  self.addEventListener("unhandledrejection", (event) => {
+  self.onunhandledrejection = (event) => {
     event.preventDefault();
     reasons.set(event.promise, event.reason);
-  });
-  self.addEventListener("rejectionhandled", ({ promise }) => reasons.delete(promise));
+  };
+  self.onrejectionhandled = ({ promise }) => reasons.delete(promise);
 }
 
 /** Call it between the steps of a run. */
