@@ -19,7 +19,7 @@ export type Answer =
   | ({ readonly kind: "outcomes" } & Search)
   | { readonly kind: "refused"; readonly reason: string; readonly line?: number | undefined };
 
-/** How often the worker shows that a long program has not blocked it. */
+/** The interval at which the worker shows that a long program has not blocked it. */
 const HEARTBEAT_MS = 1000;
 
 async function carryOut({ source, seed, seeds }: WorkerRequest): Promise<void> {
