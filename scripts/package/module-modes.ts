@@ -35,6 +35,9 @@ function commonJsOf(program: string): string {
   return `${imports}\nexport async function program() {\n${program.slice(imports.length)}\n}\n`;
 }
 
+/** The types of Node 26 need a newer compiler than 5.4, so those get the types of an older Node. */
+export const OLD_NODE_TYPES = "@old-types/node@npm:@types/node@20";
+
 /** Writes the program and a configuration for each mode, and returns the commands that check it. */
 export async function compilers(
   compiler: string,
@@ -50,7 +53,11 @@ export async function compilers(
       ...module,
       target: "es2022",
       lib: ["es2022", "esnext.disposable", ...(node ? [] : ["dom", "dom.iterable"])],
-      typeRoots: [resolve("node_modules/@types")],
+      typeRoots: [
+        compiler.startsWith("typescript-5")
+          ? "../node_modules/@old-types"
+          : resolve("node_modules/@types"),
+      ],
       types: node ? ["node"] : [],
       strict: true,
       exactOptionalPropertyTypes: true,
