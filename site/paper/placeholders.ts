@@ -25,7 +25,7 @@ const FORMATS: Readonly<Record<string, Format>> = {
   ratio(facts, name, one, other) {
     const [row, ratio] = [facts.row(name), facts.ratio(name, one, other)];
     if (row === undefined || ratio === undefined) return undefined;
-    if ("verdict" in ratio) return unbroken(rangeText(row, ratio));
+    if ("verdict" in ratio) return rangeText(row, ratio).replace(/\(.*\)/, unbroken);
     const text = ratioText(ratio).replace(/\(.*\)/, unbroken);
     return verdictOf(ratio) === "noisy" ? `${text}, undecided` : text;
   },
@@ -93,7 +93,7 @@ function spreadOf(
   format: (value: number) => string,
 ): string | undefined {
   return values.length > 0 && values.every(Number.isFinite)
-    ? unbroken(spreadText(values, format))
+    ? spreadText(values, format).replace(/\(.*\)/, unbroken)
     : undefined;
 }
 
