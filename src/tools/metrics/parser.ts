@@ -109,11 +109,14 @@ function syntaxError(path: string, language: Language, root: Node): SourceSyntax
 
 /**
  * The first place that the grammar could not parse or had to complete. An error often spans everything that was open,
- * so an error inside it is more precise.
+ * so an error inside it is more precise. Without one, an error that runs on to the end of the file is blamed on its last part.
  */
 function firstFault(node: Node): Node {
   const inside = node.children.find((child) => child.hasError || child.isError || child.isMissing);
-  return inside === undefined ? node : firstFault(inside);
+  if (inside !== undefined) return firstFault(inside);
+  const isLast = node.endIndex >= (node.tree.rootNode.lastChild?.endIndex ?? 0);
+  const isUnclosed = isLast && node.endPosition.row > node.startPosition.row;
+  return (isUnclosed && node.lastChild) || node;
 }
 
 type OpenNode = SyntaxNode & { children: SyntaxNode[]; field: string | undefined };
