@@ -1,8 +1,8 @@
 /** Sets a run beside the published ranges, if it repeats published rows: a plain `npm run bench`, or the suite `libraries`. */
 
 import { comparisonBetween } from "../../src/tools/benchmark/report/comparisons.ts";
-import type { Findings } from "../../src/tools/benchmark/report/findings.ts";
-import type { Cell, Table } from "../../src/tools/benchmark/report/table.ts";
+import { type Findings, verdictText } from "../../src/tools/benchmark/report/findings.ts";
+import { type Cell, stacked, type Table } from "../../src/tools/benchmark/report/table.ts";
 import { tablesOf } from "../../src/tools/benchmark/report/tables.ts";
 import { isSpeed, listed, shownRatio, times } from "../../src/tools/benchmark/report/words.ts";
 import { packageVersion } from "../../src/tools/benchmark/results.ts";
@@ -30,23 +30,29 @@ export function besidePublished(
   const published = readPublished();
   const compared = lines.flatMap(([heading, label, id, one, other]) => {
     const row = findings.rows.find(({ name }) => id.endsWith(`/${name}`));
-    const { ratio, verdict } = comparisonBetween(row, one, other) ?? {};
+    const comparison = comparisonBetween(row, one, other);
     const range = rangeOf(published, id, one, other);
-    return row && ratio && range ? { heading, label, row, ratio, verdict, range } : [];
+    if (!row || !comparison?.ratio || !range) return [];
+    return {
+      heading,
+      label,
+      row,
+      ratio: comparison.ratio,
+      verdict: verdictText(row, comparison),
+      range,
+    };
   });
   const [main] = tablesOf(findings);
   if (main === undefined || compared.length === 0) return undefined;
   const at = main.head.length - 2;
-  const rows = main.rows.flatMap((cells) => {
-    const [label, match = ""] = cells as [Exclude<Cell, string>, Cell?];
+  const rows = main.rows.map((cells) => {
+    const [label] = cells as [Exclude<Cell, string>];
     const row = findings.metrics.find((metric) => metric.label === label.text)?.rows[0];
     const ratio = row?.comparisons.find((pair) => findings.hasLine(pair))?.ratio;
     const range = compared.find((each) => each.row === row)?.range;
     const [text = "", below] = row && ratio ? linesOf(shownRatio(row, ratio)) : [];
     const ends = row && range ? rangeText(row, range).replace(/.*\((.*) to (.*)\)/, "$1–$2") : "";
-    // The second line needs the headings of the first, but none of its text.
-    const blank = [{ ...label, text: "", short: "" }, match, ...new Array(at - 2).fill("")];
-    return [cells.toSpliced(at, 1, text, ends), ...(below ? [[...blank, below]] : [])];
+    return cells.toSpliced(at, 1, stacked(text, below), ends);
   });
   const isCurrent = findings.results.versions["goroutine-kit"] === packageVersion("goroutine-kit");
   return {
@@ -59,7 +65,7 @@ export function besidePublished(
         label,
         colour: "go",
         ratio,
-        isUndecided: verdict === "noisy",
+        verdict,
         published: range.mean,
       })),
   };

@@ -5,10 +5,14 @@ import { join } from "node:path";
 import { settingText } from "../../src/tools/benchmark/parameters.ts";
 import { sweepCharts } from "../../src/tools/benchmark/report/charts.ts";
 import { programsOf } from "../../src/tools/benchmark/report/comparisons.ts";
-import { type Findings, type Metric } from "../../src/tools/benchmark/report/findings.ts";
+import {
+  type Findings,
+  type Metric,
+  verdictText,
+} from "../../src/tools/benchmark/report/findings.ts";
 import { derivedSettings, originOf } from "../../src/tools/benchmark/report/origin.ts";
 import type { LineChart } from "../../src/tools/benchmark/report/presentation.ts";
-import { resultInWords } from "../../src/tools/benchmark/report/result.ts";
+import { resultInWords, verdictsInWords } from "../../src/tools/benchmark/report/result.ts";
 import { renderFailures, renderWarnings } from "../../src/tools/benchmark/report/summary.ts";
 import { layoutOf, type Table } from "../../src/tools/benchmark/report/table.ts";
 import { tablesOf } from "../../src/tools/benchmark/report/tables.ts";
@@ -21,9 +25,10 @@ import {
   withClock,
 } from "../../src/tools/benchmark/report/words.ts";
 import type { RowResult } from "../../src/tools/benchmark/results.ts";
+import { isPerOperation } from "../../src/tools/benchmark/row.ts";
 import { besidePublished } from "./beside-published.ts";
 import { barsChart } from "./charts/bars.ts";
-import { type Chart, standalone } from "./charts/draw.ts";
+import { type Chart, standalone, withSentences } from "./charts/draw.ts";
 import { colour } from "./charts/palette.ts";
 import { distinctColours } from "./charts/programs.ts";
 import { type Line, ratiosChart } from "./charts/ratios.ts";
@@ -44,7 +49,8 @@ import { toHtml } from "./document/html.ts";
 import { framed, inlinedAssets } from "./document/page.ts";
 import { reportSheet, wholeStyle } from "./style.ts";
 
-const DOTS = "A dot is a speed ratio, and its bar is the confidence interval.";
+const DOTS =
+  "A dot is a speed ratio, and its bar is the confidence interval. An undecided ratio is a diamond on a dashed line.";
 
 /** Without this, a reader of a plain run would take its finding to be about OS threads. */
 const ABOUT_THREADS = paragraph(
@@ -122,11 +128,14 @@ function suiteBlocks(findings: Findings, level: 2 | 3): readonly [Block, ...Bloc
       ...withLink(
         findings,
         `${DOTS} A ring is the median of the published runs.`,
-        ratiosChart(
-          "ratios",
-          `Speed of ${sides?.join(" relative to ")}`,
-          published?.dots ?? [],
-          sides,
+        withQuantityBelow(
+          ratiosChart(
+            "ratios",
+            `Speed of ${sides?.join(" relative to ")}`,
+            published?.dots ?? [],
+            sides,
+          ),
+          findings.metrics,
         ),
       ),
     ]),
@@ -200,8 +209,9 @@ function figureCharts(findings: Findings, metric: Metric): readonly Block[] {
   const bars = barsChart(slug(metric.name), metric.title, { ...first, programs }, (program) =>
     colour(colourOf(program)),
   );
+  const verdicts = verdictsInWords(findings, [first]);
   // The heading of the section is its title.
-  return withLink(findings, what, bars && { ...bars, title: "" });
+  return withLink(findings, what, bars && withSentences({ ...bars, title: "" }, verdicts));
 }
 
 function ratioChart(
@@ -216,7 +226,7 @@ function ratioChart(
       .filter(({ unit }) => isSpeed(unit))
       .flatMap((row) =>
         row.comparisons.flatMap((comparison): Line[] => {
-          const [{ ratio, verdict }, [one, other]] = [comparison, programsOf(row, comparison)];
+          const [{ ratio }, [one, other]] = [comparison, programsOf(row, comparison)];
           if (ratio === undefined || one === undefined || !findings.hasLine(comparison)) return [];
           const match = matches?.find(
             ({ pair }) => pair.one === one.name && pair.other === comparison.other,
@@ -234,12 +244,27 @@ function ratioChart(
               label: parts.filter(Boolean).join(", "),
               colour: colourOf(one),
               ratio,
-              isUndecided: verdict === "noisy",
+              verdict: verdictText(row, comparison),
             },
           ];
         }),
       ),
   );
   const chart = ratiosChart(name, `Speed of ${sides[0]} relative to ${sides[1]}`, lines);
-  return withLink(findings, DOTS, chart);
+  return withLink(findings, DOTS, withQuantityBelow(chart, metrics));
+}
+
+/** A ratio has no unit that could say that its times are per operation. */
+function withQuantityBelow(
+  chart: Chart | undefined,
+  metrics: readonly Metric[],
+): Chart | undefined {
+  const timed = metrics.flatMap(({ rows }) => rows).filter(({ unit }) => isSpeed(unit));
+  return (
+    chart &&
+    withSentences(
+      chart,
+      timed.every(isPerOperation) ? ["The ratios compare times per operation."] : [],
+    )
+  );
 }

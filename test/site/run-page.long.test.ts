@@ -39,7 +39,7 @@ describe("the first sentence", () => {
     [[0.5], "a.ts ran faster than b.ts, at 2.0x the speed."],
     [[1.25], "a.ts ran slower than b.ts, at 0.80x the speed."],
     [[1], "a.ts and b.ts were close."],
-    [[0.5, 1.5], "the run does not decide between a.ts and b.ts."],
+    [[0.5, 1.5], "the comparison of a.ts with b.ts is undecided."],
   ])("states the verdict on times of %j", async (yours, words) => {
     const { findings } = await syntheticRun(await ownFiles(["a.ts", "b.ts"]), costing({ yours }));
     expect(resultInWords(findings)).toBe(`By throughput (wall time), ${words}`);

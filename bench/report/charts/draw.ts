@@ -77,14 +77,29 @@ export function drawTwice(
   return { svg: drawAt(WIDE), narrowSvg: drawAt(NARROW) };
 }
 
-/** Extends a drawing by the lines of a footnote. */
-function withFootnote(svg: string, footnote: string): string {
+/** Writes sentences below both drawings of a chart, and adds them to its description. */
+export function withSentences(chart: Chart, sentences: readonly string[] = []): Chart {
+  if (sentences.length === 0) return chart;
+  const description = [chart.description, ...sentences].join(" ");
+  const extended = (svg: string): string =>
+    withLines(svg, sentences, "ink").replace(
+      / aria-label="[^"]*"/,
+      () => ` aria-label="${escapeHtml(printable(description))}"`,
+    );
+  const { svg, narrowSvg = svg } = chart;
+  return { ...chart, description, svg: extended(svg), narrowSvg: extended(narrowSvg) };
+}
+
+/** Extends a drawing by some texts, each of which starts a line. */
+function withLines(svg: string, sentences: readonly string[], fill: ColourName): string {
   const [, width, height] = / viewBox="0 0 ([\d.]+) ([\d.]+)"/.exec(svg) ?? [];
-  const lines = wrapLine(printable(footnote), Math.floor(Number(width) / CHARACTER_PX), "");
+  const lines = sentences.flatMap((text) =>
+    wrapLine(printable(text), Math.floor(Number(width) / CHARACTER_PX), ""),
+  );
   const yOf = (line: number): number => Number(height) + 1.25 * FONT_SIZE * (line + 1);
   const texts = lines.map(
     (line, i) =>
-      `<text x="${Number(width) / 2}" y="${yOf(i)}" fill="${colour("faint")}">${escapeHtml(line)}</text>`,
+      `<text x="${Number(width) / 2}" y="${yOf(i)}" fill="${colour(fill)}">${escapeHtml(line)}</text>`,
   );
   const taller = yOf(lines.length - 0.5);
   return svg
@@ -106,7 +121,7 @@ export function standalone(
   { svg, narrowSvg = svg }: Pick<Chart, "svg" | "narrowSvg">,
   footnote = "",
 ): string {
-  const drawing = footnote === "" ? narrowSvg : withFootnote(narrowSvg, footnote);
+  const drawing = footnote === "" ? narrowSvg : withLines(narrowSvg, [footnote], "faint");
   const [tag = ""] = /^<svg(?:"[^"]*"|[^">])*>/.exec(drawing) ?? [];
   const root = tag
     .replace(

@@ -1,7 +1,16 @@
-/** Paired ratios: for each compared pair, a dot at its ratio and a bar for its interval, against a line at 1. */
+/**
+ * Paired ratios: for each compared pair, a dot at its ratio and a bar for its interval, against a line at 1. An
+ * undecided ratio is a grey diamond on a dashed line instead, so that it cannot be taken for a win.
+ */
 
 import * as Plot from "@observablehq/plot";
-import { ratioText, times } from "../../../src/tools/benchmark/report/words.ts";
+import {
+  intervalOf,
+  NO_WINNER,
+  narrowInterval,
+  ratioText,
+  times,
+} from "../../../src/tools/benchmark/report/words.ts";
 import type { Ratio } from "../../../src/tools/benchmark/statistics.ts";
 import { verdictOf } from "../../../src/tools/benchmark/verdicts.ts";
 import { type Chart, drawTwice } from "./draw.ts";
@@ -14,11 +23,11 @@ export interface Line {
   readonly ratio: Ratio;
   /** Printed beside the bar. Default: the ratio with its interval. */
   readonly text?: string | undefined;
-  /** Default: by the usual verdict on the interval. */
-  readonly isUndecided?: boolean;
+  /** In words, such as "faster". By default, a line without a `text` has one only if the usual rule leaves it undecided. */
+  readonly verdict?: string;
   /** Consecutive lines with the same heading stand below it. */
   readonly heading?: string;
-  /** The published ratio, drawn as a ring. A table has the figures of such a line, so the chart prints none. */
+  /** The published ratio, drawn as a ring. A table has the figures of such a line, so the chart prints only its verdict. */
   readonly published?: number | undefined;
 }
 
@@ -30,17 +39,25 @@ export function ratiosChart(
   names?: readonly [one: string, other: string],
 ): Chart | undefined {
   if (lines.length === 0) return undefined;
-  const rows = lines.map(
-    ({ colour: own, ratio, isUndecided = verdictOf(ratio) === "noisy", ...line }) => ({
+  const rows = lines.map(({ colour: own, ratio, ...line }) => {
+    const { text, verdict = !text && verdictOf(ratio) === "noisy" ? NO_WINNER.noisy : "" } = line;
+    const isUndecided = verdict === NO_WINNER.noisy || verdict === NO_WINNER.floor;
+    // One line would leave a phone no room for the bars.
+    const below = verdict ? [narrowInterval(intervalOf(ratio)), ...verdict.split(" ")] : [];
+    return {
       ...ratio,
       ...line,
       key: [line.heading, line.label].filter(Boolean).join(": "),
       colour: colour(own),
-      value: line.text ?? `${ratioText(ratio)}${isUndecided ? ", undecided" : ""}`,
-      // A verdict would leave a phone no room for the bars.
-      brief: times(ratio.mean),
-    }),
-  );
+      isUndecided,
+      verdict,
+      value: text ?? [ratioText(ratio), verdict].filter(Boolean).join(", "),
+      brief: [times(ratio.mean), ...below].join("\n"),
+    };
+  });
+  const decided = rows.filter(({ isUndecided }) => !isUndecided);
+  const undecided = rows.filter(({ isUndecided }) => isUndecided);
+  const open = { y: "key", stroke: colour("faint"), strokeWidth: 1.5 };
   const description = `${title}: ${rows.map(({ key, value }) => `${key} ${value}`).join(", ")}.`;
   const rings = rows.flatMap(({ key, published: at }) => (at ? { key, low: at, high: at } : []));
   const scale = ratioScale([...rows, ...rings]);
@@ -48,7 +65,7 @@ export function ratiosChart(
     Plot.gridX(scale.ticks),
     Plot.axisX(scale.ticks, { text: tickText, label: null }),
     Plot.ruleX([1], { stroke: colour("ink") }),
-    Plot.ruleY(rows, {
+    Plot.ruleY(decided, {
       y: "key",
       x1: "low",
       x2: "high",
@@ -57,7 +74,11 @@ export function ratiosChart(
       strokeOpacity: 0.45,
       strokeLinecap: "round",
     }),
-    Plot.dot(rows, { y: "key", x: "mean", fill: "colour", r: 4 }),
+    Plot.dot(decided, { y: "key", x: "mean", fill: "colour", r: 4 }),
+    ...undecided.flatMap((row) => [
+      Plot.ruleY([row], { ...open, x1: "low", x2: "high", strokeDasharray: "3 3" }),
+      Plot.dot([row], { ...open, x: "mean", fill: colour("paper"), symbol: "diamond", r: 4 }),
+    ]),
     rings.length > 0 ? Plot.dot(rings, { y: "key", x: "low", stroke: colour("ink"), r: 6 }) : null,
   ];
   const [least = 1, most = 1] = scale.domain ?? [];
@@ -66,12 +87,14 @@ export function ratiosChart(
     : ["← slower", "faster →"];
   const reading = { at: Math.log(1 / least) / Math.log(most / least), sides };
   const drawn = drawTwice(description, (width, isNarrow) => {
-    const shown = rows.flatMap(({ heading, label, key, value, brief }, i): LabelledRow[] => [
-      ...(heading && heading !== rows[i - 1]?.heading
-        ? [{ label: heading, value: "", isHeading: true } as const]
-        : []),
-      { label, key, value: rings.length > 0 ? "" : isNarrow ? brief : value },
-    ]);
+    const shown = rows.flatMap(
+      ({ heading, label, key, value, brief, verdict }, i): LabelledRow[] => [
+        ...(heading && heading !== rows[i - 1]?.heading
+          ? [{ label: heading, value: "", isHeading: true } as const]
+          : []),
+        { label, key, value: rings.length > 0 ? verdict : isNarrow ? brief : value },
+      ],
+    );
     return rowChart(shown, width, reading, { x: scale, marks });
   });
   return { name, title, description, ...drawn };

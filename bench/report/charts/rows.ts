@@ -12,6 +12,7 @@ import { colour } from "./palette.ts";
 
 export interface LabelledRow {
   readonly label: string;
+  /** It may have several lines. */
   readonly value: string;
   /** Its position on the y axis, if the labels are not unique. */
   readonly key?: string;
@@ -43,13 +44,16 @@ export function rowChart(
   const columnPx = (texts: readonly string[]): number =>
     GAP_PX + CHARACTER_PX * Math.max(...texts.map(cellsOf));
   const marginLeft = columnPx(names.flat());
-  const marginRight = Math.max(
-    columnPx(rows.map(({ value }) => value)),
-    roomFor(reading, width - marginLeft),
-  );
-  const rowPx = 12 + LINE_PX * Math.max(...names.map(({ length }) => length));
-  const lines = typeof reading === "string" ? 1 : reading.sides[1].split("\n").length;
-  const marginBottom = (x.axis === null ? 24 : 44) + LINE_PX * (lines - 1);
+  const values = rows.map(({ value }) => value.split("\n"));
+  const marginRight = Math.max(columnPx(values.flat()), roomFor(reading, width - marginLeft));
+  const rowPx = 12 + LINE_PX * Math.max(...[...names, ...values].map(({ length }) => length));
+  // A single text is centred below the marks.
+  const readingCells = Math.floor((width - Math.abs(marginLeft - marginRight)) / CHARACTER_PX);
+  const lines =
+    typeof reading === "string"
+      ? reading.split("\n").flatMap((line) => wrapLine(printable(line), readingCells, ""))
+      : reading.sides[1].split("\n");
+  const marginBottom = (x.axis === null ? 24 : 44) + LINE_PX * (lines.length - 1);
   const side = { y: keyOf, lineHeight: 1.15, fill: colour("ink") } as const;
   const left = { ...side, frameAnchor: "left" } as const;
   const heading = { ...left, text: "label", textAnchor: "start", fontWeight: 600 } as const;
@@ -81,7 +85,7 @@ export function rowChart(
         .filter(({ isHeading }) => isHeading)
         .map((row) => Plot.text([row], { ...heading, dx: 4 - marginLeft })),
       typeof reading === "string"
-        ? Plot.text([printable(reading)], below)
+        ? Plot.text([lines.join("\n")], below)
         : reading.sides.map((text, i) =>
             Plot.text([text], {
               ...below,

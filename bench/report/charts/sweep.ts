@@ -6,12 +6,12 @@ import type {
   LineChart,
   Series,
 } from "../../../src/tools/benchmark/report/presentation.ts";
-import { amount } from "../../../src/tools/benchmark/report/words.ts";
+import { amount, NO_WINNER } from "../../../src/tools/benchmark/report/words.ts";
 import type { Value } from "../../../src/tools/benchmark/row.ts";
 import { cellsOf } from "../../../src/tools/cells.ts";
 import { printable } from "../../../src/tools/escape.ts";
 import { wrapLine } from "../../../src/tools/wrap.ts";
-import { CHARACTER_PX, type Chart, drawTwice } from "./draw.ts";
+import { CHARACTER_PX, type Chart, drawTwice, withSentences } from "./draw.ts";
 import { colour } from "./palette.ts";
 import { colourOf } from "./programs.ts";
 
@@ -31,7 +31,10 @@ const DASHES = ["none", "6 4", "1.5 3.5", "9 3 1.5 3"];
 const SYMBOLS = ["circle", "square", "triangle", "diamond", "star", "cross", "wye"] as const;
 
 /** Marks a point that has a note. Labels beside the points would overlap. */
-const RING = { r: 7.5, stroke: colour("ink"), strokeWidth: 1 };
+function ringOf(note: string): Plot.DotOptions {
+  const ring = { r: 7.5, stroke: colour("ink"), strokeWidth: 1 };
+  return note === NO_WINNER.noisy ? { ...ring, strokeDasharray: "2 2" } : ring;
+}
 
 interface Line extends Series {
   readonly style: { readonly stroke: string; readonly strokeDasharray: string };
@@ -97,7 +100,7 @@ export function sweepChart(chart: LineChart): Chart | undefined {
       ],
     };
   });
-  return { name, title, description, ...drawn };
+  return withSentences({ name, title, description, ...drawn }, chart.verdicts);
 }
 
 function textOn({ text, unit = "" }: ChartAxis, value: Value): string {
@@ -146,7 +149,7 @@ function headingOf(
   const notes = new Set(lines.flatMap(({ points }) => points.flatMap(({ note }) => note ?? [])));
   const keys = [
     ...lines,
-    ...[...notes].map((label) => ({ label, style: undefined, marker: RING })),
+    ...[...notes].map((label) => ({ label, style: undefined, marker: ringOf(label) })),
   ];
   const labels = keys.map(({ label }) =>
     wrapLine(printable(label), Math.floor((width - KEY_PX) / CHARACTER_PX), ""),
@@ -191,9 +194,8 @@ function pointMarks(
     Plot.ruleX(bars, { ...common, y1: "low", y2: "high", strokeOpacity: 0.7 }),
     Plot.dot(caps, { ...common, y: "y", symbol: dashOf(3.5) }),
     Plot.dot(points, { ...common, y: "y", ...marker }),
-    Plot.dot(
-      points.filter(({ note }) => note),
-      { x: "x", y: "y", dx, ...RING },
+    ...points.map((point) =>
+      point.note ? Plot.dot([point], { x: "x", y: "y", dx, ...ringOf(point.note) }) : null,
     ),
   ];
 }

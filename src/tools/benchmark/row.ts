@@ -16,6 +16,11 @@ export type RunLength = "quick" | "brief" | "full";
 /** `1/s` is operations per second; the empty unit is a plain number. */
 export type Unit = "ns" | "us" | "ms" | "s" | "B" | "1/s" | "";
 
+/** A row in nanoseconds holds the time of one operation. Latencies and totals must use a larger unit. */
+export function isPerOperation({ unit }: Pick<RowPlan, "unit">): boolean {
+  return unit === "ns";
+}
+
 /** A row before it is measured. */
 export interface RowPlan {
   /** The name for `--only`, in lower case with hyphens. */

@@ -25,7 +25,7 @@ describe("the block of a row", () => {
       { measured: { beside } },
     );
     expect(renderBlocks(results, wide)).toMatch(
-      /wall time.*\n +ours +100 ns +p99 70 µs\n +3\.0x .* go-1.*\n +460x .* python.*\n +go-1 +300 ns/,
+      /wall time per operation.*\n +ours +100 ns \(100 to 100\) +p99 70 µs\n +3\.0x .* go-1.*\n +460x .* python.*\n +go-1 +300 ns/,
     );
   });
 

@@ -12,7 +12,15 @@ import type { ProgramResult as MeasuredProgram, RowResult as Row } from "../resu
 import { measuredIn } from "../row.ts";
 import { floorOf } from "./comparisons.ts";
 import { hasUnevenMedian } from "./uneven.ts";
-import { amount, capitalized, clockInWords, digits, estimateOf, figureOf } from "./words.ts";
+import {
+  amount,
+  capitalized,
+  digits,
+  estimateOf,
+  figureInterval,
+  figureOf,
+  quantityInWords,
+} from "./words.ts";
 
 /** Longer lines are hard to read, even on a wide terminal. */
 export const MAX_CELLS = 100;
@@ -22,6 +30,7 @@ const UNEVEN_REMARK = "uneven: the median latency is far below the mean, and get
 interface Line {
   readonly label: string;
   readonly figure: string;
+  readonly interval?: string | undefined;
   /** The first stands beside the figure if there is room, the others below it. */
   readonly remarks: readonly string[];
 }
@@ -31,7 +40,9 @@ export function renderRow(row: Row, width: number): string {
   const lines = row.programs.flatMap((program) => lineOf(row, program));
   if (lines.length === 0) return "";
   const cells = Math.min(width, MAX_CELLS);
-  const starts = alignColumns(lines.map(({ label, figure }) => [label, figure]));
+  const starts = alignColumns(lines.map(({ label, figure }) => [label, figure])).map((start, i) =>
+    [start, lines[i]?.interval].filter(Boolean).join(" "),
+  );
   const startCells = Math.max(...starts.map(cellsOf));
   const text = lines.flatMap(({ remarks }, i) => {
     const start = padToCells(starts[i] ?? "", startCells);
@@ -45,10 +56,10 @@ export function renderRow(row: Row, width: number): string {
     .join("\n");
 }
 
-/** For example "Prime sieve, 200 primes found (CPU time, lower is better)". */
+/** For example "Prime sieve, 200 primes found (CPU time per operation, lower is better)". */
 function headingOf(row: Row): string {
   const size = sizeOf(row);
-  const how = [clockInWords(row), `${row.better} is better`].filter((part) => part !== "");
+  const how = [quantityInWords(row), `${row.better} is better`].filter((part) => part !== "");
   return `${capitalized(row.title)}${size === "" ? "" : `, ${size}`} (${how.join(", ")})`;
 }
 
@@ -78,7 +89,8 @@ function lineOf(row: Row, program: MeasuredProgram): readonly Line[] {
     floor > 0 ? `floor ${amount(floor, row.unit, 2)}` : "",
     ...comparisons,
   ].filter((remark) => remark !== "");
-  return [{ label, figure: figureOf(row, program), remarks }];
+  const interval = figureInterval(row, program)?.text;
+  return [{ label, figure: figureOf(row, program), interval, remarks }];
 }
 
 /** The additional times of a program, for example "median 610 µs, p99 1.2 ms". */

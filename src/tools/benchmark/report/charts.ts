@@ -4,9 +4,10 @@ import { type Parameter, settingsOf, settingText, valueIn, valuesIn } from "../p
 import type { ProgramResult, RowResult } from "../results.ts";
 import type { Value } from "../row.ts";
 import { intervalAround } from "../statistics.ts";
-import type { Findings, Metric } from "./findings.ts";
+import { type Findings, isUndecided, type Metric } from "./findings.ts";
 import type { LineChart, Series } from "./presentation.ts";
-import { slug } from "./words.ts";
+import { verdictsInWords } from "./result.ts";
+import { NO_WINNER, slug } from "./words.ts";
 
 /** With more lines, each combination of the other parameters gets its own chart. */
 const MAX_SERIES = 8;
@@ -32,22 +33,25 @@ export function sweepCharts(
     y: { label: `${better} is better`, unit },
   };
   const sorted = rows.toSorted((a, b) => Number(xOf(a)) - Number(xOf(b)) || 0);
-  return lineCharts(chart, sorted, others, (row, program) => ({
+  const placeOf = (row: RowResult, program: ProgramResult) => ({
     label: findings.nameOf(program),
     x: xOf(row),
+    ...(isUndecided(row, program) && { note: NO_WINNER.noisy }),
     ...(program.isUneven && { note: UNEVEN_NOTE }),
-  }));
+  });
+  return lineCharts(chart, sorted, others, placeOf, (own) => verdictsInWords(findings, own));
 }
 
 /**
  * Returns a line for each program and each combination of `others`. `placeOf` names a figure's line and its place on
- * it.
+ * it, and `verdictsOf` sums up the rows of one chart.
  */
 export function lineCharts(
   chart: Omit<LineChart, "series">,
   rows: readonly RowResult[],
   others: readonly Parameter[],
   placeOf: (row: RowResult, program: ProgramResult) => { label: string; x: Value; note?: string },
+  verdictsOf: (rows: readonly RowResult[]) => readonly string[] = () => [],
 ): readonly LineChart[] {
   const panels = new Map<string, Map<string, Series>>();
   for (const row of rows) {
@@ -71,11 +75,12 @@ export function lineCharts(
     [...lines.values()].map((series) => ({ ...series, label: within(series.label, panel) })),
   );
   if (merged.length <= MAX_SERIES && [...panels.values()].every(({ size }) => size <= 2))
-    return [{ ...chart, series: merged }];
+    return [{ ...chart, series: merged, verdicts: verdictsOf(rows) }];
   return [...panels].map(([panel, lines]) => ({
     ...chart,
     name: slug(within(chart.name, panel)),
     title: within(chart.title, panel),
     series: [...lines.values()],
+    verdicts: verdictsOf(rows.filter((row) => settingText(row.parameters, others) === panel)),
   }));
 }

@@ -8,8 +8,8 @@
 import { csvField } from "../../escape.ts";
 import { valueIn } from "../parameters.ts";
 import type { Comparison, ProgramResult, RowResult } from "../results.ts";
-import { clockOf, type Figure, type Value } from "../row.ts";
-import { intervalAround, sum, typical } from "../statistics.ts";
+import { clockOf, type Figure, isPerOperation, type Value } from "../row.ts";
+import { intervalAround, median, sum, typical } from "../statistics.ts";
 import { programsOf } from "./comparisons.ts";
 import { coresOf } from "./cores.ts";
 import { caveatsOf, type Findings, metricOf, verdictText } from "./findings.ts";
@@ -31,6 +31,8 @@ const LAST_COLUMNS = [
   "note",
   "command",
   "cores",
+  "per",
+  "work_size",
 ];
 
 type CsvRecord = Readonly<Record<string, Value | undefined>>;
@@ -93,29 +95,30 @@ function recordsOf(
   };
   const comparisons = row.comparisons.filter(({ one }) => one === program.name);
   const main = comparisons.find((comparison) => findings.hasLine(comparison));
+  const amounts = work.filter(({ what }) => what !== "operation");
+  const [size] = amounts;
   return [
     {
       metric,
       unit: csvUnit,
       ...(isSpeed(row.unit) && { clock: clockOf(row, program).replace("processor", "cpu") }),
       ...(outcome.kind === "measured" && estimateOf(outcome.samples.slice(0, summary?.rounds))),
+      ...(isPerOperation(row) && { per: "operation", work_size: size && median(size.samples) }),
       ...(main && comparisonRecord(findings, row, main)),
       ...(program.isUneven && {
         note: unevenInWords(program),
         status: statusOf(findings, program, UNEVEN),
       }),
     },
-    ...[...beside, ...work]
-      .filter(({ what }) => what !== "operation")
-      .flatMap((figure) => {
-        const style = csvFigures
-          ? csvFigures[figure.what]
-          : { metric: `${metric}-${slug(figure.what)}` };
-        if (style === undefined) return [];
-        const isUneven = figure.what === MEDIAN_LATENCY && hasUnevenMedian(program);
-        const record = figureRecord(figure, style, summary?.rounds);
-        return [isUneven ? { ...record, status: statusOf(findings, program, UNEVEN) } : record];
-      }),
+    ...[...beside, ...amounts].flatMap((figure) => {
+      const style = csvFigures
+        ? csvFigures[figure.what]
+        : { metric: `${metric}-${slug(figure.what)}` };
+      if (style === undefined) return [];
+      const isUneven = figure.what === MEDIAN_LATENCY && hasUnevenMedian(program);
+      const record = figureRecord(figure, style, summary?.rounds);
+      return [isUneven ? { ...record, status: statusOf(findings, program, UNEVEN) } : record];
+    }),
     ...(outcome.kind === "measured" && outcome.floor
       ? [{ metric: `${metric}-floor`, unit: csvUnit, clock: "wall", ...estimateOf(outcome.floor) }]
       : []),

@@ -9,12 +9,21 @@ import { programsOf, rejudged, rivalIn, unequalWorkIn } from "./comparisons.ts";
 import { coresInWords } from "./cores.ts";
 import type { Caveat, MetricStyle, Presentation } from "./presentation.ts";
 import { rowOfMeans, UNEVEN, unevenInWords, withUnevenMarked } from "./uneven.ts";
-import { capitalized, comparatives, isSpeed, NO_WINNER, shortTitle, withClock } from "./words.ts";
+import {
+  capitalized,
+  comparatives,
+  figureInterval,
+  isSpeed,
+  NO_WINNER,
+  shortTitle,
+  withClock,
+  withQuantity,
+} from "./words.ts";
 
 /** The rows that measure one quantity, without those that repeat a measurement. */
 export interface Metric extends MetricStyle {
   readonly name: string;
-  /** The title with its clock, and a form of it for a narrow terminal. */
+  /** The title with its clock and any "per operation", and a form of it for a narrow terminal. */
   readonly label: string;
   readonly shortLabel: string;
   /** The swept parameters on which it depends. */
@@ -76,7 +85,7 @@ export class Findings {
     return {
       ...style,
       title,
-      label: withClock(title, first),
+      label: withQuantity(title, first),
       // A latency is always wall time, so only a rate is ambiguous without its clock.
       shortLabel: first.unit === "1/s" ? withClock(short, first).replace(/ time\)$/, ")") : short,
       name,
@@ -112,7 +121,7 @@ export class Findings {
     return [this.ratioLegend, caveat, ...metrics].filter(Boolean).join(" ");
   }
 
-  /** Explains the ratio, the interval and the verdicts. */
+  /** Explains the ratio, the intervals and the verdicts. */
   get ratioLegend(): string {
     const [one, other] = this.sideBySide?.sides ?? ["a program", "the other"];
     const compared = this.hasUsualReport
@@ -120,7 +129,11 @@ export class Findings {
       : [];
     const rivals = compared.flatMap((row) => row.comparisons.map((pair) => rivalIn(row, pair)));
     const rival = rivals.find((each) => each !== "peer") ?? rivals[0];
+    const hasIntervals = this.rows.some((row) =>
+      row.programs.some((each) => figureInterval(row, each)),
+    );
     return [
+      hasIntervals && "A time per operation is followed by its 95% confidence interval.",
       compared.some(({ unit }) => isSpeed(unit)) &&
         `The ratio is the speed of ${one} relative to ${other}: above 1x is faster.`,
       compared.some(({ unit }) => !isSpeed(unit)) &&
@@ -285,6 +298,13 @@ export const SAVED_RUN = "saved run";
 
 export function metricOf({ metric, name }: Pick<RowPlan, "metric" | "name">): string {
   return metric ?? name;
+}
+
+/** True if a program is on either side of an undecided comparison. */
+export function isUndecided({ comparisons }: RowResult, { name }: ProgramResult): boolean {
+  return comparisons.some(
+    ({ verdict, one, other }) => verdict === "noisy" && [one, other].includes(name),
+  );
 }
 
 /** For example "faster", "larger" or "undecided". */

@@ -94,6 +94,8 @@ export interface LineChart {
   /** Draws steps without markers, for a cumulative distribution whose `y` runs from 0 to 1. */
   readonly isCumulative?: true;
   readonly series: readonly Series[];
+  /** Sentences that are drawn below the chart. */
+  readonly verdicts?: readonly string[];
 }
 
 /** A numeric axis is to scale, and logarithmic if its values span more than a factor of 20. */

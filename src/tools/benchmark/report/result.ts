@@ -1,5 +1,5 @@
 /**
- * The result of a suite in one sentence, which opens the page of a run.
+ * The result of a suite in words: the sentence that opens the page of a run, and the verdicts below its charts.
  *
  * Invariant: the sentence claims only what the table shows, and names a winner only where the table has one.
  */
@@ -7,19 +7,36 @@
 import { settingText } from "../parameters.ts";
 import type { Comparison, ProgramResult, RowResult } from "../results.ts";
 import { programsOf } from "./comparisons.ts";
-import { type Findings, type Metric } from "./findings.ts";
-import { comparatives, figureOf, isSpeed, shortTitle, shownRatio, times } from "./words.ts";
+import { type Findings, type Metric, verdictText } from "./findings.ts";
+import {
+  comparatives,
+  figureOf,
+  isClockTitle,
+  isSpeed,
+  listed,
+  shortTitle,
+  shownRatio,
+  times,
+  withClock,
+} from "./words.ts";
 
 /** The most comparisons in the sentence. It refers to the table for the rest. */
 const MAX_PAIRS = 3;
 
-/** Returns the suite's own finding. By default, describes the first metric that has a comparison, or else a figure. */
+/**
+ * Returns the suite's own finding. By default, describes the first metric that has a comparison, or else a figure. Metrics
+ * that are named after their clocks time the same runs and may disagree, so each of them gets a sentence.
+ */
 export function resultInWords(findings: Findings): string {
   if (findings.results.runLength === "quick")
     return "A quick run only checks answers, and has no winner.";
+  const clocks = findings.metrics.filter(({ title, rows }) =>
+    isClockTitle(title, rows[0] as RowResult),
+  );
   const sentences = [
     findings.hasFigures &&
       findings.presentation.summaryOf?.(findings.rows, findings.results.machine)?.finding,
+    clocks.flatMap((metric) => comparisonsInWords(findings, metric) || []).join(" "),
     ...findings.metrics.map((metric) => comparisonsInWords(findings, metric)),
     ...findings.metrics.map((metric) => figuresInWords(findings, metric)),
   ];
@@ -29,23 +46,49 @@ export function resultInWords(findings: Findings): string {
 /** The comparisons of two named programs, one for each setting. */
 type Tally = { readonly one: string; readonly other: string; readonly comparisons: Comparison[] };
 
-function comparisonsInWords(findings: Findings, { label, rows }: Metric): string {
+function talliesOf(findings: Findings, rows: readonly RowResult[]): readonly Tally[] {
   const pairs = new Map<string, Tally>();
   for (const row of rows)
     for (const comparison of row.comparisons) {
-      if (!comparison.ratio || !findings.hasLine(comparison)) continue;
+      if (!findings.hasLine(comparison)) continue;
       const names = programsOf(row, comparison).map((each) => nameIn(findings, row, each));
       const [[one = "", other = ""], key] = [names, JSON.stringify(names)];
       const tally = pairs.get(key) ?? { one, other, comparisons: [] };
       tally.comparisons.push(comparison);
       pairs.set(key, tally);
     }
-  if (pairs.size === 0) return "";
+  return [...pairs.values()];
+}
+
+/** Returns the verdicts of a chart's rows, such as "A against B and C: faster in 2 of 3 settings, undecided in 1." */
+export function verdictsInWords(findings: Findings, rows: readonly RowResult[]): readonly string[] {
+  const lines = talliesOf(findings, rows).map(({ one, other, comparisons }) => {
+    const kinds = Map.groupBy(comparisons, (each) => verdictText(rows[0] as RowResult, each));
+    const counts = [...kinds].map(([kind, { length }], i) => {
+      if (length === rows.length) return length === 1 ? kind : `${kind} in every setting`;
+      return `${kind} in ${length}${i === 0 ? ` of ${rows.length} settings` : ""}`;
+    });
+    return { one, other, verdict: counts.join(", ") };
+  });
+  const groups = Map.groupBy(lines, ({ one, verdict }) => JSON.stringify([one, verdict]));
+  return [...groups.values()].map(
+    (group) =>
+      `${group[0]?.one} against ${listed(group.map(({ other }) => other))}: ${group[0]?.verdict}.`,
+  );
+}
+
+function comparisonsInWords(findings: Findings, { title, rows }: Metric): string {
+  const pairs = talliesOf(findings, rows).filter(({ comparisons }) =>
+    comparisons.some(({ ratio }) => ratio),
+  );
+  if (pairs.length === 0) return "";
   const inWords = rows.length === 1 ? verdictInWords : tallyInWords;
-  const clauses = [...pairs.values()].slice(0, MAX_PAIRS).map((tally) => inWords(rows, tally));
-  const rest = pairs.size - clauses.length;
+  const clauses = pairs.slice(0, MAX_PAIRS).map((tally) => inWords(rows, tally));
+  const rest = pairs.length - clauses.length;
   if (rest > 0) clauses.push(`the table has ${rest} more comparison${rest === 1 ? "" : "s"}`);
-  const metric = label.replace(/^[A-Z](?=[a-z])/, (letter) => letter.toLowerCase());
+  const metric = withClock(title, rows[0] as RowResult).replace(/^[A-Z](?=[a-z])/, (letter) =>
+    letter.toLowerCase(),
+  );
   return `By ${metric}, ${clauses.join("; ")}.`;
 }
 
@@ -68,7 +111,7 @@ function verdictInWords(rows: readonly RowResult[], { one, other, comparisons }:
   if (verdict === "same") return `there was no difference between ${one} and ${other}`;
   if (verdict === "close") return `${one} and ${other} were close`;
   if (ratio === undefined || (verdict !== "better" && verdict !== "worse"))
-    return `the run does not decide between ${one} and ${other}`;
+    return `the comparison of ${one} with ${other} is undecided`;
   const words = wordsFor(row);
   return `${one} ${words.verb} ${words[verdict]} than ${other}, at ${times(shownRatio(row, ratio).mean)} the ${words.quantity}`;
 }

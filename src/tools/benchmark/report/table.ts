@@ -6,7 +6,7 @@
 import { alignColumns, cellsOf } from "../../cells.ts";
 import { printable } from "../../escape.ts";
 import { wrapLine } from "../../wrap.ts";
-import { capitalized } from "./words.ts";
+import { capitalized, narrowInterval } from "./words.ts";
 
 export type Cell = string | Label;
 
@@ -17,6 +17,14 @@ interface Label {
   /** The label in a narrow terminal, and a heading for its row there. */
   readonly short?: string;
   readonly shortHeading?: string | undefined;
+  /** In a narrow terminal, the rest of the text, which gets a line of its own below `short`. */
+  readonly below?: string;
+}
+
+/** Returns the cell of a figure and its interval, which take two lines in a narrow terminal. */
+export function stacked(figure: string, interval: string | undefined): Cell {
+  const text = `${figure} ${interval}`;
+  return interval ? { text, phrase: text, short: figure, below: narrowInterval(interval) } : figure;
 }
 
 export interface Table {
@@ -58,7 +66,9 @@ export function layoutOf(table: Table, folded: readonly number[] = [], isNarrow 
       ...kept.map((i) => isNarrow && typeof row[i] === "object" && row[i].shortHeading),
     ];
     const title = headingOf(phrases.filter(Boolean).join(", "));
-    sections.set(title, [...(sections.get(title) ?? []), kept.map((i) => read(row[i], "text"))]);
+    const below = kept.map((i) => (isNarrow && typeof row[i] === "object" && row[i].below) || "");
+    const lines = [kept.map((i) => read(row[i], "text")), ...(below.some(Boolean) ? [below] : [])];
+    sections.set(title, [...(sections.get(title) ?? []), ...lines]);
   }
   const rows = [...sections.values()].flat();
   const isText = kept.map((_, i) =>

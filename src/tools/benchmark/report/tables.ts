@@ -2,17 +2,18 @@
 
 import { type Parameter, settingText, valueIn } from "../parameters.ts";
 import type { Comparison, ProgramResult, RowResult } from "../results.ts";
-import { type Pair, type Setting, type SideBySide, samplesBeside } from "../row.ts";
+import { isPerOperation, type Pair, type Setting, type SideBySide, samplesBeside } from "../row.ts";
 import { sum } from "../statistics.ts";
 import { BYTES, LEADER_CHANGES, MESSAGES } from "../work.ts";
 import { floorOf, programsOf } from "./comparisons.ts";
 import { type Findings, type Metric, reasonForNoRatio, verdictText } from "./findings.ts";
-import type { Cell, Table } from "./table.ts";
+import { type Cell, stacked, type Table } from "./table.ts";
 import { UNEVEN } from "./uneven.ts";
 import {
   amount,
   capitalized,
   estimateOf,
+  figureInterval,
   figureOf,
   isSpeed,
   ratioText,
@@ -48,8 +49,9 @@ function settingCells({ swept }: Findings, { axes }: Metric, row: RowResult): re
   return swept.map((each) => (axes.includes(each) ? cellOf(row.parameters, each) : ""));
 }
 
-function figureCell(row: RowResult, program: ProgramResult | undefined): string {
-  if (program?.summary !== undefined) return figureOf(row, program);
+function figureCell(row: RowResult, program: ProgramResult | undefined): Cell {
+  if (program?.summary !== undefined)
+    return stacked(figureOf(row, program), figureInterval(row, program)?.text);
   return program?.outcome.kind === "failed" ? "FAILED" : "n/a";
 }
 
@@ -106,7 +108,10 @@ function listTable(findings: Findings): Table {
 function pairedTable(findings: Findings, { sides, verdicts, matches }: SideBySide): Table {
   const { swept, metrics, rows, presentation } = findings;
   const mainHeading = rows.some(({ isExtra }) => isExtra) ? presentation.mainHeading : undefined;
-  const linesOf = (metric: Metric, cellsOf: typeof leaderChanges): readonly (readonly Cell[])[] =>
+  const linesOf = (
+    metric: Metric,
+    cellsOf: (row: RowResult, pair: Pair) => readonly Cell[] | undefined,
+  ): readonly (readonly Cell[])[] =>
     [...new Set(matches.map(({ label }) => label))].flatMap((label) =>
       metric.rows.flatMap((row) => {
         // One program may be in several matches, each with the rival of another row.
@@ -127,7 +132,9 @@ function pairedTable(findings: Findings, { sides, verdicts, matches }: SideBySid
                   text: metric.label,
                   phrase: metric.label,
                   short: metric.shortLabel,
-                  shortHeading: metric.narrow?.heading ?? mainHeading,
+                  shortHeading: isPerOperation(row)
+                    ? "time per operation"
+                    : (metric.narrow?.heading ?? mainHeading),
                 },
                 label,
                 ...settingCells(findings, metric, row),
@@ -137,7 +144,7 @@ function pairedTable(findings: Findings, { sides, verdicts, matches }: SideBySid
           : [];
       }),
     );
-  const figures = (row: RowResult, pair: Pair): readonly string[] => {
+  const figures = (row: RowResult, pair: Pair): readonly Cell[] => {
     const caveat = reasonForNoRatio(findings.presentation, row, pair);
     const comparison = row.comparisons.find(
       ({ one, other }) => one === pair.one && other === pair.other,

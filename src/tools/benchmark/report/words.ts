@@ -6,13 +6,14 @@
  */
 
 import type { ProgramResult, RowResult } from "../results.ts";
-import { clockOf, type ProgramPlan, type RowPlan, type Unit } from "../row.ts";
+import { clockOf, isPerOperation, type ProgramPlan, type RowPlan, type Unit } from "../row.ts";
 import { intervalAround, inverseOf, type Ratio, typical } from "../statistics.ts";
 import { type Verdict, verdictOf } from "../verdicts.ts";
 import { IN_FLIGHT, type WorkDifference } from "../work.ts";
 
 /** An interval whose ends are further apart than this factor says nothing, and is usually not printed. */
 const WIDEST_INTERVAL = 20;
+const TOO_WIDE = "(interval too wide)";
 
 /** The names of the verdicts that have no winner. */
 export const NO_WINNER = {
@@ -56,8 +57,8 @@ export function ratioText(ratio: Ratio, widest = WIDEST_INTERVAL): string {
 }
 
 /** For example "(0.95 to 1.08)". */
-function intervalOf(ratio: Ratio, widest = WIDEST_INTERVAL): string {
-  if (ratio.high / ratio.low >= widest) return "(interval too wide)";
+export function intervalOf(ratio: Ratio, widest = WIDEST_INTERVAL): string {
+  if (ratio.high / ratio.low >= widest) return TOO_WIDE;
   const text = formatOf(ratio);
   return `(${text(ratio.low)} to ${text(ratio.high)})`;
 }
@@ -197,6 +198,29 @@ export function figureOf(
     : estimateOf(program.outcome.samples.slice(0, rounds), unit);
 }
 
+/**
+ * Returns the 95% confidence interval of a time per operation. Its text is in the unit of the figure: "446 ns" is
+ * followed by "(155 to 1,280)". Undefined for any other figure, and for a single round.
+ */
+export function figureInterval(
+  row: Pick<RowResult, "unit" | "comparisons">,
+  program: ProgramResult | undefined,
+): { readonly low: number; readonly high: number; readonly text: string } | undefined {
+  if (!isPerOperation(row) || program?.outcome.kind !== "measured") return undefined;
+  const interval = intervalAround(program.outcome.samples.slice(0, program.summary?.rounds));
+  if (interval === undefined) return undefined;
+  const { low, high } = interval;
+  const figure = figureOf(row, program);
+  const { from = 1 } = TIME.find(({ suffix }) => figure.endsWith(suffix)) ?? {};
+  const ends = [low, high].map((end) => digits(Number((end / from).toPrecision(3))));
+  return { low, high, text: high / low >= WIDEST_INTERVAL ? TOO_WIDE : `(${ends.join(" to ")})` };
+}
+
+/** Shortens an interval for a narrow column: "0.95–1.60" for "(0.95 to 1.60)". */
+export function narrowInterval(text: string): string {
+  return text === TOO_WIDE ? "too wide" : text.replace(/[()]/g, "").replace(" to ", "–");
+}
+
 /** Three significant digits, or four from 1,000 on, with thousands separators: 0.123, 1.23, 123, 4,096. */
 export function digits(value: number): string {
   return value.toLocaleString("en-US", {
@@ -213,7 +237,26 @@ export function clockInWords(row: RowResult): string {
   return clocks.has("processor") ? "CPU time" : "wall time";
 }
 
+/** Says what a row's figures are, such as "CPU time per operation"; empty if they are neither times nor rates. */
+export function quantityInWords(row: RowResult): string {
+  const clock = clockInWords(row);
+  if (!isPerOperation(row)) return clock;
+  return `${clock}${clock.includes(",") ? "," : ""} per operation`;
+}
+
+/** True for a title such as "Wall time", which only names the row's clock. */
+export function isClockTitle(title: string, row: RowResult): boolean {
+  return title === capitalized(clockInWords(row));
+}
+
 /** For example "Throughput (CPU time)". */
 export function withClock(label: string, row: RowResult): string {
-  return isSpeed(row.unit) ? `${label} (${clockInWords(row)})` : label;
+  return isSpeed(row.unit) && !isClockTitle(label, row) ? `${label} (${clockInWords(row)})` : label;
+}
+
+/** For example "Ping-pong (CPU time per operation)". */
+export function withQuantity(label: string, row: RowResult): string {
+  if (!isSpeed(row.unit)) return label;
+  const quantity = quantityInWords(row);
+  return isClockTitle(label, row) ? capitalized(quantity) : `${label} (${quantity})`;
 }
