@@ -12,6 +12,9 @@ const commits =
     const { newNode } = await import("goroutine-kit/raft/csp");
     const { MemoryDisk, MemoryStorage } = await import("goroutine-kit/raft/storage");
     const network = new (await import("goroutine-kit/raft/transport")).MemoryNetwork();
+    // The nodes' time stops once node 1 leads. Otherwise, a pause of a busy machine would make it step down.
+    let stopMs = Number.POSITIVE_INFINITY;
+    const clock = { now: () => Math.min(performance.now(), stopMs), lastsMs: (ms: number) => ms };
     const nodes = IDS.map((id) => {
       let count = 0;
       return newNode({
@@ -22,12 +25,14 @@ const commits =
         stateMachine: { apply: () => count++, capture: () => () => new Uint8Array(), restore() {} },
         electionTimeoutMs: id === 1 ? 100 : 10_000, // so node 1 leads
         heartbeatMs: 25,
+        clock,
         sharesCommands,
       });
     });
     await Promise.all(nodes.map((node) => node.start()));
     const [leader] = nodes as [(typeof nodes)[number]];
     await leader.applied(1);
+    stopMs = performance.now();
     const command = new Uint8Array(16);
     let sum = 0;
     const client = async () => {
