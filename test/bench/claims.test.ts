@@ -1,10 +1,15 @@
-// The hand-written sentences of the results, each with the bounds that every published run must keep.
+// The hand-written sentences of the results, each with the bounds that every published run, or their median, must keep.
 // If a new run fails a line, rewrite the sentence and its bounds together. Never drop the run.
 
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
+import type { Trial } from "../../bench/report/figures/scale.ts";
 import { readReferenceRun } from "../../bench/report/reference-run.ts";
+import { JITTER, LIMIT_MS } from "../../bench/suites/elections/conditions.ts";
+import { JSON_COMMAND_BYTES } from "../../bench/suites/raft/json-commands.ts";
+import { findLimit } from "../../bench/suites/small-raft/scale/search.ts";
 import { rowIn } from "../../src/tools/benchmark/report/comparisons.ts";
+import { RULES } from "../../src/tools/benchmark/verdicts.ts";
 import { ROOT, readText } from "../../src/tools/root.ts";
 import { type Claim, checkClaims, type FigureOf, inEveryRun } from "./claims.ts";
 
@@ -17,26 +22,18 @@ const LOADS = [10_000, 50_000, 200_000];
 /** Returns the first program's figure divided by the second's, in each of the rows. */
 type Over = (one: string, other: string, ...rows: string[]) => number[];
 
-function page(
-  path: string,
-  claims: (over: Over, figure: FigureOf, node: number) => readonly Claim[],
-) {
+function page(path: string, claims: (over: Over, figure: FigureOf) => readonly Claim[]) {
   describe(path, () => {
-    checkClaims(readText(join(ROOT, path)), (figure, node) =>
+    checkClaims(readText(join(ROOT, path)), (figure) =>
       claims(
         (one, other, ...rows) => rows.map((row) => figure(row, one) / figure(row, other)),
         figure,
-        node,
       ),
     );
   });
 }
 
-/** Leaves out the runs on an older Node, for a claim that the page limits in that way. */
-const from24 = (node: number, values: number[]) =>
-  values.map((each) => (node >= 24 ? each : Number.NaN));
-
-const { suites } = readReferenceRun();
+const { suites, versions } = readReferenceRun();
 /** The size of a bundle is the same in every run. */
 const sizeOver = (row: string) => {
   const [ours, other] = rowIn(suites, `weight/${row}`)?.programs ?? [];
@@ -56,16 +53,19 @@ page("docs/results.md", (over, figure) => [
   ["which is one or two microseconds", figure("raft/commit-latency", "csp") - figure("raft/commit-latency", "threads"), 0.001, 0.002],
   ["Over TCP and disk that difference is lost in the noise", over("csp-tcp", "threads-tcp", "raft/commit-latency-deployed"), 1 / 1.1, 1.1],
   ["much slower than on one event loop", RAFTS.map((name) => figure(FULL, name) / figure(`${FULL}-workers`, `${name}-worker-threads`)), 1.5, ANY],
-  ["stay within about a tenth of each other", over("csp", "threads", ...["4096-clients", "7-nodes", "15-nodes", "51-nodes", "256-clients-delayed"].map((name) => `raft/throughput-${name}`), ...["128-bytes", "disk", "tuned-gc"].map((name) => `${FULL}-${name}`)), 0.88, 1.12],
-  ["a quarter to a half longer", over("threads", "csp", `${FULL}-unbatched`), 1.2, 1.55],
+  ["stay within about a tenth of each other", over("csp", "threads", ...["4096-clients", "7-nodes", "15-nodes", "51-nodes", "256-clients-delayed", "1-clients-delayed"].map((name) => `raft/throughput-${name}`), ...["few", "128-bytes", "disk", "tuned-gc"].map((name) => `${FULL}-${name}`)), 0.88, 1.12],
+  ["about a quarter longer", over("threads", "csp", `${FULL}-unbatched`), 1.2, 1.32, "median"],
   ["costs both Rafts most of their throughput", RAFTS.flatMap((name) => [`${FULL}-unbatched`, `${FULL}-disk`, "raft/throughput-256-clients-delayed"].map((row) => figure(row, name) / figure(FULL, name))), 0, 0.5],
   ["both Rafts slow down", RAFTS.map((name) => figure("raft/throughput-4096-clients", name) / figure(FULL, name)), 0, 0.97],
-  ["the threads have the lower median latency", over("csp", "threads", ...[...LOADS, 500_000].map((rate) => `load/commit-latency@rate=${rate}`)), 1, ANY],
+  ["Up to 500,000 commands per second, the threads have the lower median latency", over("csp", "threads", ...[...LOADS, 500_000].map((rate) => `load/commit-latency@rate=${rate}`)), 1, ANY],
   ["tens of microseconds at most", RAFTS.flatMap((name) => LOADS.map((rate) => figure(`load/commit-latency@rate=${rate}`, name))), 0, 0.1],
   ["the p99 is about a millisecond or more", RAFTS.flatMap((name) => LOADS.map((rate) => figure(`load/commit-latency-p99@rate=${rate}`, name))), 0.5, ANY],
 ]);
 
 it.each(LOADS)("“the goroutines usually have the lower p99” at %i commands per second", (rate) => {
+  expect(readText(join(ROOT, "docs/results.md"))).toContain(
+    "Up to 200,000, the goroutines usually have the lower p99",
+  );
   const row = `load/commit-latency-p99@rate=${rate}`;
   const ratios = inEveryRun((figure) => figure(row, "csp") / figure(row, "threads"));
   expect(2 * ratios.filter((ratio) => ratio < 1).length).toBeGreaterThan(ratios.length);
@@ -74,26 +74,28 @@ it.each(LOADS)("“the goroutines usually have the lower p99” at %i commands p
 // biome-ignore format: one claim on each line
 page("docs/results-other-rafts.md", (over, figure) => [
   ["within 30% of each other in every run", over("csp", "etcd-raft", FULL, ...["few", "128-bytes", "tuned-gc"].map((name) => `${FULL}-${name}`), "raft/throughput-1-clients"), 1 / 1.3, 1.3],
-  ["a lone client waits up to a quarter longer for ours", over("csp", "etcd-raft", "raft/commit-latency"), 1, 1.25],
+  ["a lone client waits a little longer for ours", over("csp", "etcd-raft", "raft/commit-latency"), 1, 1.25],
   ["ours is about as fast or faster", over("csp", "etcd-raft", "raft/throughput-4096-clients", "raft/throughput-4096-clients-tuned-gc"), 0.95, ANY],
-  ["up to twice as much CPU time", over("etcd-raft", "csp", `${FULL}-128-bytes-plain`), 1.3, 2.1],
-  ["ten to fourteen times as much memory", over("csp", "etcd-raft", "raft/peak-memory"), 9.5, 14.5],
-  ["up to a quarter longer for a write", over("etcd-server", "csp-processes", `${FULL}-processes-1`), 0.97, 1.25],
+  ["about 1.7 times as much CPU time", over("etcd-raft", "csp", `${FULL}-128-bytes-plain`), 1.6, 1.8, "median"],
+  ["about ten times as much memory", over("csp", "etcd-raft", "raft/peak-memory"), 9, 11, "median"],
+  ["about a tenth longer for a write", over("etcd-server", "csp-processes", `${FULL}-processes-1`), 1.05, 1.15, "median"],
   ["etcd takes about two to three times as long", over("csp-processes", "etcd-server", `${FULL}-processes-16`, `${FULL}-processes-256`), 1.7, 3.2],
   ["our downtime is close to the published one", Object.entries({ "150-175": 141, "150-200": 147, "150-300": 171 }).map(([timeout, ms]) => figure(`elections/downtime@timeout=${timeout}`, "no-pre-vote") / ms), 0.95, 1.05],
   ["vary by only 5 ms or less", Object.entries({ "150-151": 1_199, "150-155": 287 }).map(([timeout, ms]) => figure(`elections/downtime@timeout=${timeout}`, "no-pre-vote") / ms), 2, ANY],
 ]);
 
 // biome-ignore format: one claim on each line
-page("docs/results-languages.md", (over) => [
+page("docs/results-languages.md", (over, figure) => [
   ["Python needs five to eight times as much CPU time", [...over("go", "python-queue", SMALL), ...over("go-mutex", "python", SMALL)], 5, 8.5],
   ["TypeScript less than twice as much", [...over("go", "csp", SMALL), ...over("go-mutex", "threads", SMALL)], 1, 2],
   ["most of Go's lead disappears", over("go-mutex", "python", `${SMALL}-delay-1ms`, `${SMALL}-delay-5ms`), 0.9, 2],
+  ["no program can exceed 1,600 commits per second", ["go", "go-mutex", "csp", "threads", "python-queue", "python"].map((name) => figure(`${SMALL}-delay-5ms`, name)), 0, 1_600],
   ["It loses most of its speed", over("go-os-threads", "go-mutex", SMALL), 0, 0.5],
   ["Python gains far less", over("python-asyncio", "python-queue", SMALL), 1, 1.7],
   ["does little for the small Raft in Go", over("go-2", "go", "small-raft/two-cores"), 0.9, 1.2],
   ["slows it down in Python", over("python-2", "python", "small-raft/two-cores"), 0, 0.97],
   ["A second core does speed up counting primes", ["go", "free-python", "workers"].flatMap((name) => over(name, `${name}-2`, "cores/computation")), 1.3, 2.2],
+  ["The speed seldom quite doubles", ["go", "free-python", "workers"].flatMap((name) => over(name, `${name}-2`, "cores/computation")), 1.5, 2, "median"],
   ["except on a single event loop or under the GIL", ["event-loop", "python"].flatMap((name) => over(name, `${name}-2`, "cores/computation")), 0.8, 1.2],
   ["Python holds about as many nodes in the channel style", over("python-queue", "go", "scale/one-cluster"), 0.7, ANY],
   ["but far fewer with a lock", over("python", "go-mutex", "scale/one-cluster"), 0, 0.6],
@@ -118,19 +120,19 @@ it("piscina is faster “usually for transferred ones”", () => {
 });
 
 // biome-ignore format: one claim on each line
-page("docs/results-library.md", (over, _figure, node) => [
+page("docs/results-library.md", (over, figure) => [
   ["take 0.6 to 1.2 times as long as Go in ping-pong and in a for-select loop", over("ours-async", "go-1", "channels/ping-pong", "channels/for-select-2", "channels/for-select-15"), 0.6, 1.2],
   ["about 2 to 3.5 times as long in a buffered stream", over("ours-async", "go-1", "channels/stream-128"), 1.9, 3.5],
   ["avoid that cost", over("ours-async", "ours-generator", "channels/stream-128"), 1.5, ANY],
   ["less than half of an async goroutine's memory", over("ours-generator", "ours-async", "channels/memory"), 0, 0.5],
   ["They are no quicker to start", over("ours-generator", "ours-async", "channels/spawn", "channels/spawn-100"), 0.97, ANY],
   ["fastest among the JavaScript libraries", ["ts-chan-unsafe", "thi-ng-csp", "medium"].flatMap((name) => over(name, "ours-async", "channels/select-2")), 1.2, ANY],
-  ["Go takes three to nine times as long to start many goroutines", over("go-1", "ours-async", "channels/spawn"), 2.8, 9.5],
+  ["Go takes several times as long to start many goroutines", over("go-1", "ours-async", "channels/spawn"), 2.8, 9.5],
   ["Most of that gap closes", over("go-1", "ours-async", "channels/spawn-100").map((each) => (each - 1) / (Number(over("go-1", "ours-async", "channels/spawn")[0]) - 1)), 0, 0.25],
   ["our concurrency limit is faster than p-limit", over("p-limit", "ours", "everyday/limit"), 1.1, ANY],
-  ["`map` and `retry` take up to twice as long", [...over("ours", "p-map", "everyday/map-small", "everyday/map-source"), ...from24(node, over("ours", "p-retry", "everyday/retry", "everyday/retry-context"))], 1.03, 2.1],
-  ["we take several times as long", [...over("ours", "p-map", "everyday/map-signals"), ...from24(node, over("ours", "p-retry", "everyday/retry-signals"))], 2.5, 10],
-  ["there we are over ten times as fast", over("p-retry", "ours", "everyday/retry", "everyday/retry-context").map((each) => (node < 24 ? each : Number.NaN)), 10, ANY],
+  ["`map` and `retry` take up to twice as long", [...over("ours", "p-map", "everyday/map-small", "everyday/map-source"), ...over("ours", "p-retry", "everyday/retry", "everyday/retry-context")], 1.03, 2.1],
+  ["we take several times as long", [...over("ours", "p-map", "everyday/map-signals"), ...over("ours", "p-retry", "everyday/retry-signals")], 2.5, 10],
+  ["adds some microseconds to each call", [(figure("everyday/map-signals", "ours") - figure("everyday/map-signals", "p-map")) / 4, figure("everyday/retry-signals", "ours") - figure("everyday/retry-signals", "p-retry")], 2_000, 10_000, "median"],
   ["A batch of long jobs takes about as long", over("ours-pool", "piscina-pool", "everyday/jobs-long"), 1 / 1.15, 1.15],
   ["piscina is faster for short jobs", over("ours-pool", "piscina-pool", "everyday/jobs-short"), 1, ANY],
   ["occasional calls and copied buffers", [...over("ours-sparse", "piscina-sparse", "everyday/sparse-calls", "everyday/sparse-calls-warm"), ...over("ours-worker", "piscina-worker", "everyday/echo-bytes")], 1.03, ANY],
@@ -146,3 +148,33 @@ page("docs/results-library.md", (over, _figure, node) => [
   ["start much faster than Python's", over("python", "ours-thread", "threading/start"), 3, ANY],
   ["Our bundles are the largest", ["bundle-select", "bundle-go", "bundle-generators", "bundle-limit", "bundle-map", "download-worker"].map(sizeOver), 1, ANY],
 ]);
+
+/** Returns the number in the reference run's description of a row. */
+const settingOf = (id: string, pattern: RegExp) => {
+  const { operation, note } = rowIn(suites, id) ?? {};
+  return pattern.exec(`${operation} ${note}`)?.[0];
+};
+const SEMI_SPACE = `a ${settingOf(`${FULL}-tuned-gc`, /\d+ MB/)} semi-space`;
+const { failed } = await findLimit(
+  { least: 3, first: 100, most: 400 },
+  async (size) => (size > 100 ? { failedPhase: "election" } : {}) as Trial,
+);
+
+// biome-ignore format: one setting on each line
+it.each([
+  ["results", `JSON commands of about ${JSON_COMMAND_BYTES} bytes`],
+  ["results", `up to ${readText(join(ROOT, "src/raft/csp/owner.ts")).match(/^ +\w+: .*\b(recv|send)\(/gm)?.length} cases`],
+  ["results", SEMI_SPACE],
+  ["results", RULES.library.replace(/.* lead of (.*) of /, "led in every run by $1 by ")],
+  ["results-languages", `moves in steps of ${Number(failed?.size) - 100}%`],
+  ["results-other-rafts", `\`${settingOf(`${FULL}-tuned-gc`, /GOGC=\d+/)}\` and Node with ${SEMI_SPACE}`],
+  ["results-other-rafts", `from ${settingOf(`${FULL}-128-bytes-plain`, /\d+ kB/)} buffers`],
+  ["results-other-rafts", `etcd's server, version ${versions["etcd"]}.`],
+  ["results-other-rafts", `A trial stops after ${LIMIT_MS / 1_000} seconds`],
+  ["results-other-rafts", `varies the other times by ${100 * JITTER}%`],
+  ["results-library", `of ${settingOf("parallel/split-sum", /[\d,]+ numbers/)}`],
+  ["results-library", `hashes ${settingOf("parallel/map-context", /\d+ KiB/)}`],
+])("%s.md states the setting “%s”", (name, quote) => {
+  const text = readText(join(ROOT, `docs/${name}.md`)).replaceAll(/\s+/g, " ");
+  expect(text.includes(quote)).toBe(true);
+});

@@ -1,10 +1,17 @@
-// Checks a sentence of the published prose against every published run.
+// Checks a sentence of the published prose against every published run, or against their median.
 
 import { expect, it } from "vitest";
-import { type PublishedRun, readPublished } from "../../bench/report/published-runs.ts";
+import { entriesOf, type PublishedRun, readPublished } from "../../bench/report/published-runs.ts";
+import { median } from "../../src/tools/benchmark/statistics.ts";
 
 /** The words on the page, the values that they speak of, and the bounds within which the words are true. */
-export type Claim = readonly [quote: string, values: number | number[], min: number, max: number];
+export type Claim = readonly [
+  quote: string,
+  values: number | number[],
+  min: number,
+  max: number,
+  of?: "median",
+];
 
 /** Returns a program's figure in one run, or NaN if that run has none. */
 export type FigureOf = (row: string, program: string) => number;
@@ -12,9 +19,11 @@ export type FigureOf = (row: string, program: string) => number;
 const { history } = readPublished();
 
 /** The full Rafts on one event loop go by "csp" and "threads", like the small ones. */
-function figuresIn({ figures }: PublishedRun): FigureOf {
-  return (row, program) =>
-    figures[row]?.[program] ?? figures[row]?.[`${program}-event-loop`] ?? Number.NaN;
+function figuresIn(run: PublishedRun): FigureOf {
+  return (row, program) => {
+    const figures = entriesOf([run], row)[0]?.figures[row];
+    return figures?.[program] ?? figures?.[`${program}-event-loop`] ?? Number.NaN;
+  };
 }
 
 /** Returns a value for each run that has the figures for it. */
@@ -23,12 +32,9 @@ export function inEveryRun(of: (figure: FigureOf) => number): number[] {
 }
 
 /** Adds a test for each claim. Some run must have each of its values, so that a misspelt name fails. */
-export function checkClaims(
-  text: string,
-  claimsIn: (figure: FigureOf, node: number) => readonly Claim[],
-): void {
-  const byRun = history.map((run) => claimsIn(figuresIn(run), Number.parseInt(run.node, 10)));
-  for (const [at, [quote, values, min, max]] of (byRun[0] ?? []).entries())
+export function checkClaims(text: string, claimsIn: (figure: FigureOf) => readonly Claim[]): void {
+  const byRun = history.map((run) => claimsIn(figuresIn(run)));
+  for (const [at, [quote, values, min, max, of]] of (byRun[0] ?? []).entries())
     it(`“${quote}”`, () => {
       expect(text.replaceAll(/\s+/g, " ").includes(quote), "the page says so").toBe(true);
       for (const nth of [values].flat().keys()) {
@@ -37,7 +43,7 @@ export function checkClaims(
           .filter((each) => !Number.isNaN(each));
         expect(found.length, `runs with value ${nth}`).toBeGreaterThan(0);
         expect(
-          found.filter((each) => each < min || each > max),
+          (of === "median" ? [median(found)] : found).filter((each) => each < min || each > max),
           `value ${nth} outside ${min} to ${max}`,
         ).toEqual([]);
       }

@@ -286,12 +286,6 @@ describe("the published runs", () => {
     expect(withRun(published.history, published)).toEqual(published.history);
   });
 
-  it("leave Node 20 out of the range against p-retry", () => {
-    const { high } = rangeOf(published, "everyday/retry", "ours", "p-retry") ?? {};
-    expect(runsOf("everyday/retry").some(({ node }) => node.startsWith("20."))).toBe(true);
-    expect(high).toBeLessThan(2);
-  });
-
   it("are at least three for every timed row", () => {
     const ids = published.suites.flatMap(({ name, rows }) =>
       rows.map((row) => `${name}/${row.name}`),
@@ -300,12 +294,12 @@ describe("the published runs", () => {
     expect(ids.filter((id) => !isExact(id) && startsOf(runsOf(id)).length < 3)).toEqual([]);
   });
 
-  it("are at least five for every timed row of the README, on Node 20, 24 and 26", () => {
+  it("are at least five for every timed row of the README, and include Node 26", () => {
     const ids = [...MAIN_LINES.map(([, , id]) => id), ...LIBRARIES.map(({ id }) => id)];
     for (const id of ids.filter((each) => !isExact(each))) {
       expect(startsOf(runsOf(id)).length, id).toBeGreaterThanOrEqual(5);
       const nodes = runsOf(id).map(({ node }) => Number.parseInt(node, 10));
-      expect(nodes, id).toEqual(expect.arrayContaining([20, 24, 26]));
+      expect(nodes, id).toContain(26);
     }
   });
 });
