@@ -11,13 +11,12 @@ import { type Published, rangeOf, rangeText } from "../report/published-runs.ts"
 
 /** test/bench/claims.test.ts checks it against every published run. */
 export const ANSWER =
-  "With 256 clients, the two Rafts commit at nearly the same rate: within 10% of each other in every run. " +
-  "On one event loop, a lone client waits a quarter to a third longer with goroutines, which is one or two microseconds. " +
-  "Over TCP and disk that difference is lost in the noise, so choose by the shape of your code.";
+  "With 256 clients, the two Rafts commit within 10% of each other in every run, but on one event loop " +
+  "a lone client waits a quarter to a third longer with goroutines, which is one or two microseconds.";
 
 /** Our advice, in Markdown. */
 export const ADVICE =
-  "Use `select` if your code waits for many kinds of event, and a lock if a change to shared state spans an `await`.";
+  "Choose by the shape of your code: use `select` if it waits for many kinds of event, and a lock if a change to shared state spans an `await`.";
 
 /**
  * A node in each style, abridged from the small Raft. Apart from the comments, each line is one of that file's, without
@@ -66,4 +65,4 @@ export function raftsChart(results: Published): Chart {
 
 /** Says how to read that chart. */
 export const RAFTS_CAPTION =
-  "Each bar is the range over repeated runs, and its dot is their median. The cluster has three nodes. On one event loop, they use `sharesCommands`, which is off by default.";
+  "Each bar is the range over repeated runs, and its dot is their median. The cluster has three nodes. On one event loop, they use `sharesCommands`, which is off by default, and their latency differs most between the styles. Over TCP and disk that difference is lost in the noise.";
