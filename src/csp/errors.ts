@@ -74,7 +74,7 @@ export class NoCasesError extends Error {
   }
 }
 
-/** `go` or a similar call was given something other than a function. */
+/** `go`, or any other call that takes a function to run, was given something else. */
 export class NotAFunctionError extends TypeError {
   override readonly name = "NotAFunctionError";
   constructor(caller: string, value: unknown, argument = "fn") {

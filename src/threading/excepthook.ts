@@ -42,11 +42,7 @@ export function excepthook(args: ExceptHookArgs): void {
 
 let hook: ExceptHook = excepthook;
 
-/**
- * Sets the hook for errors that escape threads, and returns the previous one. The default is `excepthook`.
- *
- * @throws {NotCallableError} if `next` is not a function.
- */
+/** Sets the hook for errors that escape threads, and returns the previous one. The default is `excepthook`. */
 export function setExcepthook(next: ExceptHook): ExceptHook {
   if (typeof next !== "function") throw new NotCallableError("excepthook", next);
   const before = hook;

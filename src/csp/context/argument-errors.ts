@@ -13,7 +13,7 @@ export class NotAContextError extends TypeError {
   }
 }
 
-/** The parent of a context is null or undefined. */
+/** A function that derives a context or waits for one was given null or undefined in its place. */
 export class NilParentError extends TypeError {
   override readonly name = "NilParentError";
   constructor(caller: string) {

@@ -29,7 +29,6 @@ import { asContext, propagate } from "./parents.ts";
  *
  * @param deadline milliseconds since the Unix epoch, as returned by `Date.now()`, or a Date.
  * @throws {DeadlineError} if it is neither.
- * @throws {NilParentError} if `parent` is null or undefined.
  */
 export function withDeadline(
   parent: Context | Cancel,
@@ -64,19 +63,6 @@ export function withDeadlineCause(
  * As `withDeadline`, with a deadline `timeoutMs` milliseconds from now, whatever happens to the system's clock. If that
  * is 0 or negative, the context has ended already.
  *
- * @throws {DurationError} if `timeoutMs` is not a number.
- * @throws {NilParentError} if `parent` is null or undefined.
- *
- * @example
- * ```ts
- * const [ctx, cancel] = withTimeout(background(), 10);
- * using _ = cancel;
- * try {
- *   await chan<string>().recv(ctx); // has no sender
- * } catch (error) {
- *   console.log(errorIs(error, DeadlineExceeded)); // => true
- * }
- * ```
  */
 export function withTimeout(
   parent: Context | Cancel,

@@ -38,9 +38,6 @@ export type StopFunc = (() => boolean) & Disposable;
 /**
  * Calls `fn` in a goroutine of its own once `ctx` has ended; at once if it has ended already. Returns a function that
  * prevents the call. It does not wait for a `fn` that is running.
- *
- * @throws {NotAFunctionError} if `fn` is not a function.
- * @throws {NilParentError} if `ctx` is null or undefined.
  */
 export function afterFunc(ctx: Context | Cancel, fn: () => GoroutineBody): StopFunc {
   if (arguments.length > 2 && !isKeyOfIteration(arguments, 2))
@@ -79,7 +76,6 @@ export function afterFunc(ctx: Context | Cancel, fn: () => GoroutineBody): StopF
  *
  * @param signals their names; `"SIGINT"` and `"SIGTERM"` by default.
  * @throws {RangeError} if a name is not that of a signal which a process can catch.
- * @throws {NilParentError} if `parent` is null or undefined.
  */
 export function notifyContext(
   parent: Context | Cancel,

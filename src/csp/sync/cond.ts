@@ -64,8 +64,7 @@ export class Cond implements WaitedOn {
 
   /**
    * Unlocks `L`, waits to be woken, and locks `L` again. Other goroutines may run before `wait` returns, so
-   * check the condition in a loop: `while (!ready) await cond.wait();`. Generator goroutines use `yield*
-   * wait(cond)` from `goroutine-kit/gen`.
+   * check the condition in a loop: `while (!ready) await cond.wait();`.
    *
    * @param cancel ends the wait: `L` is locked again, then the promise rejects with its reason. A cancelled
    *   wait never consumes a `signal`.

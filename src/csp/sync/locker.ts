@@ -59,8 +59,7 @@ export abstract class Locker implements WaitedOn {
 
   /**
    * Locks, waiting until the lock is available. The guard unlocks when it is disposed of (`using guard =
-   * await mutex.lock()`); otherwise call `unlock`. Generator goroutines use `yield* lock(mutex)` from
-   * `goroutine-kit/gen`.
+   * await mutex.lock()`); otherwise call `unlock`.
    *
    * @param cancel ends the wait: the promise rejects with its reason, and the lock is not held.
    */

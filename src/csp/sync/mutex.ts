@@ -19,20 +19,6 @@ import { Locker } from "./locker.ts";
  *
  * Code between two awaits is never interrupted, so a Mutex is needed only for state that must stay consistent
  * across an await.
- *
- * @example
- * ```ts
- * const mutex = new Mutex();
- * let balance = 100;
- * async function withdraw(amount: number) {
- *   using _ = await mutex.lock(); // unlocks at the end of the block
- *   const before = balance;
- *   await sleep(1);
- *   balance = before - amount;
- * }
- * await Promise.all([withdraw(30), withdraw(50)]);
- * console.log(balance); // => 20
- * ```
  */
 export class Mutex extends Locker {
   readonly #id = nextWaitedOnId();

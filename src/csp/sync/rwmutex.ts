@@ -84,8 +84,7 @@ export class RWMutex extends Locker {
 
   /**
    * Locks for reading. Waits while a writer holds the lock or waits for it. The guard unlocks when it is
-   * disposed of (`using guard = await rw.rLock()`); otherwise call `rUnlock`. Generator goroutines use
-   * `yield* rLock(rw)` from `goroutine-kit/gen`.
+   * disposed of (`using guard = await rw.rLock()`); otherwise call `rUnlock`.
    *
    * A goroutine that already holds the lock for reading must not call `rLock` again. If a writer started to
    * wait in between, the two deadlock, as in Go.

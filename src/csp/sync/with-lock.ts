@@ -57,8 +57,7 @@ interface LockOrSemaphore {
 }
 
 /**
- * Calls `fn` while it holds a lock, and returns its result: `await withLock(mutex, () => save(state), ctx)`. In a
- * generator goroutine: `yield* withLock(...)` from `goroutine-kit/gen`.
+ * Calls `fn` while it holds a lock, and returns its result: `await withLock(mutex, () => save(state), ctx)`.
  *
  * @example
  * ```ts
@@ -71,7 +70,6 @@ interface LockOrSemaphore {
  * @param fn async, a generator function or a plain one.
  * @param options an options object, a context or a signal. If the wait is cancelled, the promise rejects with the reason.
  * @throws {NotALockerError} (as a rejection) if `locker` is none of these.
- * @throws {NotAFunctionError} if `fn` is not a function.
  */
 export async function withLock<T>(
   locker: Lockable | Acquirable,

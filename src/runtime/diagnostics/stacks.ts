@@ -39,16 +39,6 @@ const FRAME_LABELS = /^ +at .*? \(|\b(?:index|goroutine) \d+/gm;
  *
  * An `await` of an ordinary promise has no line. In a simulation, and on engines other than V8, lines need `trace`.
  * The same goes for a worker thread in the SIGQUIT report of `main`, if it has more than 2,000 blocked operations.
- *
- * @example
- * ```ts
- * const jobs = chan<string>();
- * go(async function worker() {
- *   for await (const job of jobs) console.log(job);
- * });
- * console.log((await stacks()).includes("at async worker")); // => true
- * jobs.close();
- * ```
  */
 export async function stacks(): Promise<string> {
   // Lets goroutines that were just started or woken reach their next wait.

@@ -28,9 +28,8 @@ export function isPreloading(): boolean {
 }
 
 /**
- * True on the program's thread, false on this package's worker threads. Worker threads import the modules
- * whose functions they run, including the program's entry module, so put startup code in `main(...)`, which
- * does nothing on a worker, or behind this flag.
+ * True on the program's thread, false on this package's worker threads. Use it to keep top-level code off the workers,
+ * which import the modules whose functions they run.
  */
 export const isMainThread: boolean = rawStartData() === undefined;
 

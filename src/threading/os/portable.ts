@@ -21,10 +21,8 @@ import { RuntimeError } from "../errors.ts";
  * export const work = portable(import.meta.url, (lock: SharedLock) => { using _ = lock.acquireSync(); });
  * ```
  *
- * A new thread imports the module again to find the function. So call `portable` at the top level of the
- * module, and remember that its other top-level code runs on every thread too. The program itself belongs in
- * `main(...)`, as in Python it belongs under `if __name__ == "__main__":`. Each thread has its own copy of
- * the module's variables.
+ * Call `portable` at the top level of the module. Each new thread imports that module to find the function, so it runs the
+ * top-level code again and has its own copy of the variables. The program itself belongs in `main(...)`.
  *
  * @param module `import.meta.url`; `__filename` in a CommonJS module; in a bundle, an id `#name` that no
  *   other function has (see `goroutine-kit/worker`).

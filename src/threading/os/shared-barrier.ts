@@ -39,8 +39,7 @@ const onTimeout = (): number => {
 
 /**
  * Lets a fixed number of OS threads wait for each other. It has no action, since a function could not be
- * shared between threads. Let the thread for which `wait` returns 0 do the work. The timeout may come second, and
- * must be a non-negative integer.
+ * shared between threads. Let the thread for which `wait` returns 0 do the work.
  */
 export class SharedBarrier extends SharedObject {
   /** The number of threads that wait for each other. */
@@ -108,7 +107,6 @@ export class SharedBarrier extends SharedObject {
   /**
    * Like `wait`, but blocks the calling thread.
    *
-   * @throws {MustNotBlockError} if the calling thread must not block.
    * @throws {BrokenBarrierError} like `wait`.
    */
   waitSync(timeoutMs: number | undefined = this.#timeoutMs): number {

@@ -156,7 +156,6 @@ export class SharedCondition extends SharedObject {
   /**
    * Like `wait`, but blocks the calling thread.
    *
-   * @throws {MustNotBlockError} if the calling thread must not block.
    * @throws {RuntimeError} if the lock is not held.
    */
   waitSync(timeoutMs?: number): boolean {

@@ -82,11 +82,7 @@ export class SharedEvent extends SharedObject {
     return this.#waiting.enter(this.#waiting.request(), { timeoutMs, onTimeout });
   }
 
-  /**
-   * Like `wait`, but blocks the calling thread.
-   *
-   * @throws {MustNotBlockError} if the calling thread must not block.
-   */
+  /** Like `wait`, but blocks the calling thread. */
   waitSync(timeoutMs?: number): boolean {
     checkTimeoutType("SharedEvent.waitSync: timeoutMs", timeoutMs);
     return this.#waiting.block("waitSync", this.#waiting.request(), { timeoutMs, onTimeout });

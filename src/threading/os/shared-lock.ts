@@ -30,12 +30,6 @@ const steps = {
 /**
  * A lock that one thread at a time can hold, and any thread can release. To share it, pass it to an OsThread
  * as an argument, or send it through a SharedQueue.
- *
- * | Python | here, in a thread that blocks | here, async |
- * |---|---|---|
- * | `with lock:` | `using _ = lock.acquireSync();` | `using _ = await lock.acquire();` |
- * | `lock.acquire(timeout=0.5)` | `lock.acquireSync(500)` | `await lock.acquire(500)` |
- * | `lock.acquire(blocking=False)` | `lock.tryAcquire()` | `lock.tryAcquire()` |
  */
 export class SharedLock extends SharedLockable {
   /**

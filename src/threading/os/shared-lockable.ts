@@ -119,7 +119,6 @@ export abstract class SharedLockable extends SharedObject {
   /**
    * Like `acquire`, but blocks the calling thread.
    *
-   * @throws {MustNotBlockError} if the calling thread must not block.
    * @throws {ValueError} if `timeoutMs` is negative or NaN.
    */
   acquireSync(): Held;

@@ -98,11 +98,7 @@ abstract class AnySemaphore extends SharedObject {
     return this.#acquiring.enter(this.#request(), { timeoutMs, onTimeout });
   }
 
-  /**
-   * Like `acquire`, but blocks the calling thread.
-   *
-   * @throws {MustNotBlockError} if the calling thread must not block.
-   */
+  /** Like `acquire`, but blocks the calling thread. */
   acquireSync(): Held;
   acquireSync(timeoutMs: number | undefined): Held | false;
   acquireSync(timeoutMs?: number): Held | false {
@@ -133,7 +129,6 @@ abstract class AnySemaphore extends SharedObject {
 /** A counter that `acquire` decrements and `release` increments, and that is never negative. */
 export class SharedSemaphore extends AnySemaphore {
   /**
-   * @param value the initial value, 1 by default.
    * @throws {ValueError} if `value` is not an integer from 0 to 2,147,483,647.
    * @throws {SharedMemoryError} if the process has no shared memory left for it.
    */

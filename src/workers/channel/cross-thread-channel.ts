@@ -67,24 +67,17 @@ export interface CrossThreadChannel<T> extends Handle, AsyncIterable<T> {
   /**
    * Sends `value`; blocks the thread until a receiver takes it or the buffer has room.
    *
-   * @throws {MustNotBlockError} on a thread that must not block.
    * @throws {SendOnClosedError} if the channel is closed, now or during the wait.
    * @throws {CannotCrossError, SharedMemoryError} if `value` cannot be sent to another thread.
    */
   sendSync(value: T): void;
 
-  /**
-   * Receives a value, or `undefined` once the channel is closed and drained; blocks the thread until then.
-   *
-   * @throws {MustNotBlockError} on a thread that must not block.
-   */
+  /** Receives a value, or `undefined` once the channel is closed and drained; blocks the thread until then. */
   recvSync(): T | undefined;
 
   /**
    * Receives a value and reports whether there was one, like Go's `v, ok := <-ch`; blocks the thread until
    * then.
-   *
-   * @throws {MustNotBlockError} on a thread that must not block.
    */
   recvOkSync(): SharedReceived<T>;
 

@@ -23,7 +23,6 @@ export class AtomicInt32 extends SharedObject {
   readonly #address: number;
 
   /**
-   * @param value the initial value, 0 by default.
    * @param at internal: the location of an existing AtomicInt32.
    * @throws {NotAnIntegerError} if `value` is not an integer.
    * @throws {SharedMemoryError} if the shared memory of the process is full.
@@ -118,7 +117,6 @@ export class AtomicInt64 extends SharedObject {
   readonly #index: number;
 
   /**
-   * @param value the initial value, 0n by default.
    * @param at internal: the location of an existing AtomicInt64.
    * @throws {NotAnIntegerError} if `value` is not a bigint.
    * @throws {SharedMemoryError} if the shared memory of the process is full.

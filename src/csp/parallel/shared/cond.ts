@@ -75,8 +75,7 @@ export class SharedCond extends SharedObject implements Waitable {
 
   /**
    * Unlocks `L`, waits until it is woken, and locks `L` again. Other goroutines may run before it goes on, so
-   * check the condition in a loop: `while (!ready) await cond.wait();`. In a generator goroutine: `yield*
-   * wait(cond)` of `goroutine-kit/gen`.
+   * check the condition in a loop: `while (!ready) await cond.wait();`.
    *
    * @param cancel ends the wait: `L` is locked again, and then the promise rejects with the signal's reason.
    *   A `signal` never goes to a cancelled wait.
@@ -106,7 +105,6 @@ export class SharedCond extends SharedObject implements Waitable {
   /**
    * Like `wait`, but blocks the thread.
    *
-   * @throws {MustNotBlockError} on a thread that must not block.
    * @throws what `L.unlock` throws if `L` is not locked.
    */
   waitSync(): void {

@@ -105,8 +105,7 @@ export class SharedMutex extends SharedObject implements SharedLocker {
 
   /**
    * Locks; waits until that is possible. The guard unlocks when it is disposed of (`using guard = await
-   * mutex.lock()`); otherwise call `unlock`. In a generator goroutine: `yield* lock(mutex)` of
-   * `goroutine-kit/gen`.
+   * mutex.lock()`); otherwise call `unlock`.
    *
    * @param cancel ends the wait: the promise rejects with the signal's reason, and the lock is not held.
    * @throws {PoisonedLockError} (as a rejection) if a thread has died while it held the lock; see `repair`.
@@ -119,8 +118,6 @@ export class SharedMutex extends SharedObject implements SharedLocker {
    * Locks; blocks the thread until that is possible. If a goroutine of the same thread holds the lock, it
    * cannot run to unlock it: a deadlock. So use this only on threads whose goroutines never hold the lock
    * across an `await`.
-   *
-   * @throws {MustNotBlockError} on a thread that must not block.
    */
   lockSync(): Guard {
     if (arguments.length === 1) warnOfCancel("SharedMutex.lockSync", arguments[0]);

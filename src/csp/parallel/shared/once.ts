@@ -69,7 +69,7 @@ export class SharedOnce
   /**
    * Calls `fn` at once if no function was given before. Otherwise waits until that function has ended. `fn`
    * may be an async function, a generator function or a plain one; an error that it throws goes to this
-   * caller only. In a generator goroutine: `yield* doOnce(once, fn)` of `goroutine-kit/gen`.
+   * caller only.
    *
    * A `fn` that calls `do` of the same SharedOnce waits for itself, as in Go.
    *
@@ -92,12 +92,7 @@ export class SharedOnce
     }
   }
 
-  /**
-   * Like `do`, but takes only a plain function, and blocks the thread while another caller's function runs.
-   *
-   * @throws {MustNotBlockError} on a thread that must not block.
-   * @throws {NotAFunctionError} if `fn` is not a function.
-   */
+  /** Like `do`, but takes only a plain function, and blocks the thread while another caller's function runs. */
   doSync(fn: () => void): void {
     if (arguments.length === 2) warnOfCancel("SharedOnce.doSync", arguments[1]);
     if (typeof fn !== "function") throw new NotAFunctionError("sync.Once.doSync", fn);

@@ -88,8 +88,7 @@ export class SharedRWMutex extends SharedObject implements SharedLocker, ReadLoc
 
   /**
    * Locks for writing; waits until that is possible. The guard unlocks when it is disposed of (`using guard =
-   * await rw.lock()`); otherwise call `unlock`. In a generator goroutine: `yield* lock(rw)` of
-   * `goroutine-kit/gen`.
+   * await rw.lock()`); otherwise call `unlock`.
    *
    * @param cancel ends the wait: the promise rejects with the signal's reason, the lock is not held, and
    *   readers that waited for this writer go on.
@@ -99,11 +98,7 @@ export class SharedRWMutex extends SharedObject implements SharedLocker, ReadLoc
     return this.#writing.enter(this.#request(), { cancel });
   }
 
-  /**
-   * Locks for writing; blocks the thread until that is possible.
-   *
-   * @throws {MustNotBlockError} on a thread that must not block.
-   */
+  /** Locks for writing; blocks the thread until that is possible. */
   lockSync(): Guard {
     if (arguments.length === 1) warnOfCancel("SharedRWMutex.lockSync", arguments[0]);
     return this.#writing.block("lockSync", this.#request());
@@ -126,11 +121,9 @@ export class SharedRWMutex extends SharedObject implements SharedLocker, ReadLoc
 
   /**
    * Locks for reading; waits while a writer holds the lock or waits for it. The guard unlocks when it is
-   * disposed of (`using guard = await rw.rLock()`); otherwise call `rUnlock`. In a generator goroutine:
-   * `yield* rLock(rw)` of `goroutine-kit/gen`.
+   * disposed of (`using guard = await rw.rLock()`); otherwise call `rUnlock`.
    *
-   * A goroutine that holds the lock for reading must not lock it for reading again: if a writer has come in
-   * between, the two wait for each other forever, as in Go.
+   * As with an RWMutex, a goroutine must not take the lock for reading twice.
    *
    * @param cancel ends the wait: the promise rejects with the signal's reason, and the lock is not held.
    * @throws {PoisonedLockError} (as a rejection) if a thread has died while it held the lock for writing; see `repair`.
@@ -139,11 +132,7 @@ export class SharedRWMutex extends SharedObject implements SharedLocker, ReadLoc
     return this.#readSide.lock(cancel);
   }
 
-  /**
-   * Locks for reading; blocks the thread until that is possible.
-   *
-   * @throws {MustNotBlockError} on a thread that must not block.
-   */
+  /** Locks for reading; blocks the thread until that is possible. */
   rLockSync(): Guard {
     if (arguments.length === 1) warnOfCancel("SharedRWMutex.rLockSync", arguments[0]);
     return this.#readSide.lockSync();

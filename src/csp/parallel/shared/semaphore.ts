@@ -78,10 +78,8 @@ export class SharedSemaphore extends SharedObject implements Acquirable {
   /**
    * Acquires `weight`; waits until that much is free and all goroutines that waited before have been served.
    * A request for more than the size waits until it is cancelled, as in Go. The permit releases when it is
-   * disposed of (`using permit = await sem.acquire()`); otherwise call `release`. In a generator goroutine:
-   * `yield* acquire(sem)` of `goroutine-kit/gen`.
+   * disposed of (`using permit = await sem.acquire()`); otherwise call `release`.
    *
-   * @param weight 1 by default.
    * @param cancel ends the wait: the promise rejects with the signal's reason, nothing is held, and those
    *   that waited behind it go on if they can.
    * @throws {WeightError} (as a rejection) if `weight` is not an integer from 0 to 2,147,483,647.
@@ -95,7 +93,6 @@ export class SharedSemaphore extends SharedObject implements Acquirable {
   /**
    * Like `acquire`, but blocks the thread.
    *
-   * @throws {MustNotBlockError} on a thread that must not block.
    * @throws {WeightError} if `weight` is not an integer from 0 to 2,147,483,647.
    */
   acquireSync(weight = 1): Permit {

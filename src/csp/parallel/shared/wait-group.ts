@@ -87,8 +87,6 @@ export class SharedWaitGroup extends SharedObject implements Waitable {
    * Adds one to the counter, starts a goroutine that calls `fn(...args)`, and subtracts one when it has
    * ended: Go 1.25's WaitGroup.Go. A parallel function runs on a worker. An error that escapes `fn` is a
    * panic and leaves the counter as it is, so that waiting goroutines do not go on as if all were well.
-   *
-   * @throws {NotAFunctionError} if `fn` is not a function.
    */
   go<A extends unknown[]>(fn: (...args: A) => GoroutineBody, ...args: A): void {
     if (typeof fn !== "function") throw new NotAFunctionError("sync.WaitGroup.go", fn);
@@ -104,7 +102,7 @@ export class SharedWaitGroup extends SharedObject implements Waitable {
   }
 
   /**
-   * Waits until the counter is zero. In a generator goroutine: `yield* wait(wg)` of `goroutine-kit/gen`.
+   * Waits until the counter is zero.
    *
    * @param cancel ends the wait: the promise rejects with the signal's reason. The goroutines waited for go
    *   on.
@@ -118,7 +116,6 @@ export class SharedWaitGroup extends SharedObject implements Waitable {
   /**
    * Blocks the thread until the counter is zero.
    *
-   * @throws {MustNotBlockError} on a thread that must not block.
    * @throws {WaitGroupReusedError} as `wait`.
    */
   waitSync(): void {
