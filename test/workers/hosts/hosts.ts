@@ -237,7 +237,7 @@ export const hosts: Readonly<Record<string, Host>> = {
   },
   "a process without getBuiltinModule": {
     prepare: () => replace(process, "getBuiltinModule", undefined),
-    fails: noWorkers(/on Node, workers need version 20\.20, or 22\.3 and later/),
+    fails: noWorkers(/neither Worker nor node:worker_threads/),
   },
   "modules of Node whose functions throw": {
     prepare: () =>
