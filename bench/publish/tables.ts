@@ -10,10 +10,10 @@ import { markdownTable } from "../../src/tools/benchmark/report/table.ts";
 import {
   amount,
   capitalized,
-  clockInWords,
   figureOf,
   isSpeed,
-  withClock,
+  quantityInWords,
+  withQuantity,
 } from "../../src/tools/benchmark/report/words.ts";
 import type { ResultSet, RowResult } from "../../src/tools/benchmark/results.ts";
 import { plainName } from "../../src/tools/benchmark/row.ts";
@@ -68,7 +68,7 @@ export interface Columns {
 export function pairTable(results: Published, lines: readonly Line[], columns: Columns): string {
   const { label = "Benchmark", one, other } = columns;
   const rows = lines.map(([, id]) => rowIn(results.suites, id));
-  const [clock, ...others] = new Set(rows.map((row) => row && clockInWords(row)));
+  const [clock, ...others] = new Set(rows.map((row) => row && quantityInWords(row)));
   const hasOneClock = Boolean(clock) && others.length === 0;
   const cells = lines.map(([text, id, ...pair], at) => {
     const saved = rows[at];
@@ -83,7 +83,7 @@ export function pairTable(results: Published, lines: readonly Line[], columns: C
       pair.some((name) => figures[id]?.[name] === null),
     );
     return [
-      hasOneClock ? capitalized(text) : withClock(capitalized(text), row),
+      hasOneClock ? capitalized(text) : withQuantity(capitalized(text), row),
       ...pair
         .map((name) => figureCell(row, name))
         .map((cell, i) => (pair[i] === winner ? `**${cell}**` : cell)),
