@@ -12,6 +12,7 @@
 import "./harness/untraced.ts";
 import { parseArgs } from "node:util";
 import type { Output } from "../src/tools/benchmark/display.ts";
+import type { Suite } from "../src/tools/benchmark/suite.ts";
 import { runAndExitIfMain, UsageError } from "../src/tools/cli/command-line.ts";
 import {
   replay,
@@ -22,6 +23,7 @@ import {
 import { optionsOf } from "../src/tools/cli/compare/settings.ts";
 import { npmCommand } from "../src/tools/cli/run-options.ts";
 import { HELP, helpOf, listOfSuites } from "./cli/help.ts";
+import { functionsAmong, isFileError } from "./cli/input-files.ts";
 import { OPTIONS, REPORT, savedReport, sessionOf } from "./cli/options.ts";
 import { besidePublished } from "./report/beside-published.ts";
 import { RAFT_FILE } from "./suites/small-raft/own-file.ts";
@@ -43,15 +45,20 @@ const draw: NonNullable<Session["draw"]> = async (...args) =>
 
 /** Runs the command and returns its exit status. */
 export async function bench(args: readonly string[], output: Output): Promise<number> {
-  const named = suiteNamed(suiteIn(args));
+  const words = positionalsIn(args);
+  const base = { name: "bench", positionals: true, needsSeparator: true, isFailure: isFileError };
+  let functions: Suite | undefined;
+  try {
+    functions = await functionsAmong(words, Object.keys(OPTIONS));
+  } catch (error) {
+    // The options of such a file are unknown, so an error about them would hide this one.
+    return runBenchmarkCommand({ ...base, help: HELP, options: {} }, [], output, () =>
+      Promise.reject(error),
+    );
+  }
+  const named = functions ?? suiteNamed(suiteIn(words));
   const options = { ...ALL_OPTIONS, ...optionsOf(named?.parameters ?? []) };
-  const command = {
-    name: "bench",
-    help: named ? helpOf(named) : HELP,
-    options,
-    positionals: true,
-    needsSeparator: true,
-  };
+  const command = { ...base, help: named ? helpOf(named) : HELP, options };
   return runBenchmarkCommand(command, args, output, async (values, positionals) => {
     if (values.list) {
       output.out(await listOfSuites());
@@ -59,14 +66,15 @@ export async function bench(args: readonly string[], output: Output): Promise<nu
     }
     const targets = [...new Set(positionals)];
     const [target, other] = targets;
-    const areRafts = target !== undefined && targets.every((each) => RAFT_FILE.test(each));
+    const areRafts =
+      !functions && target !== undefined && targets.every((each) => RAFT_FILE.test(each));
     if (other !== undefined && !areRafts)
       throw new UsageError(
-        `give one suite or file, or several .ts, .go and .py files, but not ${targets.join(" and ")}; a list has commas and no spaces`,
+        `give one suite or file, or several Rafts in .ts, .go and .py files, but not ${targets.join(" and ")}; a list has commas and no spaces`,
       );
     if (target && /\.json$/i.test(target))
       return replay(savedReport(target, values), values, output, { draw, besidePublished });
-    const session = await sessionOf(areRafts ? targets : target, values);
+    const session = await sessionOf(functions ?? (areRafts ? targets : target), values);
     // Ctrl-C also ends the compiler that tsx has started, so the page must be loaded by then. A quick run has none.
     if (!values.quick) await loadPage();
     return runSession(
@@ -77,12 +85,15 @@ export async function bench(args: readonly string[], output: Output): Promise<nu
   });
 }
 
-/** Finds the suite before the command line is checked, since it decides the options and the help. */
-function suiteIn(args: readonly string[]): string | undefined {
+/** Finds the suite or the files before the command line is checked, since they decide the options and the help. */
+function positionalsIn(args: readonly string[]): readonly string[] {
   const options = Object.fromEntries(
     Object.entries(ALL_OPTIONS).map(([name, type]) => [name, { type }]),
   );
-  const { positionals } = parseArgs({ args: [...args], options, strict: false });
+  return parseArgs({ args: [...args], options, strict: false }).positionals;
+}
+
+function suiteIn(positionals: readonly string[]): string | undefined {
   return positionals.some((each) => RAFT_FILE.test(each))
     ? "small-raft"
     : positionals.map((each) => each.split("/")[0]).find(suiteNamed);

@@ -20,8 +20,13 @@ import type { Suite } from "../../src/tools/benchmark/suite.ts";
 import { UsageError } from "../../src/tools/cli/command-line.ts";
 import type { Session } from "../../src/tools/cli/compare/session.ts";
 import { Scratch } from "../build.ts";
-import { hasOwnVersion } from "../harness/compile.ts";
-import { changedSince, hasPath, missingDependencies, SMALL_RAFT } from "../harness/tree.ts";
+import {
+  changedSince,
+  hasOwnVersion,
+  hasPath,
+  missingDependencies,
+  SMALL_RAFT,
+} from "../harness/tree.ts";
 
 /**
  * A comparison with a baseline is judged by a stricter rule, so it needs more rounds than usual. The failover row
@@ -122,7 +127,9 @@ const NAMED_FILES = 3;
 /** Warns of edits to the benchmark's own programs that are not measured; empty if there are none. */
 function uncompared({ name, file }: Suite, commit: string): readonly string[] {
   if (file !== undefined && !hasPath(commit, file))
-    return [`The commit has no ${file}, so both versions run yours. Commit it first.`];
+    return [
+      `The commit has no ${file}, so both versions run yours, and differ only in the library. To measure an edit of that file, commit it to this clone, or compare with a saved run.`,
+    ];
   const isOwn = (path: string): number => Number(path.startsWith(`bench/suites/${name}`));
   const changed = changedSince(commit, ["bench/suites"]).toSorted((a, b) => isOwn(b) - isOwn(a));
   if (changed.length === 0) return [];

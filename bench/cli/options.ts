@@ -1,6 +1,6 @@
 /** Turns the options of `npm run bench` into a session: which programs, in which settings, against which baseline. */
 
-import { existsSync, statSync } from "node:fs";
+import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import { settingsOf } from "../../src/tools/benchmark/parameters.ts";
 import { raftSweep } from "../../src/tools/benchmark/raft/sweep.ts";
@@ -20,6 +20,7 @@ import { type OwnFile, ownRafts } from "../suites/small-raft/own-file.ts";
 import { installedLanguages, smallRafts } from "../suites/small-raft/suite.ts";
 import { SUITES, suiteNamed } from "../suites.ts";
 import { commitOf, withCommit } from "./baseline.ts";
+import { inputFile, SCRIPT } from "./input-files.ts";
 import { withProfiles } from "./profile.ts";
 import { readSavedRun, type SavedRun, savedRows, withSavedRun } from "./saved-run.ts";
 import { presentationOf, suiteNameOf } from "./upgrade-run.ts";
@@ -38,8 +39,8 @@ export const OPTIONS = {
 /** The parsed command line: the options above, and the suites' parameters, such as `--nodes`. */
 export type Options = Partial<Values<typeof OPTIONS>> & Readonly<Record<string, unknown>>;
 
-/** A suite, a `suite/row`, or the files of a reader's own Rafts. */
-type Target = string | readonly string[];
+/** The name of a suite, a `suite/row`, the files of a reader's own Rafts, or the suite of a file of functions. */
+type Target = string | readonly string[] | Suite;
 
 /** The default of `--out`. */
 export const REPORT = "report";
@@ -61,11 +62,15 @@ export async function sessionOf(target: Target | undefined, values: Options): Pr
     remarks = [],
   } = await choose(target ?? defaultFor(saved, values.only), values);
   refuseForeignParameters(suite, values);
-  const repeated = saved ? settingsOf(savedRows(saved, suite)) : [];
+  // A file of functions may have a list of values as a default.
+  const usual = suite.file === undefined ? [{}] : settingsOf(suite.plan("brief", "usual"));
+  const repeated = (saved ? settingsOf(savedRows(saved, suite)) : []).flatMap((setting) =>
+    usual.map((defaults) => ({ ...defaults, ...setting })),
+  );
   const settings = readSettings(
     suite.parameters ?? [],
     values,
-    repeated.length > 0 ? repeated : undefined,
+    repeated.length > 0 ? repeated : usual,
   );
   const { runLength } = readRunLength(values);
   const rows = selectRows(suite, {
@@ -111,13 +116,6 @@ function isPlain({ name, parameters = [] }: Suite, values: Options): boolean {
   return name === "raft" && !selecting.some((option) => isGiven(values[option]));
 }
 
-/** Finds a file from the folder where the command was typed, or else from the clone's root, where npm runs it. */
-function inputFile(typed: string): string | undefined {
-  return [resolve(process.env["INIT_CWD"] ?? "", typed), resolve(typed)].find(
-    (path) => existsSync(path) && statSync(path).isFile(),
-  );
-}
-
 /** @throws {UsageError} if the file is not a saved run, or an option asks for a measurement. */
 export function savedReport(typed: string, values: Options): readonly Findings[] {
   const other = Object.keys(values).find(
@@ -145,6 +143,8 @@ function defaultFor(saved: SavedRun | undefined, only = ""): string {
     const rows = rowNames(suite.named).filter((row) => measured.includes(row));
     if (rows.length > 0) return `${suite.name}/${only || rows.join()}`;
   }
+  const own = saved.suites.find(({ name }) => SCRIPT.test(name));
+  if (own) throw new UsageError(`--against: that run measured ${own.name}, so name that file too`);
   return "raft";
 }
 
@@ -173,13 +173,13 @@ async function choose(
   values: Options,
 ): Promise<Pick<Session, "suite" | "remarks"> & { readonly only?: string }> {
   const { lang } = values;
-  if (typeof target !== "string") return chooseFiles(target, values);
+  if (typeof target !== "string" && !("plan" in target)) return chooseFiles(target, values);
   if (values.style !== undefined)
     throw new UsageError(
-      "--style chooses the example beside your own files; elsewhere, --peers selects programs",
+      "--style chooses the example beside your own Rafts; elsewhere, --peers selects programs",
     );
-  const [name, ...path] = target.split("/");
-  const suite = suiteNamed(name);
+  const [name, ...path] = typeof target === "string" ? target.split("/") : [];
+  const suite = typeof target === "string" ? suiteNamed(name) : target;
   const only = suite && values.only && withoutGroups(suite, values.only);
   const row = suite && (withoutGroups(suite, path.join("/")) || namedRowIn(suite, only));
   if (suite && row) {
@@ -195,7 +195,7 @@ async function choose(
   }
   if (lang !== undefined)
     throw new UsageError(
-      "--lang needs the suite small-raft or your own files; elsewhere, --peers selects programs",
+      "--lang needs the suite small-raft or your own Rafts; elsewhere, --peers selects programs",
     );
   if (suite !== undefined) return { suite, ...(only !== undefined && { only }) };
   const known = SUITES.map((each) => each.name);

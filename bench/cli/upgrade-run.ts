@@ -7,6 +7,7 @@
 import { settingsOf } from "../../src/tools/benchmark/parameters.ts";
 import { comparedRow } from "../../src/tools/benchmark/report/comparisons.ts";
 import { conditionsOf } from "../../src/tools/benchmark/report/findings.ts";
+import type { Presentation } from "../../src/tools/benchmark/report/presentation.ts";
 import { MEAN_LATENCY } from "../../src/tools/benchmark/report/uneven.ts";
 import type {
   ProgramResult,
@@ -15,8 +16,8 @@ import type {
   SuiteResult,
 } from "../../src/tools/benchmark/results.ts";
 import { type Figure, samplesBeside } from "../../src/tools/benchmark/row.ts";
-import type { Suite } from "../../src/tools/benchmark/suite.ts";
 import { IN_FLIGHT } from "../../src/tools/benchmark/work.ts";
+import { savedFunctions } from "../harness/function-report.ts";
 import { suiteNamed } from "../suites.ts";
 
 export function upgradeRun(run: ResultSet): ResultSet {
@@ -34,11 +35,12 @@ export function suiteNameOf({ name }: SuiteResult): string {
   return name.replace(/^((?:small-)?raft)-peers$/, "$1");
 }
 
-/** Returns today's suite that presents a saved one. */
-export function presentationOf(saved: SuiteResult): Suite | undefined {
+/** Returns how today's release presents a saved suite. */
+export function presentationOf(saved: SuiteResult): Presentation | undefined {
   const suite = suiteNamed(suiteNameOf(saved));
+  if (suite === undefined) return savedFunctions(saved);
   const hasNamedRows = saved.rows.every(({ metric }) => metric === undefined);
-  return (hasNamedRows && suite?.named) || suite;
+  return (hasNamedRows && suite.named) || suite;
 }
 
 /** A sweep that lacks `sideBySide` states the conditions of its first setting only. */

@@ -4,8 +4,7 @@
  *
  * Invariants:
  * - The folder has no other copy of the library, and later edits of the sources or of dist have no effect on it.
- * - Two trees get the same programs, so they differ only in the package and the small Raft. A suite of functions is the
- *   exception: it may have a committed version beside them.
+ * - Two trees get the same programs, so they differ only in the package and the small Raft.
  * - A build is repeated only if the contents of its inputs or outputs have changed.
  */
 
@@ -19,14 +18,7 @@ import { filesIn, hashInputs, isCurrent, writeStamp } from "../../scripts/build/
 import { git } from "../../src/tools/benchmark/results.ts";
 import type { Tree } from "../../src/tools/benchmark/row.ts";
 import { ROOT } from "../../src/tools/root.ts";
-import {
-  buildPackage,
-  changedSince,
-  copySources,
-  hasPath,
-  SMALL_RAFT,
-  throwCompileError,
-} from "./tree.ts";
+import { buildPackage, copySources, SMALL_RAFT, throwCompileError } from "./tree.ts";
 
 /** A part of a build, with its paths in the clone and in the built folder. */
 interface Part {
@@ -82,33 +74,6 @@ export async function compileTree(tree: Tree, built: string, signal?: AbortSigna
   copy(checkout, PACKAGE);
 }
 
-/** The folder within a tree that has the commit's own programs. */
-export const COMMITTED = "committed";
-
-/** The folders from which a suite can import its modules. */
-const MODULES = ["src/tools", "bench/harness", "bench/suites"];
-
-/** Reports whether a commit has the file of a suite, and might differ from the working tree in it or in its imports. */
-export function hasOwnVersion(commit: string, file: string): boolean {
-  return hasPath(commit, file) && changedSince(commit, MODULES).length > 0;
-}
-
-/** Compiles the programs of a tree's commit if it has its own version of `file`, and reports whether it has. */
-export async function compileCommitted(
-  tree: Tree,
-  file: string,
-  signal: AbortSignal,
-): Promise<boolean> {
-  if (tree.commit === null || !hasOwnVersion(tree.commit, file)) return false;
-  const folder = join(tree.folder, COMMITTED);
-  copySources({ ...tree, folder }, MODULES);
-  copySources({ folder, commit: null }, ["tsconfig.base.json", "bench/tsconfig.json"]);
-  // The compiler writes its output despite errors, which matter only if the suite loads the faulty file.
-  await runCompiler(folder, folder, signal).catch(() => signal.throwIfAborted());
-  await forwardEntryPoints(folder);
-  return true;
-}
-
 async function update(part: Part, folder: string, signal: AbortSignal | undefined): Promise<void> {
   const inputs = hashInputs(ROOT, part.inputs);
   if (isCurrent(folder, inputs, part)) return;
@@ -131,27 +96,32 @@ async function update(part: Part, folder: string, signal: AbortSignal | undefine
 }
 
 async function compilePrograms(into: string, signal: AbortSignal | undefined): Promise<void> {
-  await runCompiler(ROOT, into, signal).catch(throwCompileError(null));
-  await forwardEntryPoints(into);
-}
-
-function runCompiler(cwd: string, into: string, signal: AbortSignal | undefined): Promise<unknown> {
   const tsc = fileURLToPath(new URL("bin/tsc", import.meta.resolve("typescript/package.json")));
   // Nothing is type-checked, and the imports must not draw in the library's sources.
   const args = [tsc, "-p", "bench", "--outDir", into, "--noResolve", "--lib", "es5"];
-  return promisify(execFile)(process.execPath, args, { cwd, signal });
+  await promisify(execFile)(process.execPath, args, { cwd: ROOT, signal }).catch(
+    throwCompileError(null),
+  );
+  // The harness in src/tools imports entry points by their source paths, so each such path forwards to the package.
+  for (const { path, name } of entryPoints()) {
+    const file = join(into, path.replace(/ts$/, "js"));
+    await mkdir(dirname(file), { recursive: true });
+    await writeFile(file, `export * from "${name}";\n`);
+  }
 }
 
-/** The harness in src/tools imports entry points by their source paths, so each such path forwards to the package. */
-async function forwardEntryPoints(into: string): Promise<void> {
+/** Returns the entry points of the package: the path of each source, and the name by which it is imported. */
+export function entryPoints(): readonly { readonly path: string; readonly name: string }[] {
   const { name, exports } = JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8")) as {
     readonly name: string;
     readonly exports: Readonly<Record<string, string | { readonly default: string }>>;
   };
-  for (const [subpath, target] of Object.entries(exports)) {
-    if (typeof target === "string") continue;
-    const file = join(into, target.default.replace("dist/modules", "src"));
-    await mkdir(dirname(file), { recursive: true });
-    await writeFile(file, `export * from "${posix.join(name, subpath)}";\n`);
-  }
+  return Object.entries(exports).flatMap(([subpath, target]) =>
+    typeof target === "string"
+      ? []
+      : {
+          path: target.default.replace("dist/modules", "src").replace(/js$/, "ts"),
+          name: posix.join(name, subpath),
+        },
+  );
 }

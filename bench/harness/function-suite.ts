@@ -1,96 +1,153 @@
 /**
- * The simplest kind of suite: TypeScript functions that do the same job. docs/benchmark-reference.md has an example.
+ * The simplest kind of suite: a file of TypeScript functions that do the same job.
  *
- * A function's time need not be proportional to its size, so all functions get the same size if they can. A round that
- * does not count finds it.
+ * A function's time need not be proportional to its size, so all functions of a setting get the same size if they can. A
+ * round that does not count finds it, unless `--size` gives it.
  */
 
+import { createHash } from "node:crypto";
+import { readFileSync } from "node:fs";
+import { join, relative, sep } from "node:path";
+import { productOf, sweep } from "../../src/tools/benchmark/parameters.ts";
 import type { Command } from "../../src/tools/benchmark/processes/cores.ts";
-import { capitalized } from "../../src/tools/benchmark/report/words.ts";
-import type { RowResult } from "../../src/tools/benchmark/results.ts";
-import type { Outcomes } from "../../src/tools/benchmark/rounds.ts";
-import type { Outcome, ProgramPlan, RowPlan } from "../../src/tools/benchmark/row.ts";
+import { failureOf, type Outcomes } from "../../src/tools/benchmark/rounds.ts";
+import type {
+  Outcome,
+  ProgramPlan,
+  RowPlan,
+  Tree,
+  Unavailable,
+} from "../../src/tools/benchmark/row.ts";
 import type { Suite } from "../../src/tools/benchmark/suite.ts";
-import { buildPrograms } from "../build.ts";
-import { COMMITTED, compileCommitted } from "./compile.ts";
+import { ROOT } from "../../src/tools/root.ts";
+import { buildPrograms, Scratch } from "../build.ts";
+import { bundleFunctions } from "./bundle.ts";
+import { loadFunctions } from "./function-file.ts";
+import { CPU_ROW, OPERATIONS, presentFunctions, sizesIn, WALL_ROW } from "./function-report.ts";
 import { nodeStart } from "./languages.ts";
-import type { Program } from "./program.ts";
 import { measureBy } from "./programs.ts";
-import { count, SIZE_STEP, type Workload } from "./size.ts";
+import { SIZE_STEP, type Workload } from "./size.ts";
+import { copySources, hasOwnVersion } from "./tree.ts";
 
-/** The exports of the suite's file. */
-export interface Functions {
-  readonly title: string;
-  /** Each performs `size` operations, and resolves to its answer. The first is compared with the others. */
-  readonly programs: Readonly<Record<string, Program>>;
-  readonly expected: (size: number) => number;
-}
-
-const WALL_ROW = "wall-time";
-const OPERATIONS = "operations";
 const CHILD = "../harness/function-child.js";
 
 /** A function gets at least this share of its own size. With less, the cost of timing a call would hide its speed. */
 const LEAST_SHARE = 0.01;
 
-/** Returns the suite of the file `bench/suites/<name>.ts`. Its rows are the CPU and wall time of the same runs. */
-export async function functionSuite(name: string): Promise<Suite> {
-  const file = `bench/suites/${name}.ts`;
-  const { title, programs, expected }: Functions = await import(
-    new URL(`../../${file}`, import.meta.url).href
-  );
-  const names = Object.keys(programs);
-  const row = { title, operation: "one operation", unit: "ns", clock: "processor" } as const;
-  const time: Workload = {
-    ...row,
-    size: { kind: "calibrated", quick: SIZE_STEP, of: OPERATIONS },
-    wallRow: WALL_ROW,
+/** The bundle that a tree runs, and whether it is the commit's own version. */
+type Built = { readonly bundle: string | Unavailable; readonly isCommitted: boolean };
+
+/**
+ * Returns the suite of the file at `path`. Its rows are the wall and CPU time of the same runs.
+ *
+ * @param options are the names that its parameters must not have.
+ */
+export async function functionSuite(
+  path: string,
+  name: string,
+  options: readonly string[] = [],
+): Promise<Suite> {
+  const {
+    title = name,
+    programs,
     expected,
+    parameters = {},
+  } = await loadFunctions(path, name, options);
+  const version = `sha256:${createHash("sha256").update(readFileSync(path)).digest("hex")}`;
+  const file = relative(ROOT, path).replaceAll(sep, "/");
+  const lists = Object.fromEntries(
+    Object.entries(parameters).map(([key, value]) => [key, [value].flat()]),
+  );
+  const presentation = presentFunctions(lists);
+  const { parameters: declared = [] } = presentation;
+  const [one = "", ...others] = Object.keys(programs);
+  const quantity = { title, operation: "one operation", unit: "ns", clock: "wall" } as const;
+  const wall: RowPlan = {
+    ...quantity,
+    name: WALL_ROW,
+    better: "lower",
+    programs: [one, ...others].map((each) => ({ name: each, title: each, side: "ours" })),
+    pairs: others.map((other) => ({ one, other, isSameJob: true })),
   };
-  const plans = names.map((each): ProgramPlan => ({ name: each, title: each, side: "ours" }));
-  const [one = "", ...others] = names;
-  const pairs = others.map((other) => ({ one, other, isSameJob: true }) as const);
-  const cpu: RowPlan = { ...row, name: "time", better: "lower", programs: plans, pairs };
-  let hasCommitted = false;
-  const isCommitted = ({ tree }: ProgramPlan): boolean => hasCommitted && Boolean(tree?.commit);
-  /** The outcomes of the round in which each function finds its own size. */
-  let trial: Promise<Outcomes> | undefined;
-  const measure: Suite["measure"] = (runLength) => async (_row, due, signal, lane) => {
-    const measureAfter = async (tried: Outcomes, some: readonly ProgramPlan[]) => {
-      const startOf = (each: ProgramPlan): Command => {
-        const module = `../../${isCommitted(each) ? `${COMMITTED}/` : ""}bench/suites/${name}.js`;
-        return nodeStart(each, CHILD, [module, each.name, `${sizeAfter(tried, each)}`]);
+  const rows = [wall, { ...wall, name: CPU_ROW, clock: "processor", sameAs: wall } as const];
+  const scratch = new Scratch();
+  const built = new Map<Tree | undefined, Built>();
+  const builtFor = ({ tree }: ProgramPlan): Built => built.get(tree) as Built;
+  /** For each setting, the outcomes of the round in which each function finds its own size. */
+  const trials = new Map<string, Promise<Outcomes>>();
+  const measure: Suite["measure"] =
+    (runLength) =>
+    async ({ parameters: setting = {} }, due, signal, lane) => {
+      const [json, given] = [JSON.stringify(setting), Number(setting["size"] ?? 0)];
+      const workload: Workload = {
+        ...quantity,
+        size: { kind: "calibrated", quick: given || SIZE_STEP, of: OPERATIONS },
+        cpuRow: CPU_ROW,
+        expected: (size) => expected(size, setting),
       };
-      const round = measureBy({ workloads: { time }, startOf }, runLength);
-      const found = await round(cpu, some, signal, lane);
-      return new Map(some.map((each, i) => [keyOf(each), found[i] as Outcome]));
+      const measureAt = async (
+        sizeOf: (each: ProgramPlan) => number,
+        some: readonly ProgramPlan[],
+      ) => {
+        const startOf = (each: ProgramPlan): Command | Unavailable => {
+          const { bundle, isCommitted } = builtFor(each);
+          if (typeof bundle !== "string") return bundle;
+          return nodeStart(each, CHILD, [
+            bundle,
+            `${isCommitted}`,
+            each.name,
+            json,
+            `${sizeOf(each)}`,
+          ]);
+        };
+        const round = measureBy({ workloads: { [WALL_ROW]: workload }, startOf }, runLength);
+        const found = await round(wall, some, signal, lane);
+        return new Map(some.map((each, i) => [keyOf(each), found[i] as Outcome]));
+      };
+      const measureAll = async (): Promise<Outcomes> => {
+        if (given > 0 || runLength === "quick") return measureAt(() => given, due);
+        if (!trials.has(json))
+          trials.set(
+            json,
+            measureAt(() => 0, due),
+          );
+        const tried = (await trials.get(json)) as Outcomes;
+        const able = due.filter((each) => tried.get(keyOf(each))?.kind === "measured");
+        return new Map([...tried, ...(await measureAt((each) => sizeAfter(tried, each), able))]);
+      };
+      const all = await measureAll();
+      return due.map((each) =>
+        excused(all.get(keyOf(each)) as Outcome, builtFor(each).isCommitted),
+      );
     };
-    const tried = await (trial ??= measureAfter(new Map(), due));
-    const able = due.filter((each) => tried.get(keyOf(each))?.kind === "measured");
-    // The trial has checked the answers, which is all that a quick run does.
-    const found = runLength === "quick" ? [] : await measureAfter(tried, able);
-    const all = new Map([...tried, ...found]);
-    return due.map((each) => excused(all.get(keyOf(each)) as Outcome, isCommitted(each)));
-  };
   return {
+    ...presentation,
     name,
     title,
     file,
-    setting: "Wall time includes a function's waits, and CPU time does not.",
-    plan: () => [cpu, { ...cpu, name: WALL_ROW, clock: "wall", sameAs: cpu }],
-    defaultRows: (runLength) => (runLength === "quick" ? [cpu.name] : undefined),
-    metrics: {
-      // CPU time alone would flatter a function that waits.
-      [WALL_ROW]: { title: capitalized(title), isFirst: true, csvFigures: {} },
-      time: { title: capitalized(title), legend: sizesInWords, csvFigures: {} },
-    },
+    plan: (_runLength, _variants, settings = productOf(declared, lists)) =>
+      sweep(declared, settings, () => rows),
+    defaultRows: (runLength) => (runLength === "quick" ? [WALL_ROW] : undefined),
     async prepare(_rows, signal, tree) {
-      trial = undefined;
+      trials.clear();
       await buildPrograms(signal, tree);
-      hasCommitted = tree !== undefined && (await compileCommitted(tree, file, signal));
+      const folder = tree?.folder ?? scratch.create();
+      const [outfile, root] = [join(folder, "functions.bundle.mjs"), join(folder, "committed")];
+      const commit = tree?.commit;
+      const isCommitted = Boolean(commit && hasOwnVersion(commit, file));
+      if (commit && isCommitted) copySources({ folder: root, commit }, []);
+      const bundling = bundleFunctions(
+        path,
+        outfile,
+        isCommitted ? { source: join(root, file), root } : undefined,
+      );
+      built.set(tree, { bundle: await bundling.then(() => outfile, failureOf), isCommitted });
     },
     measure,
-    canProfile: (each, rows) => each.name === rows[0]?.name,
+    close: scratch.remove,
+    // The commit does not identify a file outside the repository.
+    versions: () => ({ [name]: version }),
+    canProfile: ({ sameAs }, selected) => !selected.some((each) => each.name === sameAs?.name),
   };
 }
 
@@ -104,24 +161,10 @@ function excused(outcome: Outcome, isCommitted: boolean): Outcome {
     : outcome;
 }
 
-function sizesIn(outcome: Outcome | undefined): readonly number[] {
-  const work = outcome?.kind === "measured" ? outcome.work : [];
-  return work.find(({ what }) => what === OPERATIONS)?.samples ?? [];
-}
-
-/** Returns the size of the slowest function, unless that is too small for this one. It is 0 without a trial. */
+/** Returns the size of the slowest function, unless that is too small for this one. With 0, it finds its own. */
 function sizeAfter(tried: Outcomes, program: ProgramPlan): number {
   if (program.profileTo) return 0; // at a small size, a profile would blame the harness
   const [own = 0] = sizesIn(tried.get(keyOf(program)));
   const least = Math.ceil((LEAST_SHARE * own) / SIZE_STEP) * SIZE_STEP;
   return Math.max(least, Math.min(own, ...[...tried.values()].flatMap(sizesIn)));
-}
-
-/** Older saved runs lack their sizes, which differed. */
-function sizesInWords(row: RowResult): string {
-  const sizes = row.programs.filter((each) => each.summary).map((each) => sizesIn(each.outcome)[0]);
-  const [size, ...others] = new Set(sizes);
-  if (size !== undefined && others.length === 0) return `Every call had the size ${count(size)}.`;
-  if (sizes.length < 2) return "";
-  return "The functions ran at different sizes, so a ratio holds only if their time is proportional to the size.";
 }

@@ -43,6 +43,8 @@ export interface Measurement {
   readonly batches: readonly number[];
   /** The value by processor time, over all batches and the time between them; missing if there was a single run. */
   readonly processorValue?: number;
+  /** Set if the program has started a process, whose processor time is missing from that value. */
+  readonly hasChildren?: boolean;
 }
 
 export type ClockNs = () => number;

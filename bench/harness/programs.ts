@@ -146,6 +146,11 @@ export async function measureValues(
   );
 }
 
+const WITH_CHILDREN: Outcome = {
+  kind: "cannot",
+  reason: "it starts child processes, which CPU time would leave out",
+};
+
 /** Checks the answer and the size of a printed line. */
 export function judge(
   line: Line,
@@ -170,11 +175,10 @@ export function judge(
     ...(workload.isDistribution && { distribution }),
   };
   // A program that waits leaves its core idle, which is not a sign of a busy machine.
-  if (workload.wallRow !== undefined)
-    return {
-      ...measured,
-      sharedResults: { [workload.wallRow]: { ...measured, samples: [value] } },
-    };
+  if (workload.cpuRow !== undefined) {
+    const cpu = line.hasChildren ? WITH_CHILDREN : { ...measured, samples: [processorValue] };
+    return { ...measured, sharedResults: { [workload.cpuRow]: cpu } };
+  }
   return clockOf(workload, program) === "processor" && program.deployment !== "worker threads"
     ? { ...measured, coreShares: [processorValue / value] }
     : measured;

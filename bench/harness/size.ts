@@ -33,8 +33,8 @@ export interface Workload
   readonly size: Size;
   /** Set if it is measured as a distribution of latencies. */
   readonly isDistribution?: true;
-  /** The row that shows the same runs in wall time, if the programs may wait. */
-  readonly wallRow?: string;
+  /** The row that shows the same runs in CPU time, if this one has their wall time because the programs may wait. */
+  readonly cpuRow?: string;
   /** The right answer. */
   expected(size: number): number;
 }

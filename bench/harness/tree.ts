@@ -20,6 +20,11 @@ export function changedSince(commit: string, paths: readonly string[]): readonly
   return list?.split("\0").filter(Boolean) ?? [];
 }
 
+/** Reports whether a commit has a file of functions, and might differ from the working tree in it or in its imports. */
+export function hasOwnVersion(commit: string, file: string): boolean {
+  return hasPath(commit, file) && changedSince(commit, ["."]).length > 0;
+}
+
 /** Returns the runtime dependencies of a commit that are not installed, as `name@version`. */
 export function missingDependencies(commit: string): readonly string[] {
   const { dependencies = {} } = JSON.parse(git("show", `${commit}:./package.json`) ?? "{}") as {

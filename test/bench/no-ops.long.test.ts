@@ -5,7 +5,7 @@ import { execFile } from "node:child_process";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { describe, expect, it } from "vitest";
-import { bundleRaft } from "../../bench/suites/small-raft/bundle.ts";
+import { bundleRaft } from "../../bench/harness/bundle.ts";
 import { buildGoDriver } from "../../bench/suites/small-raft/go.ts";
 import { findPython } from "../../src/tools/python.ts";
 import { ROOT } from "../../src/tools/root.ts";

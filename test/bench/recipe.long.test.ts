@@ -31,38 +31,6 @@ function bench(cwd: string, ...args: string[]) {
   });
 }
 
-it("one file and one line add a suite, which checks its answers", { timeout: 240_000 }, () => {
-  const cwd = copyOfClone();
-  const [, source, line] =
-    /## Suites of functions.*?```ts\n(.*?)```.*?Add the line `(.*?)`/s.exec(
-      readText("docs/benchmark-reference.md"),
-    ) ?? [];
-  writeFileSync(
-    join(cwd, "bench/suites/buffers.ts"),
-    // The timer must not keep the command from ending.
-    `${source}console.timeStamp("loaded"); setInterval(() => {}, 1000); Object.assign(programs, { wrong: async (size) => 1 + (await sendAll(size, 1)) });`,
-  );
-  writeFileSync(
-    join(cwd, "bench/suites.ts"),
-    readText("bench/suites.ts").replace("\n];", `${line}];`),
-  );
-  const { stdout, stderr, status } = bench(cwd, "buffers", "--rounds", "2", "--csv", "-");
-  expect(status).toBe(1);
-  expect(parseCsv(stdout), stderr).toMatchObject([
-    {
-      program: "buffered",
-      clock: "cpu",
-      baseline: "unbuffered",
-      ratio: expect.stringMatching(/\d/),
-    },
-    { program: "unbuffered", status: "measured" },
-    { program: "wrong", value: "", note: expect.stringContaining("wrong answer") },
-    { program: "buffered", metric: "wall-time", clock: "wall", ratio: expect.stringMatching(/\d/) },
-    { program: "unbuffered", clock: "wall", status: "measured" },
-    { program: "wrong", value: "" },
-  ]);
-});
-
 it("functions get one size, and their committed version is the baseline", {
   timeout: 240_000,
 }, () => {
@@ -134,8 +102,7 @@ it("functions get one size, and their committed version is the baseline", {
   );
   // Nor has a suite that was never committed.
   write("suites/fresh.ts", readFileSync(join(cwd, "bench/suites/pairs.ts"), "utf8"));
-  write("suites.ts", readText("bench/suites.ts").replace("\n];", '"fresh",];'));
-  const fresh = bench(cwd, "fresh", "--against", "HEAD", "--quick").stdout;
+  const fresh = bench(cwd, "bench/suites/fresh.ts", "--against", "HEAD", "--quick").stdout;
   expect(fresh.replaceAll("\n", " ")).toContain("The commit has no bench/suites/fresh.ts");
   expect(stderr + other + fresh).not.toContain("identical");
 
@@ -147,7 +114,7 @@ it("functions get one size, and their committed version is the baseline", {
     export const programs = { spoils: async () => (data.answer = 0) };
     export const expected = () => data.answer;`,
   );
-  const spoiled = bench(cwd, "fresh", "--quick");
+  const spoiled = bench(cwd, "bench/suites/fresh.ts", "--quick");
   expect([spoiled.status, spoiled.stdout + spoiled.stderr]).toEqual([
     1,
     expect.stringContaining("wrong answer"),

@@ -129,10 +129,15 @@ describe.each(SUITES.map((suite) => suite.named ?? suite))(
 );
 
 it("a program that may wait gets both clocks, and its idle core is not blamed on the machine", () => {
-  const workload: Workload = { ...CHANNELS["ping-pong"], wallRow: "wall", expected: () => 1 };
+  const workload: Workload = {
+    ...CHANNELS["ping-pong"],
+    clock: "wall",
+    cpuRow: "cpu",
+    expected: () => 1,
+  };
   const line = { workload: "time", size: 80, answer: 1, value: 50, processorValue: 2, batches: [] };
   const outcome = judge(line, { ...workload, size: { kind: "calibrated", quick: 80 } }, "brief");
-  expect(outcome).toMatchObject({ samples: [2], sharedResults: { wall: { samples: [50] } } });
+  expect(outcome).toMatchObject({ samples: [50], sharedResults: { cpu: { samples: [2] } } });
   expect(outcome).not.toHaveProperty("coreShares");
 });
 

@@ -28,9 +28,9 @@ import {
   Scratch,
   type Toolchain,
 } from "../../build.ts";
+import { bundleRaft } from "../../harness/bundle.ts";
 import { nodeStart, Toolchains } from "../../harness/languages.ts";
 import { SMALL_RAFT } from "../../harness/tree.ts";
-import { bundleRaft } from "./bundle.ts";
 import { buildGoDriver, buildInWorkspace } from "./go.ts";
 import { compilePython } from "./python.ts";
 

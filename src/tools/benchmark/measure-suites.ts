@@ -291,8 +291,8 @@ function onOneCoreOnly(measure: MeasureRound): MeasureRound {
 function outcomeIn(row: RowPlan, found: Outcome = { kind: "not reached" }): Outcome {
   if (found.kind !== "measured") return found;
   const { sharedResults, ...own } = found;
-  const shared = sharedResults?.[row.name] ?? sharedResults?.[plainName(row)];
-  return shared ? { ...shared, ...(own.hasPrinted && { hasPrinted: true }) } : own;
+  const shared = sharedResults?.[row.name] ?? sharedResults?.[plainName(row)] ?? own;
+  return shared.kind === "measured" && own.hasPrinted ? { ...shared, hasPrinted: true } : shared;
 }
 
 function rowWith(plan: RowPlan, outcomes: Outcomes, runLength: RunLength): RowResult {

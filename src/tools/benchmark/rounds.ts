@@ -136,22 +136,25 @@ function rotated<T>(all: readonly T[], by: number): readonly T[] {
   return [...all.slice(first), ...all.slice(0, first)];
 }
 
-/** Joins the outcomes of rounds, in their order. A program that has no figure in one of them has none at all. */
+/** Joins the outcomes of rounds, in their order. */
 function joined(rounds: readonly Outcomes[]): Outcomes {
   const all = new Map<string, Outcome>();
-  for (const [name, now] of rounds.flatMap((round) => [...round])) {
-    const before = all.get(name);
-    if (before === undefined || now.kind !== "measured") all.set(name, now);
-    else if (before.kind === "measured") all.set(name, measuredJoined(before, now));
-  }
+  for (const [name, now] of rounds.flatMap((round) => [...round]))
+    all.set(name, outcomesJoined(all.get(name), now));
   return all;
+}
+
+/** A program that has no figure in one round has none at all. */
+function outcomesJoined(before: Outcome | undefined, now: Outcome): Outcome {
+  if (before === undefined || now.kind !== "measured") return now;
+  return before.kind === "measured" ? measuredJoined(before, now) : before;
 }
 
 /** Returns the samples of `before`, followed by those of `now`. */
 export function measuredJoined(before: Measured | undefined, now: Measured): Measured {
   const sharedResults = Object.entries(now.sharedResults ?? {}).map(([row, outcome]) => [
     row,
-    measuredJoined(before?.sharedResults?.[row], outcome),
+    outcomesJoined(before?.sharedResults?.[row], outcome),
   ]);
   return {
     ...(before?.queuedAfter && { queuedAfter: before.queuedAfter }),

@@ -191,7 +191,7 @@ export interface Measured {
   /** Set if it printed while it was measured, in any round. */
   readonly hasPrinted?: true;
   /** The outcomes of other rows from the same processes, by their names. It is not in the results. */
-  readonly sharedResults?: Readonly<Record<string, Measured>>;
+  readonly sharedResults?: Readonly<Record<string, Outcome>>;
 }
 
 export interface Figure {

@@ -52,7 +52,7 @@ export interface Suite extends Presentation {
 
   /** The folders of the measured programs, which the commit of `--against` must have. */
   readonly sources?: readonly string[];
-  /** The file of a suite of functions, of which `--against` measures the committed version. */
+  /** The path of a file of functions from the clone's root. `--against` measures its committed version, if it has one. */
   readonly file?: string;
   /** Reports whether `--against` measures a second version of a program. Default: if it is ours. */
   readonly hasBaseline?: (program: ProgramPlan) => boolean;

@@ -1,0 +1,57 @@
+/** The files that a command line names, and whether a script among them is a Raft or a file of functions. */
+
+import { statSync } from "node:fs";
+import { basename, resolve } from "node:path";
+import type { Suite } from "../../src/tools/benchmark/suite.ts";
+import { UsageError } from "../../src/tools/cli/command-line.ts";
+import { exportsOf } from "../harness/bundle.ts";
+import { functionSuite } from "../harness/function-suite.ts";
+import { RAFT_FILE } from "../suites/small-raft/own-file.ts";
+
+export const SCRIPT = /\.m?[jt]s$/i;
+
+/** A reader's file does not compile or load. */
+class FileError extends Error {}
+
+export function isFileError(error: Error): boolean {
+  return error instanceof FileError;
+}
+
+/** Finds a file from the folder where the command was typed, or else from the clone's root, where npm runs it. */
+export function inputFile(typed: string): string | undefined {
+  return [resolve(process.env["INIT_CWD"] ?? "", typed), resolve(typed)].find((path) =>
+    statSync(path, { throwIfNoEntry: false })?.isFile(),
+  );
+}
+
+/**
+ * Returns the suite of the first file of functions among the arguments. Its parameters must not be named like `options`.
+ *
+ * @throws {UsageError} if a script is neither that nor a Raft.
+ */
+export async function functionsAmong(
+  args: readonly string[],
+  options: readonly string[],
+): Promise<Suite | undefined> {
+  const files = new Set(args.filter((each) => RAFT_FILE.test(each)));
+  for (const typed of files) {
+    const path = SCRIPT.test(typed) ? inputFile(typed) : undefined;
+    if (path === undefined) continue;
+    const name = basename(path);
+    const names = await exportsOf(path).catch(({ message }: Error) => {
+      // Several files must be Rafts, of which the others are still measured.
+      if (files.size > 1) return ["Cluster"];
+      throw new FileError(`${name} ${message}\n${name} gets no figure until it compiles.`);
+    });
+    if (names.includes("Cluster")) continue;
+    if (!names.includes("programs"))
+      throw new UsageError(
+        `${typed} must export either a class Cluster, as a Raft does, or the object "programs", as a file of functions does, but it exports ${names.join(", ") || "nothing"}; see docs/benchmarks.md`,
+      );
+    return functionSuite(path, name, options).catch((cause: unknown) => {
+      if (cause instanceof UsageError) throw cause;
+      throw new FileError(`${name} cannot be loaded: ${String(cause)}`, { cause });
+    });
+  }
+  return undefined;
+}
