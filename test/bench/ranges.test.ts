@@ -303,3 +303,12 @@ describe("the published runs", () => {
     }
   });
 });
+
+it("the guide's sample of a run shows the published ranges", () => {
+  const published = readPublished();
+  const ranges = MAIN_LINES.slice(0, 2).map(([, , id, one, other]) => {
+    const { low, high } = rangeOf(published, id, one, other) ?? {};
+    return `${low?.toFixed(2)}–${high?.toFixed(2)}`;
+  });
+  expect(readText(join(ROOT, "docs/benchmarks.md")).match(/\d\.\d\d–\d\.\d\d/g)).toEqual(ranges);
+});
