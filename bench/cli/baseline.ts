@@ -128,7 +128,7 @@ const NAMED_FILES = 3;
 function uncompared({ name, file }: Suite, commit: string): readonly string[] {
   if (file !== undefined && !hasPath(commit, file))
     return [
-      `The commit has no ${file}, so both versions run yours, and differ only in the library. To measure an edit of that file, commit it to this clone, or compare with a saved run.`,
+      `The commit has no ${file.startsWith("../") ? name : file}, so both versions run yours, and differ only in the library. To measure an edit of that file, commit it to this clone, or compare with a saved run.`,
     ];
   const isOwn = (path: string): number => Number(path.startsWith(`bench/suites/${name}`));
   const changed = changedSince(commit, ["bench/suites"]).toSorted((a, b) => isOwn(b) - isOwn(a));

@@ -3,7 +3,7 @@
 import { mkdirSync, readFileSync } from "node:fs";
 import type { Profiler } from "node:inspector";
 import { join, resolve } from "node:path";
-import { isSpeed, slug } from "../../src/tools/benchmark/report/words.ts";
+import { isSpeed, uniqueSlugs } from "../../src/tools/benchmark/report/words.ts";
 import type { Profile, ProgramPlan, RowPlan, RunLength } from "../../src/tools/benchmark/row.ts";
 import { sum } from "../../src/tools/benchmark/statistics.ts";
 import { UsageError } from "../../src/tools/cli/command-line.ts";
@@ -33,10 +33,11 @@ export function withProfiles(session: Session, runLength: RunLength, out: string
       "--profile samples one thread of a busy TypeScript program, so it cannot explain Go, Python, workers, TCP, failover or memory",
     );
   const folder = resolve(out, "profiles", new Date().toISOString().replace(/[:.]/g, "-"));
+  const nameOf = uniqueSlugs();
   const profile: NonNullable<typeof suite.profile> = async (row, signal) => {
     const found = new Map<string, Profile>();
     for (const program of programsOf(row)) {
-      const file = join(folder, `${slug(`${row.name} ${program.name}`)}.cpuprofile`);
+      const file = join(folder, `${nameOf(`${row.name} ${program.name}`)}.cpuprofile`);
       try {
         mkdirSync(folder, { recursive: true });
         // Each runs alone, or most of its profile would be the wait for its next slice.

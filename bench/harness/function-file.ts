@@ -13,8 +13,8 @@ import { optionOf, SIZE } from "./function-report.ts";
 export interface Functions {
   readonly title?: string;
   /** Each performs `size` operations, and resolves to its answer. The first is compared with the others. */
-  readonly programs: Readonly<Record<string, (size: number, setting: Setting) => Promise<number>>>;
-  readonly expected: (size: number, setting: Setting) => number;
+  readonly programs: Readonly<Record<string, (size: number, setting?: Setting) => Promise<number>>>;
+  readonly expected: (size: number, setting?: Setting) => number;
   /** The default of each parameter. A list is a sweep. */
   readonly parameters?: Readonly<Record<string, Value | readonly Value[]>>;
 }
@@ -29,7 +29,7 @@ export async function loadFunctions(
   using _ = { [Symbol.dispose]: scratch.remove };
   const outfile = `${scratch.create()}/functions.mjs`;
   await bundleFunctions(file, outfile);
-  const functions: Functions = await import(pathToFileURL(outfile).href);
+  const functions = await importQuietly(outfile);
   const demand = (isMet: unknown, what: string, form: string, value: unknown): void => {
     const got = inspect(value, { depth: 1, breakLength: Number.POSITIVE_INFINITY });
     if (!isMet) throw new UsageError(`${name}: ${what} must be ${form}, but got ${got}`);
@@ -52,7 +52,7 @@ export async function loadFunctions(
   );
   demand(isRecord(parameters), "parameters", "an object of default values", parameters);
   const columns = toCsv([]).trim().replaceAll("_", "-").split(",");
-  const taken = new Set([...options, "help", ...columns]);
+  const taken = new Set([...options, "help", "per", "work-size", ...columns]);
   for (const [key, value] of Object.entries(parameters)) {
     demand(
       /^[a-z][a-zA-Z\d_]*$/.test(key),
@@ -78,6 +78,17 @@ export async function loadFunctions(
     demand(isValid && values.length, `parameters.${key}`, `${form}, or a list of one kind`, value);
   }
   return functions;
+}
+
+/** Standard output may be an export, so what the file prints goes to standard error. */
+async function importQuietly(path: string): Promise<Functions> {
+  const { write } = process.stdout;
+  process.stdout.write = process.stderr.write.bind(process.stderr);
+  try {
+    return await import(pathToFileURL(path).href);
+  } finally {
+    process.stdout.write = write;
+  }
 }
 
 function isRecord(value: unknown): boolean {

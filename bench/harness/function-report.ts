@@ -60,7 +60,9 @@ function parameterOf(key: string, values: readonly Value[]): Parameter {
   return parameter({
     option,
     key,
-    help: `${expected} (default ${values.join()})`,
+    ...(values.length === 1
+      ? { help: expected, default: values[0] as Value }
+      : { help: `${expected} (default ${values.join()})` }),
     expected,
     read(text) {
       if (text === "") return undefined;

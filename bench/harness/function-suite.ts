@@ -7,7 +7,7 @@
 
 import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
-import { join, relative, sep } from "node:path";
+import { dirname, join, relative, sep } from "node:path";
 import { productOf, sweep } from "../../src/tools/benchmark/parameters.ts";
 import type { Command } from "../../src/tools/benchmark/processes/cores.ts";
 import { failureOf, type Outcomes } from "../../src/tools/benchmark/rounds.ts";
@@ -20,16 +20,17 @@ import type {
 } from "../../src/tools/benchmark/row.ts";
 import type { Suite } from "../../src/tools/benchmark/suite.ts";
 import { ROOT } from "../../src/tools/root.ts";
-import { buildPrograms, Scratch } from "../build.ts";
+import { BENCH_DIST, buildPrograms, Scratch } from "../build.ts";
 import { bundleFunctions } from "./bundle.ts";
 import { loadFunctions } from "./function-file.ts";
 import { CPU_ROW, OPERATIONS, presentFunctions, sizesIn, WALL_ROW } from "./function-report.ts";
-import { nodeStart } from "./languages.ts";
+import { NODE, nodeStart } from "./languages.ts";
 import { measureBy } from "./programs.ts";
 import { SIZE_STEP, type Workload } from "./size.ts";
 import { copySources, hasOwnVersion } from "./tree.ts";
 
 const CHILD = "../harness/function-child.js";
+const WATCHED_NODE = [...NODE, "--require", join(BENCH_DIST, "bench/harness/child-processes.js")];
 
 /** A function gets at least this share of its own size. With less, the cost of timing a call would hide its speed. */
 const LEAST_SHARE = 0.01;
@@ -48,15 +49,15 @@ export async function functionSuite(
   options: readonly string[] = [],
 ): Promise<Suite> {
   const {
-    title = name,
+    title = `the functions of ${name}`,
     programs,
     expected,
-    parameters = {},
+    parameters,
   } = await loadFunctions(path, name, options);
   const version = `sha256:${createHash("sha256").update(readFileSync(path)).digest("hex")}`;
   const file = relative(ROOT, path).replaceAll(sep, "/");
   const lists = Object.fromEntries(
-    Object.entries(parameters).map(([key, value]) => [key, [value].flat()]),
+    Object.entries(parameters ?? {}).map(([key, value]) => [key, [value].flat()]),
   );
   const presentation = presentFunctions(lists);
   const { parameters: declared = [] } = presentation;
@@ -83,7 +84,7 @@ export async function functionSuite(
         ...quantity,
         size: { kind: "calibrated", quick: given || SIZE_STEP, of: OPERATIONS },
         cpuRow: CPU_ROW,
-        expected: (size) => expected(size, setting),
+        expected: (size) => expected(size, parameters && setting),
       };
       const measureAt = async (
         sizeOf: (each: ProgramPlan) => number,
@@ -92,13 +93,8 @@ export async function functionSuite(
         const startOf = (each: ProgramPlan): Command | Unavailable => {
           const { bundle, isCommitted } = builtFor(each);
           if (typeof bundle !== "string") return bundle;
-          return nodeStart(each, CHILD, [
-            bundle,
-            `${isCommitted}`,
-            each.name,
-            json,
-            `${sizeOf(each)}`,
-          ]);
+          const args = [bundle, `${isCommitted}`, each.name, json, `${sizeOf(each)}`];
+          return nodeStart(each, CHILD, args, WATCHED_NODE);
         };
         const round = measureBy({ workloads: { [WALL_ROW]: workload }, startOf }, runLength);
         const found = await round(wall, some, signal, lane);
@@ -130,10 +126,14 @@ export async function functionSuite(
     defaultRows: (runLength) => (runLength === "quick" ? [WALL_ROW] : undefined),
     async prepare(_rows, signal, tree) {
       trials.clear();
-      await buildPrograms(signal, tree);
-      const folder = tree?.folder ?? scratch.create();
-      const [outfile, root] = [join(folder, "functions.bundle.mjs"), join(folder, "committed")];
-      const commit = tree?.commit;
+      const { folder, commit } = tree ?? { folder: scratch.create(), commit: null };
+      await buildPrograms(signal, { folder, commit });
+      // A file among our suites finds its compiled neighbours, such as the script of a worker.
+      const home = file.startsWith("bench/suites/") ? dirname(file) : "";
+      const [outfile, root] = [
+        join(folder, home, "functions.bundle.mjs"),
+        join(folder, "committed"),
+      ];
       const isCommitted = Boolean(commit && hasOwnVersion(commit, file));
       if (commit && isCommitted) copySources({ folder: root, commit }, []);
       const bundling = bundleFunctions(

@@ -40,7 +40,7 @@ it("the terminal, the page, its charts and each export say that a Raft ran on on
     expect(text).not.toContain("on 8 cores");
   }
   const records = parseCsv(toCsv(report));
-  expect(Object.keys(records[0] ?? {}).slice(-4)).toEqual(["command", "cores", "per", "work_size"]);
+  expect(Object.keys(records[0] ?? {}).slice(-2)).toEqual(["command", "cores"]);
   expect(new Set(records.map(({ cores }) => cores))).toEqual(new Set(["1"]));
 });
 

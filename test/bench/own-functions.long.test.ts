@@ -107,14 +107,18 @@ describe("a file of functions", { timeout: 120_000 }, () => {
     const folder = fileWith(
       `import { execFile, execFileSync } from "node:child_process";
       import { promisify } from "node:util";
+      import { isMainThread } from "node:worker_threads";
+      import { parallel } from "goroutine-kit/parallel";
       const args = [process.execPath, ["--version"]];
-      execFileSync(...args);
+      if (isMainThread) execFileSync(...args);
+      console.log("loaded");
       export const programs = {
-        here: (size) => (Array.from({ length: 9999 }).join(), size),
+        here: (size, own = 0) => (Array.from({ length: 9999 }).join(), size + own),
         sync: (size) => (execFileSync(...args), size),
         async: (size) => promisify(execFile)(...args).then(() => size),
+        onWorker: parallel(import.meta.url, (size) => (execFileSync(...args), size)),
       };
-      export const expected = (size) => size;`,
+      export const expected = (size, own = 0) => size + own;`,
     );
     const { status, stdout, stderr } = bench(
       folder,
@@ -133,9 +137,25 @@ describe("a file of functions", { timeout: 120_000 }, () => {
       { program: "here", status: "measured", verdict: "" },
       none,
       none,
+      none,
     ]);
     const wall = records.filter(({ metric }) => metric === "wall-time");
-    expect(wall.map(({ status }) => status)).toEqual(["measured", "measured", "measured"]);
+    expect(wall.map(({ status }) => status)).toEqual(Array(4).fill("measured"));
+  });
+
+  it("gets a chart for each value, and its saved run stays a baseline after a new parameter", () => {
+    const source = (more: string) => `export const parameters = { op: ["<", ">"], ${more} };
+      const a = (size) => (Array.from({ length: size }).join(), size);
+      export const programs = { a, b: a, c: a };
+      export const expected = (size) => size;`;
+    const folder = fileWith(source(""), { "later/mine.ts": source("added: 5") });
+    const options = ["--only", "time", "--rounds", "2"];
+    bench(folder, "mine.ts", "--size", "8000,9000,10000", ...options);
+    const files = readdirSync(join(folder, "report/runs"), { recursive: true });
+    expect(files.filter((name) => /time-by-size.*svg$/.test(String(name)))).toHaveLength(2);
+    const against = ["--against", join(folder, "report/results.json"), "--quick"];
+    const { status, stderr } = bench(folder, "later/mine.ts", "--only", "time", ...against);
+    expect(status, stderr).toBe(0);
   });
 
   it("runs the measured build, even if it imports the library's source", async () => {

@@ -96,7 +96,7 @@ describe("a time per operation", () => {
     const findings = findingsOf([rowOf(UNDECIDED, { unit: "ms" })]);
     const texts = [toMarkdown([findings]), ...drawingsOf(findings).map(({ text }) => text)];
     expect(texts.join()).not.toContain("per operation");
-    expect(parseCsv(toCsv([findings]))[0]).toMatchObject({ per: "", work_size: "" });
+    expect(parseCsv(toCsv([findings]))[0]).not.toHaveProperty("per");
   });
 });
 

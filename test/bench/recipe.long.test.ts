@@ -106,6 +106,22 @@ it("functions get one size, and their committed version is the baseline", {
   expect(fresh.replaceAll("\n", " ")).toContain("The commit has no bench/suites/fresh.ts");
   expect(stderr + other + fresh).not.toContain("identical");
 
+  // A module beside the file can be the script of a worker.
+  write(
+    "suites/echo.ts",
+    `import { parentPort } from "node:worker_threads"; parentPort?.postMessage(1);`,
+  );
+  write(
+    "suites/fresh.ts",
+    `import { once } from "node:events";
+    import { Worker } from "node:worker_threads";
+    const start = () => once(new Worker(new URL("./echo.js", import.meta.url)), "message");
+    export const programs = { worker: async () => (await start())[0] };
+    export const expected = () => 1;`,
+  );
+  const echoed = bench(cwd, "bench/suites/fresh.ts", "--quick");
+  expect(echoed.status, echoed.stdout + echoed.stderr).toBe(0);
+
   // A function cannot change the expected answer.
   write(
     "suites/fresh.ts",

@@ -7,7 +7,7 @@ import { intervalAround } from "../statistics.ts";
 import { type Findings, isUndecided, type Metric } from "./findings.ts";
 import type { LineChart, Series } from "./presentation.ts";
 import { verdictsInWords } from "./result.ts";
-import { NO_WINNER, slug } from "./words.ts";
+import { NO_WINNER, slug, uniqueSlugs } from "./words.ts";
 
 /** With more lines, each combination of the other parameters gets its own chart. */
 const MAX_SERIES = 8;
@@ -76,9 +76,10 @@ export function lineCharts(
   );
   if (merged.length <= MAX_SERIES && [...panels.values()].every(({ size }) => size <= 2))
     return [{ ...chart, series: merged, verdicts: verdictsOf(rows) }];
+  const nameOf = uniqueSlugs();
   return [...panels].map(([panel, lines]) => ({
     ...chart,
-    name: slug(within(chart.name, panel)),
+    name: nameOf(within(chart.name, panel)),
     title: within(chart.title, panel),
     series: [...lines.values()],
     verdicts: verdictsOf(rows.filter((row) => settingText(row.parameters, others) === panel)),

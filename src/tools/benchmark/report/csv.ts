@@ -2,7 +2,7 @@
  * The results of a run as CSV.
  *
  * Invariants: each combination of suite, setting, metric, program and profiled function has one value; a new column
- * goes after those of earlier releases.
+ * appears only in the runs that fill it, after `status`; `cores` is the last.
  */
 
 import { csvField } from "../../escape.ts";
@@ -31,8 +31,6 @@ const LAST_COLUMNS = [
   "note",
   "command",
   "cores",
-  "per",
-  "work_size",
 ];
 
 type CsvRecord = Readonly<Record<string, Value | undefined>>;
