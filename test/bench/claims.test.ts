@@ -62,14 +62,17 @@ page("docs/results.md", (over, figure) => [
   ["the p99 is about a millisecond or more", RAFTS.flatMap((name) => LOADS.map((rate) => figure(`load/commit-latency-p99@rate=${rate}`, name))), 0.5, ANY],
 ]);
 
-it.each(LOADS)("“the goroutines usually have the lower p99” at %i commands per second", (rate) => {
-  expect(readText(join(ROOT, "docs/results.md"))).toContain(
-    "Up to 200,000, the goroutines usually have the lower p99",
-  );
-  const row = `load/commit-latency-p99@rate=${rate}`;
-  const ratios = inEveryRun((figure) => figure(row, "csp") / figure(row, "threads"));
-  expect(2 * ratios.filter((ratio) => ratio < 1).length).toBeGreaterThan(ratios.length);
-});
+it.each([10_000, 50_000])(
+  "“the goroutines usually have the lower p99” at %i commands per second",
+  (rate) => {
+    expect(readText(join(ROOT, "docs/results.md"))).toContain(
+      "Up to 50,000, the goroutines usually have the lower p99",
+    );
+    const row = `load/commit-latency-p99@rate=${rate}`;
+    const ratios = inEveryRun((figure) => figure(row, "csp") / figure(row, "threads"));
+    expect(2 * ratios.filter((ratio) => ratio < 1).length).toBeGreaterThan(ratios.length);
+  },
+);
 
 // biome-ignore format: one claim on each line
 page("docs/results-other-rafts.md", (over, figure) => [
