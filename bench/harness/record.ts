@@ -21,8 +21,6 @@ export interface Publication {
   /** Its lines in the tables of results. A table's name also selects its rows, so it must not be the name of a row. */
   readonly tables?: Readonly<Record<string, TableLine>>;
   readonly readme?: ReadmeLine;
-  /** Its range leaves out the runs on an older Node, which the page must then describe. */
-  readonly fromNode?: number;
 }
 
 export type PairNames = readonly [one: string, other: string];

@@ -12,7 +12,7 @@ import type { ResultSet, RowResult } from "../../src/tools/benchmark/results.ts"
 import { median, type Ratio } from "../../src/tools/benchmark/statistics.ts";
 import { type Verdict, verdictOf } from "../../src/tools/benchmark/verdicts.ts";
 import { ROOT, readText } from "../../src/tools/root.ts";
-import { isExact, publicationOf } from "./published-rows.ts";
+import { isExact } from "./published-rows.ts";
 import { processorInWords, readReferenceRun } from "./reference-run.ts";
 
 export const PUBLISHED_RUNS = "site/published-runs.json";
@@ -56,8 +56,7 @@ export function sortedVersions(versions: readonly string[]): readonly string[] {
 
 /** Returns the entries that a row's range covers. */
 export function entriesOf(history: readonly PublishedRun[], id: string): readonly PublishedRun[] {
-  const { fromNode = 0 } = publicationOf(id) ?? {};
-  return history.filter(({ figures, node }) => id in figures && !(parseInt(node, 10) < fromNode));
+  return history.filter(({ figures }) => id in figures);
 }
 
 const EITHER = new Intl.ListFormat("en-GB", { type: "disjunction" });

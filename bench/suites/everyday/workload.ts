@@ -108,15 +108,15 @@ export const WORKLOADS = {
   },
   retry: {
     ...against("p-retry", "retry that succeeds", "a call succeeds at its first attempt", 2000, "calls"),
-    published: { ...inTasks(6), fromNode: 24 },
+    published: inTasks(6),
   },
   "retry-context": {
     ...against("p-retry", "retry that can be cancelled", "a call that can be cancelled succeeds at its first attempt", 2000, "calls"),
-    published: { ...inTasks(7), fromNode: 24 },
+    published: inTasks(7),
   },
   "retry-signals": {
     ...against("p-retry", "retry, with a signal for each attempt", "a call reads an AbortSignal of its own, and succeeds at its first attempt", 1000, "calls"),
-    published: { ...inTasks(8), fromNode: 24 },
+    published: inTasks(8),
   },
   limit: {
     ...against("p-limit", "concurrency limit", "a call waits for one of 8 permits", 10_000, "calls at once"),
