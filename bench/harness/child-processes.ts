@@ -1,4 +1,4 @@
-/** Notices when any thread of this process starts another process. Load it with `--require`, which all workers inherit. */
+/** Notices when this thread starts another process. If it is loaded with `--require`, it also watches the workers. */
 
 import childProcess from "node:child_process";
 import { subscribe } from "node:diagnostics_channel";

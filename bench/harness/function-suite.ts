@@ -2,7 +2,7 @@
  * The simplest kind of suite: a file of TypeScript functions that do the same job.
  *
  * A function's time need not be proportional to its size, so all functions of a setting get the same size if they can. A
- * round that does not count finds it, unless `--size` gives it.
+ * round that does not count finds it, unless `--size` gives it. That round is the trial.
  */
 
 import { createHash } from "node:crypto";
@@ -30,6 +30,8 @@ import { SIZE_STEP, type Workload } from "./size.ts";
 import { copySources, hasOwnVersion } from "./tree.ts";
 
 const CHILD = "../harness/function-child.js";
+
+/** Watches the workers for child processes too. That slows down their start, so only the trial does it. */
 const WATCHED_NODE = [...NODE, "--require", join(BENCH_DIST, "bench/harness/child-processes.js")];
 
 /** A function gets at least this share of its own size. With less, the cost of timing a call would hide its speed. */
@@ -74,7 +76,7 @@ export async function functionSuite(
   const scratch = new Scratch();
   const built = new Map<Tree | undefined, Built>();
   const builtFor = ({ tree }: ProgramPlan): Built => built.get(tree) as Built;
-  /** For each setting, the outcomes of the round in which each function finds its own size. */
+  /** For each setting, the outcomes of its trial. */
   const trials = new Map<string, Promise<Outcomes>>();
   const measure: Suite["measure"] =
     (runLength) =>
@@ -89,32 +91,34 @@ export async function functionSuite(
       const measureAt = async (
         sizeOf: (each: ProgramPlan) => number,
         some: readonly ProgramPlan[],
+        node: readonly string[] = NODE,
       ) => {
         const startOf = (each: ProgramPlan): Command | Unavailable => {
           const { bundle, isCommitted } = builtFor(each);
           if (typeof bundle !== "string") return bundle;
           const args = [bundle, `${isCommitted}`, each.name, json, `${sizeOf(each)}`];
-          return nodeStart(each, CHILD, args, WATCHED_NODE);
+          return nodeStart(each, CHILD, args, node);
         };
         const round = measureBy({ workloads: { [WALL_ROW]: workload }, startOf }, runLength);
         const found = await round(wall, some, signal, lane);
         return new Map(some.map((each, i) => [keyOf(each), found[i] as Outcome]));
       };
-      const measureAll = async (): Promise<Outcomes> => {
-        if (given > 0 || runLength === "quick") return measureAt(() => given, due);
-        if (!trials.has(json))
-          trials.set(
-            json,
-            measureAt(() => 0, due),
-          );
-        const tried = (await trials.get(json)) as Outcomes;
-        const able = due.filter((each) => tried.get(keyOf(each))?.kind === "measured");
-        return new Map([...tried, ...(await measureAt((each) => sizeAfter(tried, each), able))]);
-      };
-      const all = await measureAll();
-      return due.map((each) =>
-        excused(all.get(keyOf(each)) as Outcome, builtFor(each).isCommitted),
-      );
+      if (!trials.has(json))
+        trials.set(
+          json,
+          measureAt(() => given, due, WATCHED_NODE),
+        );
+      const tried = (await trials.get(json)) as Outcomes;
+      const able = due.filter((each) => tried.get(keyOf(each))?.kind === "measured");
+      // The trial has checked the answers, which is all that a quick run does.
+      const found =
+        runLength === "quick"
+          ? undefined
+          : await measureAt((each) => given || sizeAfter(tried, each), able);
+      return due.map((each) => {
+        const outcome = afterTrial(tried.get(keyOf(each)) as Outcome, found?.get(keyOf(each)));
+        return excused(outcome, builtFor(each).isCommitted);
+      });
     };
   return {
     ...presentation,
@@ -153,6 +157,14 @@ export async function functionSuite(
 
 /** A function and its baseline are started under one name. */
 const keyOf = ({ name, tree }: ProgramPlan): string => `${name} ${tree?.commit}`;
+
+/** A function that has started a child process in the trial gets no CPU time in any round. */
+function afterTrial(trial: Outcome, outcome: Outcome = trial): Outcome {
+  const cpu = trial.kind === "measured" ? trial.sharedResults?.[CPU_ROW] : undefined;
+  return cpu?.kind === "cannot" && outcome.kind === "measured"
+    ? { ...outcome, sharedResults: { [CPU_ROW]: cpu } }
+    : outcome;
+}
 
 /** A fault in the committed version of a suite, such as a missing function, does not fail the working tree. */
 function excused(outcome: Outcome, isCommitted: boolean): Outcome {
