@@ -1,6 +1,6 @@
 /** The files that a command line names, and whether a script among them is a Raft or a file of functions. */
 
-import { statSync } from "node:fs";
+import { readFileSync, statSync } from "node:fs";
 import { basename, resolve } from "node:path";
 import type { Suite } from "../../src/tools/benchmark/suite.ts";
 import { UsageError } from "../../src/tools/cli/command-line.ts";
@@ -39,8 +39,8 @@ export async function functionsAmong(
     if (path === undefined) continue;
     const name = basename(path);
     const names = await exportsOf(path).catch(({ message }: Error) => {
-      // Several files must be Rafts, of which the others are still measured.
-      if (files.size > 1) return ["Cluster"];
+      // A Raft that does not compile fails in the report, where the others are still measured.
+      if (files.size > 1 || readFileSync(path, "utf8").includes("Cluster")) return ["Cluster"];
       throw new FileError(`${name} ${message}\n${name} gets no figure until it compiles.`);
     });
     if (names.includes("Cluster")) continue;
