@@ -100,7 +100,7 @@ it("--style needs a known style, and files", async () => {
   await expect(session(["a.ts"], { style: "actors" })).rejects.toThrow(
     "choose from channels, locks",
   );
-  await expect(sessionOf("raft", { style: "locks" })).rejects.toThrow("beside your own files");
+  await expect(sessionOf("raft", { style: "locks" })).rejects.toThrow("beside your own Rafts");
 });
 
 it.each([
