@@ -17,6 +17,7 @@ import { createFolder } from "../temporary-folder.ts";
 
 const root = createFolder({
   "examples/01-goroutine/goroutine.go": "package main\n\nfunc rewritten() {}\n",
+  "examples/02-operation-done/operation-done.go": "package main\n\nfunc rewritten() {}\n",
   "examples/07-election/README.md": "my notes",
   "examples/27-raft/raft.ts": "class Unfinished {{",
   "examples/99-mine/mine.ts": "console.log(1);\n",
@@ -25,6 +26,7 @@ const root = createFolder({
 afterAll(() => rmSync(root, { recursive: true }));
 for (const folder of [
   "01-goroutine",
+  "02-operation-done",
   "07-election",
   "26-replicated-status",
   "27-raft",
@@ -43,7 +45,7 @@ const files = await reportFiles(
 );
 
 it.each([
-  /goroutine\.go no longer contains .* whole file/,
+  /operation-done\.go no longer contains .* whole file/,
   /goroutine\.go has no .* shown whole/,
   /raft\.ts:1:\d+: invalid/,
   /07-election: README\.md needs a heading/,
