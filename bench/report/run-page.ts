@@ -199,8 +199,11 @@ function lineChart(findings: Findings, data: LineChart): readonly Block[] {
 function figureCharts(findings: Findings, metric: Metric): readonly Block[] {
   const first = metric.rows[0] as RowResult;
   const what = metric.legend?.(first) ?? `${capitalized(first.operation || first.title)}.`;
+  const omissions = omissionsIn(findings, metric.rows);
   if (metric.rows.length > 1)
-    return sweepCharts(findings, metric, what).flatMap((chart) => lineChart(findings, chart));
+    return sweepCharts(findings, metric, what).flatMap((chart) =>
+      lineChart(findings, { ...chart, verdicts: [...(chart.verdicts ?? []), ...omissions] }),
+    );
   const programs = first.programs.map((program) => ({
     ...program,
     title: findings.nameOf(program),
@@ -209,9 +212,21 @@ function figureCharts(findings: Findings, metric: Metric): readonly Block[] {
   const bars = barsChart(slug(metric.name), metric.title, { ...first, programs }, (program) =>
     colour(colourOf(program)),
   );
-  const verdicts = verdictsInWords(findings, [first]);
+  const verdicts = [...verdictsInWords(findings, [first]), ...omissions];
   // The heading of the section is its title.
   return withLink(findings, what, bars && withSentences({ ...bars, title: "" }, verdicts));
+}
+
+/** Names the programs without a figure, because a chart's file is read apart from the table. */
+function omissionsIn(findings: Findings, rows: readonly RowResult[]): readonly string[] {
+  const missing = rows.flatMap(({ programs }) => programs.filter(({ summary }) => !summary));
+  return [...Map.groupBy(missing, (program) => findings.nameOf(program))].map(([name, own]) => {
+    const where = own.length < rows.length ? ` in ${own.length} of ${rows.length} settings` : "";
+    const reasons = own.map(({ outcome }) =>
+      outcome.kind === "cannot" ? outcome.reason : outcome.kind,
+    );
+    return `No figure for ${name}${where}: ${[...new Set(reasons)].join("; ")}.`;
+  });
 }
 
 function ratioChart(

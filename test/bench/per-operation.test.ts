@@ -133,6 +133,24 @@ describe("every chart, wide and narrow,", () => {
     }
   });
 
+  it("names a program that it leaves out, with the reason", () => {
+    const outcome = { kind: "cannot", reason: "it starts child processes" } as const;
+    const without = (row: RowResult): RowResult => ({
+      ...row,
+      programs: [...row.programs, { name: "far", title: "far", side: "ours", outcome }],
+    });
+    const { rows, presentation } = sweepOf(WINS, WINS, WINS);
+    for (const [some, sentence] of [
+      [[without(rowOf(WINS))], "No figure for far: it starts child processes."],
+      [rows.map(without), "No figure for far: it starts child processes."],
+      [rows.with(0, without(rows[0]!)), "No figure for far in 1 of 3 settings: it starts"],
+    ] as const) {
+      const drawings = drawingsOf(findingsOf(some, presentation)).slice(0, 2);
+      const said = expect.stringContaining(sentence);
+      expect(drawings.map(({ text }) => text)).toEqual([said, said]);
+    }
+  });
+
   it("counts the verdicts of a curve", () => {
     expect(drawingsOf(sweepOf(WINS, UNDECIDED, WINS))[0]?.text).toContain(
       "buffered against unbuffered: faster in 2 of 3 settings, undecided in 1.",
