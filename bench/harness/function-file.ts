@@ -1,5 +1,6 @@
 /** Loads a file of functions, and checks its exports. docs/benchmarks.md has an example. */
 
+import { AsyncLocalStorage } from "node:async_hooks";
 import { pathToFileURL } from "node:url";
 import { inspect } from "node:util";
 import { toCsv } from "../../src/tools/benchmark/report/csv.ts";
@@ -29,7 +30,8 @@ export async function loadFunctions(
   using _ = { [Symbol.dispose]: scratch.remove };
   const outfile = `${scratch.create()}/functions.mjs`;
   await bundleFunctions(file, outfile);
-  const functions = await importQuietly(outfile);
+  const quietly = divertedScope();
+  const functions: Functions = await quietly(() => import(pathToFileURL(outfile).href));
   const demand = (isMet: unknown, what: string, form: string, value: unknown): void => {
     const got = inspect(value, { depth: 1, breakLength: Number.POSITIVE_INFINITY });
     if (!isMet) throw new UsageError(`${name}: ${what} must be ${form}, but got ${got}`);
@@ -77,18 +79,23 @@ export async function loadFunctions(
           ];
     demand(isValid && values.length, `parameters.${key}`, `${form}, or a list of one kind`, value);
   }
-  return functions;
+  return { ...functions, expected: (...args) => quietly(() => expected(...args)) };
 }
 
-/** Standard output may be an export, so what the file prints goes to standard error. */
-async function importQuietly(path: string): Promise<Functions> {
-  const { write } = process.stdout;
-  process.stdout.write = process.stderr.write.bind(process.stderr);
-  try {
-    return await import(pathToFileURL(path).href);
-  } finally {
-    process.stdout.write = write;
-  }
+/**
+ * Standard output may be an export. So whatever runs in the returned scope prints to standard error instead, and so do
+ * the timers that it starts.
+ */
+function divertedScope(): <T>(task: () => T) => T {
+  const isInside = new AsyncLocalStorage<true>();
+  const { stdout, stderr } = process;
+  stdout.write = new Proxy(stdout.write, {
+    apply: (write, self, args) =>
+      isInside.getStore()
+        ? Reflect.apply(stderr.write, stderr, args)
+        : Reflect.apply(write, self, args),
+  });
+  return (task) => isInside.run(true, task);
 }
 
 function isRecord(value: unknown): boolean {

@@ -29,8 +29,8 @@ const COUNTS = "export const programs = { a: (n) => n }; export const expected =
 describe("a file of functions", { timeout: 120_000 }, () => {
   it("of the guide is swept, drawn, and exported again without the file", () => {
     expect(GUIDE.trimEnd().split("\n").length).toBeLessThanOrEqual(25);
-    // The timer must not keep the command from ending.
-    const folder = fileWith(`${GUIDE}setInterval(() => {}, 1000);`);
+    // The timer must neither keep the command from ending nor print into the export.
+    const folder = fileWith(`${GUIDE}setInterval(() => console.log("tick"), 1000);`);
     const { status, stdout, stderr } = bench(
       folder,
       ...COMMAND.split(" "),
@@ -118,7 +118,7 @@ describe("a file of functions", { timeout: 120_000 }, () => {
         async: (size) => promisify(execFile)(...args).then(() => size),
         onWorker: parallel(import.meta.url, (size) => (execFileSync(...args), size)),
       };
-      export const expected = (size, own = 0) => size + own;`,
+      export const expected = (size, own = 0) => (console.log("checked"), size + own);`,
     );
     const { status, stdout, stderr } = bench(
       folder,
@@ -131,6 +131,7 @@ describe("a file of functions", { timeout: 120_000 }, () => {
       "-",
     );
     expect(status, stderr).toBe(0);
+    expect(stdout).not.toMatch(/loaded|checked/);
     const records = parseCsv(stdout);
     const none = { value: "", note: expect.stringContaining("child processes") };
     expect(records.filter(({ metric }) => metric === "time")).toMatchObject([
@@ -148,12 +149,18 @@ describe("a file of functions", { timeout: 120_000 }, () => {
       const a = (size) => (Array.from({ length: size }).join(), size);
       export const programs = { a, b: a, c: a };
       export const expected = (size) => size;`;
-    const folder = fileWith(source(""), { "later/mine.ts": source("added: 5") });
+    const folder = fileWith(source(""), {
+      "later/mine.ts": source("added: 5"),
+      "swept/mine.ts": source("added: [5, 6]"),
+    });
     const options = ["--only", "time", "--rounds", "2"];
     bench(folder, "mine.ts", "--size", "8000,9000,10000", ...options);
     const files = readdirSync(join(folder, "report/runs"), { recursive: true });
     expect(files.filter((name) => /time-by-size.*svg$/.test(String(name)))).toHaveLength(2);
     const against = ["--against", join(folder, "report/results.json"), "--quick"];
+    expect(bench(folder, "swept/mine.ts", "--only", "time", ...against).stderr).toContain(
+      "has no value for --added, which is new in the file",
+    );
     const { status, stderr } = bench(folder, "later/mine.ts", "--only", "time", ...against);
     expect(status, stderr).toBe(0);
   });
