@@ -1,15 +1,21 @@
 // Runs the bundled worker in workerd, Cloudflare's runtime, and sends it requests: first one after another, and then
 // overlapping ones that share objects. The arguments are compatibility flags.
 
+import { readFileSync } from "node:fs";
 import { setTimeout } from "node:timers/promises";
 import { Miniflare } from "miniflare";
 
-const worker = new Miniflare({
-  modules: true,
-  scriptPath: "out/worker.mjs",
+const config = {
+  name: "worker",
   compatibilityDate: "2025-09-01",
   compatibilityFlags: process.argv.slice(2),
-});
+  manifest: {
+    mainModule: "worker.mjs",
+    modules: { "worker.mjs": { type: "esm", contents: readFileSync("out/worker.mjs", "utf8") } },
+  },
+};
+// Without `cf: false`, Miniflare downloads sample data about a request.
+const worker = new Miniflare({ cf: false, workers: [{ config }] });
 
 async function share(job) {
   const answers = await Promise.all(
