@@ -7,7 +7,7 @@
  * - Code from a link does not run, even when edited, until the reader asks for it.
  */
 
-import { orderOf } from "../../src/testing/schedule.ts";
+import { orderOf } from "../../src/testing/schedules/schedule.ts";
 import { byId, copy, html, keepHashOnSkip } from "../browser/dom.ts";
 import { forget, recall, remember } from "../browser/storage.ts";
 import { Editor } from "./editor.ts";

@@ -1,7 +1,7 @@
 /** Searches for the outcomes of a program. It tries the seeds that `explore` would and a few more, past any failure. */
 
-import { furtherSeeds } from "../../src/testing/explore.ts";
-import { orderOf, seedIn } from "../../src/testing/schedule.ts";
+import { furtherSeeds } from "../../src/testing/exploration/explore.ts";
+import { orderOf, seedIn } from "../../src/testing/schedules/schedule.ts";
 import type { Program } from "./program.ts";
 import { run, STOPPED } from "./run.ts";
 

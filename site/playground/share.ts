@@ -3,7 +3,7 @@
  * compressed form, both optionally with `&seed=7`. An edited program of the tutorial keeps its step in `&lesson=tutorial-4`.
  */
 
-import { streamOf } from "../../src/testing/schedule.ts";
+import { streamOf } from "../../src/testing/schedules/schedule.ts";
 
 export interface Shared {
   /** The id of a built-in program; empty if `code` is the program. */

@@ -5,7 +5,7 @@
 
 import { isInteger } from "../runtime/errors/arguments.ts";
 import * as stream from "../runtime/scheduler/random.ts";
-import { RandomLimitError } from "./errors.ts";
+import { RandomLimitError } from "./errors/errors.ts";
 
 const LARGEST_LIMIT = 0x8000_0000;
 

@@ -101,7 +101,7 @@ const SURROUNDINGS: Readonly<Record<string, Surroundings>> = {
     before: `const parent = background(); const alice = "Alice";`,
     after: `if (user.get(ctx) !== alice) throw new Error("the context has the user");`,
   },
-  "src/testing/leaks.ts": {
+  "src/testing/leaks/leaks.ts": {
     imports: `import { main } from "goroutine-kit";
       import { leakCheck } from "goroutine-kit/testing";`,
     place: "main",

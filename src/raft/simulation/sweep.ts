@@ -7,7 +7,7 @@
  */
 
 import { macrotask } from "../../runtime/platform/tasks.ts";
-import { checkAndRun } from "../../testing/simulate.ts";
+import { checkAndRun } from "../../testing/simulation/simulate.ts";
 import { drawFaultProfile, type FaultProfile } from "./fault-profile.ts";
 import { type RunOptions, type RunReport, runCluster } from "./run.ts";
 

@@ -1,0 +1,237 @@
+/**
+ * A check for leaks around a test, like goleak (`leaks.go`). left-behind.ts says what a leak is.
+ *
+ * Invariants:
+ * - Only goroutines and waits that began during the check can leak, and none that is known to be another test's.
+ * - A loop that is older than the check begins a new wait whenever the test uses it. So a stray wait counts only if its
+ *   queue has grown.
+ * - The check waits as long as anything is ready or may be awaiting the platform, up to a limit, but never for a timer.
+ *   A goroutine that sleeps has leaked.
+ * - The wait of an older goroutine or of a callback never ends the check early.
+ */
+
+import { warnOfAnyExtra } from "../../runtime/errors/options.ts";
+import "../../runtime/platform/dispose.ts";
+import { type FoundWait, parkedWaits, snapshotOf } from "../../runtime/diagnostics/report.ts";
+import { locateWaits } from "../../runtime/diagnostics/wait-stacks.ts";
+import { liveGoroutines } from "../../runtime/goroutines/live.ts";
+import { afterMicrotasks, macrotask } from "../../runtime/platform/tasks.ts";
+import type { AnyGoroutine } from "../../runtime/running.ts";
+import { currentGoroutine } from "../../runtime/running.ts";
+import { isIdle } from "../../runtime/scheduler/scheduler.ts";
+import type { Waiter, WaitQueue } from "../../runtime/scheduler/waiter.ts";
+import { pauseWeakening } from "../../runtime/scheduler/weak-references.ts";
+import { realMs } from "../../runtime/time/time-slice.ts";
+import { LeakCheckInSimulationError, LeakError } from "../errors/errors.ts";
+import { hasFileRequest } from "../platform/host.ts";
+import { platformOfCaller } from "../platform/wrappers.ts";
+import { Authors } from "./authors.ts";
+import {
+  adviceFor,
+  canBlockForever,
+  isDaemon,
+  type Leaks,
+  type Parked,
+  parkedOf,
+  parkedWaiters,
+  reportOf,
+} from "./left-behind.ts";
+
+// A goroutine that is not parked may await the platform, and end when that has finished. It is given this many
+// iterations of the event loop, and so is a stray wait.
+const ITERATIONS_FOR_THE_PLATFORM = 1000;
+
+// Iterations during a file operation do not count, since a busy disk outlasts them. They are bounded too, because the
+// operation may be unrelated and never end.
+const ITERATIONS_FOR_FILES = 100_000;
+
+/** The time for goroutines that keep running, since one may spin. Test runners commonly give up after five seconds. */
+const LONGEST_BUSY_MS = 3000;
+
+/** A plain function that is still running may yet block. But a neighbour may never rest, so it gets only this many. */
+const BUSY_ITERATIONS_WITHOUT_SUSPECTS = 64;
+
+const BUSY_ADVICE = `\nGoroutines were still running after ${LONGEST_BUSY_MS / 1000} s. Look for a loop that never blocks, or await their work in the test.`;
+
+let authors: Authors<LeakCheck> | undefined;
+let checks = 0;
+
+/** A running check, made by `leakCheck`. */
+export class LeakCheck implements AsyncDisposable {
+  readonly #number = ++checks;
+  readonly #olderGoroutines: ReadonlySet<number> = new Set(liveGoroutines().map((g) => g.id));
+  readonly #olderWaits: WeakSet<Waiter>;
+  readonly #olderLengths: WeakMap<WaitQueue, number>;
+  /** The goroutine that runs the test, if any. The runtime may take it for the owner of the test's stray waits. */
+  readonly #tester = currentGoroutine();
+  readonly #authors: Authors<LeakCheck>;
+  // Keeps leaked goroutines from being garbage-collected, since they would not be found then.
+  readonly #releaseAll: () => void = pauseWeakening();
+  #hasBegunToVerify = false;
+  /** True if the test carries this check in its async context. It does not if a hook has begun the check. */
+  #knowsAuthors = false;
+
+  constructor() {
+    const parked = parkedOf(parkedWaiters());
+    this.#olderWaits = new WeakSet(parked.keys());
+    this.#olderLengths = queueLengths(parked);
+    if (!authors?.running.size) authors = new Authors();
+    this.#authors = authors;
+    authors.begin(this);
+  }
+
+  /**
+   * Waits until everything that began during the check has ended, or can no longer go on by itself. Goroutines that
+   * keep running get three seconds. One that awaits an ordinary promise gets 1,000 iterations of the event loop, and
+   * more while the platform reports file I/O. So does a plain async function that is blocked.
+   *
+   * @throws {LeakError} (as a rejection) if anything is left; its `dump` lists each with its wait and source line; see
+   * "Lines of leaks" in docs/api-testing.md.
+   */
+  async verify(): Promise<void> {
+    if (!this.#hasBegunToVerify) this.#knowsAuthors = this.#authors.current() === this;
+    this.#hasBegunToVerify = true;
+    try {
+      const { leaks, isBusy } = await this.#settle();
+      if (leaks === null) return;
+      // A goroutine without a wait may await a timer of the platform.
+      const advice = isBusy ? BUSY_ADVICE : adviceFor(leaks, !areAllParked(leaks));
+      throw new LeakError(reportOf(leaks, this.#authors.sites), `\n${advice}`.trimEnd());
+    } finally {
+      this.#authors.end(this);
+      this.#releaseAll();
+    }
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.verify();
+  }
+
+  async #settle(): Promise<{ leaks: Leaks | null; isBusy: boolean }> {
+    let [iterations, fileIterations, busyMs] = [0, 0, 0];
+    for (let n = 1; ; n++) {
+      const beganMs = realMs();
+      await nextLoopIteration();
+      const isBusy = !isIdle();
+      const awaitsFiles = !isBusy && fileIterations < ITERATIONS_FOR_FILES && hasFileRequest();
+      if (isBusy) busyMs += realMs() - beganMs;
+      else if (awaitsFiles) fileIterations++;
+      else iterations++;
+      const isLast = iterations >= ITERATIONS_FOR_THE_PLATFORM || busyMs >= LONGEST_BUSY_MS;
+      // Finding the goroutine of each wait (wait-stacks.ts) is too slow to do in every iteration.
+      const looks = isPowerOfTwo(n) && (!isBusy || n >= BUSY_ITERATIONS_WITHOUT_SUSPECTS);
+      if (!isLast && !looks) continue;
+      const leaks = await this.#leaks();
+      if (isLast || leaks === null) return { leaks, isBusy };
+      const isAtRest = !isBusy && !awaitsFiles;
+      if (isAtRest && leaks.goroutines.length > 0 && areAllParked(leaks)) return { leaks, isBusy };
+    }
+  }
+
+  async #leaks(): Promise<Leaks | null> {
+    const live = liveGoroutines();
+    const goroutines = live.filter((g) => this.#hasStarted(g));
+    const parked = parkedOf(parkedWaiters());
+    const lengths = queueLengths(parked);
+    const strays = new Set([...parked.keys()].filter((w) => this.#hasLeft(w, parked, lengths)));
+    if (goroutines.length === 0 && strays.size === 0) return null;
+
+    const all = parkedWaits();
+    const recent = all
+      .filter(({ waiter }) => !this.#olderWaits.has(waiter))
+      .map((found) => (found.goroutine === this.#tester ? { ...found, goroutine: null } : found));
+    const located = await locateWaits(live, recent);
+    if (located === null && goroutines.length === 0 && this.#hasSilentBystander(live, all))
+      return null;
+    const [alive, leaked] = [new Set<AnyGoroutine | null>(live), new Set(goroutines)];
+    const waits = (located ?? recent).filter(({ goroutine, waiter }) => {
+      if (goroutine !== null && alive.has(goroutine)) return leaked.has(goroutine);
+      // It may be the wait of a leaked goroutine, so the report shows it.
+      return goroutines.length > 0 ? !this.#isForeign(waiter) : strays.has(waiter);
+    });
+    return goroutines.length > 0 || waits.length > 0 ? { goroutines, waits, parked } : null;
+  }
+
+  #hasStarted(g: AnyGoroutine): boolean {
+    const author = this.#authors.ofGoroutine(g);
+    return !this.#olderGoroutines.has(g.id) && !isDaemon(g) && !this.#isOtherCheck(author);
+  }
+
+  /** Reports whether a wait has leaked, unless it turns out to belong to a goroutine. */
+  #hasLeft(waiter: Waiter, parked: Parked, lengths: WeakMap<WaitQueue, number>): boolean {
+    const queues = parked.get(waiter) ?? [];
+    const hasGrown = (queue: WaitQueue) =>
+      queue.wokenBy !== "partner" ||
+      (lengths.get(queue) ?? 0) > (this.#olderLengths.get(queue) ?? 0);
+    if (this.#olderWaits.has(waiter) || this.#isForeign(waiter)) return false;
+    if (!canBlockForever(waiter, queues) || !queues.every(hasGrown)) return false;
+    if (this.#authors.ofWait(waiter) === this) return true;
+    // A wait that may belong to several tests is left to the check that ends last.
+    return !this.#concurrentChecks().some((other) => !other.#olderWaits.has(waiter));
+  }
+
+  #isForeign(waiter: Waiter): boolean {
+    return isDaemon(waiter.owner) || this.#isOtherCheck(this.#authors.ofWait(waiter));
+  }
+
+  #isOtherCheck(author: LeakCheck | undefined): boolean {
+    return this.#knowsAuthors && author !== undefined && author !== this;
+  }
+
+  /**
+   * Returns the checks of other tests that have not ended. An older check may also be that of a test which has
+   * failed before it could verify. A check that knows no authors would then see nothing, so it heeds no older one.
+   */
+  #concurrentChecks(): LeakCheck[] {
+    return [...this.#authors.running].filter(
+      (other) => other !== this && (this.#knowsAuthors || other.#number > this.#number),
+    );
+  }
+
+  /** Without probes, any wait may be that of a goroutine whose wait is not known. */
+  #hasSilentBystander(live: readonly AnyGoroutine[], waits: readonly FoundWait[]): boolean {
+    const known = new Set([this.#tester, ...waits.map(({ goroutine }) => goroutine)]);
+    return live.some((g) => !known.has(g));
+  }
+}
+
+function areAllParked({ goroutines, waits }: Leaks): boolean {
+  // A generator parks with the reason "await" for an ordinary promise.
+  return snapshotOf(goroutines, waits, false).goroutines.every((g) =>
+    g.waits.some(({ reason }) => reason !== "await"),
+  );
+}
+
+function queueLengths(parked: Parked): WeakMap<WaitQueue, number> {
+  const lengths = new WeakMap<WaitQueue, number>();
+  for (const queue of [...parked.values()].flat())
+    lengths.set(queue, (lengths.get(queue) ?? 0) + 1);
+  return lengths;
+}
+
+/**
+ * Starts a check for leaks. This fails the test at the end of the block if a goroutine that was started in it has not ended,
+ * or if a plain async function is left blocked on a channel, a lock or a queue. Daemon threads need not end.
+ *
+ * ```ts
+ * await using leaks = leakCheck();
+ * ```
+ *
+ * @throws {LeakCheckInSimulationError} in a simulation, which checks for leaks by itself.
+ */
+export function leakCheck(): LeakCheck {
+  // Another value may be the result of a promise, as in `setUp().then(leakCheck)`.
+  if (arguments.length === 1 && typeof arguments[0] === "function")
+    warnOfAnyExtra("leakCheck", arguments[0], "begin the test with: await using _ = leakCheck()");
+  if (platformOfCaller() !== null) throw new LeakCheckInSimulationError();
+  return new LeakCheck();
+}
+
+// Waits for one iteration of the event loop and all its microtasks.
+function nextLoopIteration(): Promise<void> {
+  return new Promise((resolve) => macrotask(() => afterMicrotasks(resolve)));
+}
+
+function isPowerOfTwo(n: number): boolean {
+  return (n & (n - 1)) === 0;
+}
