@@ -39,9 +39,8 @@ const ALL_OPTIONS = {
 };
 
 /** The chart library takes a while to load, so it is imported only when needed. */
-const loadPage = () => import("./report/run-page.ts");
 const draw: NonNullable<Session["draw"]> = async (...args) =>
-  (await loadPage()).writeRunPage(...args);
+  (await import("./report/run-page.ts")).writeRunPage(...args);
 
 /** Runs the command and returns its exit status. */
 export async function bench(args: readonly string[], output: Output): Promise<number> {
@@ -75,8 +74,6 @@ export async function bench(args: readonly string[], output: Output): Promise<nu
     if (target && /\.json$/i.test(target))
       return replay(savedReport(target, values), values, output, { draw, besidePublished });
     const session = await sessionOf(functions ?? (areRafts ? targets : target), values);
-    // Ctrl-C also ends the compiler that tsx has started, so the page must be loaded by then. A quick run has none.
-    if (!values.quick) await loadPage();
     return runSession(
       { ...session, draw, besidePublished, command: npmCommand("run bench", args) },
       { ...values, out: values.out ?? REPORT },

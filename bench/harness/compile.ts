@@ -11,8 +11,9 @@
 import { execFile } from "node:child_process";
 import { cpSync, readFileSync } from "node:fs";
 import { mkdir, mkdtemp, rename, rm, writeFile } from "node:fs/promises";
+import { registerHooks } from "node:module";
 import { dirname, join, posix } from "node:path";
-import { fileURLToPath } from "node:url";
+import { fileURLToPath, pathToFileURL } from "node:url";
 import { promisify } from "node:util";
 import { filesIn, hashInputs, isCurrent, writeStamp } from "../../scripts/build/stamp.ts";
 import { git } from "../../src/tools/benchmark/results.ts";
@@ -124,4 +125,15 @@ export function entryPoints(): readonly { readonly path: string; readonly name: 
           name: posix.join(name, subpath),
         },
   );
+}
+
+/** Lets the modules that `load` imports find the package's sources by its name, since dist may be missing or old. */
+export async function importWithSources<T>(load: () => Promise<T>): Promise<T> {
+  const urls = new Map(
+    entryPoints().map(({ name, path }) => [name, pathToFileURL(join(ROOT, path))]),
+  );
+  const hooks = registerHooks({
+    resolve: (name, context, next) => next(urls.get(name)?.href ?? name, context),
+  });
+  return load().finally(() => hooks.deregister());
 }

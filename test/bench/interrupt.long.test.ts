@@ -1,25 +1,24 @@
-// Ctrl-C in a terminal, which signals the whole process group. That includes the processes of esbuild, of which tsx
-// starts one if its cache is empty, as it is in the first run in a clone.
+// Ctrl-C in a terminal, which signals the whole process group. That includes any compiler that the command has
+// started, as it may in the first run in a clone.
 
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
+import manifest from "../../package.json" with { type: "json" };
 import { ROOT } from "../../src/tools/root.ts";
 import { folderWith } from "../temporary-folder.ts";
 
 it.skipIf(process.platform === "win32").each([
-  ["bench/bench.ts", "everyday/limit,map-small,map-signals", /^Results: .*\nCharts: /m],
-  ["scripts/start.ts", "weight/bundle-go,elections", /^Report: /m],
-])(
+  ["bench", "everyday/limit,map-small,map-signals", /^Results: .*\nCharts: /m],
+  ["start", "weight/bundle-go,elections", /^Report: /m],
+] as const)(
   "%s names its results after the first row",
   { timeout: 240_000 },
   async (script, rows, ending) => {
     const TMPDIR = folderWith({});
     const args = [
-      "--import",
-      "tsx",
-      script,
+      ...manifest.scripts[script].split(" ").slice(1),
       "--only",
       rows,
       "--rounds",

@@ -15,7 +15,7 @@ const [, GUIDE = "", COMMAND = ""] =
 
 function bench(folder: string, ...args: string[]) {
   const out = ["--out", join(folder, "report")];
-  return runSync(process.execPath, ["--import", "tsx", "bench/bench.ts", ...args, ...out], {
+  return runSync(process.execPath, ["bench/bench.ts", ...args, ...out], {
     cwd: ROOT,
     env: { ...process.env, INIT_CWD: folder },
     timeout: 110_000,

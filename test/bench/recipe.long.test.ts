@@ -24,7 +24,7 @@ function copyOfClone(): string {
 }
 
 function bench(cwd: string, ...args: string[]) {
-  return runSync(process.execPath, ["--import", "tsx", "bench/bench.ts", ...args], {
+  return runSync(process.execPath, ["bench/bench.ts", ...args], {
     cwd,
     timeout: 230_000,
     killSignal: "SIGKILL",
