@@ -3,15 +3,13 @@
  * the lines that set it apart.
  */
 
+import { THREAD_FAILED } from "./print.ts";
 import type { Counted, Search } from "./search.ts";
 
 type Output = Pick<Counted, "text" | "failed">;
 
 /** About as many characters as fit in a row. */
 const SHORT = 40;
-
-/** The start of the line above an error that has ended a thread. */
-export const THREAD_FAILED = "Exception in thread ";
 
 /** Abridges a long output to its error, if any, and the first line in which it differs from each of the others. */
 export function labelOf({ text, failed }: Output, all: readonly Output[]): string {

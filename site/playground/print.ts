@@ -3,6 +3,9 @@
 import { monotonicNow } from "../../src/runtime/time/clock.ts";
 import { tableOf } from "./table.ts";
 
+/** The start of the line above an error that has ended a thread. */
+export const THREAD_FAILED = "Exception in thread ";
+
 /** Returns a console with the methods of Node's. Its timers measure virtual time. */
 export function consoleOf(printLine: (line: string) => void): object {
   let indent = "";
