@@ -17,11 +17,16 @@ export function packageFolder(): string | null {
   return LOCATION.exec(new Error().stack ?? "")?.[1] ?? null;
 }
 
+/** Reports whether a frame is in a bundler's virtual module, such as its helper for `using`. Their names have a NUL. */
+export function isVirtualFrame(frame: string): boolean {
+  return frame.includes("\0");
+}
+
 /** The caller's stack, one frame per line, without this package's frames. */
 export function callerStack(): string {
   const stack = new Error().stack ?? "";
   if (ownFolder === undefined) ownFolder = LOCATION.exec(stack)?.[1] ?? null;
-  const frames = stack.split("\n").slice(1);
+  const frames = stack.split("\n").filter((frame, i) => i > 0 && !isVirtualFrame(frame));
   const own = ownFolder;
   const callers = own === null ? frames : frames.filter((frame) => !frame.includes(own));
   return (callers.length > 0 ? callers : frames).join("\n");

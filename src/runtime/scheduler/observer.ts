@@ -208,6 +208,9 @@ class Watch {
 /** `watch` forwards events to the observers; null if there are none. A field, for the reason given in running.ts. */
 export const observed: { watch: Watch | null } = { watch: null };
 
+/** Called when a cancel function ends its context. A simulation sets it, to find the line that has cancelled. */
+export const cancellations: { watch: (() => void) | null } = { watch: null };
+
 const EVENTS: readonly (keyof Observer)[] = [
   "started",
   "ended",
