@@ -6,7 +6,7 @@
 
 import { statSync } from "node:fs";
 import { join } from "node:path";
-import { listed, shortTitle } from "../../src/tools/benchmark/report/words.ts";
+import { listed } from "../../src/tools/benchmark/report/words.ts";
 import { git } from "../../src/tools/benchmark/results.ts";
 import {
   baselineName,
@@ -65,22 +65,16 @@ export function pairWithBaseline(
   return { one: name, other: baselineName(name), isSameJob: true, isClose: true, baseline };
 }
 
-export function asBaseline<MeasuredProgram extends ProgramPlan>(
+/** Returns the earlier version of a program. In a list, a short title alone might fit several programs. */
+export function asBaseline(
   { sideBySide }: Suite,
-  program: MeasuredProgram,
+  program: ProgramPlan,
   version: string,
-): MeasuredProgram {
-  // Titles are cut at a comma, which would drop the version.
-  const title = sideBySide
-    ? shortTitle(program)
-    : program.title.replace(/^goroutine-kit, /, "our ").replaceAll(",", "");
-  const versioned = `${title} (${version})`;
-  return {
-    ...program,
-    name: baselineName(program.name),
-    title: versioned,
-    ...(program.shortTitle && { shortTitle: versioned }),
-  };
+): ProgramPlan {
+  const { shortTitle: short = program.title, ...rest } = program;
+  const title = sideBySide ? short : program.title;
+  const name = baselineName(program.name);
+  return { ...rest, name, title: `${title} (${version})`, baseline: { version, title } };
 }
 
 /** @throws {UsageError} if the commit lacks the programs or their dependencies. */
@@ -103,9 +97,8 @@ export function withCommit(session: Session, ref: string, commit: string): Sessi
   const hint = isEdited(SMALL_RAFT)
     ? ` The suite small-raft measures your edit in ${SMALL_RAFT}.`
     : "";
-  // The version's name becomes a column heading, and titles are cut at a comma. A ref that is long or has a comma
-  // is therefore replaced by its hash.
-  const version = /^[^,]{1,12}$/.test(ref) ? ref : hash;
+  // The version's name becomes a column heading, so it must be short.
+  const version = ref.length <= 12 ? ref : hash;
   return {
     ...interleaved({ ...session, suite: { ...session.suite, notices } }, commit, version),
     remarks: [

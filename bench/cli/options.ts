@@ -22,8 +22,14 @@ import { SUITES, suiteNamed } from "../suites.ts";
 import { commitOf, withCommit } from "./baseline.ts";
 import { inputFile, SCRIPT } from "./input-files.ts";
 import { withProfiles } from "./profile.ts";
-import { readSavedRun, type SavedRun, savedRows, withSavedRun } from "./saved-run.ts";
-import { presentationOf, suiteNameOf } from "./upgrade-run.ts";
+import {
+  presentationOf,
+  readSavedRun,
+  type SavedRun,
+  savedRows,
+  suiteNameOf,
+  withSavedRun,
+} from "./saved-run.ts";
 
 export const OPTIONS = {
   ...SESSION_OPTIONS,

@@ -6,11 +6,10 @@ import {
   parameter,
   settingsOf,
 } from "../../src/tools/benchmark/parameters.ts";
-import { metricOf } from "../../src/tools/benchmark/report/findings.ts";
 import type { Presentation } from "../../src/tools/benchmark/report/presentation.ts";
 import { slug } from "../../src/tools/benchmark/report/words.ts";
 import type { RowResult, SuiteResult } from "../../src/tools/benchmark/results.ts";
-import type { Outcome, Value } from "../../src/tools/benchmark/row.ts";
+import { metricOf, type Outcome, type Value } from "../../src/tools/benchmark/row.ts";
 import { count } from "./size.ts";
 
 export const WALL_ROW = "wall-time";

@@ -1,8 +1,8 @@
 /** Adds a run to the published ones. Invariant: a run leaves only because of its release, never because of its result. */
 
+import { caveatsOf } from "../../src/tools/benchmark/judge.ts";
 import { caveatOf } from "../../src/tools/benchmark/raft/metrics.ts";
 import { rowIn, rowsOfSuite } from "../../src/tools/benchmark/report/comparisons.ts";
-import { caveatsOf, withSoundComparisons } from "../../src/tools/benchmark/report/findings.ts";
 import type { ResultSet, RowResult, SuiteResult } from "../../src/tools/benchmark/results.ts";
 import { MIN_ROUNDS } from "../../src/tools/benchmark/rounds.ts";
 import { plainName } from "../../src/tools/benchmark/row.ts";
@@ -102,8 +102,7 @@ function entryOf(run: ResultSet): PublishedRun {
   return { startedAt, commit, release, cpu, cores, platform, node, figures };
 }
 
-function figuresOf(saved: RowResult): PublishedRun["figures"][string] {
-  const { programs, comparisons } = withSoundComparisons({ caveatOf }, saved);
+function figuresOf({ programs, comparisons }: RowResult): PublishedRun["figures"][string] {
   const figures = programs.flatMap((program) => {
     const { name, summary } = program;
     const isUnfit =

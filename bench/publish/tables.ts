@@ -3,9 +3,9 @@
  * table are chosen in advance, so a result that we lose is shown just like one that we win.
  */
 
+import { caveatsOf } from "../../src/tools/benchmark/judge.ts";
 import { caveatOf } from "../../src/tools/benchmark/raft/metrics.ts";
 import { floorOf, programsOf, rowIn } from "../../src/tools/benchmark/report/comparisons.ts";
-import { caveatsOf, withSoundComparisons } from "../../src/tools/benchmark/report/findings.ts";
 import { markdownTable } from "../../src/tools/benchmark/report/table.ts";
 import {
   amount,
@@ -71,9 +71,8 @@ export function pairTable(results: Published, lines: readonly Line[], columns: C
   const [clock, ...others] = new Set(rows.map((row) => row && quantityInWords(row)));
   const hasOneClock = Boolean(clock) && others.length === 0;
   const cells = lines.map(([text, id, ...pair], at) => {
-    const saved = rows[at];
-    if (saved === undefined) return [text, "not measured", "not measured"];
-    const row = withSoundComparisons({ caveatOf }, saved);
+    const row = rows[at];
+    if (row === undefined) return [text, "not measured", "not measured"];
     const range = rangeOf(results, id, ...pair);
     const winner = pair[["better", "worse"].indexOf(range?.verdict ?? "")];
     const programs = programsOf(row, { one: pair[0], other: pair[1] });

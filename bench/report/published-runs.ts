@@ -4,9 +4,7 @@
  */
 
 import { join } from "node:path";
-import { caveatOf } from "../../src/tools/benchmark/raft/metrics.ts";
 import { comparisonBetween, rivalIn, rowIn } from "../../src/tools/benchmark/report/comparisons.ts";
-import { withSoundComparisons } from "../../src/tools/benchmark/report/findings.ts";
 import { shownRatio, times } from "../../src/tools/benchmark/report/words.ts";
 import type { ResultSet, RowResult } from "../../src/tools/benchmark/results.ts";
 import { median, type Ratio } from "../../src/tools/benchmark/statistics.ts";
@@ -104,8 +102,7 @@ export function rangeOf(
   one: string,
   other: string,
 ): Range | undefined {
-  const saved = rowIn(suites, id);
-  const row = saved && withSoundComparisons({ caveatOf }, saved);
+  const row = rowIn(suites, id);
   const comparison = comparisonBetween(row, one, other);
   if (row === undefined || comparison?.ratio === undefined) return undefined;
   const rival = rivalIn(row, comparison);

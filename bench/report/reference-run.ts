@@ -1,14 +1,16 @@
 /** The reference run: the latest complete `npm run reference`, with all its samples. */
 
 import { join } from "node:path";
+import { caveatOf } from "../../src/tools/benchmark/raft/metrics.ts";
 import type { ResultSet } from "../../src/tools/benchmark/results.ts";
-import { withCurrentNames, withSavedNames } from "../../src/tools/benchmark/saved-names.ts";
+import { withSavedNames } from "../../src/tools/benchmark/saved-names.ts";
 import { ROOT, readText } from "../../src/tools/root.ts";
+import { parseResults } from "./results-file.ts";
 
 export const REFERENCE_RUN = "site/reference-run.json";
 
 export function readReferenceRun(root: string = ROOT): ResultSet {
-  return withCurrentNames(JSON.parse(readText(join(root, REFERENCE_RUN))));
+  return parseResults(readText(join(root, REFERENCE_RUN)), () => ({ caveatOf }));
 }
 
 /** For example "goroutine-kit 0.15.0 on Node 26.10.0, with 2 cores of an Intel Xeon". */

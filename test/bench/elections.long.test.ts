@@ -12,7 +12,7 @@ import { outcomeOf } from "../../bench/suites/elections/outcome.ts";
 import { electionsSuite } from "../../bench/suites/elections/suite.ts";
 import { runTrial } from "../../bench/suites/elections/trial.ts";
 import { newNode } from "../../src/raft/csp/index.ts";
-import { comparedRow } from "../../src/tools/benchmark/report/comparisons.ts";
+import { judge } from "../../src/tools/benchmark/judge.ts";
 import type { RowPlan } from "../../src/tools/benchmark/row.ts";
 import { readSettings } from "../../src/tools/cli/compare/settings.ts";
 import type { NewNode } from "../raft/both-rafts.ts";
@@ -59,7 +59,7 @@ describe("a trial", () => {
 describe("the report", () => {
   const rowsWith = (downtimes: readonly Downtime[], lists = {}) =>
     planOf(lists).map((row) =>
-      comparedRow(
+      judge(
         {
           ...row,
           programs: row.programs.map((program) => ({

@@ -5,8 +5,8 @@ import { describe, expect, it } from "vitest";
 import { chartsOf } from "../../bench/report/document/document.ts";
 import { runDocument } from "../../bench/report/run-page.ts";
 import { channelsSuite } from "../../bench/suites/channels/suite.ts";
+import { judge } from "../../src/tools/benchmark/judge.ts";
 import { renderRow } from "../../src/tools/benchmark/report/blocks.ts";
-import { comparedRow } from "../../src/tools/benchmark/report/comparisons.ts";
 import { toCsv } from "../../src/tools/benchmark/report/csv.ts";
 import { toLatex, toMarkdown } from "../../src/tools/benchmark/report/exports.ts";
 import { Findings } from "../../src/tools/benchmark/report/findings.ts";
@@ -42,7 +42,7 @@ function rowOf(buffered: readonly number[], own: Partial<Row> = {}): RowResult {
     operation: "one operation",
     clock: "processor",
   } as const;
-  return comparedRow({ ...plan, unit: "ns", better: "lower", programs, ...own }, [pair]);
+  return judge({ ...plan, unit: "ns", better: "lower", programs, ...own }, [pair]);
 }
 
 function findingsOf(rows: readonly RowResult[], presentation: Presentation = {}): Findings {

@@ -12,8 +12,9 @@ import { rangeOf, readPublished, setupsOf } from "../../bench/report/published-r
 import { readReferenceRun } from "../../bench/report/reference-run.ts";
 import { runDocument } from "../../bench/report/run-page.ts";
 import { findingOf, TCP, WORKERS } from "../../bench/suites/raft/two-rafts.ts";
+import { judge } from "../../src/tools/benchmark/judge.ts";
 import { measureSuites } from "../../src/tools/benchmark/measure-suites.ts";
-import { comparedRow, rowIn } from "../../src/tools/benchmark/report/comparisons.ts";
+import { rowIn } from "../../src/tools/benchmark/report/comparisons.ts";
 import { coresInWords } from "../../src/tools/benchmark/report/cores.ts";
 import { toCsv } from "../../src/tools/benchmark/report/csv.ts";
 import { Findings } from "../../src/tools/benchmark/report/findings.ts";
@@ -327,10 +328,9 @@ describe("the finding", () => {
     const kind = isRate
       ? ({ unit: "1/s", better: "higher" } as const)
       : ({ unit: "ms", better: "lower" } as const);
-    return comparedRow(
-      { name: id.replace("raft/", ""), title: "", operation: "", ...kind, programs },
-      [{ one, other }],
-    );
+    return judge({ name: id.replace("raft/", ""), title: "", operation: "", ...kind, programs }, [
+      { one, other },
+    ]);
   }
 
   it.each<[readonly (Speeds | null)[], string]>([

@@ -243,7 +243,7 @@ describe("a comparison with a baseline", () => {
     expect(screen).toContain("Failover: the saved run has no matching measurement.");
   });
 
-  it.each([[[]], [["metric", "parameters"]]])(
+  it.each([[[]], [["pairs"]], [["pairs", "metric", "parameters"]]])(
     "reads a saved run without the fields %j, and warns of drift",
     async (missing: string[]) => {
       const { results } = (await syntheticRun(await raft({ nodes: "5", clients: "16" }))).findings;

@@ -135,6 +135,7 @@ describe("an uneven median", () => {
     // With a tenth of the throughput, the same median is a sixteenth of the mean.
     const old = JSON.parse(JSON.stringify(results), (key, value) => {
       if (key === "beside") return [];
+      if (key === "pairs") return undefined;
       return value?.what === "clients in flight" && value.samples[0] < 10
         ? { ...value, samples: value.samples.map((each: number) => each / 10) }
         : value;
@@ -143,6 +144,14 @@ describe("an uneven median", () => {
     const [findings] = savedReport(saved(old), {}) as [Findings];
     expect(verdictsOf(findings)).toBe("uneven");
     expect(findings.notes[0]).toContain("a median of 90 µs but a mean of 1.45 ms");
+  });
+
+  it("stays uneven in a run of 0.18.0, which has dropped the comparison that showed it", async () => {
+    const { results } = (await syntheticRun(await files(), serving([50, 145]))).findings;
+    const old = JSON.parse(
+      JSON.stringify(results, (key, value) => (key === "pairs" ? undefined : value)),
+    );
+    expect(verdictsOf(savedReport(saved(old), {})[0] as Findings)).toBe("uneven");
   });
 
   it.each([

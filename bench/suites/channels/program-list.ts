@@ -1,5 +1,6 @@
 /** The programs of the channel suite, and the rows in which each takes part. */
 
+import { variantOf } from "../../../src/tools/benchmark/row.ts";
 import { type ProgramEntry as Entry, inNode, PYTHON_THREADS } from "../../harness/program-suite.ts";
 import type { Kind, WorkloadName } from "./workload.ts";
 
@@ -9,19 +10,20 @@ type ProgramEntry = Entry<WorkloadName>;
 export const REFERENCE = "go-1";
 
 function ours(name: string, title: string): ProgramEntry {
-  return inNode({ name, title: `goroutine-kit, ${title}`, side: "ours" }, "goroutine-kit");
+  return inNode({ name, ...variantOf("goroutine-kit", title), side: "ours" }, "goroutine-kit");
 }
 
-/** The title starts with the name of the package. */
-function library(name: string, title: string = name): ProgramEntry {
-  return inNode({ name, title, side: "library" }, title.replace(/,.*/, "").toLowerCase());
+/** The title is the name of the package, except for its case. */
+function library(name: string, title: string = name, variant?: string): ProgramEntry {
+  const titles = variant ? variantOf(title, variant) : { title };
+  return inNode({ name, ...titles, side: "library" }, title.toLowerCase());
 }
 
 function go(maxProcs: number, title: string): ProgramEntry {
   return {
     program: {
       name: `go-${maxProcs}`,
-      title: `Go, ${title}`,
+      ...variantOf("Go", title),
       side: "language",
       deployment: "goroutines",
       ...(maxProcs > 1 && { hasManyCores: true }),
@@ -57,13 +59,13 @@ export const PROGRAM_LIST: readonly Participant[] = [
   { ...go(2, "two cores"), rows: ALL, brief: [], role: "variant" },
   { ...python, rows: BASIC, brief: ["ping-pong"], role: "main" },
   // By default, every ts-chan operation may take an iteration of the event loop; its unsafe mode avoids that.
-  { ...library("ts-chan-unsafe", "ts-chan, unsafe"), rows: ALL, brief: ALL, role: "main" },
+  { ...library("ts-chan-unsafe", "ts-chan", "unsafe"), rows: ALL, brief: ALL, role: "main" },
   { ...library("ts-chan"), rows: ALL, brief: [], role: "variant" },
-  { ...library("ts-chan-try", "ts-chan, unsafe, try first"), rows: BASIC, brief: ["buffered"], role: "variant", triesFirst: true },
+  { ...library("ts-chan-try", "ts-chan", "unsafe, try first"), rows: BASIC, brief: ["buffered"], role: "variant", triesFirst: true },
   { ...library("js-csp"), rows: BASIC, brief: ["ping-pong"] },
-  { ...library("js-csp-try", "js-csp, offer and poll first"), rows: BASIC, brief: ["buffered"], role: "variant", triesFirst: true },
+  { ...library("js-csp-try", "js-csp", "offer and poll first"), rows: BASIC, brief: ["buffered"], role: "variant", triesFirst: true },
   { ...library("thi-ng-csp", "@thi.ng/csp"), rows: BASIC, brief: NO_SPAWN },
-  { ...library("thi-ng-csp-try", "@thi.ng/csp, try first"), rows: ["buffered"], brief: ["buffered"], role: "variant", triesFirst: true },
+  { ...library("thi-ng-csp-try", "@thi.ng/csp", "try first"), rows: ["buffered"], brief: ["buffered"], role: "variant", triesFirst: true },
   { ...library("medium"), rows: BASIC, brief: NO_SPAWN },
   { ...library("csp-ts"), rows: BASIC, brief: NO_SPAWN },
   { ...library("effect", "Effect"), rows: BASIC, brief: ["ping-pong", "spawn"] },

@@ -1,6 +1,7 @@
 /** The everyday suite: common uses of the package, each beside the library that people would otherwise take. */
 
 import type { ProgramPlan } from "../../../src/tools/benchmark/row.ts";
+import { variantOf } from "../../../src/tools/benchmark/row.ts";
 import type { Suite } from "../../../src/tools/benchmark/suite.ts";
 import { inNode, type ProgramEntry, programSuite } from "../../harness/program-suite.ts";
 import { WORKLOADS } from "./workload.ts";
@@ -26,7 +27,7 @@ export const everydaySuite: Suite = programSuite({
     entry("piscina-pool", "piscina", spread),
     entry("ours-no-context", "goroutine-kit", {
       ...spread,
-      title: "goroutine-kit, without a context",
+      ...variantOf("goroutine-kit", "without a context"),
     }),
     entry("piscina-worker", "piscina", spread),
     entry("piscina-sparse", "piscina", threads),

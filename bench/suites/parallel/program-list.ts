@@ -1,6 +1,6 @@
 /** The programs of the thread suite. All of them run on two cores. */
 
-import type { ProgramPlan } from "../../../src/tools/benchmark/row.ts";
+import { type ProgramPlan, variantOf } from "../../../src/tools/benchmark/row.ts";
 import type { ProgramEntry, Runtime } from "../../harness/program-suite.ts";
 
 /** The program that the targets refer to. */
@@ -11,7 +11,12 @@ function entry(program: ProgramPlan, runtime: Runtime): ProgramEntry {
 }
 
 function ours(name: string, title: string): ProgramEntry {
-  const program = { name, title: `goroutine-kit, ${title}`, side: "ours", style: "go" } as const;
+  const program = {
+    name,
+    ...variantOf("goroutine-kit", title),
+    side: "ours",
+    style: "go",
+  } as const;
   return entry(program, { kind: "node", packageName: "goroutine-kit" });
 }
 
@@ -21,7 +26,7 @@ function library(name: string): ProgramEntry {
 }
 
 function python(on: "threads" | "processes", module: string): ProgramEntry {
-  const words = { name: `python-${on}`, title: `Python, ${module}` };
+  const words = { name: `python-${on}`, ...variantOf("Python", module) };
   const deployment = on === "threads" ? "OS threads" : on;
   const runtime = { kind: "python", flags: ["--on", on] } as const;
   return entry({ side: "language", style: "threads", ...words, deployment }, runtime);
@@ -38,11 +43,11 @@ export const PROGRAM_LIST: readonly ProgramEntry[] = [
   library("comlink"),
   library("multithreading"),
   entry(
-    { ...go, name: "go-free", title: "Go, two cores", deployment: "goroutines" },
+    { ...go, name: "go-free", ...variantOf("Go", "two cores"), deployment: "goroutines" },
     { kind: "go", maxProcs: 2 },
   ),
   entry(
-    { ...go, name: "go-locked", title: "Go, locked to threads", deployment: "OS threads" },
+    { ...go, name: "go-locked", ...variantOf("Go", "locked to threads"), deployment: "OS threads" },
     { kind: "go", maxProcs: 2, flags: ["-locked"] },
   ),
   python("threads", "threading"),

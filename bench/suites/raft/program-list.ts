@@ -22,6 +22,7 @@ import {
 } from "../../../src/tools/benchmark/raft/round.ts";
 import type { ClusterConfig } from "../../../src/tools/benchmark/raft/rows.ts";
 import type { Outcome, ProgramPlan, Unavailable } from "../../../src/tools/benchmark/row.ts";
+import { variantOf } from "../../../src/tools/benchmark/row.ts";
 import type { Suite } from "../../../src/tools/benchmark/suite.ts";
 import { buildGo, buildPrograms, NO_GO, outputOf, type Toolchain } from "../../build.ts";
 import { nodeStart } from "../../harness/languages.ts";
@@ -104,7 +105,7 @@ function goStart(go: GoLibrary, env: Command["env"]): Command | Unavailable {
 function library(go: GoLibrary, threads: number): ProgramEntry {
   return {
     name: `${go.tag}-raft${threads === 1 ? "" : `-${threads}`}`,
-    title: `${go.title}, ${threads === 1 ? "one core" : "two cores"}`,
+    ...variantOf(go.title, threads === 1 ? "one core" : "two cores"),
     side: "library",
     style: "go",
     deployment: "goroutines",

@@ -16,7 +16,8 @@ import { RECORDS, SECTIONS } from "./rows.ts";
 interface Deployment {
   readonly heading: string;
   readonly pair: PairNames;
-  /** Its place in a sentence. */
+  /** Its name in a title, and the same in a sentence. */
+  readonly place: string;
   readonly where: string;
   /** Its rows: the throughput of 256 clients, and the latency of one. */
   readonly rows: readonly [throughput: string, latency: string];
@@ -24,17 +25,21 @@ interface Deployment {
 
 const LINES = linesOf(RECORDS, "deployments");
 
-function deployment(section: Pick<Deployment, "heading" | "pair">, where: string): Deployment {
+function deployment(
+  section: Pick<Deployment, "heading" | "pair">,
+  on: string,
+  place: string,
+): Deployment {
   const [throughput = "", latency = ""] = LINES.flatMap((line) =>
     line.section === section ? line.row : [],
   );
-  return { ...section, where, rows: [throughput, latency] };
+  return { ...section, place, where: `${on} ${place}`, rows: [throughput, latency] };
 }
 
-const LOOP = deployment(SECTIONS.loop, "on one event loop");
+const LOOP = deployment(SECTIONS.loop, "on", "one event loop");
 /** In a plain run, each row of these two is also a metric of the same name. */
-export const WORKERS: Deployment = deployment(SECTIONS.workers, "on worker threads");
-export const TCP: Deployment = deployment(SECTIONS.tcp, "over TCP and disk");
+export const WORKERS: Deployment = deployment(SECTIONS.workers, "on", "worker threads");
+export const TCP: Deployment = deployment(SECTIONS.tcp, "over", "TCP and disk");
 
 /** Extends the presentation of a Raft sweep to the rows of a plain run. */
 export const DEPLOYED: Required<Pick<Presentation, "metrics" | "summaryOf" | "mainHeading">> = {
@@ -42,13 +47,15 @@ export const DEPLOYED: Required<Pick<Presentation, "metrics" | "summaryOf" | "ma
   metrics: {
     ...METRICS,
     ...Object.fromEntries(
-      [WORKERS, TCP].flatMap(({ heading, where, rows }) =>
+      [WORKERS, TCP].flatMap(({ heading, place, rows }) =>
         LINES.filter(({ row }) => rows.includes(row)).map(({ row, label: title = "" }, i) => [
           row,
           {
-            title: `${title}, ${where.replace(/^\w+ /, "")}`,
+            title: `${title}, ${place}`,
             narrow: { heading, title },
-            ...(i === 0 && { csvUnit: "commits/s" }),
+            ...(i === 0
+              ? { csvUnit: "commits/s" }
+              : { meanTitle: `Mean latency, 1 client, ${place}` }),
           },
         ]),
       ),

@@ -53,7 +53,7 @@ export async function ownRafts(
     const [title, source] = [isUnique ? basename(path) : typed, readFileSync(path)];
     const example = exampleFor(path, style);
     const name = i === 0 ? "yours" : `yours${i + 1}`;
-    const program: ProgramPlan = { ...example, name, title, shortTitle: title };
+    const program: ProgramPlan = { ...example, name, title };
     // The commit does not identify a file outside the repository.
     const version = `sha256:${createHash("sha256").update(source).digest("hex")}`;
     return { path, typed, program, example, version };

@@ -1,5 +1,6 @@
 /** The threading suite of the comparison: Lock against Mutex, Queue against a channel, and threads against Python's. */
 
+import { variantOf } from "../../../src/tools/benchmark/row.ts";
 import type { Suite } from "../../../src/tools/benchmark/suite.ts";
 import { inNode, PYTHON_THREADS, programSuite } from "../../harness/program-suite.ts";
 import { WORKLOADS } from "./workload.ts";
@@ -14,8 +15,18 @@ export const threadingSuite: Suite = programSuite({
   workloads: WORKLOADS,
   sized: { rows: ["start", "memory"], most: 10_000 },
   programList: [
-    inNode({ ...ours, name: "ours-thread", title: "goroutine-kit, threads", style: "threads" }),
-    inNode({ ...ours, name: "ours-async", title: "goroutine-kit, goroutines", style: "go" }),
+    inNode({
+      ...ours,
+      name: "ours-thread",
+      ...variantOf("goroutine-kit", "threads"),
+      style: "threads",
+    }),
+    inNode({
+      ...ours,
+      name: "ours-async",
+      ...variantOf("goroutine-kit", "goroutines"),
+      style: "go",
+    }),
     PYTHON_THREADS,
   ],
   pairsOf: () => ["ours-async", "python"].map((other) => ({ one: "ours-thread", other })),

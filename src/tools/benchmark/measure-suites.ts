@@ -8,11 +8,10 @@
  * - A quick run only checks that the programs are correct, and compares none of them.
  */
 
+import { judge } from "./judge.ts";
 import { LANES } from "./processes/cores.ts";
 import { speedVariables } from "./processes/environment.ts";
 import { runningMs, runningTimeout, withoutPause } from "./processes/pauses.ts";
-import { comparedRow } from "./report/comparisons.ts";
-import { withSoundComparisons } from "./report/findings.ts";
 import { machineNotices, printingNotices } from "./report/notices.ts";
 import {
   type Machine,
@@ -30,6 +29,7 @@ import {
   type MeasureRound,
   type Outcome,
   plainName,
+  type Row,
   type RowPlan,
   type RunLength,
   roundCounts,
@@ -222,18 +222,19 @@ async function measureAll(
       const reused = row.sameAs && found.get(row.sameAs.name);
       const outcomes = reused ?? (await outcomesOf(suite, row, measure));
       found.set(row.name, outcomes);
-      const sound = withSoundComparisons(suite, rowWith(row, outcomes, runLength));
-      const result = await profiled(suite, row, sound, signal);
+      const judged = judge(rowWith(row, outcomes), runLength === "quick" ? [] : row.pairs, suite);
+      const result = await profiled(suite, row, judged, signal);
       if (signal.aborted) stopped ??= result;
       compared.push(result);
       listener.row?.(result);
     }
     await suite.close?.();
-    const { name, title, setting, sideBySide } = suite;
+    const { name, title, setting, fixed, sideBySide } = suite;
     suites.push({
       name,
       title,
       ...(setting && { setting }),
+      ...(fixed && { fixed }),
       ...(sideBySide && { sideBySide }),
       rows: compared,
     });
@@ -295,11 +296,11 @@ function outcomeIn(row: RowPlan, found: Outcome = { kind: "not reached" }): Outc
   return shared.kind === "measured" && own.hasPrinted ? { ...shared, hasPrinted: true } : shared;
 }
 
-function rowWith(plan: RowPlan, outcomes: Outcomes, runLength: RunLength): RowResult {
-  const { pairs, sameAs: _sameAs, cost: _cost, rounds: _rounds, config: _config, ...row } = plan;
+function rowWith(plan: RowPlan, outcomes: Outcomes): Row {
+  const { sameAs: _sameAs, cost: _cost, rounds: _rounds, config: _config, ...row } = plan;
   const programs = row.programs.map((program) => ({
     ...program,
     outcome: outcomeIn(plan, outcomes.get(program.name)),
   }));
-  return comparedRow({ ...row, programs }, runLength === "quick" ? [] : pairs);
+  return { ...row, programs };
 }

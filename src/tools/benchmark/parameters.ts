@@ -168,6 +168,7 @@ export function sweep(
       ...(swept.length > 0 && {
         name: `${row.name}@${swept.map(({ key }) => `${key}=${setting[key]}`).join(",")}`,
         title: `${row.title}, ${settingText(setting, swept)}`,
+        metricTitle: row.title,
       }),
       ...(row.sameAs && { sameAs: placed(row.sameAs) }),
     });

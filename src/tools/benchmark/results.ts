@@ -4,7 +4,7 @@
  *
  * Saved runs open in every later release, so a reader must expect that older ones lack these: `command`, `dirty` and
  * `variables`; the machine's `canPin` and `pinnedCores`; a row's parameters; and the sizes in a suite of functions.
- * bench/cli/upgrade-run.ts adds whatever can be derived.
+ * bench/report/upgrade-run.ts adds whatever can be derived.
  */
 
 import { spawnSync } from "node:child_process";
@@ -14,7 +14,7 @@ import { join } from "node:path";
 import { cores } from "../../workers/platform/cores.ts";
 import { ROOT } from "../root.ts";
 import { canPin, pinnedCores } from "./processes/cores.ts";
-import type { MeasuredProgram, Pair, Row, RunLength, SideBySide } from "./row.ts";
+import type { MeasuredProgram, Pair, Row, RunLength, Setting, SideBySide } from "./row.ts";
 import type { Ratio } from "./statistics.ts";
 import type { Verdict } from "./verdicts.ts";
 
@@ -43,15 +43,19 @@ export interface Comparison extends Pair {
   readonly verdict: Verdict | "different work";
   /** Set if there is no winner because the difference is below the harness's floor. */
   readonly isWithinFloor?: true;
+  /** The kinds of work in which two implementations of one job differ. */
+  readonly unequalWork?: readonly string[];
   /** The factor by which the first is better; missing if the two did different work. */
   readonly ratio?: Ratio;
   /** Follows the name of the first: "1.90x the speed of Go (1.62 to 2.2)". */
   readonly words: string;
 }
 
-export type RowResult = Omit<Row, "programs" | "pairs"> & {
+/** A row as judge.ts returns it. */
+export type RowResult = Omit<Row, "programs"> & {
   readonly programs: readonly ProgramResult[];
-  /** A comparison for each pair with figures for both programs. */
+  readonly pairs: readonly Pair[];
+  /** One for each pair whose figures can be compared. */
   readonly comparisons: readonly Comparison[];
 };
 
@@ -59,6 +63,8 @@ export interface SuiteResult {
   readonly name: string;
   readonly title: string;
   readonly setting?: string;
+  /** The parameters that `setting` describes, if the rows have none of their own. */
+  readonly fixed?: Setting;
   readonly sideBySide?: SideBySide;
   readonly rows: readonly RowResult[];
 }

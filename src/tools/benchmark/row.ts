@@ -10,6 +10,8 @@
  * - A missing figure has a reason: unsupported, not installed, failed or not reached.
  */
 
+import type { Ratio } from "./statistics.ts";
+
 /** The length of a run. A quick run only checks answers and compares nothing. */
 export type RunLength = "quick" | "brief" | "full";
 
@@ -28,6 +30,8 @@ export interface RowPlan {
   readonly title: string;
   /** One operation, in a sentence. */
   readonly operation: string;
+  /** The size of the input, if it is fixed. The cost of an operation may depend on it. */
+  readonly size?: number;
   readonly unit: Unit;
   readonly better: "lower" | "higher";
   /** The clock of a time or a rate; see `clockOf`. Default: "wall". */
@@ -43,6 +47,8 @@ export interface RowPlan {
   /** The measured quantity and its setting, in a suite with parameters. */
   readonly metric?: string;
   readonly parameters?: Setting;
+  /** The title without the setting that a sweep has appended. */
+  readonly metricTitle?: string;
   /** Set if the row has a fixed setting of its own, which is not one of those that the run compares. */
   readonly isExtra?: true;
   readonly programs: readonly ProgramPlan[];
@@ -65,6 +71,10 @@ export interface RowPlan {
 /** Returns the name of a row without the setting that a sweep appends. */
 export function plainName({ name }: Pick<RowPlan, "name">): string {
   return name.replace(/@.*/, "");
+}
+
+export function metricOf({ metric, name }: Pick<RowPlan, "metric" | "name">): string {
+  return metric ?? name;
 }
 
 export type Value = number | string;
@@ -95,6 +105,9 @@ export function baselineName(name: string): string {
   return `${name}-baseline`;
 }
 
+/** The version of a baseline that comes from a file. */
+export const SAVED_RUN = "saved run";
+
 /** Processor time counts all threads of a process, and no waiting. Virtual time is that of a simulation. */
 export type Clock = "processor" | "wall" | "virtual";
 
@@ -118,6 +131,8 @@ export interface Pair {
   readonly isClose?: true;
   /** Set if the other is an earlier version of the first, from the same rounds or from a saved run. */
   readonly baseline?: "interleaved" | "saved";
+  /** The ratio of an old run whose interval is wider than its samples give, as when it pools several runs. */
+  readonly widened?: Ratio;
 }
 
 export interface Scale {
@@ -132,8 +147,10 @@ export interface Scale {
 export interface ProgramPlan {
   readonly name: string;
   readonly title: string;
-  /** The title in a narrow column. Default: the title up to its first comma. */
+  /** The title in a narrow column. Default: the whole title. */
   readonly shortTitle?: string;
+  /** Set if it is an earlier version of another program: the name of that version, and its title then. */
+  readonly baseline?: { readonly version: string; readonly title: string };
   /** "ours" is compared with the others. */
   readonly side: "ours" | "library" | "language";
   /** The channel style ("go") or the lock style ("threads"); missing if it is irrelevant. */
@@ -146,6 +163,16 @@ export interface ProgramPlan {
   readonly tree?: Tree;
   /** The file for a CPU profile of this round. It is not in the results. */
   readonly profileTo?: string;
+}
+
+type Titles = Required<Pick<ProgramPlan, "title" | "shortTitle">>;
+
+/** Returns the titles of a program such as "Go, one core", which is "Go" for short. */
+export function variantOf(name: string, variant: string): Titles {
+  return {
+    title: `${name}, ${variant}`,
+    shortTitle: name === "goroutine-kit" ? `our ${variant}` : name,
+  };
 }
 
 /** The outcome of a program in a row. */

@@ -2,8 +2,8 @@
 
 import * as fc from "fast-check";
 import { expect, it } from "vitest";
+import { judge } from "../../../src/tools/benchmark/judge.ts";
 import { besideInWords } from "../../../src/tools/benchmark/report/blocks.ts";
-import { comparedRow } from "../../../src/tools/benchmark/report/comparisons.ts";
 import type { MeasuredProgram } from "../../../src/tools/benchmark/row.ts";
 import { ONE_OPERATION } from "../../../src/tools/benchmark/work.ts";
 
@@ -30,7 +30,7 @@ it("the figures of a row come from the same rounds, so a machine that speeds up 
       outcome: { kind: "cannot", reason: "no select" },
     },
   ];
-  const row = comparedRow(
+  const row = judge(
     { name: "a", title: "a", operation: "a", unit: "ms", better: "lower", programs },
     [],
   );
@@ -56,7 +56,7 @@ it("the quotient of two figures is their ratio, so that a table and a sentence n
           pairs.map((pair) => pair[i]),
         ),
       );
-      const row = comparedRow(
+      const row = judge(
         {
           name: "a",
           title: "a",
@@ -76,5 +76,5 @@ it("the quotient of two figures is their ratio, so that a table and a sentence n
 it("a figure whose samples are not all positive is their median", () => {
   const programs = [measured("memory", [-8, 0, 24])];
   const plan = { name: "a", title: "a", operation: "a", unit: "B", better: "lower" } as const;
-  expect(comparedRow({ ...plan, programs }, []).programs[0]?.summary?.mean).toBe(0);
+  expect(judge({ ...plan, programs }, []).programs[0]?.summary?.mean).toBe(0);
 });

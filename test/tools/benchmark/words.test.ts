@@ -11,7 +11,11 @@ const computes: Row = { unit: "ns", better: "lower", clock: "processor" };
 const memory: Row = { unit: "B", better: "lower" };
 
 function wordsOf([mean = 0, low = 0, high = 0]: readonly number[], row = computes): string {
-  return comparisonInWords(row, { title: "Go, one core" }, { mean, low, high, rounds: 4 });
+  return comparisonInWords(
+    row,
+    { title: "Go, one core", shortTitle: "Go" },
+    { mean, low, high, rounds: 4 },
+  );
 }
 
 describe("comparisonInWords", () => {

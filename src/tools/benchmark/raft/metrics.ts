@@ -34,11 +34,13 @@ export const METRICS: Readonly<Record<string, MetricStyle>> = {
   "throughput-cpu": THROUGHPUT,
   latency: {
     title: "Median latency",
+    meanTitle: "Mean latency",
     csvFigures: { ...UNDER_LOAD, [MEAN_LATENCY]: { metric: "latency-mean", unit: "ms" } },
   },
   "latency-p99": { title: "p99 latency", csvFigures: UNDER_LOAD },
   "latency-one-client": {
     title: "Latency, 1 client",
+    meanTitle: "Mean latency, 1 client",
     csvFigures: {
       [P99_LATENCY]: { metric: "latency-one-client-p99", unit: "ms" },
       [MESSAGES]: { metric: "messages-per-commit-one-client" },

@@ -1,9 +1,8 @@
 /** The two Rafts as measured programs, and the conditions under which they are compared. */
 
 import type { RowResult } from "../results.ts";
-import type { Pair, ProgramPlan } from "../row.ts";
+import { type Pair, type ProgramPlan, variantOf } from "../row.ts";
 import type { Deployment, Style } from "./cluster.ts";
-import type { ClusterConfig } from "./rows.ts";
 
 const DEPLOYMENTS = {
   "event-loop": "event loop",
@@ -16,7 +15,7 @@ const DEPLOYMENTS = {
 export function fullRaftProgram(style: Style, deployment: Deployment): ProgramPlan {
   return {
     name: `${style}-${deployment}`,
-    title: `${style === "csp" ? "goroutines" : "threads"}, ${DEPLOYMENTS[deployment]}`,
+    ...variantOf(style === "csp" ? "goroutines" : "threads", DEPLOYMENTS[deployment]),
     side: "ours",
     style: style === "csp" ? "go" : "threads",
     deployment: DEPLOYMENTS[deployment],
@@ -46,16 +45,5 @@ export function fullRaftsInWords(rows: readonly RowResult[]): readonly string[] 
     comparisons
       .filter(({ one }) => FULL_RAFT_PAIRS.some((pair) => pair.one === one))
       .map(({ words }) => `Goroutines, ${title}: ${words}.`),
-  );
-}
-
-/** Returns the conditions that belong beside any verdict on the two Rafts. */
-export function settingOf({ nodes, storage }: Pick<ClusterConfig, "nodes" | "storage">): string {
-  const cluster = nodes === 1 ? "1 node runs" : `${nodes} nodes run`;
-  const disk = storage === "disk" ? "a log on disk for each and no network" : "no disk or network";
-  return (
-    `Unless a row says otherwise, ${cluster} on one event loop of one process, with ${disk}. ` +
-    "A Thread is cooperative, like a goroutine: it is not an OS thread. " +
-    "The two Rafts share most of their code, and differ only in how they wait."
   );
 }

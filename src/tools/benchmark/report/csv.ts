@@ -6,13 +6,14 @@
  */
 
 import { csvField } from "../../escape.ts";
+import { caveatsOf } from "../judge.ts";
 import { valueIn } from "../parameters.ts";
 import type { Comparison, ProgramResult, RowResult } from "../results.ts";
-import { clockOf, type Figure, isPerOperation, type Value } from "../row.ts";
+import { clockOf, type Figure, isPerOperation, metricOf, type Value } from "../row.ts";
 import { intervalAround, median, sum, typical } from "../statistics.ts";
 import { programsOf } from "./comparisons.ts";
 import { coresOf } from "./cores.ts";
-import { caveatsOf, type Findings, metricOf, verdictText } from "./findings.ts";
+import { type Findings, verdictText } from "./findings.ts";
 import type { Caveat, CsvFigure } from "./presentation.ts";
 import { hasUnevenMedian, MEDIAN_LATENCY, UNEVEN, unevenInWords } from "./uneven.ts";
 import { isSpeed, shownRatio, slug } from "./words.ts";

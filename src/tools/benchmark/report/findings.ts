@@ -1,14 +1,23 @@
 /** The results of one suite, grouped by metric and explained, for the terminal, the exports and the HTML page. */
 
+import { caveatsOf, judge } from "../judge.ts";
 import { type Parameter, settingsOf, settingText, sweptIn } from "../parameters.ts";
 import type { Comparison, ProgramResult, ResultSet, RowResult, SuiteResult } from "../results.ts";
-import { baselineName, type Pair, type RowPlan, type Setting, type SideBySide } from "../row.ts";
+import {
+  baselineName,
+  metricOf,
+  type Pair,
+  type RowPlan,
+  SAVED_RUN,
+  type Setting,
+  type SideBySide,
+} from "../row.ts";
 import { RULES } from "../verdicts.ts";
 import { MESSAGES } from "../work.ts";
-import { programsOf, rejudged, rivalIn, unequalWorkIn } from "./comparisons.ts";
+import { programsOf, rivalIn } from "./comparisons.ts";
 import { coresInWords } from "./cores.ts";
 import type { Caveat, MetricStyle, Presentation } from "./presentation.ts";
-import { rowOfMeans, UNEVEN, unevenInWords, withUnevenMarked } from "./uneven.ts";
+import { rowOfMeans, UNEVEN, unevenInWords } from "./uneven.ts";
 import {
   capitalized,
   comparatives,
@@ -37,12 +46,8 @@ const SWEEP_CAVEAT =
 const OTHER_MESSAGES =
   "A winner may send more or fewer messages per commit, since batch sizes depend on timing; --csv has the counts.";
 
-function winsWithOtherMessages(comparison: Comparison): boolean {
-  return winnerOf(comparison) !== undefined && unequalWorkIn(comparison).includes(MESSAGES);
-}
-
-function winnerOf({ verdict, one, other }: Comparison): string | undefined {
-  return verdict === "better" ? one : verdict === "worse" ? other : undefined;
+function winsWithOtherMessages({ verdict, unequalWork = [] }: Comparison): boolean {
+  return (verdict === "better" || verdict === "worse") && unequalWork.includes(MESSAGES);
 }
 
 export class Findings {
@@ -59,7 +64,7 @@ export class Findings {
     this.results = results;
     this.suite = suite;
     this.presentation = presentation;
-    this.rows = suite.rows.map((row) => withSoundComparisons(presentation, row));
+    this.rows = suite.rows;
     this.swept = sweptIn(settingsOf(this.rows), presentation.parameters ?? []);
     this.metrics = [...new Set(this.rows.map(metricOf))]
       .flatMap((name) => withMeanIfUneven(this.#metric(name)))
@@ -75,12 +80,7 @@ export class Findings {
     const texts = all.map(({ parameters }) => settingText(parameters, axes));
     const rows = all.filter((_, i) => texts.indexOf(texts[i] as string) === i);
     const first = all[0] as RowResult;
-    const suffix = `, ${settingText(first.parameters, this.swept)}`;
-    const title =
-      style?.title ??
-      capitalized(
-        first.title.endsWith(suffix) ? first.title.slice(0, -suffix.length) : first.title,
-      );
+    const title = style?.title ?? capitalized(first.metricTitle ?? first.title);
     const short = style?.narrow?.title ?? title;
     return {
       ...style,
@@ -221,57 +221,26 @@ export class Findings {
   }
 
   /** The name of a program in tables, charts and the CSV file. */
-  nameOf(program: Pick<ProgramResult, "title"> = { title: "" }): string {
-    // A heading of the table may be the name of a file, whose commas must not cut it short.
-    const isWhole = this.sideBySide?.sides.includes(program.title) ?? true;
-    return isWhole ? program.title : shortTitle(program);
+  nameOf(program: Pick<ProgramResult, "title" | "shortTitle"> = { title: "" }): string {
+    return this.sideBySide ? shortTitle(program) : program.title;
   }
 }
 
 function withMeanIfUneven(median: Metric): readonly Metric[] {
-  const { name, title, narrow, axes, rows } = median;
+  const { name, title, meanTitle = `${title}, mean`, narrow, axes, rows } = median;
   if (!rows.some(({ programs }) => programs.some(({ isUneven }) => isUneven))) return [median];
-  const own = title.replace(/^((median|commit) )?latency/i, "Mean latency");
   const mean: Metric = {
     name: `${name}-mean`,
-    title: own,
-    label: withClock(own, rows[0] as RowResult),
-    shortLabel: own.replace(/, 1 client.*/, ""),
+    title: meanTitle,
+    label: withClock(meanTitle, rows[0] as RowResult),
+    shortLabel: "Mean latency",
     ...(narrow && { narrow }),
     legend: () =>
       "The mean latency is the number of clients divided by the throughput (Little's law).",
     axes,
-    rows: rows.map(rowOfMeans),
+    rows: rows.map((row) => judge(rowOfMeans(row), [])),
   };
   return [median, mean];
-}
-
-export function caveatsOf({ caveatOf }: Presentation, program: ProgramResult): readonly Caveat[] {
-  return [caveatOf?.(program) ?? [], program.isUneven ? UNEVEN : []].flat();
-}
-
-/**
- * Drops the comparisons that would mislead: those of a metric that has no winner, and those with a caveat that forbids a
- * ratio. A run saved by an older release may contain such comparisons too.
- */
-export function withSoundComparisons(presentation: Presentation, measured: RowResult): RowResult {
-  const comparisons = measured.comparisons.map((each) => rejudged(measured, each));
-  const row = withUnevenMarked({ ...measured, comparisons });
-  const isSound = (comparison: Comparison): boolean =>
-    (comparison.baseline !== undefined || !presentation.metrics?.[metricOf(row)]?.hasNoWinner) &&
-    reasonForNoRatio(presentation, row, comparison) === undefined;
-  return { ...row, comparisons: row.comparisons.filter(isSound) };
-}
-
-/** Returns the caveat, if any, that keeps the figures of a pair from being compared. */
-export function reasonForNoRatio(
-  presentation: Presentation,
-  row: RowResult,
-  pair: Pair,
-): Caveat | undefined {
-  return programsOf(row, pair)
-    .flatMap((program) => (program ? caveatsOf(presentation, program) : []))
-    .find(({ hasNoRatio }) => hasNoRatio);
 }
 
 /** Matches each program with its earlier version. Undefined if the rows have none. */
@@ -281,23 +250,15 @@ function beforeAndAfter(rows: readonly RowResult[]): SideBySide | undefined {
   const programs = new Map(
     [...all, ...all.filter(({ summary }) => summary)].map((each) => [each.name, each]),
   );
-  let version: string | undefined;
   const matches = [...programs].flatMap(([one, program]) => {
     const [other, name] = [baselineName(one), shortTitle(program)];
-    const [, earlier, own] = /^(.*) \((.*)\)$/s.exec(programs.get(other)?.title ?? "") ?? [];
-    version ??= own;
+    const earlier = programs.get(other)?.baseline?.title;
     if (earlier === undefined) return [];
     return { label: earlier === name ? name : `${name} against ${earlier}`, pair: { one, other } };
   });
+  const version = all.find(({ baseline }) => baseline)?.baseline?.version;
   if (version === undefined) return undefined;
   return { sides: [version === SAVED_RUN ? "this run" : "your code", version], matches };
-}
-
-/** The version of a baseline that comes from a file. */
-export const SAVED_RUN = "saved run";
-
-export function metricOf({ metric, name }: Pick<RowPlan, "metric" | "name">): string {
-  return metric ?? name;
 }
 
 /** True if a program is on either side of an undecided comparison. */
@@ -308,7 +269,10 @@ export function isUndecided({ comparisons }: RowResult, { name }: ProgramResult)
 }
 
 /** For example "faster", "larger" or "undecided". */
-export function verdictText(row: RowResult, { verdict, isWithinFloor }: Comparison): string {
+export function verdictText(
+  row: RowResult,
+  { verdict, isWithinFloor }: Omit<Comparison, "words">,
+): string {
   if (isWithinFloor) return NO_WINNER.floor;
   return { ...comparatives(row), ...NO_WINNER, "different work": "not comparable" }[verdict];
 }

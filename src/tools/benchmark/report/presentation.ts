@@ -62,6 +62,8 @@ export interface Caveat {
 /** The presentation of the rows that measure one quantity. */
 export interface MetricStyle {
   readonly title: string;
+  /** The title of the means that follow uneven medians. */
+  readonly meanTitle?: string;
   /** A shorter title for a narrow terminal, and the heading above it that says the rest. */
   readonly narrow?: { readonly heading: string; readonly title: string };
   /** Set to show it before the other metrics. */

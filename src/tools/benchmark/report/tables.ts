@@ -1,12 +1,13 @@
 /** The tables of a suite's results. */
 
+import { reasonForNoRatio } from "../judge.ts";
 import { type Parameter, settingText, valueIn } from "../parameters.ts";
 import type { Comparison, ProgramResult, RowResult } from "../results.ts";
 import { isPerOperation, type Pair, type Setting, type SideBySide, samplesBeside } from "../row.ts";
 import { sum } from "../statistics.ts";
 import { BYTES, LEADER_CHANGES, MESSAGES } from "../work.ts";
 import { floorOf, programsOf } from "./comparisons.ts";
-import { type Findings, type Metric, reasonForNoRatio, verdictText } from "./findings.ts";
+import { type Findings, type Metric, verdictText } from "./findings.ts";
 import { type Cell, stacked, type Table } from "./table.ts";
 import { UNEVEN } from "./uneven.ts";
 import {
@@ -73,22 +74,20 @@ function ratioHead({ rows }: Findings): readonly string[] {
 
 /** One line for each program, or for each of its comparisons. */
 function listTable(findings: Findings): Table {
-  const ours = (program: ProgramResult | undefined): string =>
-    findings.nameOf(program).replace(/^goroutine-kit, /, "our ");
   const rows = findings.metrics.flatMap((metric) =>
     metric.rows.flatMap((row) =>
       row.programs.flatMap((program) => {
         const own = [
           metric.label,
           ...settingCells(findings, metric, row),
-          ours(program),
+          program.title,
           figureCell(row, program),
         ];
         const lines = row.comparisons
           .filter(({ one }) => one === program.name)
           .map((comparison) => [
             ...own,
-            ours(programsOf(row, comparison)[1]),
+            findings.nameOf(programsOf(row, comparison)[1]),
             ...comparisonCells(row, comparison),
           ]);
         if (program.isUneven) return [[...own, "", "", UNEVEN.status]];
@@ -218,7 +217,7 @@ function profileTable(where: string, programs: readonly ProgramResult[]): Table 
   );
   return {
     title: `${where}: hottest functions, by self time`,
-    head: ["", ...programs.map((program) => shortTitle(program).replace(/^TypeScript /, ""))],
+    head: ["", ...programs.map(shortTitle)],
     rows: [
       ...[...new Set(all.map(({ name }) => name))].map((name) => [
         name,

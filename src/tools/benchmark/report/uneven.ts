@@ -4,14 +4,11 @@
  *
  * A program can serve one client many times while the others wait. Most commands are then fast, so the median describes
  * a lone client. The mean cannot hide the wait: by Little's law, it is the number of clients divided by the throughput.
- *
- * Invariant: the result depends only on the saved figures, so it is the same for a run of an earlier release.
  */
 
-import type { Comparison, ProgramResult, RowResult } from "../results.ts";
-import { type Measured, samplesBeside } from "../row.ts";
+import type { ProgramResult } from "../results.ts";
+import { type Measured, type Row, samplesBeside } from "../row.ts";
 import { typical } from "../statistics.ts";
-import { comparedRow, pairOf } from "./comparisons.ts";
 import type { Caveat } from "./presentation.ts";
 import { estimateOf } from "./words.ts";
 
@@ -20,45 +17,17 @@ export const MEAN_LATENCY = "mean latency";
 export const MEDIAN_LATENCY = "median latency";
 
 /** A program's skew is its mean over its median. On an idle machine, pauses of the collector alone raise it to about 3. */
-const MAX_SKEW = 5;
+export const MAX_SKEW = 5;
 
-/**
- * If the skews of two programs differ by more than this factor, the verdict on their medians must hold for their means.
- */
-const MAX_RELATIVE_SKEW = 1.5;
+/** If the skews of two programs differ by more than this factor, the verdict on their medians must hold for their means. */
+export const MAX_RELATIVE_SKEW = 1.5;
 
-/** Marks the programs whose median misleads, if the row's figure is the median latency of a closed loop. */
-export function withUnevenMarked(row: RowResult): RowResult {
-  if (row.unit !== "ms") return row;
-  const flattered = row.comparisons.map((comparison) => flatteredIn(row, comparison));
-  const programs = row.programs.map((program) =>
-    skewOf(program) > MAX_SKEW || flattered.includes(program)
-      ? { ...program, isUneven: true as const }
-      : program,
-  );
-  return { ...row, programs };
-}
-
-/** Returns the program of a pair whose median makes it look better than its mean does, if that changes the verdict. */
-function flatteredIn(row: RowResult, comparison: Comparison): ProgramResult | undefined {
-  const [even, skewed] = row.programs
-    .filter(({ name }) => name === comparison.one || name === comparison.other)
-    .sort((a, b) => skewOf(a) - skewOf(b));
-  if (!(even && skewed && skewOf(skewed) > MAX_RELATIVE_SKEW * skewOf(even))) return undefined;
-  if (comparison.ratio === undefined || comparison.verdict === "noisy") return undefined;
-  const [byMeans] = comparedRow(rowOfMeans(row), [pairOf(comparison)]).comparisons;
-  return byMeans?.verdict === comparison.verdict ? undefined : skewed;
-}
-
-/**
- * Returns NaN without a mean. The median is an additional figure of a throughput, or else the row's own in
- * milliseconds.
- */
-function skewOf(program: ProgramResult): number {
-  const { outcome } = program;
-  const means = outcome.kind === "measured" && samplesBeside(program, MEAN_LATENCY);
-  if (!means) return Number.NaN;
-  const medians = samplesBeside(program, MEDIAN_LATENCY) ?? outcome.samples.map((ms) => 1_000 * ms);
+/** Returns NaN without a mean. The median is an additional figure of a throughput, or else the row's own in milliseconds. */
+export function skewOf(program: ProgramResult | undefined): number {
+  const means = samplesBeside(program, MEAN_LATENCY);
+  if (program?.outcome.kind !== "measured" || !means) return Number.NaN;
+  const medians =
+    samplesBeside(program, MEDIAN_LATENCY) ?? program.outcome.samples.map((ms) => 1_000 * ms);
   return typical(means) / typical(medians);
 }
 
@@ -67,9 +36,9 @@ export function hasUnevenMedian(program: ProgramResult): boolean {
   return program.isUneven ?? skewOf(program) > MAX_SKEW;
 }
 
-/** Returns a row of median latencies with the means in their place, and without comparisons. */
-export function rowOfMeans(row: RowResult): RowResult {
-  const programs = row.programs.map(({ summary: _summary, isUneven: _isUneven, ...program }) => {
+/** Returns a row of median latencies with the means in their place. */
+export function rowOfMeans(row: Row): Row {
+  const programs = row.programs.map(({ isUneven: _isUneven, ...program }: ProgramResult) => {
     const { outcome } = program;
     if (outcome.kind !== "measured") return program;
     const samples = samplesBeside(program, MEAN_LATENCY)?.map((us) => us / 1_000);
@@ -78,7 +47,7 @@ export function rowOfMeans(row: RowResult): RowResult {
       outcome: samples ? { ...outcome, samples, beside: [] } : ({ kind: "not reached" } as const),
     };
   });
-  return comparedRow({ ...row, programs }, []);
+  return { ...row, programs };
 }
 
 export const UNEVEN: Caveat = {

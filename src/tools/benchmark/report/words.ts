@@ -26,7 +26,7 @@ export const NO_WINNER = {
 /** Compares a pair in words that follow the name and figure of the first. */
 export function comparisonInWords(
   row: Pick<RowPlan, "unit" | "better">,
-  other: Pick<ProgramPlan, "title">,
+  other: Pick<ProgramPlan, "title" | "shortTitle">,
   ratio: Ratio,
   verdict: Verdict = verdictOf(ratio),
 ): string {
@@ -86,12 +86,8 @@ export function differenceInWords({ what, one, other }: WorkDifference): string 
   return `${own} ${what} against ${others}${source}`;
 }
 
-/** "Go" for "Go, one core", and "our threads" for "goroutine-kit, threads". */
-export function shortTitle({
-  title,
-  shortTitle: own,
-}: Pick<ProgramPlan, "title" | "shortTitle">): string {
-  return own ?? title.replace(/^goroutine-kit, /, "our ").replace(/,.*$/, "");
+export function shortTitle(program: Pick<ProgramPlan, "title" | "shortTitle">): string {
+  return program.shortTitle ?? program.title;
 }
 
 /** True for units of time and for rates. */

@@ -1,8 +1,8 @@
 /** The rows and programs that `--only` and `--peers` select, in every benchmark command. */
 
 import type { SuitePlan } from "../../benchmark/measure-suites.ts";
-import { metricOf } from "../../benchmark/report/findings.ts";
 import {
+  metricOf,
   plainName,
   type RowPlan,
   type RunLength,

@@ -1,14 +1,16 @@
 /**
- * Reads the JSON of a run that any release has saved. People edit these files, and arithmetic would turn a sample of
+ * Reads the JSON of a run that any release has saved, and judges it. People edit these files, and arithmetic would turn a sample of
  * "12" or null into a plausible figure, so every number is checked.
  *
  * Invariant: a field that some release did not write is optional.
  */
 
 import { z } from "zod";
-import type { ResultSet } from "../../src/tools/benchmark/results.ts";
+import { judge } from "../../src/tools/benchmark/judge.ts";
+import type { Presentation } from "../../src/tools/benchmark/report/presentation.ts";
+import type { ResultSet, SuiteResult } from "../../src/tools/benchmark/results.ts";
 import { withCurrentNames } from "../../src/tools/benchmark/saved-names.ts";
-import { upgradeRun } from "./upgrade-run.ts";
+import { upgradeSuite } from "./upgrade-run.ts";
 
 const [number, text] = [z.number(), z.string()];
 const numbers = z.array(number);
@@ -33,11 +35,13 @@ const program = titled.extend({
   summary: z.object({ mean: number, rounds: number }).partial().optional(),
 });
 
-const ratio = z.object({ mean: number, low: number, high: number });
+const ratio = z.object({ mean: number, low: number, high: number }).optional();
+const pair = z.object({ one: text, other: text, ratio, widened: ratio });
 
 const savedRow = titled.extend({
   subjects: z.array(program),
-  answers: z.array(z.object({ ratio: ratio.optional() })),
+  pairs: z.array(pair).optional(),
+  answers: z.array(pair),
 });
 
 const run = z.object({
@@ -50,12 +54,21 @@ const run = z.object({
 });
 
 /** @throws {Error} that names the first wrong value and its place. */
-export function parseResults(json: string): ResultSet {
+export function parseResults(
+  json: string,
+  presentationOf: (suite: SuiteResult) => Presentation | undefined,
+): ResultSet {
   const saved = JSON.parse(json) as ResultSet;
   if (saved?.format !== 2) throw new Error("it is not a saved run in results format 2");
   const issue = run.safeParse(saved).error?.issues[0];
   if (issue !== undefined) throw new Error(explain(issue, saved));
-  return upgradeRun(withCurrentNames(saved));
+  const results = withCurrentNames(saved);
+  const suites = results.suites.map((each) => {
+    const today = presentationOf(each) ?? {};
+    const suite = upgradeSuite(each, today);
+    return { ...suite, rows: suite.rows.map((row) => judge(row, row.pairs, today)) };
+  });
+  return { ...results, suites };
 }
 
 const EXPECTED: Readonly<Record<string, string>> = { array: "a list", object: "an object" };
