@@ -3,7 +3,7 @@
 import { execFileSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { transformSync } from "esbuild";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { chan, Gosched, go, Mutex, sleep, WaitGroup } from "../../src/index.ts";
@@ -14,7 +14,7 @@ import {
   OptionError,
   simulate,
 } from "../../src/testing/index.ts";
-import { namesIn } from "../repository/sources.ts";
+import { root, sourceFiles } from "../repository/sources.ts";
 
 const failureOf = (exploration: Promise<unknown>) =>
   exploration.then(
@@ -88,24 +88,14 @@ it("rejects damaged switches", async () => {
 it("tells the user's files from its own under a path with spaces and parentheses", () => {
   const folder = realpathSync(mkdtempSync(join(tmpdir(), "my (é) @app ")));
   onTestFinished(() => rmSync(folder, { recursive: true }));
-  for (const part of [
-    "runtime",
-    "runtime/platform",
-    "runtime/errors",
-    "runtime/time",
-    "runtime/scheduler",
-    "runtime/goroutines",
-    "runtime/waits",
-    "runtime/diagnostics",
-    "testing",
-  ]) {
-    const from = join(import.meta.dirname, "../../src", part);
-    mkdirSync(join(folder, "kit (1)", part), { recursive: true });
-    for (const file of namesIn(from).filter((name) => name.endsWith(".ts"))) {
-      const source = readFileSync(join(from, file), "utf8").replaceAll('.ts"', '.js"');
-      const { code } = transformSync(source, { loader: "ts", format: "cjs" });
-      writeFileSync(join(folder, "kit (1)", part, file.replace(/ts$/, "js")), code);
-    }
+  for (const { path, text } of sourceFiles(join(root, "src"), ["runtime", "testing"])) {
+    const to = join(folder, "kit (1)", path.replace(/ts$/, "js"));
+    const { code } = transformSync(text.replaceAll('.ts"', '.js"'), {
+      loader: "ts",
+      format: "cjs",
+    });
+    mkdirSync(dirname(to), { recursive: true });
+    writeFileSync(to, code);
   }
   const user = join(folder, "kit (1) user.js");
   writeFileSync(
