@@ -3,7 +3,17 @@
 import { AsyncResource } from "node:async_hooks";
 import { setImmediate as turn } from "node:timers/promises";
 import { afterEach, beforeEach, describe, expect, it, onTestFinished } from "vitest";
-import { type Chan, chan, Gosched, go } from "../../src/index.ts";
+import {
+  after,
+  background,
+  type Chan,
+  chan,
+  Gosched,
+  go,
+  recv,
+  select,
+  withCancel,
+} from "../../src/index.ts";
 import { observed } from "../../src/runtime/scheduler/observer.ts";
 import { type LeakCheck, LeakError, leakCheck, simulate } from "../../src/testing/index.ts";
 
@@ -177,5 +187,32 @@ describe("a check that is never verified", () => {
     await turn();
     block(chan());
     expect(await verdictOf(check)).toBe("leaks");
+  });
+});
+
+describe("a select of a plain function", () => {
+  it("is no leak if it is the next wait of an older loop, although its timer is new", async () => {
+    const jobs = chan();
+    const loop = async () => {
+      for (let n = 0; n < 2; n++) await select({ job: recv(jobs), idle: recv(after(60_000)) });
+    };
+    const looping = loop();
+    const check = leakCheck();
+    await jobs.send(1);
+    expect(await verdictOf(check)).toBe("passes");
+    jobs.close();
+    await looping;
+  });
+
+  it("is a leak although it has taken the place of an older wait on its context", async () => {
+    const [[ctx, cancel], older] = [withCancel(background()), chan()];
+    const wait = (ch: Chan<unknown>) => select({ got: recv(ch), done: recv(ctx.done()) });
+    const first = wait(older);
+    const check = leakCheck();
+    older.close();
+    const second = wait(chan());
+    expect(await verdictOf(check)).toBe("leaks");
+    cancel();
+    await Promise.all([first, second]);
   });
 });

@@ -256,6 +256,25 @@ describe("the real platform", () => {
     expect([setTimeout, timers.setTimeout, promises.setTimeout, Date]).toEqual(real);
   });
 
+  it.each<[string, () => unknown]>([
+    ["Vitest", () => vi.useFakeTimers()],
+    ["node:test", () => process.getBuiltinModule("node:test").mock.timers.enable()],
+    ["a spy", () => vi.spyOn(Temporal.Now, "instant")],
+  ])("has none of the fakes of %s after a run that fails", async (_, fake) => {
+    const functions = () =>
+      [globalThis, timers, promises, process, Temporal.Now, Date, AbortSignal]
+        .map((on) => Object.values(Object.getOwnPropertyDescriptors(on)).map(({ value }) => value))
+        .flat()
+        .concat(performance, promises.scheduler.wait);
+    const fail = () => Promise.reject(new Error("failed"));
+    await simulate(0, () => {});
+    await promises.setImmediate();
+    const before = new Set(functions());
+    await expect(simulate(0, () => (fake(), fail()))).rejects.toThrow("failed");
+    await promises.setImmediate();
+    expect(functions().filter((each) => typeof each !== "number" && !before.has(each))).toEqual([]);
+  });
+
   it("serves external() after its awaits, and not its siblings", async () => {
     const read = async (ms: number) => {
       await Promise.resolve();

@@ -1,12 +1,12 @@
 // Real asynchronous work of the platform, which a simulation must refuse before a virtual timeout wins against it.
 
 import { spawn } from "node:child_process";
-import { generatePrime, randomBytes, randomInt } from "node:crypto";
+import { generatePrime, pbkdf2Sync, randomBytes, randomInt } from "node:crypto";
 import { createSocket } from "node:dgram";
 import { Resolver } from "node:dns/promises";
 import { once } from "node:events";
 import { openAsBlob } from "node:fs";
-import { stat } from "node:fs/promises";
+import { readFile, stat } from "node:fs/promises";
 import { promisify } from "node:util";
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
@@ -15,9 +15,10 @@ import { brotliCompress, gzip, zstdCompress } from "node:zlib";
 import { parseSync } from "oxc-parser";
 import { afterAll, describe, expect, it } from "vitest";
 import { sleep } from "../../src/index.ts";
-import { RealIOError, simulate } from "../../src/testing/index.ts";
+import { external, RealIOError, simulate } from "../../src/testing/index.ts";
 
 const [savedTimeout, savedImmediate] = [setTimeout, setImmediate];
+const [savedReadFile, savedRandomBytes] = [readFile, promisify(randomBytes)];
 const EMPTY_MODULE = new Uint8Array([0, 97, 115, 109, 1, 0, 0, 0]);
 const { compile } = Reflect.get(globalThis, "WebAssembly");
 
@@ -40,6 +41,8 @@ describe("real I/O", () => {
     ["a prime", () => new Promise((resolve) => generatePrime(16, resolve))],
     ["a saved setImmediate", () => new Promise((resolve) => savedImmediate(resolve))],
     ["a file", () => stat(".")],
+    ["a saved readFile", () => savedReadFile(import.meta.filename)],
+    ["a saved function of crypto", () => savedRandomBytes(8)],
     ["the blob of a file", () => fileBlob.text()],
     ["WebAssembly", () => Reflect.get(globalThis, "WebAssembly").compile(EMPTY_MODULE)],
     ["a worker", () => once(new Worker("", { eval: true, execArgv: [] }), "exit")],
@@ -77,7 +80,10 @@ describe("real I/O", () => {
   });
 
   it.each<[string, () => unknown]>([
-    ["synchronous crypto", () => [randomBytes(8), randomInt(8)]],
+    [
+      "synchronous crypto",
+      () => [randomBytes(8), randomInt(8), pbkdf2Sync("a", "b", 1, 1, "sha1")],
+    ],
     ["the body of a fake response", () => new Response("text").text()],
     ["a blob in memory", () => new Blob(["text"]).text()],
     ["the standard output", () => process.stdout.write("")],
@@ -93,6 +99,15 @@ describe("real I/O", () => {
       for (let n = 0; n < 50; n++) parseSync("a.js", "1");
       collect();
       return sleep(1);
+    };
+    await expect(simulate(0, program)).resolves.toBeUndefined();
+  });
+
+  it("may be awaited with external after the run has begun it", async () => {
+    const program = async () => {
+      const reading = readFile(import.meta.filename);
+      await external(() => reading);
+      await sleep(1);
     };
     await expect(simulate(0, program)).resolves.toBeUndefined();
   });

@@ -17,6 +17,7 @@ import { type Origin, replay } from "./origin.ts";
 
 const SAVED_TIMERS =
   'A timer function that was saved before the run stays real. If a package saves one at its import, as bluebird does, import it with preload(() => import("package")).';
+const TIMERS_OF_NODE = "The timers of util.debounce and util.throttle are always real.";
 
 /** A simulation could not continue. */
 export abstract class SimulationError extends Error {
@@ -81,18 +82,23 @@ function pendingText(kinds: readonly string[], shared: string | undefined): stri
 function realIOText(kinds: readonly string[]): string {
   const text = `simulate: the program has started real I/O (${[...new Set(kinds)].join(", ")}), which never ends in a simulation. Wrap it in external(), or replace it with a fake.`;
   if (!kinds.includes("Timeout") && !kinds.includes("Immediate")) return text;
-  return `${text} ${SAVED_TIMERS}`;
+  return `${text} ${SAVED_TIMERS} ${TIMERS_OF_NODE}`;
 }
 
 /** A promise was rejected, and had no handler when nothing was left to run; `cause` is the reason. */
 export class UnhandledRejectionError extends SimulationError {
   override readonly name = "UnhandledRejectionError";
   /** @internal */
-  constructor(origin: Origin, cause: unknown, dump: string, note?: string) {
+  constructor(origin: Origin, cause: unknown, dump: string, note?: string, sites = "") {
     const why = note === undefined ? "" : ` (${note})`;
-    super(origin, `unhandled rejection: ${textOf(cause)}${why}${wrappedLines(cause)}`, dump, {
-      cause,
-    });
+    super(
+      origin,
+      `unhandled rejection: ${textOf(cause)}${why}${wrappedLines(cause)}${sites}`,
+      dump,
+      {
+        cause,
+      },
+    );
   }
 }
 

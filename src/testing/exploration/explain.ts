@@ -19,6 +19,7 @@ import type { Strategy } from "../schedules/strategy.ts";
 import { following, seeded } from "../schedules/switches.ts";
 import { type Attempt, attempt, type Program } from "../simulation/run.ts";
 import { yieldBetweenRuns } from "../simulation/simulation-lock.ts";
+import { hasCancellation } from "../simulation/sites.ts";
 import { kindOf, summaryOf } from "./repeat.ts";
 
 /** The steps of the longest run that is explained. Each step costs a stack trace. */
@@ -108,16 +109,16 @@ export async function explainSchedule(
   return { report: renumber(report), text: renumber(text) };
 }
 
-/** Returns the error of a failed run. A leak is replayed first, to record where its waits begin. */
+/** Returns the error of a failed run. A leak or a cancellation is replayed first, to record its lines. */
 export async function causeOf(
   strategy: Strategy,
   error: unknown,
   fn: Program<unknown>,
   options: Options,
 ): Promise<unknown> {
-  if (!(error instanceof LeakError)) return error;
+  if (!(error instanceof LeakError || hasCancellation(error))) return error;
   const again = await attempt({ ...strategy, ...ALL_LINES }, fn, { ...options, transcript: null });
-  return "error" in again && again.error instanceof LeakError ? again.error : error;
+  return "error" in again && kindOf(again) === kindOf({ error }) ? again.error : error;
 }
 
 /** Returns the text of a failure that lists goroutines and their waits. */

@@ -8,7 +8,7 @@ import { NotRepeatableError } from "../errors/errors.ts";
 import type { Attempt } from "../simulation/run.ts";
 
 /** Identifies a failure by the first line of its message. Numbers are left out, since they vary with the schedule. */
-export function kindOf(ended: Attempt<unknown>): string | undefined {
+export function kindOf(ended: Attempt<unknown> | { readonly error: unknown }): string | undefined {
   return "error" in ended
     ? textOf(ended.error)
         .split("\n", 1)[0]

@@ -5,16 +5,15 @@
  * - Only goroutines and waits that began during the check can leak, and none that is known to be another test's.
  * - A loop that is older than the check begins a new wait whenever the test uses it. So a stray wait counts only if its
  *   queue has grown.
- * - The check waits as long as anything is ready or may be awaiting the platform, up to a limit, but never for a timer.
- *   A goroutine that sleeps has leaked.
- * - The wait of an older goroutine or of a callback never ends the check early.
+ * - The check waits, up to a limit, as long as anything but a timer of this package could still end what is left.
  */
 
 import { warnOfAnyExtra } from "../../runtime/errors/options.ts";
 import "../../runtime/platform/dispose.ts";
 import { type FoundWait, parkedWaits, snapshotOf } from "../../runtime/diagnostics/report.ts";
 import { locateWaits } from "../../runtime/diagnostics/wait-stacks.ts";
-import { liveGoroutines } from "../../runtime/goroutines/live.ts";
+import { type Live, liveGoroutines, nextNumber } from "../../runtime/goroutines/live.ts";
+import { realTimer } from "../../runtime/platform/host.ts";
 import { afterMicrotasks, macrotask } from "../../runtime/platform/tasks.ts";
 import type { AnyGoroutine } from "../../runtime/running.ts";
 import { currentGoroutine } from "../../runtime/running.ts";
@@ -23,9 +22,9 @@ import type { Waiter, WaitQueue } from "../../runtime/scheduler/waiter.ts";
 import { pauseWeakening } from "../../runtime/scheduler/weak-references.ts";
 import { realMs } from "../../runtime/time/time-slice.ts";
 import { LeakCheckInSimulationError, LeakError } from "../errors/errors.ts";
-import { hasFileRequest } from "../platform/host.ts";
 import { platformOfCaller } from "../platform/wrappers.ts";
 import { Authors } from "./authors.ts";
+import { showEarlierFailureFirst } from "./first-failure.ts";
 import {
   adviceFor,
   canBlockForever,
@@ -36,22 +35,25 @@ import {
   parkedWaiters,
   reportOf,
 } from "./left-behind.ts";
+import { PendingWork } from "./pending-work.ts";
 
-// A goroutine that is not parked may await the platform, and end when that has finished. It is given this many
-// iterations of the event loop, and so is a stray wait.
-const ITERATIONS_FOR_THE_PLATFORM = 1000;
+/** The time for work that can still go on. Test runners commonly give up after five seconds. */
+const LONGEST_MS = 3000;
 
-// Iterations during a file operation do not count, since a busy disk outlasts them. They are bounded too, because the
-// operation may be unrelated and never end.
-const ITERATIONS_FOR_FILES = 100_000;
-
-/** The time for goroutines that keep running, since one may spin. Test runners commonly give up after five seconds. */
-const LONGEST_BUSY_MS = 3000;
+/** The iterations of the event loop that the check takes at full speed. After them, it rests between its looks. */
+const QUICK_ITERATIONS = 1024;
+const REST_MS = 5;
 
 /** A plain function that is still running may yet block. But a neighbour may never rest, so it gets only this many. */
 const BUSY_ITERATIONS_WITHOUT_SUSPECTS = 64;
 
-const BUSY_ADVICE = `\nGoroutines were still running after ${LONGEST_BUSY_MS / 1000} s. Look for a loop that never blocks, or await their work in the test.`;
+const BUSY_ADVICE = `\nGoroutines were still running after ${LONGEST_MS / 1000} s. Look for a loop that never blocks, or await their work in the test.`;
+
+const AWAITING_ADVICE = `\nThe check has waited ${LONGEST_MS / 1000} s for a goroutine that awaits an ordinary promise. Await its work in the test, or cancel it.`;
+const STRAY_ADVICE =
+  "\nThe wait may also be that of an older function: a loop that has moved to another channel, or an earlier test's function that has blocked late. Start such functions with go, before the check.";
+
+const setTimeout = realTimer("setTimeout");
 
 let authors: Authors<LeakCheck> | undefined;
 let checks = 0;
@@ -60,6 +62,9 @@ let checks = 0;
 export class LeakCheck implements AsyncDisposable {
   readonly #number = ++checks;
   readonly #olderGoroutines: ReadonlySet<number> = new Set(liveGoroutines().map((g) => g.id));
+  /** Executors with a lower number are older than the check. */
+  readonly #executorNumber = nextNumber("executor");
+  readonly #pendingWork = new PendingWork();
   readonly #olderWaits: WeakSet<Waiter>;
   readonly #olderLengths: WeakMap<WaitQueue, number>;
   /** The goroutine that runs the test, if any. The runtime may take it for the owner of the test's stray waits. */
@@ -81,9 +86,8 @@ export class LeakCheck implements AsyncDisposable {
   }
 
   /**
-   * Waits until everything that began during the check has ended, or can no longer go on by itself. Goroutines that
-   * keep running get three seconds. One that awaits an ordinary promise gets 1,000 iterations of the event loop, and
-   * more while the platform reports file I/O. So does a plain async function that is blocked.
+   * Waits until everything that began during the check has ended, for up to three seconds. It gives up sooner if all that
+   * is left is blocked or asleep, and no other work is pending; see "Pending work" in docs/api-testing.md.
    *
    * @throws {LeakError} (as a rejection) if anything is left; its `dump` lists each with its wait and source line; see
    * "Lines of leaks" in docs/api-testing.md.
@@ -94,38 +98,46 @@ export class LeakCheck implements AsyncDisposable {
     try {
       const { leaks, isBusy } = await this.#settle();
       if (leaks === null) return;
-      // A goroutine without a wait may await a timer of the platform.
-      const advice = isBusy ? BUSY_ADVICE : adviceFor(leaks, !areAllParked(leaks));
+      const advice = isBusy ? BUSY_ADVICE : adviceAtRest(leaks);
       throw new LeakError(reportOf(leaks, this.#authors.sites), `\n${advice}`.trimEnd());
     } finally {
       this.#authors.end(this);
+      this.#pendingWork.stop();
       this.#releaseAll();
     }
   }
 
-  [Symbol.asyncDispose](): Promise<void> {
-    return this.verify();
+  async [Symbol.asyncDispose](): Promise<void> {
+    try {
+      await this.verify();
+    } catch (error) {
+      showEarlierFailureFirst();
+      throw error;
+    }
   }
 
   async #settle(): Promise<{ leaks: Leaks | null; isBusy: boolean }> {
-    let [iterations, fileIterations, busyMs] = [0, 0, 0];
+    const endMs = realMs() + LONGEST_MS;
     for (let n = 1; ; n++) {
-      const beganMs = realMs();
-      await nextLoopIteration();
-      const isBusy = !isIdle();
-      const awaitsFiles = !isBusy && fileIterations < ITERATIONS_FOR_FILES && hasFileRequest();
-      if (isBusy) busyMs += realMs() - beganMs;
-      else if (awaitsFiles) fileIterations++;
-      else iterations++;
-      const isLast = iterations >= ITERATIONS_FOR_THE_PLATFORM || busyMs >= LONGEST_BUSY_MS;
+      const rests = n > QUICK_ITERATIONS;
+      await nextLoopIteration(rests);
+      const [isBusy, isLast] = [!isIdle(), realMs() >= endMs];
       // Finding the goroutine of each wait (wait-stacks.ts) is too slow to do in every iteration.
       const looks = isPowerOfTwo(n) && (!isBusy || n >= BUSY_ITERATIONS_WITHOUT_SUSPECTS);
-      if (!isLast && !looks) continue;
+      if (!isLast && !looks && !rests) continue;
       const leaks = await this.#leaks();
       if (isLast || leaks === null) return { leaks, isBusy };
-      const isAtRest = !isBusy && !awaitsFiles;
-      if (isAtRest && leaks.goroutines.length > 0 && areAllParked(leaks)) return { leaks, isBusy };
+      // What a plain function awaits is unknown, so a stray wait always gets the quick iterations.
+      const isEarly = leaks.goroutines.length === 0 && !rests;
+      if (!isBusy && !isEarly && !this.#canGoOn(leaks)) return { leaks, isBusy };
     }
+  }
+
+  /** Reports whether anything is in progress that may yet end `leaks`, given that no goroutine is ready. */
+  #canGoOn(leaks: Leaks): boolean {
+    const awaitsEvent = ([waiter, queues]: [Waiter, readonly WaitQueue[]]) =>
+      !this.#olderWaits.has(waiter) && queues.some(({ wokenBy }) => wokenBy === "event");
+    return !areAllParked(leaks) || [...leaks.parked].some(awaitsEvent) || this.#pendingWork.exists;
   }
 
   async #leaks(): Promise<Leaks | null> {
@@ -153,8 +165,9 @@ export class LeakCheck implements AsyncDisposable {
   }
 
   #hasStarted(g: AnyGoroutine): boolean {
-    const author = this.#authors.ofGoroutine(g);
-    return !this.#olderGoroutines.has(g.id) && !isDaemon(g) && !this.#isOtherCheck(author);
+    const { idleIn = this.#executorNumber } = g as Live;
+    if (this.#olderGoroutines.has(g.id) || idleIn < this.#executorNumber) return false;
+    return !isDaemon(g) && !this.#isOtherCheck(this.#authors.ofGoroutine(g));
   }
 
   /** Reports whether a wait has leaked, unless it turns out to belong to a goroutine. */
@@ -196,10 +209,12 @@ export class LeakCheck implements AsyncDisposable {
 }
 
 function areAllParked({ goroutines, waits }: Leaks): boolean {
-  // A generator parks with the reason "await" for an ordinary promise.
-  return snapshotOf(goroutines, waits, false).goroutines.every((g) =>
-    g.waits.some(({ reason }) => reason !== "await"),
-  );
+  return snapshotOf(goroutines, waits, false).goroutines.every((g) => g.waits.length > 0);
+}
+
+function adviceAtRest(leaks: Leaks): string {
+  const awaiting = areAllParked(leaks) ? "" : AWAITING_ADVICE;
+  return `${awaiting}${adviceFor(leaks, false)}${leaks.goroutines.length > 0 ? "" : STRAY_ADVICE}`;
 }
 
 function queueLengths(parked: Parked): WeakMap<WaitQueue, number> {
@@ -211,7 +226,8 @@ function queueLengths(parked: Parked): WeakMap<WaitQueue, number> {
 
 /**
  * Starts a check for leaks. This fails the test at the end of the block if a goroutine that was started in it has not ended,
- * or if a plain async function is left blocked on a channel, a lock or a queue. Daemon threads need not end.
+ * or if a plain async function is left blocked on a channel, a lock or a queue. Daemon threads need not end, nor
+ * the idle threads of an older executor.
  *
  * ```ts
  * await using leaks = leakCheck();
@@ -227,9 +243,13 @@ export function leakCheck(): LeakCheck {
   return new LeakCheck();
 }
 
-// Waits for one iteration of the event loop and all its microtasks.
-function nextLoopIteration(): Promise<void> {
-  return new Promise((resolve) => macrotask(() => afterMicrotasks(resolve)));
+/** Waits for one iteration of the event loop, or for as many as a rest takes, and then for all microtasks. */
+function nextLoopIteration(rests: boolean): Promise<void> {
+  return new Promise((resolve) => {
+    const next = () => afterMicrotasks(resolve);
+    if (rests) setTimeout(() => macrotask(next), REST_MS);
+    else macrotask(next);
+  });
 }
 
 function isPowerOfTwo(n: number): boolean {

@@ -31,7 +31,7 @@ import type { WaitSites } from "./wait-sites.ts";
 const ASLEEP_ADVICE =
   "\nThe check does not wait for timers. If something is only asleep, let that time pass before the test ends, or cancel it.";
 const BLOCKED_ADVICE =
-  "\nEnd each wait before the test ends: close its channel, release its lock, or cancel it. If nobody may receive a reply, send it on a chan(1). The loser of a Promise.race goes on waiting, so use select instead.";
+  "\nEnd each wait before the test ends: close its channel, release its lock, or cancel it. If nobody may receive a reply, send it on a chan(1). The loser of a Promise.race goes on waiting, even a receive from a ticker, so use select instead.";
 
 /** The queues of each parked wait. A select is one wait, with a queue for each case. */
 export type Parked = ReadonlyMap<Waiter, readonly WaitQueue[]>;

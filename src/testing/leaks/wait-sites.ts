@@ -10,7 +10,7 @@
 
 import { withLongStacks } from "../../runtime/diagnostics/wait-stacks.ts";
 import { Goroutine } from "../../runtime/goroutines/goroutine.ts";
-import { packageFolder } from "../../runtime/goroutines/start-stacks.ts";
+import { isVirtualFrame, packageFolder } from "../../runtime/goroutines/start-stacks.ts";
 import { attempt } from "../../runtime/platform/host.ts";
 import type { Wait } from "../../runtime/scheduler/observer.ts";
 import type { Waiter, WaitQueue } from "../../runtime/scheduler/waiter.ts";
@@ -58,7 +58,7 @@ export class WaitSites {
     // A custom `Error.prepareStackTrace` may throw, or return anything.
     const frames = attempt(() => error.stack?.split("\n").slice(1)) ?? [];
     const folder = withLongStacks(packageFolder);
-    const useful = frames.filter((frame) => !OF_NO_USE.test(frame));
+    const useful = frames.filter((frame) => !OF_NO_USE.test(frame) && !isVirtualFrame(frame));
     // In a bundle, the frames of this package cannot be told from the program's.
     const shown = folder
       ? useful.filter((frame) => !frame.includes(folder)).slice(0, SHOWN_FRAMES)

@@ -4,7 +4,13 @@
  * Invariant: on a platform that lacks a feature, its function here does nothing.
  */
 
-import { attempt, node as realProcess, realTimer, unfaked } from "../../runtime/platform/host.ts";
+import {
+  asyncHooks,
+  attempt,
+  node as realProcess,
+  realTimer,
+  unfaked,
+} from "../../runtime/platform/host.ts";
 import { afterMicrotasks } from "../../runtime/platform/tasks.ts";
 import { READY } from "../../runtime/scheduler/scheduler.ts";
 
@@ -38,8 +44,30 @@ export function enqueueMicrotask(microtask: () => void): void {
  * only when its tick queue is empty, which it never is during a run, and has no public function for it. Call it from a
  * tick.
  */
-export function flushRejections(): void {
-  if (isNode) hostProcess?._tickCallback?.();
+export const flushRejections: () => void = tickRunner() ?? (() => {});
+
+function tickRunner(): (() => void) | undefined {
+  const run = isNode ? hostProcess?._tickCallback : undefined;
+  // With --pending-deprecation, the property is a wrapper that warns, and that has Node's own function as its prototype.
+  return run?.name === "deprecated" ? Object.getPrototypeOf(run) : run;
+}
+
+/**
+ * Calls `created` with each asynchronous resource that is made, except promises, and `called` before its callback. Returns
+ * a function that stops it.
+ */
+export function watchResources(
+  created: (id: number, type: string, resource: object) => void,
+  called?: (id: number) => void,
+): () => void {
+  if (!isNode) return () => {};
+  const hook = asyncHooks?.createHook({
+    init: (id, type, _, resource) => created(id, type, resource),
+    ...(called && { before: called }),
+    trackPromises: false,
+  });
+  hook?.enable();
+  return () => void hook?.disable();
 }
 
 interface PromiseHooks {
@@ -153,16 +181,17 @@ export function unlistedWork(): Unlisted[] {
   ];
 }
 
-const FILE_REQUESTS = ["FSReqCallback", "FSReqPromise", "CloseReq"];
-
 // Requests that end by themselves. Pipes and their writes are left out, since `console.log` makes them.
 const REQUESTS = new Set([
-  ...FILE_REQUESTS,
+  "FSReqCallback",
+  "FSReqPromise",
+  "CloseReq",
   "GetAddrInfoReqWrap",
   "GetNameInfoReqWrap",
   "ConnectWrap",
   "ProcessWrap",
   "Timeout",
+  "Immediate",
 ]);
 
 const setImmediate = realTimer("setImmediate");
@@ -185,22 +214,21 @@ function countImmediates(): number {
   return count;
 }
 
-/** Returns the kinds of the pending real requests and timers, one entry for each, without those in `known`. */
-export function realRequests(known: readonly string[] = []): string[] {
+/** Returns the kinds of all that keeps the process alive, one entry for each, without those in `known`. */
+export function activeResources(known: readonly string[] = []): string[] {
   if (!isNode) return [];
-  const pending = hostProcess?.getActiveResourcesInfo().filter((kind) => REQUESTS.has(kind)) ?? [];
-  for (let n = countImmediates(); n > 0; n--) pending.push("Immediate");
+  const active = hostProcess?.getActiveResourcesInfo().filter((kind) => kind !== "Immediate") ?? [];
+  for (let n = countImmediates(); n > 0; n--) active.push("Immediate");
   for (const kind of known) {
-    const at = pending.lastIndexOf(kind);
-    if (at >= 0) pending.splice(at, 1);
+    const at = active.lastIndexOf(kind);
+    if (at >= 0) active.splice(at, 1);
   }
-  return pending;
+  return active;
 }
 
-/** Reports whether a file operation is in progress. Bun lists none, and Node 26 omits `readFile` of a small file. */
-export function hasFileRequest(): boolean {
-  const pending = attempt(() => hostProcess?.getActiveResourcesInfo()) ?? [];
-  return pending.some((kind) => FILE_REQUESTS.includes(kind));
+/** Like `activeResources`, but only the requests and timers. */
+export function realRequests(known?: readonly string[]): string[] {
+  return activeResources(known).filter((kind) => REQUESTS.has(kind));
 }
 
 /** Calls `next` after the surrounding program's microtasks, ticks and rejections, so none is blamed on the run. */

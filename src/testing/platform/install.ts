@@ -4,7 +4,7 @@
  *
  * Invariants:
  * - Globals and the exports of the timer modules are restored at once.
- * - So are named imports and the wrappers that detect real I/O, unless `simulate` is called in a long loop. Replacing
+ * - So are named imports, rare clocks and the detection of real I/O, unless `simulate` is called in a long loop. Replacing
  *   those costs as much as ten short runs, so in such a loop they stay until the next iteration of the event loop.
  *   Between runs, they only call their originals.
  * - Installations may overlap: the first installs, and the last restores.
@@ -15,9 +15,12 @@
 import { attempt, syncImports } from "../../runtime/platform/host.ts";
 import { macrotask } from "../../runtime/platform/tasks.ts";
 import { originals } from "../../runtime/time/clock.ts";
-import { node, timerPromises, timers } from "./host.ts";
+import { node, timerPromises, timers, watchResources } from "./host.ts";
 import {
   type Fn,
+  formatNow,
+  platformOfCaller,
+  rareTargets,
   realWorkDetectors,
   targets,
   timeOrigin,
@@ -35,8 +38,9 @@ let installations = 0;
 let undoTargets: Undo[] = [];
 /** For each replaced property, a function that removes what the program has put in its place. */
 let repairs: Undo[] = [];
+let repairsOfRest: Undo[] = [];
 let installationsInIteration = 0;
-let undoDetectors: Undo[] | null = null;
+let undoRest: Undo[] | null = null;
 
 /** Installs the wrappers, except on frozen objects. Returns a function that restores the originals. */
 export function installWrappers(): Undo {
@@ -52,10 +56,10 @@ export function installWrappers(): Undo {
 
 function install(): void {
   // First, since it loads modules, which may save the timer functions.
-  const isFirst = undoDetectors === null;
-  undoDetectors ??= replaceAll(realWorkDetectors());
+  const isFirst = undoRest === null;
+  undoRest ??= installRest();
   // Fake timers replace these as a whole.
-  repairs = [keep(globalThis, "performance"), keep(globalThis, "Intl")];
+  repairs = ["performance", "Intl", "Temporal"].map((name) => keep(globalThis, name));
   undoTargets = replaceAll(targets(), repairs);
   const real = performance.timeOrigin;
   undoTargets.push(redefine(performance, "timeOrigin", { get: () => timeOrigin() ?? real }));
@@ -63,9 +67,31 @@ function install(): void {
   if (installationsInIteration++ === 0) macrotask(endIteration);
 }
 
+/** Installs the wrappers that may stay between the calls of a long loop. */
+function installRest(): Undo[] {
+  repairsOfRest = [];
+  return [
+    ...replaceAll([...realWorkDetectors(), ...rareTargets()], repairsOfRest),
+    wrapDateFormat(),
+    watchResources((_, type, resource) => platformOfCaller()?.jobs.created(type, resource)),
+  ];
+}
+
+/** The `format` of a DateTimeFormat is a getter, which returns a bound function. */
+function wrapDateFormat(): Undo {
+  const formats = globalThis.Intl?.DateTimeFormat.prototype ?? {};
+  const real = Object.getOwnPropertyDescriptor(formats, "format");
+  if (real?.get === undefined) return () => {};
+  return redefine(formats, "format", {
+    get(this: object) {
+      return wrapperFor(real.get?.call(this), formatNow);
+    },
+  });
+}
+
 /** Removes the fake timers and mocks that were installed over the wrappers. */
 export function removeFakes(): void {
-  for (const each of repairs) each();
+  for (const each of [...repairs, ...repairsOfRest]) each();
 }
 
 function endIteration(): void {
@@ -79,9 +105,9 @@ const imported = [timers, timerPromises].flatMap((on = {}) =>
 );
 
 function restoreRest(): void {
-  if (undoDetectors === null) return;
-  for (const each of undoDetectors) each();
-  undoDetectors = null;
+  if (undoRest === null) return;
+  for (const each of undoRest) each();
+  undoRest = null;
   // Named imports must not get a test's fake timers, since removing those would not restore the imports.
   const faked = imported.filter(({ on, name, value }) => Reflect.get(on, name) !== value);
   const undo = faked.map(({ on, name, value }) => replace(on, name, value));
@@ -89,7 +115,7 @@ function restoreRest(): void {
   for (const each of undo) each();
 }
 
-function replaceAll(all: readonly [object | undefined, Virtuals][], repairs?: Undo[]): Undo[] {
+function replaceAll(all: readonly [object | undefined, Virtuals][], repairs: Undo[]): Undo[] {
   const undo: Undo[] = [];
   for (const [on = {}, virtuals] of all) {
     for (const name in virtuals) {
@@ -98,7 +124,7 @@ function replaceAll(all: readonly [object | undefined, Virtuals][], repairs?: Un
       if (typeof original !== "function") continue;
       if (name === "nextTick") undo.push(pinNextTick(on, original, virtual));
       else undo.push(replace(on, name, wrapperFor(original, virtual)));
-      repairs?.push(keep(on, name));
+      repairs.push(keep(on, name));
     }
   }
   return undo;

@@ -10,11 +10,13 @@ import type { AnyGoroutine } from "../../runtime/running.ts";
 import { UnhandledRejectionError } from "../errors/errors.ts";
 import { type Origin, replay } from "../errors/origin.ts";
 import type { Texts } from "./result-texts.ts";
+import { CancelSites } from "./sites.ts";
 
 /** The error is created where the caller awaits it, so that the stack trace leads there. */
 export type Outcome<T> = { readonly value: T; texts?: Texts } | { readonly error: () => unknown };
 
 export class Verdict<T> {
+  readonly cancelSites: CancelSites = new CancelSites();
   readonly #origin: Origin;
   #outcome: Outcome<T> | null = null;
   #isClosed = false;
@@ -53,10 +55,14 @@ export class Verdict<T> {
   }
 
   panicked(goroutine: AnyGoroutine, cause: unknown): void {
-    this.fail((origin) => new PanicError(goroutine, cause, `\n(${replay(origin)})`));
+    const sites = this.cancelSites.takeLinesFor(cause);
+    this.fail((origin) => new PanicError(goroutine, cause, `${sites}\n(${replay(origin)})`));
   }
 
   rejected(reason: unknown, note?: string): void {
-    this.failWithDump((origin, text) => new UnhandledRejectionError(origin, reason, text, note));
+    const sites = this.cancelSites.takeLinesFor(reason);
+    this.failWithDump(
+      (origin, text) => new UnhandledRejectionError(origin, reason, text, note, sites),
+    );
   }
 }
