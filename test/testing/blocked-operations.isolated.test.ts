@@ -1,13 +1,22 @@
 // An operation that a plain async function leaves blocked is a leak for all four tools.
 
 import { setImmediate as turn } from "node:timers/promises";
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, vi } from "vitest";
 import { map } from "../../src/csp/pipeline/index.ts";
 import * as kit from "../../src/index.ts";
 import { after, chan, Gosched, go, recv, select, sleep } from "../../src/index.ts";
 import { explore, exploreAll, LeakError, leakCheck, simulate } from "../../src/testing/index.ts";
 import * as py from "../../src/threading/index.ts";
 import { blockingOperations, Setup } from "../runtime/blocking-operations.ts";
+
+/** Makes three seconds pass for a `leakCheck`, which would wait that long for a shared object or a running call. */
+const skipWait = vi.hoisted(() => {
+  const prototype: Performance = Object.getPrototypeOf(performance);
+  const now = prototype.now.bind(performance);
+  let skippedMs = 0;
+  prototype.now = () => now() + skippedMs;
+  return () => void (skippedMs += 3000);
+});
 
 type Program = () => unknown;
 
@@ -103,7 +112,9 @@ describe.each(Object.entries(tools))("%s", (tool, run) => {
       };
       const leak = await leakOf(() => {
         const end = block();
-        if (tool === "leakCheck") endings.push(end);
+        if (tool !== "leakCheck") return;
+        const timer = setTimeout(skipWait, 50);
+        endings.push(end, () => clearTimeout(timer));
       });
       for (const end of endings) end();
       await turn();

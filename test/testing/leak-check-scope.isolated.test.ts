@@ -16,6 +16,7 @@ import {
 } from "../../src/index.ts";
 import { observed } from "../../src/runtime/scheduler/observer.ts";
 import { type LeakCheck, LeakError, leakCheck, simulate } from "../../src/testing/index.ts";
+import { Thread } from "../../src/threading/index.ts";
 
 const verdictOf = (check: LeakCheck) =>
   check.verify().then(
@@ -214,5 +215,102 @@ describe("a select of a plain function", () => {
     expect(await verdictOf(check)).toBe("leaks");
     cancel();
     await Promise.all([first, second]);
+  });
+});
+
+const messageOf = (check: LeakCheck) =>
+  check.verify().then(String, (error: Error) => error.message);
+
+/** Returns a channel that is closed after the test. */
+function gate(): Chan<unknown> {
+  const ch = chan();
+  onTestFinished(async () => void (await Promise.resolve(ch.close()).then(() => turn())));
+  return ch;
+}
+
+/** Calls `test` in a goroutine. */
+function inGoroutine<T>(test: () => Promise<T>): Promise<T> {
+  return new Promise((resolve, reject) => go(() => test().then(resolve, reject)));
+}
+
+it("sees a stray wait of a test that runs in a goroutine", async () => {
+  const verdict = inGoroutine(() => {
+    const check = leakCheck();
+    block(gate());
+    return verdictOf(check);
+  });
+  expect(await verdict).toBe("leaks");
+});
+
+it("sees a plain function that blocks only after much work", async () => {
+  const check = leakCheck();
+  const [ch, began] = [gate(), performance.now()];
+  const work = async () => {
+    while (performance.now() - began < 5) await Gosched();
+    block(ch);
+  };
+  expect(await Promise.all([verdictOf(check), work()])).toContain("leaks");
+});
+
+it("ignores the new wait of an older goroutine", async () => {
+  const [first, second] = [chan(), gate()];
+  go(async () => [await first.recv(), await second.recvOk()]);
+  const check = leakCheck();
+  await first.send(1);
+  expect(await verdictOf(check)).toBe("passes");
+});
+
+describe("the report", () => {
+  it("lists only the stray waits that have leaked, and says that they may be older", async () => {
+    const check = leakCheck();
+    block(gate());
+    after(60_000).recv().catch(String);
+    const message = await messageOf(check);
+    expect(message.match(/\[.*\]/g)).toEqual([expect.stringContaining("chan receive on chan")]);
+    expect(message).toContain("an older function");
+  });
+
+  it("on a goroutine has the new waits that may be its own, but not those of a daemon", async () => {
+    const [check, ch] = [leakCheck(), gate()];
+    go(() => drain(ch));
+    new Thread({ daemon: true, target: () => ch.recvOk() }).start();
+    withCancel(background())[0].done().recv().catch(String);
+    const message = await messageOf(check);
+    expect(message.match(/\[chan receive/g)).toHaveLength(2);
+    expect(message).not.toMatch(/an older function|ordinary promise|never blocks/);
+  });
+});
+
+describe("where stack traces do not show who waits", () => {
+  beforeEach(() => {
+    const before = Reflect.get(Error, "prepareStackTrace");
+    Error.prepareStackTrace = () => "";
+    return () => void Reflect.set(Error, "prepareStackTrace", before);
+  });
+
+  it("a stray wait is a leak, also in a goroutine and beside one whose wait is known", async () => {
+    const older = gate();
+    go(() => older.recvOk());
+    await turn();
+    const verdict = inGoroutine(async () => {
+      const check = leakCheck();
+      await turn();
+      block(gate());
+      return verdictOf(check);
+    });
+    expect(await verdict).toBe("leaks");
+  });
+
+  it.each([
+    ["a stray wait may be that of", block, "passes"],
+    ["a goroutine is a leak beside", (ch: Chan<unknown>) => go(() => drain(ch)), "leaks"],
+  ])("%s an older goroutine whose wait is unknown", async (_, leave, verdict) => {
+    const [{ promise, resolve }, known] = [Promise.withResolvers<void>(), gate()];
+    onTestFinished(() => resolve());
+    go(() => promise);
+    go(() => known.recvOk());
+    const check = leakCheck();
+    leave(gate());
+    expect(await verdictOf(check)).toBe(verdict);
   });
 });
