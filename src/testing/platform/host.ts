@@ -114,8 +114,6 @@ export function unlistedWork(): Unlisted[] {
   if (node === undefined || threads === undefined) return [];
   const crypto = node.getBuiltinModule("node:crypto");
   const subtle: object = Object.getPrototypeOf(crypto.subtle);
-  const dns = node.getBuiltinModule("node:dns");
-  const queries = Object.keys(dns).filter((name) => /^(resolve|reverse)/.test(name));
   return [
     {
       kind: "a socket",
@@ -139,9 +137,6 @@ export function unlistedWork(): Unlisted[] {
       // A test runner's worker thread reports through a port, also during a run.
       counts: () => threads.isMainThread,
     },
-    ...[dns, dns.promises]
-      .flatMap((on) => [on, on.Resolver.prototype])
-      .map((on) => ({ kind: "DNS", on, names: queries })),
     { kind: "vm.measureMemory", on: node.getBuiltinModule("node:vm"), names: ["measureMemory"] },
     ...compressors(node.getBuiltinModule("node:zlib")).map((on) => ({
       kind: "zlib",

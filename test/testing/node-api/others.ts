@@ -1,6 +1,7 @@
 // The verdicts on timers, streams, computations, threads and processes.
 
 import { once } from "node:events";
+import { folderWith } from "../../temporary-folder.ts";
 import { type Any, builtin, calledBack, closedLater, type Row, rows } from "./table.ts";
 
 const [crypto, stream, threads, util, vm, zlib] = "crypto stream worker_threads util vm zlib"
@@ -27,6 +28,13 @@ const timerRows = [
   rows("perf_hooks", "PerformanceObserver", "RealIOError", () => new Promise((end) => { new PerformanceObserver((_, observer) => end(observer.disconnect())).observe({ type: "mark" }); performance.mark("a"); })),
 ];
 
+/** Returns a function that imports a new module through Node's own loader. */
+function importer(): unknown {
+  const options = { importModuleDynamically: vm.constants.USE_MAIN_CONTEXT_DEFAULT_LOADER };
+  const url = JSON.stringify(builtin("url").pathToFileURL(`${folderWith({ "a.mjs": "" })}/a.mjs`));
+  return vm.runInThisContext(`() => import(${url})`, options);
+}
+
 const readable = () => stream.Readable.from(["1"]);
 const writable = () => new stream.PassThrough().resume();
 const webReadable = (): Any =>
@@ -45,6 +53,7 @@ const CURSOR: Record<string, number[]> = {
 
 // biome-ignore format: a table
 const streamRows = [
+  rows("globalThis", "import", "virtual", (_, load) => load(), importer),
   rows("assert", "rejects", "virtual", () => builtin("assert").rejects(Promise.reject(new Error()))),
   rows("assert", "doesNotReject", "virtual", () => builtin("assert").doesNotReject(Promise.resolve())),
   rows("events", "once", "virtual", () => once(readable(), "data")),
