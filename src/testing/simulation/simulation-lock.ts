@@ -33,10 +33,8 @@ class LockRequest {
 
   async take(): Promise<void> {
     const previous = queue().last;
-    let end: (after?: Promise<void>) => void = () => {};
-    this.#ended = queue().last = new Promise((resolve) => {
-      end = resolve;
-    });
+    const { promise, resolve: end } = Promise.withResolvers<void>();
+    this.#ended = queue().last = promise;
     // If this call gives up before it has the lock, the next one still has to wait for the previous one.
     this.#leave = () => end(previous);
     await (this.#signal === undefined ? previous : unlessAborted(previous, this.#signal));
