@@ -14,7 +14,7 @@ import { isSuppressedError } from "../../runtime/errors/cancel-errors.ts";
 import { fullStackOf, messageOf } from "../../runtime/errors/error-text.ts";
 import { attempt } from "../../runtime/platform/host.ts";
 import { LeakError } from "../errors/errors.ts";
-import { node } from "../platform/host.ts";
+import { onNodeTestError } from "../platform/host.ts";
 
 let isInstalled = false;
 
@@ -22,9 +22,7 @@ let isInstalled = false;
 export function showEarlierFailureFirst(): void {
   if (isInstalled || typeof SuppressedError !== "function") return;
   isInstalled = true;
-  node
-    ?.getBuiltinModule("node:diagnostics_channel")
-    .subscribe("tracing:node.test:error", (event) => reword((event as { error: unknown }).error));
+  onNodeTestError(reword);
   // Vitest has no such event, but this is the first property that it reads of an error.
   Reflect.defineProperty(SuppressedError.prototype, "showDiff", {
     configurable: true,

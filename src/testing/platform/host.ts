@@ -26,6 +26,7 @@ export const hostProcess: (NodeJS.Process & { _tickCallback?: () => void }) | un
   : node;
 
 export const timers: object | undefined = node?.getBuiltinModule("node:timers");
+export const os: object | undefined = node?.getBuiltinModule("node:os");
 export const timerPromises: { readonly scheduler?: object } | undefined =
   node?.getBuiltinModule("node:timers/promises");
 
@@ -224,6 +225,13 @@ export function activeResources(known: readonly string[] = []): string[] {
 /** Like `activeResources`, but only the requests and timers. */
 export function realRequests(known?: readonly string[]): string[] {
   return activeResources(known).filter((kind) => REQUESTS.has(kind));
+}
+
+/** Calls `listener` with the error of each test of node:test that fails, before the runner reads it. */
+export function onNodeTestError(listener: (error: unknown) => void): void {
+  node
+    ?.getBuiltinModule("node:diagnostics_channel")
+    .subscribe("tracing:node.test:error", (event) => listener((event as { error: unknown }).error));
 }
 
 /** Calls `next` after the surrounding program's microtasks, ticks and rejections, so none is blamed on the run. */
