@@ -13,7 +13,7 @@ import {
   type SharedChan,
   type SharedMutex,
   type SharedRWMutex,
-  SharedSemaphore,
+  type SharedSemaphore,
   select,
   send,
   sharedChan,
@@ -202,7 +202,7 @@ export const useObjects = parallel(
     locks.semaphore.acquireSync();
     setMark(call, HOLDS_LOCKS);
     const own = sharedChan<unknown>(1);
-    own.trySend({ text, locks, madeHere: new SharedSemaphore(1) });
+    own.trySend({ text, locks });
     own.recvSync();
     await select({ sent: send(own, text) });
     own.tryRecv();

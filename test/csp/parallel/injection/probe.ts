@@ -3,7 +3,6 @@
 //
 // The library runs unchanged: each thread replaces the methods of `Atomics` instead.
 
-import { writeSync } from "node:fs";
 import { getEnvironmentData, isMainThread, setEnvironmentData } from "node:worker_threads";
 
 /**
@@ -47,10 +46,6 @@ export const LOCKS = IS_READY + MAX_WORKERS;
 /** For each of the trial's steps, 1 once it has been reached. */
 const REACHED = LOCKS + MAX_WORKERS;
 
-// As in src/workers/memory/gate.ts.
-const GATE_JOINED = 2;
-const GATE_INSIDE = 16;
-
 /** The others count as settled once they have taken no lock for this long. It spans two of the pool's checks. */
 const QUIET_MS = 24;
 const NAP_MS = 4;
@@ -70,8 +65,6 @@ export class Probe {
   readonly #recorded = new Set<string>();
   readonly #locks = new Set<unknown>();
   #ownLockWord = 0;
-  /** This worker's gate, if it has one. */
-  #gate: Int32Array | undefined;
   #targets: Map<string, number> | undefined;
   #lastLoad: unknown;
   #repeats = 0;
@@ -100,11 +93,7 @@ export class Probe {
   }
 
   /** Performs one call of `Atomics`. */
-  step(
-    name: string,
-    perform: () => unknown,
-    [array, index, expected, replacement]: unknown[],
-  ): unknown {
+  step(name: string, perform: () => unknown, [, index, expected, replacement]: unknown[]): unknown {
     // The rest of a spin loop has no steps. Its first loads do, since code may also read one word twice by mistake.
     this.#repeats = name === "load" && index === this.#lastLoad ? this.#repeats + 1 : 0;
     if (this.#repeats > 2) return perform();
@@ -113,10 +102,6 @@ export class Probe {
     const isPaused = this.#visit(name);
     if (name.startsWith("wait") && index !== 0) this.#set(IS_BOOTING, 0);
     const locks = name === "compareExchange" && expected === 0 && this.#isOwn(replacement);
-    if (name === "or" && index === 0 && expected === GATE_JOINED) this.#gate = array as Int32Array;
-    // A termination would hit such a lock only by chance, so the trial does not wait for one.
-    if (locks && this.#gate !== undefined && atomics.load(this.#gate, 0) < GATE_INSIDE)
-      writeSync(2, `a worker takes an internal lock outside its gate, in ${callers()}\n`);
     // The thread may be terminated at any moment, so count a lock before it is taken, and until after its release.
     if (locks) this.#set(LOCKS, this.#locks.size + 1);
     const result = perform();
