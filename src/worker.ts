@@ -41,6 +41,7 @@ interface Root {
 interface Initial {
   readonly argv?: readonly string[];
   readonly isWebWorker?: boolean;
+  readonly preloadedFlag?: Int32Array;
 }
 
 const root = globalThis as unknown as Root;
@@ -89,10 +90,11 @@ function nodeThreads(): { readonly parentPort: Port | null } | undefined {
 }
 
 function prepareProcess(
-  { argv = [], isWebWorker }: Initial,
+  { argv = [], isWebWorker, preloadedFlag }: Initial,
   parent: Pick<Port, "postMessage">,
 ): void {
   const { process } = root;
+  preloadedFlag?.fill(1);
   // Leave `argv[1]`, the script's name, alone for now; `asImport` in workers/platform/modules.ts sets it.
   process.argv.splice(2, Number.POSITIVE_INFINITY, ...argv.slice(2));
   if (isWebWorker !== true) return;

@@ -20,6 +20,8 @@ const ONE_COPY = `
 const PRELOAD = `const { configureWorkers, GOMAXPROCS } = require("goroutine-kit/parallel");
   GOMAXPROCS(2);
   configureWorkers({ onError: console.error });`;
+const REGISTER = `(await import("node:module")).register("ts-node/esm/transpile-only", import.meta.url);
+  await import("./" + process.argv[2]);`;
 const BUNDLE = `require("esbuild").buildSync({
   entryPoints: ["src/main.ts", "src/workers.ts"], bundle: true, minify: true, platform: "node", format: process.argv[2], outdir: "dist" });`;
 
@@ -80,6 +82,7 @@ export function writeProject(
   write(join(lib, "src/config.ts"), `export const origin = "the project";`);
   write(join(lib, "node_modules/config/index.js"), `exports.origin = "the package";`);
   write(join(app, "preload.cjs"), PRELOAD);
+  write(join(app, "register.mjs"), REGISTER);
   write(join(app, "bundle.cjs"), BUNDLE);
   return { app, entry };
 }

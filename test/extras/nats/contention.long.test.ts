@@ -62,7 +62,7 @@ describe.each(programs)("a cluster of $version", ({ program, isSafe }) => {
   });
 
   it(`${isSafe ? "opens" : "refuses"} a bucket with replicas, also one that exists already`, async () => {
-    await new Kvm(connection).create("existing", { replicas: 3 });
+    await new Kvm(connection as never).create("existing", { replicas: 3 });
     const outcomes = await Promise.allSettled([
       NatsLeases.open(connection, "existing"),
       NatsLeases.open(connection, "new", { replicas: 3 }),
@@ -265,7 +265,7 @@ it.each(programs)("$version keeps a held lease through a restart", async ({ prog
   await (await leases.acquire("other")).release();
   await (await leases.acquire("a")).release();
   // As many renewals do, this fills the server's first block of 4 MiB.
-  const keys = await new Kvm(connection).open("leases");
+  const keys = await new Kvm(connection as never).open("leases");
   for (let key = 0; key < 9; key++) await keys.put(`filler${key}`, new Uint8Array(500_000));
   await using held = await leases.acquire("a", undefined, { ttlMs: 600_000 });
   await server.kill("SIGTERM");

@@ -110,7 +110,7 @@ describe.skipIf(natsServer === null)("a lease on NATS", () => {
   });
 
   it("is granted for much longer than its bucket's maximum age", async () => {
-    await new Kvm(nc).create("brief", { ttl: 2000 });
+    await new Kvm(nc as never).create("brief", { ttl: 2000 });
     const bucket = await NatsLeases.open(nc, "brief");
     await using first = await bucket.acquire("a", undefined, { ttlMs: 6000 });
     await using second = await bucket.tryAcquire("b");
@@ -118,7 +118,7 @@ describe.skipIf(natsServer === null)("a lease on NATS", () => {
   });
 
   it("is kept beyond its bucket's maximum age, and lost before the bucket drops it", async () => {
-    await new Kvm(nc).create("aging", { ttl: PATIENT_TTL_MS });
+    await new Kvm(nc as never).create("aging", { ttl: PATIENT_TTL_MS });
     const disconnected = await server.connect();
     const own = await NatsLeases.open(disconnected, "aging");
     const lease = await own.acquire("a", undefined, { ttlMs: 300_000 });

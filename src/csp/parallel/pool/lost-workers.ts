@@ -1,14 +1,13 @@
 /** The errors and reports for a pool worker that has died, or has failed an import. */
 
-import { fullTextOf } from "../../../runtime/errors/error-text.ts";
 import { warnOnce } from "../../../runtime/errors/warnings.ts";
 import { throwUncaught } from "../../../runtime/platform/exit.ts";
 import { writeReport } from "../../../runtime/platform/output.ts";
 import {
   currentAgent,
+  deathReason,
   type HostEnd,
   placeAt,
-  standInFor,
   WorkerDiedError,
 } from "../../../workers/index.ts";
 import { workerSettings } from "./settings.ts";
@@ -31,7 +30,7 @@ export function endImports(worker: PoolWorker, end: HostEnd, wasExpected: boolea
 export function reportEnd(worker: PoolWorker, end: HostEnd, wasExpected: boolean): void {
   if (wasExpected && end.error === undefined) return;
   const death = (note = ""): WorkerDiedError =>
-    new WorkerDiedError(`worker ${worker.number} died`, reasonOf(end) + note, end.error);
+    new WorkerDiedError(`worker ${worker.number} died`, deathReason(end) + note, end.error);
   const { onError } = workerSettings();
   const { loading, seen } = worker.tickets;
   // An error during startup or an import is not thrown, because it will happen again and fail the calls that need
@@ -47,7 +46,7 @@ export function reportEnd(worker: PoolWorker, end: HostEnd, wasExpected: boolean
 /** Reports a failed import whose error no call has received. Unlike a death, it never ends the process. */
 export function reportFailedImport(worker: PoolWorker, module: string, error: unknown): void {
   const what = `worker ${worker.number} could not import ${module}`;
-  const death = new WorkerDiedError(what, describeError(error), error);
+  const death = new WorkerDiedError(what, deathReason({ error, status: 1 }), error);
   const { onError } = workerSettings();
   if (onError !== undefined) Promise.resolve(death).then(onError).catch(throwUncaught);
   else warnOnce(death.message, "GOROUTINE_KIT_FAILED_IMPORT", module);
@@ -55,7 +54,7 @@ export function reportFailedImport(worker: PoolWorker, module: string, error: un
 
 export function diedWarmingUp(worker: PoolWorker, end: HostEnd): WorkerDiedError {
   const what = `worker ${worker.number} died while it warmed up`;
-  return new WorkerDiedError(what, reasonOf(end), end.error);
+  return new WorkerDiedError(what, deathReason(end), end.error);
 }
 
 export function diedRetrying(worker: PoolWorker, fn: number, end: HostEnd): WorkerDiedError {
@@ -65,7 +64,7 @@ export function diedRetrying(worker: PoolWorker, fn: number, end: HostEnd): Work
 
 function diedImporting(worker: PoolWorker, name: string, end: HostEnd): WorkerDiedError {
   const what = `worker ${worker.number} died while it imported the module of ${name}`;
-  return new WorkerDiedError(what, reasonOf(end), end.error);
+  return new WorkerDiedError(what, deathReason(end), end.error);
 }
 
 /** @param loading the address of the function whose module the worker was importing, or 0. */
@@ -77,13 +76,5 @@ export function died(
 ): WorkerDiedError {
   if (call.fn === loading) return diedImporting(worker, call.caller.name, end);
   const what = `worker ${worker.number} died while it ran ${call.caller.name}`;
-  return new WorkerDiedError(what, reasonOf(end), end.error);
-}
-
-function reasonOf({ error, status }: HostEnd): string {
-  return error === undefined ? `it ended with status ${status}` : describeError(error);
-}
-
-function describeError(error: unknown): string {
-  return error instanceof Error ? fullTextOf(error) : standInFor(error);
+  return new WorkerDiedError(what, deathReason(end), end.error);
 }
