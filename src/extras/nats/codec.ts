@@ -3,6 +3,7 @@
 import { requireThat } from "../../runtime/errors/argument-kinds.ts";
 import { mustBe } from "../../runtime/errors/arguments.ts";
 import { describe } from "../../runtime/errors/describe.ts";
+import { hidesContent } from "../../runtime/errors/hidden-content.ts";
 import { InvalidValueError } from "./errors.ts";
 
 /** Converts values to bytes and back. Errors of either function are passed on to the caller. */
@@ -15,7 +16,7 @@ export interface Codec {
 
 /**
  * JSON in UTF-8, the default: readable by clients in every language. `encode` throws a TypeError for a value with a part that
- * JSON would empty, such as a Map, a Set, an Error, NaN, or an instance with getters and no public field. Otherwise it works like
+ * JSON would empty, such as a Map, a Set, an Error, NaN, or an instance with private fields or getters and no public field. Otherwise it works like
  * `JSON.stringify`: it calls `toJSON`, so a Date arrives as a string, and a typed array arrives as a plain object. It leaves out
  * private fields, and properties that are functions or `undefined`; in an array, these become `null`.
  */
@@ -48,27 +49,11 @@ function isEmptied(value: unknown): boolean {
   if (tag === "Number") return isEmptied(value.valueOf());
   if ([Map, Set, Error].some((kind) => value instanceof kind || tag === kind.name)) return true;
   if (Array.isArray(value) || isTypedArray(value)) return false;
-  return Object.keys(value).length === 0 && showsContent(Object.getPrototypeOf(value));
+  return Object.keys(value).length === 0 && hidesContent(value);
 }
 
 function isTypedArray(value: object): boolean {
   return ArrayBuffer.isView(value) && !(value instanceof DataView);
-}
-
-/**
- * Reports whether the objects that inherit from `prototype` have content besides their own properties. The signs are a getter,
- * an inherited value, or the constant tag that the platform gives to classes with internal slots.
- */
-function showsContent(prototype: object | null): boolean {
-  if (prototype === null || prototype === Object.prototype) return false;
-  const properties: PropertyDescriptorMap = Object.getOwnPropertyDescriptors(prototype);
-  const isContent = ([key, each]: [string, PropertyDescriptor]) =>
-    "get" in each ? key !== "__proto__" : each.enumerable && typeof each.value !== "function";
-  return (
-    properties[Symbol.toStringTag]?.value !== undefined ||
-    Object.entries(properties).some(isContent) ||
-    showsContent(Object.getPrototypeOf(prototype))
-  );
 }
 
 function tagOf(value: unknown): string {

@@ -3,6 +3,7 @@
 import { once } from "node:events";
 import { openAsBlob } from "node:fs";
 import { open } from "node:fs/promises";
+import { runInNewContext } from "node:vm";
 import { select, send } from "goroutine-kit";
 import { describe, expect, it } from "vitest";
 import {
@@ -125,4 +126,53 @@ it("a transferred port that nobody will receive is closed", async () => {
   port1.onmessage = () => {};
   queue.shutdown({ immediate: true });
   await expect(closed).resolves.toHaveLength(1);
+});
+
+describe("an instance without public fields", () => {
+  class Money {
+    #cents = 5;
+    get cents() {
+      return this.#cents;
+    }
+  }
+  class Counter {
+    #count = 0;
+    next() {
+      return ++this.#count;
+    }
+  }
+  class Filter {
+    declare text?: string;
+    matches(line: string) {
+      return line.includes(this.text ?? "#");
+    }
+  }
+  const labelled = () => Object.assign(new Money(), { label: "a" });
+
+  it.each<[string, unknown, string]>([
+    ["a getter", new Money(), "value"],
+    ["only methods", { counter: new Counter() }, "value.counter"],
+    ["a base class", [new (class Euros extends Money {})()], "value[0]"],
+    ["a sibling that has a public field", [labelled(), new Money()], "value[1]"],
+    ["the platform", new Map([[1, new URLSearchParams("a=1")]]), "value.values()[0]"],
+  ])("is refused if it has private ones: with %s", (_name, value, path) => {
+    const channel = sharedChan<unknown>(1);
+    expect(() => channel.trySend(value)).toThrow(
+      expect.objectContaining({ name: "CannotCrossError", path }),
+    );
+  });
+
+  it("says what to send instead", () => {
+    expect(() => sharedChan<unknown>(1).trySend(new Money())).toThrow(
+      /^value is an object of class Money, which would arrive empty: .* plain data$/,
+    );
+  });
+
+  it("arrives if it is really empty, and is left out of an error", async () => {
+    const channel = sharedChan<unknown>(1);
+    const error = Object.assign(new Error("no funds"), { balance: new Money(), code: 7 });
+    await channel.send([new Filter(), Object.create(null), runInNewContext("({})"), error]);
+    const [filter, bare, foreign, copy] = (await channel.recv()) as object[];
+    expect([filter, bare, foreign, Object.keys(copy as object)]).toEqual([{}, {}, {}, ["code"]]);
+  });
 });

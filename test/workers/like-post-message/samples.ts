@@ -85,7 +85,9 @@ export const samples: Readonly<Record<string, () => Promise<Sample>>> = {
   "deep nesting": copied(() => nested(500)),
   "an array without a prototype": copied(() => Object.setPrototypeOf([1, 2], null)),
   "an array with its own iterator": copied(() => Backwards.of(1, 2)),
-  "an object that only inherits from Map": copied(() => Object.create(Map.prototype)),
+  "an object that only inherits from Map": copied(() =>
+    Object.assign(Object.create(Map.prototype), { a: 1 }),
+  ),
   "an object that only inherits from Date": copied(() => Object.create(Date.prototype)),
   "a Map of another realm": foreign("new Map([[new Date(1), new Set([/a/g, Object(1)])]])"),
   "a Map of another realm with a function": foreign("new Map([[1, () => {}]])"),

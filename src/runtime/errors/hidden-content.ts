@@ -1,0 +1,26 @@
+/** Recognises objects that a copy of their own properties would empty, so that they can be refused instead. */
+
+const byPrototype = new WeakMap<object, boolean>();
+
+/** Reports whether `value`, which has no enumerable properties, has content all the same. */
+export function hidesContent(value: object): boolean {
+  const prototype = Object.getPrototypeOf(value) as object | null;
+  if (prototype === null || prototype === Object.prototype) return false;
+  const hides = byPrototype.get(prototype) ?? (showsContent(prototype) || hidesContent(prototype));
+  byPrototype.set(prototype, hides);
+  return hides;
+}
+
+/** The signs are a use of a private field, a getter, an inherited value, or the tag of a class with internal slots. */
+function showsContent(prototype: object): boolean {
+  const properties: PropertyDescriptorMap = Object.getOwnPropertyDescriptors(prototype);
+  const isContent = ([key, each]: [string, PropertyDescriptor]): boolean => {
+    if ("get" in each) return key !== "__proto__";
+    if (typeof each.value !== "function") return each.enumerable === true;
+    return key === "constructor" && Function.prototype.toString.call(each.value).includes("this.#");
+  };
+  return (
+    properties[Symbol.toStringTag]?.value !== undefined ||
+    Object.entries(properties).some(isContent)
+  );
+}
