@@ -9,8 +9,14 @@
 
 import { isKeyOfIteration, warnOfAnyExtra } from "../../runtime/errors/options.ts";
 import { isMainThread } from "../../runtime/platform/threads.ts";
-import { type ClockTimer, skewMs, startTimer, wallTime } from "../../runtime/time/clock.ts";
-import { startDateTimer, untilDate } from "../../runtime/time/date-timer.ts";
+import {
+  type ClockTimer,
+  isTimeReal,
+  skewMs,
+  startTimer,
+  wallTime,
+} from "../../runtime/time/clock.ts";
+import { type Expiry, startDateTimer, untilDate } from "../../runtime/time/date-timer.ts";
 import type { Cancel } from "../../runtime/waits/cancel.ts";
 import { checkDuration } from "../time/duration.ts";
 import { warnIfNowIsNoDate } from "../time/now.ts";
@@ -62,7 +68,6 @@ export function withDeadlineCause(
 /**
  * As `withDeadline`, with a deadline `timeoutMs` milliseconds from now, whatever happens to the system's clock. If that
  * is 0 or negative, the context has ended already.
- *
  */
 export function withTimeout(
   parent: Context | Cancel,
@@ -125,8 +130,35 @@ export function expire(
   const timer =
     dateMs === undefined ? startTimer(delayMs, end) : startDateTimer(dateMs, delayMs, end);
   ctx.atEnd(() => void timer.stop());
-  if (!isMainThread) pollTimer(ctx, timer, wallTime() + delayMs, dateMs, end);
+  if (isMainThread && !(mayCross && isTimeReal())) return timer;
+  const dueMs = wallTime() + delayMs;
+  pollTimer(ctx, timer, dueMs, dateMs, end);
+  if (ctx instanceof DeadlineContext && isTimeReal())
+    ctx.fixedExpiry = { dueMs, dateMs: dateMs ?? dueMs + skewMs(), cause };
   return timer;
+}
+
+let mayCross = false;
+
+/**
+ * Says that contexts may be sent to other threads, which notice a deadline by their own clock. From now on the main thread
+ * reads the clock too, so that it never takes a context for live after another thread has reported its end.
+ */
+export function letDeadlinesCross(): void {
+  mayCross = true;
+}
+
+/** Returns the earliest expiry of `ctx` and of the contexts that can end it. A deadline that may be lifted has none. */
+export function expiryOf(ctx: CancelContext): Expiry | undefined {
+  let first: Expiry | undefined;
+  // A set visits what is added to it meanwhile, and each context once.
+  const above = new Set<CancelContext & { readonly fixedExpiry?: Expiry | undefined }>([ctx]);
+  for (const { fixedExpiry, cancelParents } of above) {
+    if (fixedExpiry !== undefined && fixedExpiry.dueMs < (first?.dueMs ?? Number.POSITIVE_INFINITY))
+      first = fixedExpiry;
+    for (const parent of cancelParents) above.add(parent);
+  }
+  return first;
 }
 
 // Code on a worker thread often computes without yielding, so the timer cannot fire. The context therefore also checks
@@ -140,13 +172,17 @@ function pollTimer(
   end: () => void,
 ): void {
   const isDue = () => (dateMs === undefined ? wallTime() >= dueMs : untilDate(dateMs) <= 0);
+  const wasReal = isTimeReal();
   ctx.addPoll((readsClock) => {
-    if (readsClock && timer.pending && isDue()) end();
+    if (readsClock && timer.pending && isDue() && isTimeReal() === wasReal) end();
   });
 }
 
 /** A context with a deadline of its own. */
 abstract class DeadlineContext extends CancelContext {
+  /** Set if other threads may end the context by their own clock. */
+  fixedExpiry: Expiry | undefined = undefined;
+
   abstract override deadline(): number;
 
   protected override get hasOwnDeadline(): boolean {

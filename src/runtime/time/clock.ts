@@ -113,7 +113,7 @@ export function isTimeReal(): boolean {
 /**
  * Smaller differences between the two clocks are ignored, because `Date.now()` and the time origin are both rounded.
  */
-const SKEW_TOLERANCE_MS = 10;
+export const SKEW_TOLERANCE_MS = 10;
 let knownSkewMs = 0;
 let skewCheckedAt = 0;
 

@@ -10,11 +10,35 @@
 
 import { isolatesRequests } from "../platform/host.ts";
 import { afterMicrotasks, everySecond } from "../platform/tasks.ts";
-import { type ClockTimer, isTimeReal, skewMs, startTimer, wallTime } from "./clock.ts";
+import {
+  type ClockTimer,
+  isTimeReal,
+  SKEW_TOLERANCE_MS,
+  skewMs,
+  startTimer,
+  wallTime,
+} from "./clock.ts";
 
 /** The milliseconds until `dateMs`, a time as returned by `Date.now()`; negative if it has passed. */
 export function untilDate(dateMs: number): number {
   return dateMs - skewMs() - wallTime();
+}
+
+/** The moment at which a context ends whatever its thread does, on both clocks, and its cause from then on. */
+export interface Expiry {
+  /** On the scale of `wallTime()`. */
+  readonly dueMs: number;
+  readonly dateMs: number;
+  readonly cause: unknown;
+}
+
+/**
+ * The milliseconds until an expiry of another thread has certainly passed there. So it waits for both clocks, either of which
+ * may be the one that counts, and for as long as the clocks of two threads can differ.
+ */
+export function untilExpired({ dueMs, dateMs }: Expiry): number {
+  const leftMs = dueMs - wallTime() + SKEW_TOLERANCE_MS;
+  return leftMs > 0 ? leftMs : untilDate(dateMs) + SKEW_TOLERANCE_MS;
 }
 
 /**

@@ -6,6 +6,9 @@
  * call of `map`. Its shared end is then *abandoned*. A parent could still have cancelled the original, so a shared end names
  * up to two *heirs*, the shared ends of those parents. Once it is abandoned, it ends with the first of them.
  *
+ * The original's thread may be too busy to end it at its deadline. So a shared end may also have an *expiry*: a moment from which
+ * every thread takes it for ended, by its own clock.
+ *
  * Invariants:
  * - Only the original's thread writes to a shared end. It writes the flags and the cause before the counter becomes 0, and
  *   nothing after that.
@@ -13,6 +16,7 @@
  * - If a thread dies inside the counter's lock, the shared end lives on. A notice then announces that the counter is 0.
  */
 
+import type { Expiry } from "../../runtime/time/date-timer.ts";
 import type { Agent } from "../agent.ts";
 import { KIND } from "../memory/object-head.ts";
 import * as counter from "../sync/counter.ts";
@@ -35,7 +39,11 @@ const CAUSE: number = FLAGS + 1;
 const DEADLINE: number = CAUSE + 4;
 /** The addresses of the two heirs, or 0. */
 const HEIRS: number = DEADLINE + 2;
-const END_WORDS: number = HEIRS + 2;
+/** The expiry on the scales of `wallTime()` and of dates, and the slot of its cause, if that is not `DeadlineExceeded`. */
+const DUE: number = HEIRS + 2;
+const DATE: number = DUE + 2;
+const EXPIRY_CAUSE: number = DATE + 2;
+const END_WORDS: number = EXPIRY_CAUSE + 4;
 
 // The bits of FLAGS.
 export const IS_SIGNAL = 1;
@@ -46,9 +54,21 @@ const BY_DEADLINE = 8;
 const IS_ABANDONED = 16;
 /** Set if the cause is the context's error. That is usual, and sending an error would cost more than the rest of a call. */
 const CAUSE_IS_ERR = 32;
+const EXPIRES = 64;
 
 const double = new Float64Array(1);
 const doubleWords = new Int32Array(double.buffer);
+
+function writeDouble(words: Int32Array, at: number, value: number): void {
+  double[0] = value;
+  words.set(doubleWords, at);
+}
+
+function readDouble(words: Int32Array, at: number): number {
+  doubleWords[0] = words[at] as number;
+  doubleWords[1] = words[at + 1] as number;
+  return double[0] as number;
+}
 
 /**
  * Makes the shared end of `original`, and returns its address. It is abandoned if `original` is garbage-collected before
@@ -66,18 +86,29 @@ export function makeEnd(
   const address = handles.allocate(KIND.context, END_WORDS);
   words[address + counter.COUNT] = 1;
   words[address + FLAGS] = flags;
-  double[0] = deadlineMs;
-  words.set(doubleWords, address + DEADLINE);
+  writeDouble(words, address + DEADLINE, deadlineMs);
   for (const heir of heirs) handles.refer(heir);
   words.set(heirs, address + HEIRS);
   handles.hold(original, address, abandon);
   return address;
 }
 
+/** Gives a new shared end its expiry, before any other thread knows it. */
+export function setExpiry(agent: Agent, address: number, { dueMs, dateMs, cause }: Expiry): void {
+  const { words } = agent.heap;
+  writeDouble(words, address + DUE, dueMs);
+  writeDouble(words, address + DATE, dateMs);
+  if (cause === undefined || cause === null)
+    agent.slots.put(undefined, words, address + EXPIRY_CAUSE);
+  else putCause(agent, cause, address + EXPIRY_CAUSE);
+  words[address + FLAGS] = (words[address + FLAGS] as number) | EXPIRES;
+}
+
 /** Frees a shared end that has no references left. */
 export function freeEnd(agent: Agent, address: number): void {
   const { heap, handles, slots } = agent;
   slots.discard(heap.words, address + CAUSE);
+  slots.discard(heap.words, address + EXPIRY_CAUSE);
   for (const heir of heirsOf(agent, address)) handles.drop(heir);
   handles.free(address, END_WORDS);
 }
@@ -145,9 +176,15 @@ export function endedOf(agent: Agent, address: number): number {
 }
 
 export function deadlineOf({ heap: { words } }: Agent, address: number): number | undefined {
-  doubleWords[0] = words[address + DEADLINE] as number;
-  doubleWords[1] = words[address + DEADLINE + 1] as number;
-  return double[0] === Number.POSITIVE_INFINITY ? undefined : double[0];
+  const deadlineMs = readDouble(words, address + DEADLINE);
+  return deadlineMs === Number.POSITIVE_INFINITY ? undefined : deadlineMs;
+}
+
+export function expiryOf(agent: Agent, address: number): Expiry | undefined {
+  if (!hasFlag(agent, address, EXPIRES)) return undefined;
+  const { words } = agent.heap;
+  const [dueMs, dateMs] = [readDouble(words, address + DUE), readDouble(words, address + DATE)];
+  return { dueMs, dateMs, cause: causeAt(agent, address + EXPIRY_CAUSE) };
 }
 
 /** Returns `Canceled` or `DeadlineExceeded`, or a copy on a thread that has not loaded contexts. */
@@ -160,6 +197,10 @@ export function errorOf(agent: Agent, ended: number): Error {
 
 export function causeOf(agent: Agent, ended: number): unknown {
   if (hasFlag(agent, ended, CAUSE_IS_ERR)) return errorOf(agent, ended);
-  const packed = agent.slots.peek(agent.heap.words, ended + CAUSE);
+  return causeAt(agent, ended + CAUSE);
+}
+
+function causeAt({ heap, slots }: Agent, at: number): unknown {
+  const packed = slots.peek(heap.words, at);
   return packed && unpackError(packed as PackedError, "    at another thread");
 }

@@ -9,9 +9,8 @@
  * Invariants:
  * - The deadline crosses with the context; values do not, since they may be anything and belong to their
  *   thread. A custom context's own error arrives as the cause of `Canceled`.
- * - A context ends on other threads only once its own thread has ended it, which is late if that thread is blocked. A
- *   goroutine that never pauses gets no wake-up, so every query of the received context, or of one derived from it,
- *   reads the shared end.
+ * - A context ends on other threads once its own thread has ended it, or its expiry has passed. A goroutine that never pauses
+ *   gets no wake-up, so every query of the received context, or of one derived from it, reads the shared end and the clock.
  * - The parents keep a context that has crossed alive until it ends, unless it is loose: that of a call of `map` may never
  *   end. Such a context can be garbage-collected, and its parents are the heirs of its shared end.
  * - An ended context refers to as little as possible. It is the target of a weak reference, so V8 keeps it, and all that
@@ -19,6 +18,8 @@
  */
 
 import { watchListeners } from "../../../runtime/platform/signal-listeners.ts";
+import { isTimeReal } from "../../../runtime/time/clock.ts";
+import { type Expiry, untilExpired } from "../../../runtime/time/date-timer.ts";
 import {
   ADDRESS,
   type Agent,
@@ -31,6 +32,7 @@ import type { RecvChan } from "../../chan-types.ts";
 import { CancelContext, nearestCancellable, type Poll } from "../../context/cancel-context.ts";
 import type { ChildRef } from "../../context/children.ts";
 import { NEVER } from "../../context/context.ts";
+import { expiryOf, letDeadlinesCross } from "../../context/deadline.ts";
 import {
   background,
   type Context,
@@ -42,6 +44,7 @@ import "../crossable.ts";
 
 const { IS_LOOSE, IS_SIGNAL, NEVER_ENDS } = sharedEnd;
 
+letDeadlinesCross();
 registerSignals({
   isContext,
   share,
@@ -84,14 +87,16 @@ function follow(agent: Agent, address: number, ctx: Context): CancelContext {
     sharedEnd.publishEnd(agent, address, follower.endCause, follower.err() === DeadlineExceeded),
   );
   propagate(follower);
+  const expiry = ctx.deadline() === undefined ? undefined : expiryOf(follower);
+  if (expiry !== undefined) sharedEnd.setExpiry(agent, address, expiry);
   return follower;
 }
 
 /** The shared ends of contexts that serve as heirs. That must not keep them alive, so each has heirs in turn. */
 const heirHandles = new WeakMap<CancelContext, EndHandle>();
 
-/** Returns the addresses of shared ends for `parents`. A context of an earlier version of the package names none. */
-function heirsAt(agent: Agent, parents: readonly CancelContext[] = []): number[] {
+/** Returns the addresses of shared ends for `parents`. */
+function heirsAt(agent: Agent, parents: readonly CancelContext[]): number[] {
   return parents.map((parent) => {
     if (parent instanceof ReceivedContext) return parent[ADDRESS]();
     const known = heirHandles.get(parent);
@@ -113,20 +118,30 @@ class ReceivedContext extends CancelContext {
   readonly #agent: Agent;
   readonly #address: number;
   #watch: EndWatch | null = null;
+  readonly fixedExpiry: Expiry | undefined;
 
   constructor(agent: Agent, address: number) {
     super(background());
     this.#agent = agent;
     this.#address = address;
+    const expiry = sharedEnd.expiryOf(agent, address);
+    this.fixedExpiry = expiry !== undefined && isTimeReal() ? expiry : undefined;
     this.addPoll(this.catchUp.bind(this));
   }
 
-  catchUp(): void {
+  catchUp(readsClock = true): void {
+    if (this.hasEnded) return;
     const agent = this.#agent;
-    const ended = this.hasEnded ? 0 : sharedEnd.endedOf(agent, this.#address);
-    if (ended === 0) return;
+    const expiry = this.fixedExpiry;
+    const ended = sharedEnd.endedOf(agent, this.#address);
+    if (ended !== 0) this.#end(sharedEnd.errorOf(agent, ended), sharedEnd.causeOf(agent, ended));
+    else if (readsClock && expiry !== undefined && untilExpired(expiry) <= 0)
+      this.#end(DeadlineExceeded, expiry.cause);
+  }
+
+  #end(err: Error, cause: unknown): void {
     this.#watch = null;
-    this.cancelTree(sharedEnd.errorOf(agent, ended), sharedEnd.causeOf(agent, ended));
+    this.cancelTree(err, cause);
   }
 
   #startWatch(): void {
@@ -135,6 +150,7 @@ class ReceivedContext extends CancelContext {
     this.countHolds();
     const receiver = readerOf(this.childRef as ChildRef<ReceivedContext>);
     this.#watch = new EndWatch(this.#agent, this.#address, receiver);
+    if (this.fixedExpiry !== undefined) this.#watch.expireAt(this.fixedExpiry);
   }
 
   // Every other use of its end begins with one of these four. A new child and a wait ask for `endPoll`.
