@@ -146,13 +146,15 @@ describe("main", () => {
   it.each([
     ["AbortSignal.timeout(10)"],
     ["AbortSignal.any([AbortSignal.timeout(10), new AbortController().signal])"],
+    ["AbortSignal.any([AbortSignal.any([AbortSignal.timeout(10)])])"],
     ["contextFromSignal(AbortSignal.timeout(10))"],
   ])("waits for the timeout of %s, then reports a deadlock", async (cancel) => {
     const result = await runModule(`
       import { chan, contextFromSignal, main } from "goroutine-kit";
       main(async () => {
         await chan().recv(${cancel}).catch((error) => console.log(error.name));
-        await chan().recv(new AbortController().signal);
+        const { signal } = new AbortController();
+        await Promise.all([chan().recv(signal), chan().recv(AbortSignal.any([signal]))]);
       });`);
     expect(result.stdout).toMatch(/^(TimeoutError|DeadlineExceededError)\n$/);
     expect(result.stderr).toContain("all goroutines are asleep - deadlock!");
