@@ -3,6 +3,7 @@
 /** Their meanings by name. Each page lists those that it uses. */
 export const UNLISTED_TYPES: Readonly<Record<string, string>> = {
   Acquirable: "A `Semaphore`, or one that worker threads share.",
+  Duration: "A number of milliseconds, or a `Temporal.Duration` without months or years.",
   GoroutineFunction: "A plain, async or generator function that `go` can start.",
   Lockable: "A `Mutex`, an `RWMutex` or its `rLocker()`, or a lock that worker threads share.",
   Locked: "A plain, async or generator function that returns the given type.",

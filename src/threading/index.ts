@@ -38,4 +38,5 @@ export { monotonic, sleep, Timer } from "./time.ts";
 
 /** Types that these signatures mention. A project that emits declarations needs their names. */
 
+export type { Duration } from "../runtime/time/temporal.ts";
 export type { Named } from "./excepthook.ts";

@@ -2,7 +2,7 @@
  * Waits with a timeout.
  *
  * Invariants:
- * - A timeout is a number of milliseconds; `undefined` and Infinity mean no timeout.
+ * - A checked timeout is a number of milliseconds; `undefined` and Infinity mean no timeout.
  * - A wait that has timed out has left its queue, and no lock or value was handed to it.
  */
 
@@ -11,6 +11,7 @@ import { mustBe } from "../runtime/errors/arguments.ts";
 import { setting } from "../runtime/errors/describe.ts";
 import { asyncWaiter, fail, park } from "../runtime/scheduler/scheduler.ts";
 import { CALL, VALUE, type Waiter, type WaitQueue } from "../runtime/scheduler/waiter.ts";
+import { type Duration, durationToMs } from "../runtime/time/temporal.ts";
 import { timeOutWith } from "../runtime/waits/cancel.ts";
 import { ValueError } from "./errors.ts";
 
@@ -24,12 +25,23 @@ export function mayWait(timeoutMs: number): boolean {
   return timeoutMs > 0;
 }
 
-export const MILLISECONDS = "a number of milliseconds";
+/** Returns a duration in milliseconds, or throws a TypeError. */
+export function checkDuration(subject: string, duration: Duration, hint?: string): number {
+  const durationMs = durationToMs(subject, duration);
+  requireNumber(subject, "a number of milliseconds", durationMs, hint);
+  return durationMs;
+}
 
-/** Throws a TypeError for a timeout that is not a number, such as Python's `None` or `blocking`. `subject` is "function: argument". */
-export function checkTimeoutType(subject: string, timeoutMs: unknown): void {
-  if (timeoutMs !== undefined && typeof timeoutMs !== "number")
-    requireNumber(subject, MILLISECONDS, timeoutMs, hintFor(timeoutMs));
+/**
+ * Returns a timeout in milliseconds. `subject` is "function: argument".
+ *
+ * @throws {TypeError} if it is no duration, such as Python's `None` or `blocking`.
+ */
+export function checkTimeoutType(subject: string, timeout: Duration): number;
+export function checkTimeoutType(subject: string, timeout?: Duration): number | undefined;
+export function checkTimeoutType(subject: string, timeout?: Duration): number | undefined {
+  if (timeout === undefined || typeof timeout === "number") return timeout;
+  return checkDuration(subject, timeout, hintFor(timeout));
 }
 
 function hintFor(timeoutMs: unknown): string | undefined {
@@ -39,29 +51,31 @@ function hintFor(timeoutMs: unknown): string | undefined {
 }
 
 /**
- * Checks a timeout, with Python's message.
+ * Returns a timeout in milliseconds, or fails with Python's message.
  *
- * @throws {TypeError} if `timeoutMs` is not a number.
- * @throws {ValueError} if `timeoutMs` is negative or NaN.
+ * @throws {TypeError} if it is no duration.
+ * @throws {ValueError} if it is negative or NaN.
  */
-export function checkTimeout(subject: string, timeoutMs: number): void {
-  checkTimeoutType(subject, timeoutMs);
+export function checkTimeout(subject: string, timeout: Duration): number {
+  const timeoutMs = checkTimeoutType(subject, timeout);
   if (!(timeoutMs >= 0))
     throw new ValueError(
       mustBe("'timeout'", "a non-negative number of milliseconds", setting(timeoutMs)),
     );
+  return timeoutMs;
 }
 
 /**
- * Checks the timeout of a lock, with Python's message.
+ * Returns the timeout of a lock in milliseconds, or fails with Python's message.
  *
- * @throws {TypeError} if `timeoutMs` is not a number.
- * @throws {ValueError} if `timeoutMs` is negative or NaN.
+ * @throws {TypeError} if it is no duration.
+ * @throws {ValueError} if it is negative or NaN.
  */
-export function checkLockTimeout(subject: string, timeoutMs: number): void {
-  checkTimeoutType(subject, timeoutMs);
+export function checkLockTimeout(subject: string, timeout: Duration): number {
+  const timeoutMs = checkTimeoutType(subject, timeout);
   if (!(timeoutMs >= 0))
     throw new ValueError(mustBe("timeout value", "positive", setting(timeoutMs)));
+  return timeoutMs;
 }
 
 /** Parks the caller. Returns `value`, or `timeoutValue` if nothing woke it in time. */

@@ -29,7 +29,7 @@ export class NilKeyError extends TypeError {
   }
 }
 
-/** A deadline is neither a number of milliseconds nor a Date. */
+/** A deadline is no point in time. */
 export class DeadlineError extends RangeError {
   override readonly name = "DeadlineError";
   constructor(caller: string, deadline: unknown) {

@@ -17,6 +17,7 @@ import {
   wallTime,
 } from "../../runtime/time/clock.ts";
 import { type Expiry, startDateTimer, untilDate } from "../../runtime/time/date-timer.ts";
+import { type Duration, type Time, timeToMs } from "../../runtime/time/temporal.ts";
 import type { Cancel } from "../../runtime/waits/cancel.ts";
 import { checkDuration } from "../time/duration.ts";
 import { warnIfNowIsNoDate } from "../time/now.ts";
@@ -33,12 +34,12 @@ import { asContext, propagate } from "./parents.ts";
  * context has ended already. Infinity means no deadline. The deadline follows the system's clock, within a second, when
  * that is corrected or the machine has slept.
  *
- * @param deadline milliseconds since the Unix epoch, as returned by `Date.now()`, or a Date.
- * @throws {DeadlineError} if it is neither.
+ * @param deadline a number is on the scale of `Date.now()`.
+ * @throws {DeadlineError} if it is no point in time.
  */
 export function withDeadline(
   parent: Context | Cancel,
-  deadline: number | Date,
+  deadline: Time,
 ): [ctx: Context, cancel: CancelFunc] {
   if (arguments.length > 2 && !isKeyOfIteration(arguments, 2))
     warnOfAnyExtra("withDeadline", arguments[2]);
@@ -48,7 +49,7 @@ export function withDeadline(
 /** As `withDeadline`; if the deadline ends the context, `cause(ctx)` is `cause`. */
 export function withDeadlineCause(
   parent: Context | Cancel,
-  deadline: number | Date,
+  deadline: Time,
   cause: unknown,
 ): [ctx: Context, cancel: CancelFunc] {
   const dateMs = toMs("withDeadline", deadline);
@@ -71,7 +72,7 @@ export function withDeadlineCause(
  */
 export function withTimeout(
   parent: Context | Cancel,
-  timeoutMs: number,
+  timeoutMs: Duration,
 ): [ctx: Context, cancel: CancelFunc] {
   if (arguments.length > 2 && !isKeyOfIteration(arguments, 2))
     warnOfAnyExtra("withTimeout", arguments[2]);
@@ -81,10 +82,10 @@ export function withTimeout(
 /** As `withTimeout`; if the time-out ends the context, `cause(ctx)` is `cause`. */
 export function withTimeoutCause(
   parent: Context | Cancel,
-  timeoutMs: number,
+  timeoutMs: Duration,
   cause: unknown,
 ): [ctx: Context, cancel: CancelFunc] {
-  checkDuration("withTimeout", timeoutMs);
+  timeoutMs = checkDuration("withTimeout", timeoutMs);
   const above = asContext("withTimeout", parent);
   if (timeoutMs === Number.POSITIVE_INFINITY) return withCancel(above);
   const dueMs = wallTime() + timeoutMs;
@@ -237,8 +238,9 @@ function dateText(ms: number): string {
   return Math.abs(ms) <= LARGEST_DATE_MS ? new Date(ms).toISOString() : `${ms} ms`;
 }
 
-function toMs(caller: string, deadline: number | Date): number {
-  const ms = deadline instanceof Date ? deadline.getTime() : deadline;
+function toMs(caller: string, deadline: Time): number {
+  const ms =
+    typeof deadline === "number" ? deadline : timeToMs(`${caller}: the deadline`, deadline);
   if (typeof ms !== "number" || Number.isNaN(ms)) throw new DeadlineError(caller, deadline);
   return ms;
 }

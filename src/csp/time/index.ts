@@ -1,5 +1,6 @@
 /** Go's time: sleeping, timers and tickers, on the clock of the runtime or of a simulation. */
 
+export type { Duration, Time } from "../../runtime/time/temporal.ts";
 export { afterFunc, type FuncTimer } from "./after-func.ts";
 export { DurationError, IntervalError } from "./duration.ts";
 export { now, since, until } from "./now.ts";

@@ -14,6 +14,7 @@
 import { warnOfArgument } from "../../runtime/errors/options.ts";
 import { warnOnce } from "../../runtime/errors/warnings.ts";
 import { isTimeReal, skewMs, wallTime } from "../../runtime/time/clock.ts";
+import { type Time, timeToMs } from "../../runtime/time/temporal.ts";
 
 /** A step of `now`, after a sleep of the machine or a correction of its clock. */
 interface Jump {
@@ -64,8 +65,8 @@ export function now(): number {
  * Returns the milliseconds that have elapsed since `timeMs`, which is an earlier result of `now`. It is monotonic: it ignores
  * changes of the system clock, and the time that the machine was suspended.
  */
-export function since(timeMs: number): number {
-  if (typeof timeMs !== "number") warnUnlessTime("since", timeMs);
+export function since(timeMs: Time): number {
+  if (typeof timeMs !== "number") timeMs = checkTime("since", timeMs);
   let elapsedMs = currentTime() - timeMs;
   if (jumpedMs === 0 || !isTimeReal()) return elapsedMs;
   for (let at = jumps.length - 1; at >= 0; at--) {
@@ -77,8 +78,8 @@ export function since(timeMs: number): number {
 }
 
 /** Returns the milliseconds until `timeMs`, a deadline or a time as returned by `now`; negative if it has passed. */
-export function until(timeMs: number): number {
-  if (typeof timeMs !== "number") warnUnlessTime("until", timeMs);
+export function until(timeMs: Time): number {
+  if (typeof timeMs !== "number") timeMs = checkTime("until", timeMs);
   const leftMs = timeMs - currentTime();
   warnIfAhead();
   return leftMs;
@@ -101,8 +102,10 @@ function warnIfAhead(): void {
     );
 }
 
-// A Date converts to its time, and undefined is the deadline of a context that has none.
-function warnUnlessTime(caller: string, time: unknown): void {
-  if (time === null || (time !== undefined && Number.isNaN(Number(time))))
+// Undefined is the deadline of a context that has none.
+function checkTime(caller: string, time: Time): number {
+  const ms = timeToMs(`${caller}: the time`, time);
+  if (ms === null || (ms !== undefined && Number.isNaN(Number(ms))))
     warnOfArgument(`${caller}: the time`, "a number of milliseconds since the Unix epoch", time);
+  return ms;
 }

@@ -20,6 +20,7 @@ export * from "./shared-objects.ts";
 
 /** Types that these signatures mention. A project that emits declarations needs their names. */
 
+export type { Duration } from "../../runtime/time/temporal.ts";
 export type { CannotCross, CheckedWith } from "../../workers/crossable.ts";
 export type {
   Iterables,

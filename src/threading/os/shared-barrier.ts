@@ -11,6 +11,7 @@ import { printWithFields } from "../../runtime/diagnostics/printing.ts";
 import { requireInteger } from "../../runtime/errors/arguments.ts";
 import { describe } from "../../runtime/errors/describe.ts";
 import { WaitQueue } from "../../runtime/scheduler/waiter.ts";
+import { type Duration } from "../../runtime/time/temporal.ts";
 import {
   BlockingOp,
   barrier,
@@ -60,12 +61,12 @@ export class SharedBarrier extends SharedObject {
    *   of at least 0.
    * @throws {SharedMemoryError} if the process has no shared memory left for it.
    */
-  constructor(parties: number | SharedLocation, timeoutMs?: number);
+  constructor(parties: number | SharedLocation, timeoutMs?: Duration);
   /** Also takes the arguments of a Barrier without an action. */
-  constructor(parties: number, action: undefined, timeoutMs: number | undefined);
-  constructor(parties: number | SharedLocation, second?: number, third?: number) {
-    const timeoutMs = second === undefined ? third : second;
-    if (!(parties instanceof SharedLocation)) check(parties, timeoutMs);
+  constructor(parties: number, action: undefined, timeoutMs: Duration | undefined);
+  constructor(parties: number | SharedLocation, second?: Duration, third?: Duration) {
+    const timeout = second === undefined ? third : second;
+    const timeoutMs = parties instanceof SharedLocation ? undefined : check(parties, timeout);
     super(parties instanceof SharedLocation ? parties : undefined, {
       ...plan,
       init: (words, at) => {
@@ -99,8 +100,8 @@ export class SharedBarrier extends SharedObject {
    * @throws {BrokenBarrierError} (as a rejection) if the barrier is broken, or is broken or reset during the
    *   wait.
    */
-  wait(timeoutMs: number | undefined = this.#timeoutMs): Promise<number> {
-    checkTimeoutType("SharedBarrier.wait: timeoutMs", timeoutMs);
+  wait(timeoutMs: Duration | undefined = this.#timeoutMs): Promise<number> {
+    timeoutMs = checkTimeoutType("SharedBarrier.wait: timeoutMs", timeoutMs);
     return this.#waiting.enter(this.#waiting.request(), { timeoutMs, onTimeout });
   }
 
@@ -109,8 +110,8 @@ export class SharedBarrier extends SharedObject {
    *
    * @throws {BrokenBarrierError} like `wait`.
    */
-  waitSync(timeoutMs: number | undefined = this.#timeoutMs): number {
-    checkTimeoutType("SharedBarrier.waitSync: timeoutMs", timeoutMs);
+  waitSync(timeoutMs: Duration | undefined = this.#timeoutMs): number {
+    timeoutMs = checkTimeoutType("SharedBarrier.waitSync: timeoutMs", timeoutMs);
     return this.#waiting.block("waitSync", this.#waiting.request(), { timeoutMs, onTimeout });
   }
 
@@ -147,16 +148,18 @@ export class SharedBarrier extends SharedObject {
   }
 }
 
-function check(parties: number, timeoutMs: number | undefined): void {
+/** Checks the arguments of a new barrier, and returns its timeout in milliseconds. */
+function check(parties: number, timeout: Duration | undefined): number | undefined {
   checkCount("SharedBarrier: parties", parties, 1, "parties must be >= 1", MOST);
-  if (isEndless(timeoutMs)) return;
-  if (typeof timeoutMs === "function") {
+  if (typeof timeout === "function") {
     throw new ValueError(
-      `SharedBarrier: action must be undefined, but got ${describe(timeoutMs)}; let the thread for which wait returns 0 do the work`,
+      `SharedBarrier: action must be undefined, but got ${describe(timeout)}; let the thread for which wait returns 0 do the work`,
     );
   }
-  checkTimeoutType("SharedBarrier: timeoutMs", timeoutMs);
-  requireInteger("SharedBarrier: timeoutMs", timeoutMs, 0, MOST, ValueError);
+  const timeoutMs = checkTimeoutType("SharedBarrier: timeoutMs", timeout);
+  if (!isEndless(timeoutMs))
+    requireInteger("SharedBarrier: timeoutMs", timeoutMs, 0, MOST, ValueError);
+  return timeoutMs;
 }
 
 registerShared(plan, (at) => new SharedBarrier(at));

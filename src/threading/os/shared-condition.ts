@@ -12,9 +12,11 @@ import { requireThat } from "../../runtime/errors/argument-kinds.ts";
 import { mustBe } from "../../runtime/errors/arguments.ts";
 import { setting } from "../../runtime/errors/describe.ts";
 import { warnOfArgument } from "../../runtime/errors/options.ts";
+import { isolate } from "../../runtime/platform/async-context.ts";
 import { thrown } from "../../runtime/scheduler/scheduler.ts";
 import { WaitQueue } from "../../runtime/scheduler/waiter.ts";
 import { monotonicNow } from "../../runtime/time/clock.ts";
+import { type Duration } from "../../runtime/time/temporal.ts";
 import {
   BlockingOp,
   condition,
@@ -91,15 +93,15 @@ export class SharedCondition extends SharedObject {
    *
    * @throws {ValueError} (as a rejection) if `timeoutMs` is negative or NaN.
    */
-  acquire(timeoutMs: number | undefined): Promise<Held | false>;
-  acquire(timeoutMs?: number): Promise<Held | false> {
+  acquire(timeoutMs: Duration | undefined): Promise<Held | false>;
+  acquire(timeoutMs?: Duration): Promise<Held | false> {
     return this.#lock.acquire(timeoutMs);
   }
 
   /** Like `acquire`, but blocks the calling thread. */
   acquireSync(): Held;
-  acquireSync(timeoutMs: number | undefined): Held | false;
-  acquireSync(timeoutMs?: number): Held | false {
+  acquireSync(timeoutMs: Duration | undefined): Held | false;
+  acquireSync(timeoutMs?: Duration): Held | false {
     return this.#lock.acquireSync(timeoutMs);
   }
 
@@ -138,9 +140,9 @@ export class SharedCondition extends SharedObject {
    * @throws {PoisonedLockError} (as a rejection) if a thread has died meanwhile while it held the lock. The lock is acquired
    *   again then too, so release it before you call `repair`.
    */
-  async wait(timeoutMs?: number): Promise<boolean> {
+  async wait(timeoutMs?: Duration): Promise<boolean> {
     try {
-      checkTimeoutType("SharedCondition.wait: timeoutMs", timeoutMs);
+      timeoutMs = checkTimeoutType("SharedCondition.wait: timeoutMs", timeoutMs);
       const release = this.#makeRelease();
       const limits = { timeoutMs, onTimeout, queued: release };
       try {
@@ -158,8 +160,8 @@ export class SharedCondition extends SharedObject {
    *
    * @throws {RuntimeError} if the lock is not held.
    */
-  waitSync(timeoutMs?: number): boolean {
-    checkTimeoutType("SharedCondition.waitSync: timeoutMs", timeoutMs);
+  waitSync(timeoutMs?: Duration): boolean {
+    timeoutMs = checkTimeoutType("SharedCondition.waitSync: timeoutMs", timeoutMs);
     const release = this.#makeRelease();
     this.#lock[CHECK_MAY_BLOCK]("waitSync");
     const limits = { timeoutMs, onTimeout, queued: release };
@@ -188,7 +190,7 @@ export class SharedCondition extends SharedObject {
    */
   waitFor<T>(
     predicate: () => T,
-    timeoutMs: number = Number.POSITIVE_INFINITY,
+    timeoutMs: Duration = Number.POSITIVE_INFINITY,
   ): Promise<Awaited<T>> {
     return waitFor(this, predicate, timeoutMs);
   }
@@ -198,14 +200,14 @@ export class SharedCondition extends SharedObject {
    *
    * @throws {TypeError} if the predicate returns a promise, which a blocked thread cannot await.
    */
-  waitForSync<T>(predicate: () => T, timeoutMs: number = Number.POSITIVE_INFINITY): T {
+  waitForSync<T>(predicate: () => T, timeoutMs: Duration = Number.POSITIVE_INFINITY): T {
     requireThat(typeof predicate === "function", "waitForSync: predicate", "a function", predicate);
-    checkTimeoutType("waitForSync: timeoutMs", timeoutMs);
+    timeoutMs = checkTimeoutType("waitForSync: timeoutMs", timeoutMs);
     const endMs = monotonicNow() + Number(timeoutMs);
-    let result = predicate();
+    let result = isolate(predicate);
     for (let leftMs = timeoutMs; !result; leftMs = endMs - monotonicNow()) {
       this.waitSync(leftMs);
-      result = predicate();
+      result = isolate(predicate);
       if (endMs - monotonicNow() <= 0) break;
     }
     if (!isPromiseLike(result)) return result;

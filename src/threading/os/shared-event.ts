@@ -11,6 +11,7 @@
 import { printWithFields } from "../../runtime/diagnostics/printing.ts";
 import { requireNoExtra } from "../../runtime/errors/options.ts";
 import { WaitQueue } from "../../runtime/scheduler/waiter.ts";
+import { type Duration } from "../../runtime/time/temporal.ts";
 import {
   BlockingOp,
   counter,
@@ -77,14 +78,14 @@ export class SharedEvent extends SharedObject {
    * Waits until the flag is set, for at most `timeoutMs` milliseconds. Returns true, or false if the time ran
    * out. With a timeout of 0 or less it does not wait.
    */
-  wait(timeoutMs?: number): Promise<boolean> {
-    checkTimeoutType("SharedEvent.wait: timeoutMs", timeoutMs);
+  wait(timeoutMs?: Duration): Promise<boolean> {
+    timeoutMs = checkTimeoutType("SharedEvent.wait: timeoutMs", timeoutMs);
     return this.#waiting.enter(this.#waiting.request(), { timeoutMs, onTimeout });
   }
 
   /** Like `wait`, but blocks the calling thread. */
-  waitSync(timeoutMs?: number): boolean {
-    checkTimeoutType("SharedEvent.waitSync: timeoutMs", timeoutMs);
+  waitSync(timeoutMs?: Duration): boolean {
+    timeoutMs = checkTimeoutType("SharedEvent.waitSync: timeoutMs", timeoutMs);
     return this.#waiting.block("waitSync", this.#waiting.request(), { timeoutMs, onTimeout });
   }
 

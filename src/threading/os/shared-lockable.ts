@@ -5,6 +5,7 @@
 import { printAs } from "../../runtime/diagnostics/printing.ts";
 import { thrown } from "../../runtime/scheduler/scheduler.ts";
 import { WaitQueue } from "../../runtime/scheduler/waiter.ts";
+import { type Duration } from "../../runtime/time/temporal.ts";
 import {
   BlockingOp,
   checkAdmitted,
@@ -106,10 +107,10 @@ export abstract class SharedLockable extends SharedObject {
    *
    * @throws {ValueError} (as a rejection) if `timeoutMs` is negative or NaN.
    */
-  acquire(timeoutMs: number | undefined): Promise<Held | false>;
-  async acquire(timeoutMs?: number): Promise<Held | false> {
+  acquire(timeoutMs: Duration | undefined): Promise<Held | false>;
+  async acquire(timeoutMs?: Duration): Promise<Held | false> {
     try {
-      if (timeoutMs !== undefined) checkLockTimeout("acquire: timeoutMs", timeoutMs);
+      if (timeoutMs !== undefined) timeoutMs = checkLockTimeout("acquire: timeoutMs", timeoutMs);
       return this.#acquiring.enter(this.#request(1, true), { timeoutMs, onTimeout });
     } catch (error) {
       return thrown(error);
@@ -122,9 +123,9 @@ export abstract class SharedLockable extends SharedObject {
    * @throws {ValueError} if `timeoutMs` is negative or NaN.
    */
   acquireSync(): Held;
-  acquireSync(timeoutMs: number | undefined): Held | false;
-  acquireSync(timeoutMs?: number): Held | false {
-    if (timeoutMs !== undefined) checkLockTimeout("acquireSync: timeoutMs", timeoutMs);
+  acquireSync(timeoutMs: Duration | undefined): Held | false;
+  acquireSync(timeoutMs?: Duration): Held | false {
+    if (timeoutMs !== undefined) timeoutMs = checkLockTimeout("acquireSync: timeoutMs", timeoutMs);
     if (isEndless(timeoutMs) && !this[IS_OWNED]()) this[CHECK_MAY_BLOCK]("acquireSync");
     return this.#acquiring.block("acquireSync", this.#request(), { timeoutMs, onTimeout });
   }

@@ -11,6 +11,7 @@
 
 import { printAs } from "../../runtime/diagnostics/printing.ts";
 import { WaitQueue } from "../../runtime/scheduler/waiter.ts";
+import { type Duration } from "../../runtime/time/temporal.ts";
 import {
   BlockingOp,
   DONE,
@@ -92,17 +93,17 @@ abstract class AnySemaphore extends SharedObject {
    * Decrements the value within `timeoutMs` milliseconds, or returns false. A negative timeout counts as 0,
    * as in Python.
    */
-  acquire(timeoutMs: number | undefined): Promise<Held | false>;
-  acquire(timeoutMs?: number): Promise<Held | false> {
-    checkTimeoutType("SharedSemaphore.acquire: timeoutMs", timeoutMs);
+  acquire(timeoutMs: Duration | undefined): Promise<Held | false>;
+  acquire(timeoutMs?: Duration): Promise<Held | false> {
+    timeoutMs = checkTimeoutType("SharedSemaphore.acquire: timeoutMs", timeoutMs);
     return this.#acquiring.enter(this.#request(), { timeoutMs, onTimeout });
   }
 
   /** Like `acquire`, but blocks the calling thread. */
   acquireSync(): Held;
-  acquireSync(timeoutMs: number | undefined): Held | false;
-  acquireSync(timeoutMs?: number): Held | false {
-    checkTimeoutType("SharedSemaphore.acquireSync: timeoutMs", timeoutMs);
+  acquireSync(timeoutMs: Duration | undefined): Held | false;
+  acquireSync(timeoutMs?: Duration): Held | false {
+    timeoutMs = checkTimeoutType("SharedSemaphore.acquireSync: timeoutMs", timeoutMs);
     return this.#acquiring.block("acquireSync", this.#request(), { timeoutMs, onTimeout });
   }
 

@@ -1,0 +1,64 @@
+/**
+ * Temporal's durations and times as arguments.
+ *
+ * Invariants:
+ * - Nothing here names the global `Temporal` or its types. A value is known by its tag, so a polyfill works, and a host or a
+ *   compiler without Temporal is not affected.
+ * - Any other value passes through unchanged, and the caller checks it as it would a number.
+ */
+
+import { mustBe } from "../errors/arguments.ts";
+
+/** A number of milliseconds, or a `Temporal.Duration` without months or years. A day counts as 24 hours. */
+export type Duration = number | { readonly [Symbol.toStringTag]: "Temporal.Duration" };
+
+/** A point in time: milliseconds since the Unix epoch, a `Date`, a `Temporal.Instant` or a `Temporal.ZonedDateTime`. */
+export type Time =
+  number | Date | { readonly [Symbol.toStringTag]: "Temporal.Instant" | "Temporal.ZonedDateTime" };
+
+/** Returns the name of a Temporal value's class; undefined for any other value. */
+function temporalClassOf(value: unknown): string | undefined {
+  return /^\[object Temporal\.(\w+)/.exec(Object.prototype.toString.call(value))?.[1];
+}
+
+/**
+ * Returns a duration in milliseconds.
+ *
+ * @param subject the function and its argument, such as "retry: maxDelayMs".
+ * @throws {RangeError} if it has months or years.
+ * @throws {TypeError} if it is another kind of Temporal value.
+ */
+export function durationToMs(subject: string, duration: Duration): number {
+  return typeof duration === "object" ? fromTemporal(subject, duration) : duration;
+}
+
+function fromTemporal(subject: string, value: unknown): number {
+  const kind = temporalClassOf(value);
+  if (kind === undefined) return value as number;
+  if (kind !== "Duration")
+    throw new TypeError(mustBe(subject, "milliseconds or a Temporal.Duration", value));
+  const duration = value as Temporal.Duration;
+  const unit = duration.years === 0 ? "months" : "years";
+  if (duration[unit] !== 0)
+    throw new RangeError(
+      `${subject} must not have ${unit}, which have no fixed length, but got ${duration.toString()}; use days`,
+    );
+  // Temporal itself would need a calendar for weeks.
+  return duration.with({ weeks: 0, days: duration.days + 7 * duration.weeks }).total("millisecond");
+}
+
+/**
+ * Returns a time in milliseconds since the Unix epoch.
+ *
+ * @throws {TypeError} if it is another kind of Temporal value, such as a PlainDateTime, which has no time zone.
+ */
+export function timeToMs(subject: string, time: Time): number {
+  if (typeof time !== "object") return time;
+  if (time instanceof Date) return time.getTime();
+  const kind = temporalClassOf(time);
+  if (kind === undefined) return time as unknown as number;
+  if (kind === "Instant" || kind === "ZonedDateTime")
+    return (time as Temporal.Instant).epochMilliseconds;
+  const expected = "a point in time, such as a Temporal.Instant or a ZonedDateTime";
+  throw new TypeError(mustBe(subject, expected, time));
+}
