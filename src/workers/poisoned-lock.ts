@@ -3,6 +3,7 @@
 import { requireThat } from "../runtime/errors/argument-kinds.ts";
 import { checkKnown } from "../runtime/errors/options.ts";
 import { isThenable } from "../runtime/goroutines/goroutine.ts";
+import { isolate } from "../runtime/platform/async-context.ts";
 import { PoisonedLockError } from "./errors.ts";
 import type { Outcome } from "./memory/addresses.ts";
 import { ImmediateOp, locationOf, type SharedObject, wordOf } from "./shared-object.ts";
@@ -66,7 +67,7 @@ function repairSync(lock: SharedObject, { op, request }: Taking, fix: () => unkn
 }
 
 function run(fix: () => unknown): unknown {
-  const result = fix();
+  const result = isolate(fix);
   // Nothing would run a generator, and the state would count as repaired.
   const isGenerator = Object.prototype.toString.call(result).endsWith("Generator]");
   requireThat(!isGenerator, "repair: fix", "a plain or an async function", fix);

@@ -10,6 +10,7 @@
 
 import { warnOfCancel } from "../../../runtime/errors/argument-kinds.ts";
 import { requireNoExtra } from "../../../runtime/errors/options.ts";
+import { isolate } from "../../../runtime/platform/async-context.ts";
 import { thrown } from "../../../runtime/scheduler/scheduler.ts";
 import { WaitQueue } from "../../../runtime/scheduler/waiter.ts";
 import { type Cancel, rejectionIfAborted } from "../../../runtime/waits/cancel.ts";
@@ -86,7 +87,7 @@ export class SharedOnce
       (await this.#entering.enter(this.#request(), { cancel }));
     if (!isMine) return;
     try {
-      await callAsync(fn, this.#queue);
+      await isolate(() => callAsync(fn, this.#queue));
     } finally {
       this.#leaving.take();
     }
@@ -98,7 +99,7 @@ export class SharedOnce
     if (typeof fn !== "function") throw new NotAFunctionError("sync.Once.doSync", fn);
     if (!this.#entering.block("doSync", this.#request())) return;
     try {
-      fn();
+      isolate(fn);
     } finally {
       this.#leaving.take();
     }
