@@ -3,7 +3,7 @@
 // each. Every load gets a process of its own.
 
 import { spawnSync } from "node:child_process";
-import { mkdtemp, rm } from "node:fs/promises";
+import { mkdtempDisposable } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -27,7 +27,7 @@ const names = Object.keys(loads) as (keyof typeof loads)[];
 const chosen = await readArguments(
   {
     name: "raft-chores",
-    help: `usage: npx tsx scripts/raft-chores.ts [--only ${names.join()}]\n`,
+    help: `usage: node scripts/raft-chores.ts [--only ${names.join()}]\n`,
     options: { only: "string" },
   },
   ({ only }) => readChoice("--only", only ?? names.join(), names),
@@ -39,18 +39,14 @@ async function print(load: Load): Promise<void> {
   const row = (name: string, ...cells: string[]): void =>
     console.log(name.padEnd(32) + cells.map((cell) => cell.padStart(16)).join(""));
   row(`${load.count} values of ${load.bytes} bytes`, "longest delay", "time", "peak resident");
-  const folder = await mkdtemp(join(tmpdir(), "goroutine-kit-chores-"));
-  try {
-    for await (const maintenance of measureMaintenance(folder, load, audience))
-      row(
-        `  ${maintenance.name}`,
-        `${maintenance.longestDelayMs.toFixed(0)} ms`,
-        `${(maintenance.elapsedMs / 1e3).toFixed(1)} s`,
-        `${(maintenance.peakResidentBytes / 1e6).toFixed(0)} MB`,
-      );
-  } finally {
-    await rm(folder, { recursive: true });
-  }
+  await using folder = await mkdtempDisposable(join(tmpdir(), "goroutine-kit-chores-"));
+  for await (const maintenance of measureMaintenance(folder.path, load, audience))
+    row(
+      `  ${maintenance.name}`,
+      `${maintenance.longestDelayMs.toFixed(0)} ms`,
+      `${(maintenance.elapsedMs / 1e3).toFixed(1)} s`,
+      `${(maintenance.peakResidentBytes / 1e6).toFixed(0)} MB`,
+    );
 }
 
 for (const name of chosen)

@@ -17,7 +17,7 @@ import { freePorts } from "../test/free-ports.ts";
 const { keys, value, quota, heap, program } = await readArguments(
   {
     name: "raft-memory",
-    help: `usage: npx tsx scripts/raft-memory.ts [--keys N] [--value-bytes N]
+    help: `usage: node scripts/raft-memory.ts [--keys N] [--value-bytes N]
          [--quota-mb N] [--heap-mb N] [--program FILE]
 `,
     options: {

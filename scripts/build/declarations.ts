@@ -28,8 +28,7 @@ export function reachableFrom(
   const kept = new Set<Part>();
 
   function keep(path: string, names: readonly string[]): void {
-    const module = modules.get(path) ?? parse(read(path));
-    modules.set(path, module);
+    const module = modules.getOrInsertComputed(path, () => parse(read(path)));
     for (const part of module.parts) {
       const isNamed = names.includes(ALL) || part.names.some((name) => names.includes(name));
       if (kept.has(part) || (!isNamed && part.names.length > 0)) continue;

@@ -1,4 +1,4 @@
-// When `prepare` builds, and when it leaves dist alone.
+// When an install builds, and when it leaves dist alone.
 
 import { mkdirSync, renameSync, rmSync, statSync, utimesSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
@@ -59,7 +59,7 @@ it("a build stays current after changes that cannot affect it", () => {
   expect(isStale()).toBe(false);
 });
 
-it("prepare repairs an interrupted build, with an executable command, and then leaves it alone", {
+it("an install repairs an interrupted build, with an executable command, and then leaves it alone", {
   timeout: 400_000,
 }, async () => {
   const copy = folderWith({});
@@ -67,10 +67,10 @@ it("prepare repairs an interrupted build, with an executable command, and then l
   const command = join(copy, manifest.bin["goroutine-kit"]);
   for (const path of [command, join(copy, "dist/.stamp")]) rmSync(path, { force: true });
 
-  expect(await runCommand(["npm", "run", "prepare"], copy)).toMatchObject({ passed: true });
+  expect(await runCommand(["npm", "run", "postprepare"], copy)).toMatchObject({ passed: true });
   expect((await runCommand([command, "--version"])).output).toContain(manifest.version);
 
   const { mtimeMs } = statSync(command);
-  expect(await runCommand(["npm", "run", "prepare"], copy)).toMatchObject({ passed: true });
+  expect(await runCommand(["npm", "run", "postprepare"], copy)).toMatchObject({ passed: true });
   expect(statSync(command).mtimeMs).toBe(mtimeMs);
 });
