@@ -4,7 +4,7 @@
 // sections whose folder that run has left out.
 
 import { existsSync } from "node:fs";
-import { mkdtemp, readFile, rm } from "node:fs/promises";
+import { mkdtempDisposable, readFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join, relative, resolve, sep } from "node:path";
 import type { JsonTestResults } from "vitest/node";
@@ -16,19 +16,15 @@ import { runCommand } from "./command.ts";
 
 /** Runs the tests and returns vitest's JSON report. */
 async function runTests(): Promise<string> {
-  const temporary = await mkdtemp(join(tmpdir(), "goroutine-kit-conformance-"));
-  const report = join(temporary, "report.json");
+  await using temporary = await mkdtempDisposable(join(tmpdir(), "goroutine-kit-conformance-"));
+  const report = join(temporary.path, "report.json");
   const folders = [...new Set(sections.map(({ folder }) => folder)), "differential"];
-  try {
-    const { passed, output } = await runCommand([
-      ...["vitest", "run", "--reporter=dot", "--reporter=json", `--outputFile.json=${report}`],
-      ...folders.map((folder) => `test/${folder}/`),
-    ]);
-    if (!passed) console.log(output.trimEnd());
-    return await readFile(report, "utf8");
-  } finally {
-    await rm(temporary, { recursive: true });
-  }
+  const { passed, output } = await runCommand([
+    ...["vitest", "run", "--reporter=dot", "--reporter=json", `--outputFile.json=${report}`],
+    ...folders.map((folder) => `test/${folder}/`),
+  ]);
+  if (!passed) console.log(output.trimEnd());
+  return await readFile(report, "utf8");
 }
 
 function resultsOf({ testResults }: JsonTestResults): TestResult[] {

@@ -122,7 +122,7 @@ export class Entries {
     for (const member of members) {
       const place = this.#headings.get(declarationOf(member));
       if (place === undefined) this.#headings.set(declarationOf(member), heading);
-      else earlier.set(place, [...(earlier.get(place) ?? []), `\`${member.name}\``]);
+      else earlier.getOrInsert(place, []).push(`\`${member.name}\``);
     }
     const links = [...earlier].map(([place, names]) => `${listOf(names)}, as in ${linkTo(place)}`);
     return { fresh, links: links.join("; and ") };

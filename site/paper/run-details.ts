@@ -78,7 +78,7 @@ function leftOut({ suites }: ResultSet): readonly Block[] {
   const grouped = new Map<string, Set<string>>();
   for (const { what, where } of reasons) {
     const key = escaped(what.split("\n")[0] ?? "");
-    grouped.set(key, (grouped.get(key) ?? new Set()).add(where));
+    grouped.getOrInsert(key, new Set()).add(where);
   }
   if (grouped.size === 0) return [];
   return [

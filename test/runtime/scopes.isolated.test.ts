@@ -158,7 +158,7 @@ const threads: Record<string, Runner> = {
   },
   "an executor's map": async (fn) => {
     await using pool = new threading.ThreadPoolExecutor({ maxWorkers: 2 });
-    await Array.fromAsync(pool.map(fn, ids, { buffersize: 1 }));
+    await Array.fromAsync(pool.map((_id: number) => fn(), ids, { buffersize: 1 }));
   },
   "an executor's initializer": together(async (initializer) => {
     await using pool = new threading.ThreadPoolExecutor({ initializer });

@@ -89,7 +89,9 @@ const local: Record<string, Wait> = {
   wait: (timeoutMs) => py.wait([never()], { timeoutMs }),
   asCompleted: (timeoutMs) => twoOf(py.asCompleted([never()], { timeoutMs })),
   "Executor.map": (timeoutMs) =>
-    twoOf(new py.ThreadPoolExecutor().map(() => new py.Event().wait(), [1], { timeoutMs })),
+    twoOf(
+      new py.ThreadPoolExecutor().map((_id: number) => new py.Event().wait(), [1], { timeoutMs }),
+    ),
 };
 
 const takenLock = (lock = new os.SharedLock()) => (lock.acquireSync(), lock);

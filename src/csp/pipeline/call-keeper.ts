@@ -76,8 +76,7 @@ export class CallKeeper {
     if (this.#isRunning) return;
     for (const calls of this.#keptIn) calls.delete(this);
     this.#keptIn = callersOf(this.#ctx).map((caller) => {
-      const calls = keptCalls.get(caller) ?? new Set();
-      keptCalls.set(caller, calls.add(this));
+      const calls = keptCalls.getOrInsertComputed(caller, () => new Set()).add(this);
       if (calls.size <= MOST_KEPT) return calls;
       // The set of its other caller still keeps it, but only while that caller lives.
       const oldest = calls.values().next().value as CallKeeper;
@@ -131,8 +130,7 @@ const MOST_CALLS_OF_RESULT = 16;
 
 /** Makes `result` keep `ctx` alive. Returns a function that undoes this. */
 function keepWhileReachable(result: object, ctx: CancelContext): () => void {
-  const calls = callsOfResults.get(result) ?? new Set();
-  callsOfResults.set(result, calls.add(ctx));
+  const calls = callsOfResults.getOrInsertComputed(result, () => new Set()).add(ctx);
   const [oldest] = calls;
   if (calls.size > MOST_CALLS_OF_RESULT) calls.delete(oldest as CancelContext);
   return () => void calls.delete(ctx);

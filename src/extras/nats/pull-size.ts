@@ -29,8 +29,7 @@ export class PullSize {
 
   constructor(connection: NatsConnection) {
     this.#connection = connection;
-    this.#sharers = receivers.get(connection) ?? { count: 0 };
-    receivers.set(connection, this.#sharers);
+    this.#sharers = receivers.getOrInsert(connection, { count: 0 });
     this.#sharers.count++;
   }
 

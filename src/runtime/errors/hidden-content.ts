@@ -6,8 +6,10 @@ const byPrototype = new WeakMap<object, boolean>();
 export function hidesContent(value: object): boolean {
   const prototype = Object.getPrototypeOf(value) as object | null;
   if (prototype === null || prototype === Object.prototype) return false;
-  const hides = byPrototype.get(prototype) ?? (showsContent(prototype) || hidesContent(prototype));
-  byPrototype.set(prototype, hides);
+  const hides = byPrototype.getOrInsertComputed(
+    prototype,
+    () => showsContent(prototype) || hidesContent(prototype),
+  );
   return hides;
 }
 

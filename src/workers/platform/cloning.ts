@@ -7,7 +7,7 @@
  */
 
 import { attempt } from "../../runtime/platform/host.ts";
-import { builtIn, workerThreads } from "./node.ts";
+import { workerThreads } from "./node.ts";
 
 const END_OF_DRY_RUN = new Error("the end of a dry run");
 const unreadable = {
@@ -57,7 +57,7 @@ export function isTransferable(object: object): boolean {
   return dryRun(null, [object]) === null && dryRun(null, [{}]) !== null;
 }
 
-/** Reports whether the platform says that it will keep `buffer`, as Node does its pool of small Buffers from version 21. */
+/** Reports whether the platform says that it will keep `buffer`, as Node does its pool of small Buffers. */
 export function isPinned(buffer: object): boolean {
   const threads = workerThreads as { isMarkedAsUntransferable?(of: object): boolean } | undefined;
   return threads?.isMarkedAsUntransferable?.(buffer) === true;
@@ -70,17 +70,11 @@ export function detach(buffer: object): void {
 
 /**
  * Disposes of transferred objects that nobody will receive, as the platform does with an undelivered message: it closes
- * the ports and files among them. Leaving a FileHandle to the garbage collector would crash Node from version 25.
+ * the ports and files among them. Leaving a FileHandle to the garbage collector would crash Node.
  */
 export function dispose(objects: readonly object[]): void {
   const { port1, port2 } = new MessageChannel();
   attempt(() => port1.postMessage(objects, objects as Transferable[]));
   port2.close();
   port1.close();
-}
-
-/** Reports whether an Error constructor of any realm has made `value`; undefined if the platform cannot tell. */
-export function isNativeError(value: object): boolean | undefined {
-  const { isError } = Error as { isError?: (value: unknown) => boolean };
-  return (isError ?? builtIn.util()?.types.isNativeError)?.(value);
 }

@@ -3,7 +3,6 @@
  * such as a context of node:vm or the sandbox of Jest, and would accept an object that only inherits from the class.
  */
 
-import { isNativeError } from "../platform/cloning.ts";
 import { isShared } from "../platform/shared-memory.ts";
 
 export type BuiltIn = "date" | "regexp" | "map" | "set" | "error" | "buffer" | "view" | "boxed";
@@ -56,10 +55,8 @@ function works(owner: object, member: string, receiver: object): boolean {
 
 /** Like `instanceof Error`, for the errors of any realm. */
 export function isError(value: unknown): value is Error {
-  if (value instanceof Error) return true;
-  if (typeof value !== "object" || value === null) return false;
-  const tag = tagOf(value);
-  return tag === "DOMException" || (isNativeError(value) ?? tag === "Error");
+  if (value instanceof Error || Error.isError(value)) return true;
+  return typeof value === "object" && value !== null && tagOf(value) === "DOMException";
 }
 
 /** Like `instanceof ArrayBuffer`, for the buffers of any realm. */

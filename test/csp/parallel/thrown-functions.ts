@@ -30,9 +30,7 @@ const throwers = {
   "a SuppressedError"() {
     const halves = { error: { code: 1, close() {} }, suppressed: new TypeError("first") };
     const suppress = ({ error, suppressed }: { error: unknown; suppressed: unknown }) =>
-      "SuppressedError" in globalThis
-        ? new SuppressedError(error, suppressed, "in a clean-up")
-        : Object.assign(new Error("in a clean-up"), { name: "SuppressedError", error, suppressed });
+      new SuppressedError(error, suppressed, "in a clean-up");
     return suppress({ error: suppress(halves), suppressed: { message: "full", retry() {} } });
   },
   "a promise": () => Promise.resolve(),

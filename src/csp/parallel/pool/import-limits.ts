@@ -64,8 +64,7 @@ export class ImportLimits {
 
   /** Adds `ms` to a call's wait for an import on a recycled worker. Returns whether it should move to a fresh one. */
   chargeCall(call: Call, ms: number): boolean {
-    const grace = this.#graces.get(call) ?? { ms: 0, limitMs: FIRST_GRACE_MS };
-    this.#graces.set(call, grace);
+    const grace = this.#graces.getOrInsert(call, { ms: 0, limitMs: FIRST_GRACE_MS });
     grace.ms += ms;
     if (grace.ms < grace.limitMs) return false;
     grace.limitMs *= 2;

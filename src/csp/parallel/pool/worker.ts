@@ -134,10 +134,8 @@ export class PoolWorker {
     this.number = number;
     this.isDedicated = isDedicated;
     this.where = `    at worker ${number}`;
-    let hasEnded = (): void => {};
-    this.ended = new Promise((resolve) => {
-      hasEnded = resolve;
-    });
+    const { promise, resolve: hasEnded } = Promise.withResolvers<void>();
+    this.ended = promise;
     this.#thread = new CallThread(
       agent,
       {

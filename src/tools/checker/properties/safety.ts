@@ -134,8 +134,7 @@ export class Safety {
     const { term, command } = log[index] as Entry;
     const prevTerm = log[index - 1]?.term ?? 0;
     const key = `${index} ${term}`;
-    const first = this.#written.get(key) ?? { id, command, prevTerm };
-    this.#written.set(key, first);
+    const first = this.#written.getOrInsert(key, { id, command, prevTerm });
     if (first.command === command && first.prevTerm === prevTerm) return;
     const difference =
       first.command === command
@@ -159,8 +158,7 @@ export class Safety {
   }
 
   #checkVote({ id, votes }: NodeState, term: number, candidate: number): void {
-    const first = votes.get(term) ?? candidate;
-    votes.set(term, first);
+    const first = votes.getOrInsert(term, candidate);
     if (this.node(candidate).votes.get(term) !== candidate) {
       const text = `Node ${id} voted for node ${candidate} in term ${term}, in which node ${candidate} has not asked for votes.`;
       throw new Violation("Stale term", text, { nodes: [id], term });

@@ -226,8 +226,7 @@ function renderOutline(steps: readonly Step[], { width, paint }: Screen): string
 function renderOutputs(runs: readonly ProgramRun[], { width, paint }: Screen): string[] {
   const printers = new Map<string, Program[]>();
   for (const { program, outcome } of runs)
-    if (outcome?.kind === "ended")
-      printers.set(outcome.text, [...(printers.get(outcome.text) ?? []), program]);
+    if (outcome?.kind === "ended") printers.getOrInsert(outcome.text, []).push(program);
   const panels = [...printers].map(
     ([text, programs]): Panel => [{ label: outputLabel(programs, runs.length), text }],
   );
