@@ -7,6 +7,10 @@ import { background, Mutex } from "../../src/index.ts";
 import { collectWarnings } from "../runtime/warnings.ts";
 import { leader, machine, nothing, parallel, pool, py, raft } from "./threads-and-raft.ts";
 
+class Feed {
+  async *[Symbol.asyncIterator]() {}
+}
+
 const ctx = background();
 const promise = Promise.resolve([1]);
 const listen = { host: "127.0.0.1", port: 0 };
@@ -46,11 +50,7 @@ it.each<[warning: string, call: () => unknown, result?: unknown]>([
   ["SharedMutex.lockSync: an extra", () => new parallel.SharedMutex().lockSync(ctx)],
   ["sendBatch: values must be an array", () => parallel.sharedChan(1).sendBatch(new Set([1]))],
   ["parallel: an extra", () => parallel.parallel("#extra", nothing, { workers: 2 })],
-  [
-    "through a sharedChan",
-    () => parallel.sharedChan(1).trySend(map([], nothing, { limit: 1 })),
-    true,
-  ],
+  ["through a sharedChan", () => parallel.sharedChan(1).trySend(new Feed()), true],
   ["read: consistency must", async () => (await leader()).read(() => 1, ctx), 1],
   ["applied: index must", async () => (await leader()).applied(null)],
   [
@@ -221,6 +221,7 @@ it.each<[name: string, message: string, call: () => unknown]>([
   ],
   ["CannotCrossError", "done in argument 1 is", () => remote({ done: nothing })],
   ["CannotCrossError", "through a sharedChan", () => remote(Readable.from([1]))],
+  ["CannotCrossError", "through a sharedChan", () => remote(map([], nothing, { limit: 1 }))],
   ["TypeError", "newNode: transport must", () => leader({ transport: new raft.MemoryNetwork() })],
   ["TypeError", "newNode: storage must", () => leader({ storage: undefined })],
   [

@@ -181,8 +181,16 @@ function pollTimer(
 
 /** A context with a deadline of its own. */
 abstract class DeadlineContext extends CancelContext {
+  #fixedExpiry: Expiry | undefined = undefined;
+
   /** Set if other threads may end the context by their own clock. */
-  fixedExpiry: Expiry | undefined = undefined;
+  get fixedExpiry(): Expiry | undefined {
+    return this.#fixedExpiry;
+  }
+
+  set fixedExpiry(expiry: Expiry) {
+    this.#fixedExpiry = expiry;
+  }
 
   abstract override deadline(): number;
 

@@ -1,12 +1,6 @@
-/**
- * The arguments of a call on another OS thread. A one-thread object among them causes a warning, since its copy is useless.
- * One inside an argument does not, because the call may only need the data around it.
- */
+/** The arguments of a call on another OS thread. An object that serves only one OS thread is refused with its shared form's name. */
 
-import { describe } from "../../runtime/errors/describe.ts";
-import { warnOnce } from "../../runtime/errors/warnings.ts";
-import { currentAgent, newSlot, putArguments } from "../../workers/index.ts";
-import { wasCopiedAsData } from "../../workers/wire/refusal.ts";
+import { currentAgent, newSlot, putArguments, registerThreadLocal } from "../../workers/index.ts";
 import { Barrier } from "../barrier.ts";
 import { Condition } from "../condition.ts";
 import { Event } from "../event.ts";
@@ -16,32 +10,24 @@ import { SimpleQueue } from "../queue/simple-queue.ts";
 import { RLock } from "../rlock.ts";
 import { BoundedSemaphore, Semaphore } from "../semaphore.ts";
 
-const useShared = (name: string): string => `use ${name} from "goroutine-kit/threading/os" instead`;
-
-const ADVICE = [
-  [Barrier, useShared("SharedBarrier")],
-  [BoundedSemaphore, useShared("SharedBoundedSemaphore")], // before its base class
-  [Condition, useShared("SharedCondition")],
-  [Event, useShared("SharedEvent")],
-  [Lock, useShared("SharedLock")],
-  [Queue, useShared("SharedQueue")],
-  [RLock, useShared("SharedRLock")],
-  [Semaphore, useShared("SharedSemaphore")],
-  [SimpleQueue, useShared("SharedQueue")],
+const SHARED_FORMS = [
+  [Barrier, "SharedBarrier"],
+  [BoundedSemaphore, "SharedBoundedSemaphore"], // before its base class
+  [Condition, "SharedCondition"],
+  [Event, "SharedEvent"],
+  [Lock, "SharedLock"],
+  [Queue, "SharedQueue"],
+  [RLock, "SharedRLock"],
+  [Semaphore, "SharedSemaphore"],
+  [SimpleQueue, "SharedQueue"],
 ] as const;
+
+for (const [local, shared] of SHARED_FORMS)
+  registerThreadLocal(local, `use ${shared} from "goroutine-kit/threading/os" instead`);
 
 /** Returns a slot that holds the array of the arguments. */
 export function packArguments(args: readonly unknown[]): Int32Array {
-  const [slot, values] = [newSlot(), [...args]];
-  putArguments(currentAgent().slots, values, slot);
-  for (const value of values) warnIfLocal(value);
+  const slot = newSlot();
+  putArguments(currentAgent().slots, [...args], slot);
   return slot;
-}
-
-function warnIfLocal(value: unknown): void {
-  if (typeof value !== "object" || value === null || !wasCopiedAsData(value)) return;
-  const advice = ADVICE.find(([local]) => value instanceof local)?.[1];
-  if (advice === undefined) return;
-  const text = `${describe(value)} arrives on another thread as a plain object without methods: ${advice}`;
-  warnOnce(text, "GOROUTINE_KIT_NOT_SHARED");
 }

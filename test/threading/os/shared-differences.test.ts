@@ -55,15 +55,10 @@ it.each([
   "Queue",
   "RLock",
   "Semaphore",
-] as const)("a %s causes one warning as an argument, but none inside one", (name) => {
-  const warn = spyOnWarnings();
+] as const)("a %s is refused as an argument, and inside one", (name) => {
   const inner = Reflect.construct(local[name], name === "Barrier" ? [1] : []);
-  packArguments([{ id: 1, inner }]);
-  expect(warn).not.toHaveBeenCalled();
-  packArguments([1, inner, inner]);
-  expect(warn.mock.calls.map(([text]) => text)).toEqual([
-    expect.stringContaining(`use Shared${name} from`),
-  ]);
+  for (const args of [[1, inner], [{ id: 1, inner }]])
+    expect(() => packArguments(args)).toThrow(`use Shared${name} from`);
 });
 
 it.each<[string, () => unknown]>([

@@ -118,21 +118,25 @@ class ReceivedContext extends CancelContext {
   readonly #agent: Agent;
   readonly #address: number;
   #watch: EndWatch | null = null;
-  readonly fixedExpiry: Expiry | undefined;
+  readonly #expiry: Expiry | undefined;
 
   constructor(agent: Agent, address: number) {
     super(background());
     this.#agent = agent;
     this.#address = address;
     const expiry = sharedEnd.expiryOf(agent, address);
-    this.fixedExpiry = expiry !== undefined && isTimeReal() ? expiry : undefined;
+    this.#expiry = expiry !== undefined && isTimeReal() ? expiry : undefined;
     this.addPoll(this.catchUp.bind(this));
+  }
+
+  get fixedExpiry(): Expiry | undefined {
+    return this.#expiry;
   }
 
   catchUp(readsClock = true): void {
     if (this.hasEnded) return;
     const agent = this.#agent;
-    const expiry = this.fixedExpiry;
+    const expiry = this.#expiry;
     const ended = sharedEnd.endedOf(agent, this.#address);
     if (ended !== 0) this.#end(sharedEnd.errorOf(agent, ended), sharedEnd.causeOf(agent, ended));
     else if (readsClock && expiry !== undefined && untilExpired(expiry) <= 0)
@@ -150,7 +154,7 @@ class ReceivedContext extends CancelContext {
     this.countHolds();
     const receiver = readerOf(this.childRef as ChildRef<ReceivedContext>);
     this.#watch = new EndWatch(this.#agent, this.#address, receiver);
-    if (this.fixedExpiry !== undefined) this.#watch.expireAt(this.fixedExpiry);
+    if (this.#expiry !== undefined) this.#watch.expireAt(this.#expiry);
   }
 
   // Every other use of its end begins with one of these four. A new child and a wait ask for `endPoll`.
