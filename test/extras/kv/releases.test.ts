@@ -89,6 +89,8 @@ const withBackups = [
   "274945cf/restored-data",
   "d3ef2937/data",
   "d3ef2937/restored-data",
+  "16dd6200/data",
+  "16dd6200/restored-data",
 ];
 
 it.each(["6f71040/data", "6f71040/marked-data", ...withBackups])(
