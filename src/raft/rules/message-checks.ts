@@ -68,6 +68,8 @@ export function checkMessage(value: unknown, from: NodeId, limits: MessageLimits
     throw new MessageError(
       `node ${from} sent a message in the name of ${describe(setting(message["from"]))}`,
     );
+  if (message["origin"] !== undefined) text(message["origin"], "origin");
+  if (message["toVoter"] !== undefined) yesOrNo(message["toVoter"], "toVoter");
   for (const [field, check] of shape) check(message[field], field, limits);
   return value as Message;
 }

@@ -1,7 +1,7 @@
 /**
  * Messages as one line of text each, for transcripts and dumps. A line shows every field, except that entries are
  * shown only by their indexes, a heartbeat without its offer, and a chunk of a snapshot without its data and its
- * configuration. No line shows an origin.
+ * configuration. No line shows an origin, or the claim that comes with it.
  */
 
 import { isForward, unpackForward } from "./clients/forward.ts";

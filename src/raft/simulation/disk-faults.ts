@@ -1,5 +1,5 @@
 /**
- * The faults that replace disks in a simulated cluster: by an empty one, by several empty ones at once, or by an old copy.
+ * The faults that replace disks in a simulated cluster: by an empty one, or by an old copy. For several at once, see empty-disks.ts.
  *
  * Invariant: each fault stays within the limits of the rules that protect against it (abstention.ts and damage.ts in
  * rules/election). Beyond those, no node could tell what has happened.
@@ -7,24 +7,17 @@
 
 import { randomBelow } from "../../runtime/scheduler/random.ts";
 import { DAMAGED } from "../rules/durability.ts";
-import {
-  BrokenSafetyError,
-  type Configuration,
-  majority,
-  majorityTally,
-  type NodeId,
-  type Raft,
-} from "../rules/index.ts";
+import { BrokenSafetyError, type NodeId, type Raft } from "../rules/index.ts";
 import { reliableNetwork } from "../transport/memory.ts";
 import type { Cluster } from "./cluster.ts";
-import { pick, shuffled } from "./draws.ts";
+import { pick } from "./draws.ts";
 import { fail } from "./invariants.ts";
 import type { Member } from "./member.ts";
 import { drawMs, pause } from "./waiting.ts";
-import { canLoseDisk, configurationsInUse } from "./wipes.ts";
+import { canLoseDisk } from "./wipes.ts";
 
 /** Outlasts every message in flight and every deposed leader, as the rule of abstention requires. */
-const WIPE_MS = 2_000;
+export const WIPE_MS = 2_000;
 
 /** Restarts a node with an empty disk, if the cluster can survive that. Half of the time, it restarts as a joiner. */
 export async function wipeOne(cluster: Cluster, id: NodeId | null): Promise<void> {
@@ -39,47 +32,6 @@ async function restartEmpty(cluster: Cluster, id: NodeId): Promise<void> {
   }
   await pause(WIPE_MS);
   await cluster.start(id);
-}
-
-/**
- * Starts a majority of the founders with empty disks, as if their volumes were not mounted. A survivor can be reached, but
- * is slower to answer than they are. They must not found a second cluster. Afterwards they get their disks back.
- */
-export async function wipeMajority(cluster: Cluster): Promise<void> {
-  const [survivor, ...others] = shuffled(cluster.founders).map((id) => cluster.member(id));
-  const wiped = others.slice(0, majority(cluster.founders.length));
-  if (survivor === undefined || wiped.length === 0) return;
-  for (const { id } of wiped) await cluster.crash(id);
-  await cluster.start(survivor.id);
-  await pause(WIPE_MS);
-  // Without a leader, none of them is refilled, so none promises anything that its own disk lacks.
-  const keepsDisk = (id: NodeId) => !wiped.includes(cluster.member(id));
-  const dependsOnThem = ({ voters }: Configuration) =>
-    voters.length === 0 || majorityTally(voters, keepsDisk) === "lost";
-  const hasLog = survivor.life !== null && survivor.disk.watched.lastIndex() > 0;
-  if (hasLog && configurationsInUse(cluster).every(dependsOnThem))
-    await withReliableNetwork(cluster, () => startBeside(cluster, survivor, wiped));
-  for (const { id } of wiped) await cluster.start(id);
-}
-
-async function startBeside(
-  cluster: Cluster,
-  survivor: Member,
-  wiped: readonly Member[],
-): Promise<void> {
-  const own = wiped.map(({ disk, joins }) => ({ disk, joins }));
-  for (const member of wiped) {
-    await cluster.wipe(member.id);
-    member.joins = false;
-    cluster.network.slow(survivor.id, member.id, drawMs(5, 40));
-  }
-  for (const { id } of wiped) await cluster.start(id);
-  await pause(WIPE_MS);
-  for (const [at, member] of wiped.entries()) {
-    await cluster.crash(member.id);
-    cluster.log(`node ${member.id} gets its own disk back`);
-    Object.assign(member, own[at]);
-  }
 }
 
 /**
@@ -116,15 +68,22 @@ async function runUntilCaught(cluster: Cluster, member: Member): Promise<void> {
   await failsSafely(cluster.crash(member.id));
   if (member.disk.watched.hardState.votedFor !== DAMAGED) return;
   cluster.tally.oldCopies++;
+  await checkStaysStopped(cluster, member, "with an old copy of its disk");
+}
+
+/** Checks that a node which has marked its disk refuses to start with it. */
+export async function checkStaysStopped(
+  cluster: Cluster,
+  member: Member,
+  how: string,
+): Promise<void> {
   if (!(await failsSafely(cluster.start(member.id))))
-    fail(
-      `node ${member.id} was caught with an old copy of its disk, but has started with it again`,
-    );
+    fail(`node ${member.id} was caught ${how}, but has started with it again`);
   member.life = null;
 }
 
 /** Reports whether the step rejects with BrokenSafetyError. Throws any other error. */
-async function failsSafely(step: Promise<void>): Promise<boolean> {
+export async function failsSafely(step: Promise<void>): Promise<boolean> {
   try {
     await step;
     return false;
@@ -134,7 +93,10 @@ async function failsSafely(step: Promise<void>): Promise<boolean> {
   }
 }
 
-async function withReliableNetwork(cluster: Cluster, body: () => Promise<void>): Promise<void> {
+export async function withReliableNetwork(
+  cluster: Cluster,
+  body: () => Promise<void>,
+): Promise<void> {
   const { network } = cluster;
   const { faults } = network;
   cluster.log("all links are restored, and lose nothing for a while");

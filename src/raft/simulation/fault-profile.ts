@@ -34,9 +34,11 @@ export function drawFaultProfile(): FaultProfile {
 
 function drawCluster(): FaultProfile["cluster"] {
   const electionTimeoutMs = pick([150, 300, 300]);
+  const voters = pick([1, 3, 3, 3, 4, 5]);
   return {
-    voters: pick([3, 3, 4, 5]),
-    spares: pick([0, 1, 2]),
+    voters,
+    // A lone founder grows to three voters before the faults begin.
+    spares: pick([0, 1, 2]) + (voters === 1 ? 2 : 0),
     electionTimeoutMs,
     heartbeatMs: electionTimeoutMs / pick([3, 5, 10]),
     syncMs: pick([
@@ -89,7 +91,7 @@ function drawWeights(): Weights {
     reboot: weight(),
     deposeLeaders: pick([0, 0, 1, 3]),
     wipe: pick([0, 0, 1, 3]),
-    wipeMajority: pick([0, 0, 0, 1]),
+    wipeMany: pick([0, 0, 0, 1]),
     oldCopy: pick([0, 0, 0, 1]),
     stop: weight(),
     start: 4,

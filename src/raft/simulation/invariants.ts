@@ -73,6 +73,8 @@ export class Safety {
   private readonly lives = new WeakMap<Raft, Life>();
   /** The highest commit index of any node so far. */
   committedIndex = 0;
+  /** The origin of the first node that knew it to be committed. */
+  origin: string | null = null;
 
   /** Checks the state of a node after a step. */
   check(node: Watched): void {
@@ -212,6 +214,7 @@ export class Safety {
         fail(`node ${raft.options.id} has committed a different entry ${index} than others`);
     }
     this.committedIndex = Math.max(this.committedIndex, commitIndex);
+    if (raft.originIndex <= commitIndex) this.origin ??= raft.origin;
   }
 
   /** Checks election safety, leader append-only and leader completeness. */

@@ -6,7 +6,11 @@ import { describe, expect, it, vi } from "vitest";
 import { NotRunningError, OutcomeUnknownError } from "../../../src/raft/node/errors.ts";
 import type { RaftNode } from "../../../src/raft/node/node.ts";
 import type { NodeOptions } from "../../../src/raft/node/options.ts";
-import { BrokenSafetyError, configurationOf } from "../../../src/raft/rules/index.ts";
+import {
+  announcementAt,
+  BrokenSafetyError,
+  configurationOf,
+} from "../../../src/raft/rules/index.ts";
 import {
   encodeCommand,
   type RegisterAnswer,
@@ -212,11 +216,22 @@ const endings: readonly Ending[] = [
   {
     name: "hears from another leader of its term",
     reason: BrokenSafetyError,
-    end: async ({ node, network }) => {
+    end: async ({ node, network, storage }) => {
       const { term } = await node.status();
+      // The node would ignore the leader of another origin.
+      const origin = announcementAt((await storage.load()).entries, 0)?.origin;
       const otherLeader = network.endpoint(3);
       await otherLeader.open({ deliver: () => undefined, unreachable: () => undefined });
-      otherLeader.send({ kind: "heartbeat", from: 3, to: 1, term, commit: 0, round: 1, sentMs: 0 });
+      otherLeader.send({
+        kind: "heartbeat",
+        from: 3,
+        to: 1,
+        term,
+        commit: 0,
+        round: 1,
+        sentMs: 0,
+        origin,
+      });
     },
   },
   {

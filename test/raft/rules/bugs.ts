@@ -128,11 +128,13 @@ const conditions: Readonly<Record<string, Pick<Bug, "profile" | "seeds">>> = {
 
 export const bugs: readonly Bug[] = [
   // A forgotten term ends in a RangeOfStateError here, so it says nothing about the safety checks.
-  // No disk is lost here, either; the tests of abstention, announcements and damage cover those rules.
+  // No disk is lost here, either; the tests of abstention, founding, origins and damage cover those rules.
   ...known
     .filter(
       ({ name }) =>
-        !/^forgets its term|has lost its disk|empty log|refilled founder|old copy/.test(name),
+        !/^forgets its term|has lost its disk|empty log|refilled founder|old copy|lone founder|origin|second cluster/.test(
+          name,
+        ),
     )
     .map((bug) => ({
       name: bug.name,

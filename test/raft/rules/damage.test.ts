@@ -59,6 +59,27 @@ describe("a node that doubts its log", () => {
     expect(() => startNode({ ...hardState, terms: [1, 5] })).toThrow("with an empty directory");
   });
 
+  it("does not fail when only an earlier write has reached the disk", () => {
+    const raft = startNode({ terms: [1, 5] });
+    raft.origin = "ours";
+    receive(raft, heartbeatFrom(2, 1, 6, 7), startMs);
+    expect(drainUnwritten(raft).writes).toHaveLength(1);
+    receive(raft, confirmation({}, 2, 6), startMs);
+    const [mark] = drainUnwritten(raft).writes;
+    persisted(raft, 1, LATER_MS);
+    expect(() => persisted(raft, mark?.number ?? 0, LATER_MS)).toThrow(BrokenSafetyError);
+  });
+
+  it("does not fail before its mark is even part of a write", () => {
+    const raft = startNode({ terms: [1, 5] });
+    raft.origin = "ours";
+    receive(raft, heartbeatFrom(2, 1, 6, 7), startMs);
+    drainUnwritten(raft);
+    receive(raft, confirmation({}, 2, 6), startMs);
+    persisted(raft, 1, LATER_MS);
+    expect(drainUnwritten(raft).writes).toMatchObject([{ hardState: { votedFor: DAMAGED } }]);
+  });
+
   it.each([
     ["names another origin", doubting(), confirmation({ origin: "theirs" })],
     ["may be any cluster's, since the node has no origin", doubting(null), confirmation()],

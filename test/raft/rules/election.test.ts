@@ -133,10 +133,10 @@ describe("section 5.2: leader election", () => {
   ] as [number, boolean[], string][])(
     "a candidate among %i voters that gets the replies %j is then a %s",
     (size, answers, role) => {
-      const raft = startNode({ voters: Array.from({ length: size }, (_, i) => i + 1) });
+      const raft = startNode({ voters: Array.from({ length: size }, (_, i) => i + 1), terms: [1] });
       makeCandidate(raft);
       answers.forEach((granted, i) => {
-        receive(raft, { kind: "voteReply", from: i + 2, to: 1, term: 1, granted }, startMs);
+        receive(raft, { kind: "voteReply", from: i + 2, to: 1, term: 2, granted }, startMs);
       });
       drain(raft);
       expect(raft.role).toBe(role);
@@ -144,9 +144,9 @@ describe("section 5.2: leader election", () => {
   );
 
   it("only the first reply of a voter counts", () => {
-    const raft = startNode({ voters: [1, 2, 3, 4, 5] });
+    const raft = startNode({ voters: [1, 2, 3, 4, 5], terms: [1] });
     makeCandidate(raft);
-    const granted: Message = { kind: "voteReply", from: 2, to: 1, term: 1, granted: true };
+    const granted: Message = { kind: "voteReply", from: 2, to: 1, term: 2, granted: true };
     receive(raft, granted, startMs);
     receive(raft, granted, startMs);
     expect(raft.role).toBe("candidate");

@@ -39,6 +39,8 @@ export interface InitialState {
   readonly snapshot?: SnapshotDescription;
   readonly options?: Partial<RaftOptions>;
   readonly decisions?: Decisions;
+  /** True for a node with a MemoryStorage. */
+  readonly isVolatile?: boolean;
 }
 
 /** The time of the first input: an election timeout after the start, so the node does not ignore vote requests. */
@@ -48,7 +50,7 @@ export function startNode(initial: InitialState = {}): Raft {
   const { id = 1, voters = [1, 2, 3], learners = [], options, decisions } = initial;
   const entries = initial.entries ?? logOf(initial.terms ?? []);
   const term = initial.term ?? entries.at(-1)?.term ?? 0;
-  return startRaft(
+  const raft = startRaft(
     {
       id,
       bootstrap: initial.bootstrap ?? configurationOf(voters, learners),
@@ -65,6 +67,8 @@ export function startNode(initial: InitialState = {}): Raft {
     startMs - electionTimeoutMs,
     decisions,
   );
+  raft.isVolatile = initial.isVolatile ?? false;
+  return raft;
 }
 
 /** Returns entries with the given terms. The first one has the index `first`. */

@@ -230,10 +230,10 @@ describe("section 6 and thesis 4.3: joint consensus", () => {
   it("elections need a majority of both halves", () => {
     const joint = enterJoint(configurationOf([1, 2, 3]), replace23, "explicit");
     const elected = (voters: readonly number[]): string => {
-      const raft = startNode({ bootstrap: joint });
+      const raft = startNode({ bootstrap: joint, terms: [1] });
       makeCandidate(raft);
       for (const from of voters)
-        receive(raft, { kind: "voteReply", from, to: 1, term: 1, granted: true }, startMs);
+        receive(raft, { kind: "voteReply", from, to: 1, term: 2, granted: true }, startMs);
       return raft.role;
     };
     expect(elected([4, 5])).toBe("candidate");
@@ -460,8 +460,8 @@ describe("thesis 4.2.3: disruptive servers", () => {
       from: 4,
       to: 1,
       term: 2,
-      lastIndex: 0,
-      lastTerm: 0,
+      lastIndex: 1,
+      lastTerm: 1,
     } as const;
     const raft = startNode();
     makeLeader(raft);

@@ -52,6 +52,7 @@ describe("section 5.3: the leader", () => {
         prevTerm: 5,
         entries: [entry],
         commit: 3,
+        origin: "000003e8",
       })),
     );
   });

@@ -74,7 +74,16 @@ describe("figure 13: a leader that sends a snapshot", () => {
     expect(take(raft)).toEqual({ chunks: [], wanted: [{ node: 2, offset: 0, maxBytes: 3 }] });
     chunkRead(raft, 2, piece(0, "sta"), startMs);
     expect(take(raft)).toEqual({
-      chunks: [{ kind: "snapshotChunk", from: 1, to: 2, term: raft.term, ...piece(0, "sta") }],
+      chunks: [
+        {
+          kind: "snapshotChunk",
+          from: 1,
+          to: 2,
+          term: raft.term,
+          origin: raft.origin,
+          ...piece(0, "sta"),
+        },
+      ],
       wanted: [],
     });
     accepted(raft, 3);

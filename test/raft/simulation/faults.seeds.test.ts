@@ -49,6 +49,7 @@ describe.each(teams)("a cluster of nodes in %s", (_names, rafts) => {
     expect(total(reports, "crashes")).toBeGreaterThan(100);
     expect(total(reports, "wipes")).toBeGreaterThan(50);
     expect(total(reports, "oldCopies")).toBeGreaterThan(0);
+    expect(total(reports, "strays")).toBeGreaterThan(0);
     expect(total(reports, "restores")).toBeGreaterThan(20);
     expect(total(reports, "changes")).toBeGreaterThan(50);
     expect(total(reports, "transfers")).toBeGreaterThan(10);

@@ -18,14 +18,23 @@ describe.each(bothRafts)("a node in %s", (_name, makeNode) => {
   });
 
   it.each([
-    ["founds a cluster", /two votes of node \d in term 1|election safety|log matching/],
+    ["founds a cluster", /has founded a second cluster without the founder/],
+    ["adds members", /would found again/],
+    [
+      "follows a leader",
+      /whose log has another origin|log matching|different entry|both lead term/,
+    ],
+    ["keeps running", /a stray keeps running/],
     ["does not tell a refilled", /does not know that it is a voter/],
     ["starts again", /has started with it again/],
   ])("that %s ... is caught for that reason", async (start, reason) => {
     const bug = bugs.find(({ name }) => name.startsWith(start)) ?? expect.unreachable();
-    const seed = (await findBug(bug, makeNode)) ?? expect.unreachable();
     const planted = { decisions: { ...decisions, ...bug.decisions }, corruptDisk: bug.corruptDisk };
-    await expect(runSeed(seed, { makeNode, ...planted }, bug.alter)).rejects.toThrow(reason);
+    // The bug has further consequences, which an earlier seed may show instead.
+    let failure = "";
+    for (let seed = 1; seed <= bug.seeds && !reason.test(failure); seed++)
+      failure = await runSeed(seed, { makeNode, ...planted }, bug.alter).then(() => "", String);
+    expect(failure).toMatch(reason);
   });
 
   it.each(forwardingBugs)("that $name is caught by each of $seeds seeds", async (bug) => {

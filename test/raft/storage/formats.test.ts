@@ -1,12 +1,14 @@
 // Directories with an announcement, an origin and the mark of damage. Never write them again with a later version.
 //
-// All are from one cluster of three. `with-announcement` is that of node 2, which has started with `noConfiguration`, and
+// The first three are from one cluster of three. `with-announcement` is that of node 2, which has started with `noConfiguration`, and
 // `marked-as-damaged` is a copy of it that the leader has caught. `with-origin` is that of node 3, which has a snapshot.
+// `marked-as-stray` is that of a lone founder, which another cluster has claimed after its first command.
 
 import { cpSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import {
+  announcementAt,
   configurationOf,
   currentConfiguration,
   noConfiguration,
@@ -44,4 +46,11 @@ it("a directory that is marked as damaged can be read, but no node starts with i
   const recovered = await load("marked-as-damaged");
   expect(recovered.entries).toHaveLength(2);
   expect(() => start(recovered)).toThrow("restart it with an empty directory");
+});
+
+it("a stray's directory has a founding name and can be read, but no node starts with it", async () => {
+  const recovered = await load("marked-as-stray");
+  expect(announcementAt(recovered.entries, 0)?.origin).toBe("1+48e3f667");
+  expect(recovered.entries).toHaveLength(2);
+  expect(() => start(recovered)).toThrow("has founded a second cluster");
 });

@@ -108,6 +108,7 @@ describe("simulate", () => {
       transfers: 9,
       removals: 10,
       oldCopies: 0,
+      strays: 0,
       wipes: 11,
       stranded: 0,
       reached: nothingReached(),

@@ -3,10 +3,9 @@
  *
  * - The *founders*, until the members first change. They come from `bootstrap`, so a founder that has lost its disk and
  *   restarts with `noConfiguration` would be refilled without learning that it is a voter, and could never lead.
- * - The *origin*, a random name that the first leader gives its cluster. It tells an old copy of a directory from a
- *   directory of another cluster (election/damage.ts).
+ * - The *origin*, a random name that the first leader gives its cluster (origin.ts).
  *
- *     {"origin":"5c01a9e3","founders":{"voters":[1,2,3]}}
+ *     {"origin":"1+5c01a9e3","founders":{"voters":[1,2,3]}}
  *
  * Every leader announces both, so they also reach a log that began without them. Snapshots keep them.
  *
@@ -17,14 +16,16 @@
 
 import { isBytes } from "../bytes.ts";
 import { appendOwn } from "../clients/propose.ts";
+import type { SnapshotDescription } from "../messages.ts";
 import type { Raft } from "../raft.ts";
-import type { Entry } from "../replication/log.ts";
+import { type Entry, lastIndex } from "../replication/log.ts";
 import {
   type Configuration,
   checkConfiguration,
   inForce,
   noConfiguration,
 } from "./configuration.ts";
+import { newOrigin } from "./origin.ts";
 
 export interface Announcement {
   readonly origin: string;
@@ -36,7 +37,7 @@ const CLOSING_BRACE = 0x7d;
 
 /** Appends the no-op with which a new leader begins its term. */
 export function announce(raft: Raft): void {
-  const origin = (raft.origin ??= raft.options.reader.toString(16).padStart(8, "0"));
+  const origin = raft.origin ?? newOrigin(raft);
   const { index, configuration } = inForce(raft.history);
   const announcement: Announcement = raft.decisions.announcesFounders(index)
     ? { origin, founders: configuration }
@@ -44,6 +45,7 @@ export function announce(raft: Raft): void {
   const data = new TextEncoder().encode(JSON.stringify(announcement, omitEmpty));
   const step = Math.max(1, raft.maxEntryBytes);
   for (let at = 0; at < data.length; at += step) appendOwn(raft, "noop", data.slice(at, at + step));
+  noteOrigin(raft, origin, lastIndex(raft.log));
 }
 
 /** Leaves out the fields of a configuration that are as in `noConfiguration`. */
@@ -56,9 +58,28 @@ export function noteAnnouncement(raft: Raft, entries: readonly Entry[], at: numb
   const announcement = announcementAt(entries, at);
   if (announcement === null) return;
   const { origin, founders } = announcement;
-  raft.origin = origin;
+  noteOrigin(raft, origin, (entries[at] as Entry).index);
   if (founders !== undefined && raft.history[0]?.configuration.voters.length === 0)
     raft.history[0] = { index: 0, configuration: founders };
+}
+
+/** Adopts what the snapshot and the log announce, after a start or once the origin's entry was removed. */
+export function recallAnnouncements(raft: Raft): void {
+  const { log, snapshot } = raft;
+  adoptOriginOf(raft, snapshot);
+  for (let at = 0; at < log.entries.length; at++) noteAnnouncement(raft, log.entries, at);
+}
+
+/** Adopts the origin of a snapshot, or forgets the origin if it has none. */
+export function adoptOriginOf(raft: Raft, snapshot: SnapshotDescription | null): void {
+  raft.origin = snapshot?.origin ?? null;
+  raft.originIndex = snapshot?.index ?? 0;
+}
+
+function noteOrigin(raft: Raft, origin: string, index: number): void {
+  if (origin === raft.origin) return;
+  raft.origin = origin;
+  raft.originIndex = index;
 }
 
 /** Returns the announcement that ends with `entries[at]`, or null if there is none. */

@@ -9,6 +9,7 @@
 
 import { withCauses } from "../clients/not-leader.ts";
 import { appendConfiguration, requireLeading } from "../clients/propose.ts";
+import { checkGrowth } from "../election/founding.ts";
 import { ChangePendingError } from "../errors.ts";
 import { currentConfiguration, observeTime, type Raft } from "../raft.ts";
 import { advanceCommit, hasCommittedInTerm } from "../replication/commit.ts";
@@ -31,8 +32,8 @@ import {
  * @throws {NotLeaderError} if this node is not the leader.
  * @throws {TransferInProgressError} during a leadership transfer.
  * @throws {ChangePendingError} if a change cannot start yet.
- * @throws {ConfigurationError} if the vote of more than one node changes, or the new configuration is
- *   invalid.
+ * @throws {ConfigurationError} if the vote of more than one node changes, the new configuration is
+ *   invalid, or a lone founder would gain a member (election/founding.ts).
  */
 export function changeSimply(
   raft: Raft,
@@ -59,6 +60,7 @@ export function changeJointly(
 }
 
 function begin(raft: Raft, configuration: Configuration, nowMs: number): number {
+  checkGrowth(raft, configuration);
   observeTime(raft, nowMs);
   const index = appendConfiguration(raft, configuration);
   // Removing a node that lags behind can raise the index that a majority stores.

@@ -29,8 +29,7 @@ export function observerWith(log: Logger): KvObserver {
       log("info", `connected to node ${node}`);
     },
     disconnected: (node, reason) => {
-      const logged = reasons.get(node) ?? new Set();
-      reasons.set(node, logged);
+      const logged = reasons.getOrInsert(node, new Set());
       if (logged.has(reason)) return;
       logged.add(reason);
       log("warn", `not connected to node ${node}: ${reason}`);

@@ -44,7 +44,8 @@ majority of nodes have it on disk.
   --http HOST:PORT        serve HTTP on this address: /kv/KEY, /watch, /status,
                           /ready, /metrics, and a page at /
   --join                  wait to be added to an existing cluster with PUT
-                          /members/N on one of its nodes
+                          /members/N on one of its nodes; a node that has
+                          founded a cluster alone needs this before it can grow
   --cluster NAME          refuse nodes and clients of any other cluster (default
                           goroutine-kit)
 

@@ -42,6 +42,7 @@ export function newSeedRun(style: string, asked: number): SeedRun {
       stranded: 0,
       crashes: 0,
       oldCopies: 0,
+      strays: 0,
       wipes: 0,
       restores: 0,
       changes: 0,
@@ -80,7 +81,7 @@ export function renderSeedRun(seedRun: SeedRun): string {
     `  nodes: ${total.crashes} power failures, ${total.restores} snapshots installed, ` +
       `${total.term} terms, ${total.committed} entries committed`,
     `  disks: ${total.wipes} lost, which left ${total.stranded} runs without a majority that votes; ` +
-      `${total.oldCopies} old copies caught`,
+      `${total.oldCopies} old copies and ${total.strays} founders of a second cluster caught`,
     `  on the way: ${total.changes} changes of membership, ${total.removals} removed nodes ended, ` +
       `${total.transfers} transfers of leadership`,
     ...stateNames.map((name) => `  ${String(seedRun.reached[name]).padStart(7)} times ${name}`),

@@ -1,0 +1,276 @@
+// A node drops the requests of another founding, and only a stray stops. A cluster whose name changes is still one.
+
+import { describe, expect, it } from "vitest";
+import { DAMAGED, STRAY_TERM } from "../../../src/raft/rules/durability.ts";
+import {
+  applied,
+  changeSimply,
+  configurationOf,
+  describeSnapshot,
+  describeStranger,
+  type Entry,
+  electionTimeout,
+  encodeConfiguration,
+  heartbeatTimeout,
+  type Message,
+  persisted,
+  type Raft,
+  receive,
+} from "../../../src/raft/rules/index.ts";
+import { valueOfMessage } from "../../../src/raft/transport/message-frames.ts";
+import { messageOf } from "../../../src/raft/transport/message-reader.ts";
+import {
+  appendFrom,
+  bytes,
+  drain,
+  drainUnwritten,
+  heartbeatFrom,
+  type InitialState,
+  makeLeader,
+  makeSettledLeader,
+  noop,
+  startMs,
+  startNode,
+  voteFrom,
+} from "./one-node.ts";
+
+const announced = (origin: string, index = 1, term = 1): Entry => ({
+  ...noop(index, term),
+  data: bytes(JSON.stringify({ origin })),
+});
+const change = (voters: number[]): Entry => ({
+  ...noop(2, 1),
+  kind: "configuration",
+  data: encodeConfiguration(configurationOf(voters)),
+});
+
+/** Returns node 1 of three after a restart, when it does not know what is committed. */
+const named = (origin: string, more: InitialState = {}) =>
+  startNode({ entries: [announced(origin)], ...more });
+const grown = (origin: string, more: InitialState = {}) =>
+  startNode({ entries: [announced(origin), change([1, 2, 3])], ...more });
+
+const heartbeat = (from: number, origin?: string, more: object = {}, term = 5): Message => ({
+  ...heartbeatFrom(from, 1, term),
+  origin,
+  ...more,
+});
+
+function follows(raft: Raft, message: Message): boolean {
+  receive(raft, message, startMs);
+  return raft.leader === message.from;
+}
+
+const snapshot = {
+  index: 9,
+  term: 5,
+  configuration: configurationOf([1, 2]),
+  configurationIndex: 2,
+};
+const requests: Message[] = [
+  heartbeat(2),
+  appendFrom(2, 1, 5, { prevIndex: 2, prevTerm: 1, entries: [noop(3, 5)], commit: 3 }),
+  voteFrom(2, 1, 5, 9, 5, "transfer"),
+  { kind: "preVote", from: 2, to: 1, term: 5, lastIndex: 9, lastTerm: 5 },
+  {
+    kind: "snapshotChunk",
+    from: 2,
+    to: 1,
+    term: 5,
+    snapshot,
+    offset: 0,
+    data: bytes("x"),
+    done: true,
+  },
+  { kind: "removed", from: 2, to: 1, term: 5, configurationIndex: 9 },
+];
+
+describe.each(requests)("a $kind of another origin", (request) => {
+  const foreign = { ...request, origin: "1+b", toVoter: true };
+
+  it("changes nothing, and gets no reply", () => {
+    const raft = grown("1+a");
+    receive(raft, foreign, startMs);
+    expect(drain(raft)).toMatchObject({ messages: [], writes: [], committed: [] });
+    expect([raft.term, raft.leader]).toEqual([1, null]);
+  });
+
+  it("keeps its origin and its claim on the wire", () => {
+    const limits = { maxEntries: 9, maxBytes: 9 };
+    expect(messageOf(valueOfMessage(foreign), 2, limits)).toEqual(foreign);
+  });
+});
+
+it("leaders and candidates name their origin, and claim their voters once the members have changed", () => {
+  const raft = startNode({ voters: [1, 2], learners: [3] });
+  const origin = "1+000003e8";
+  expect(makeLeader(raft).messages).toMatchObject([{ origin }, { origin }]);
+  const claims = (leader: Raft) => {
+    heartbeatTimeout(leader, startMs);
+    const heartbeats = drain(leader).messages.filter(({ kind }) => kind === "heartbeat");
+    return heartbeats.map(({ toVoter }) => toVoter);
+  };
+  const leader = makeSettledLeader(startNode({ voters: [1, 2], learners: [3] }));
+  expect(claims(leader)).toEqual([false, false]);
+  changeSimply(leader, [{ kind: "addLearner", node: 4 }], startMs);
+  expect(claims(leader)).toEqual([true, false, false]);
+  for (const preVote of [true, false]) {
+    const follower = grown("1+a", { options: { preVote } });
+    electionTimeout(follower, startMs);
+    expect(drain(follower).messages[0]).toMatchObject({ origin: "1+a", toVoter: true });
+  }
+});
+
+describe("a node", () => {
+  it.each<[string, Raft, Message]>([
+    ["a failed founding in memory", named("1+a", { isVolatile: true }), heartbeat(2, "2+b")],
+    [
+      "a failed founding, as a learner",
+      named("1+a", { voters: [2], learners: [1] }),
+      heartbeat(2, "2+b"),
+    ],
+    ["a failed founding by 0.18.0", named("a"), heartbeat(2, "2+b")],
+    ["a rollback that has renamed the cluster", grown("1+a"), heartbeat(2, "b")],
+    [
+      "a rollback that has renamed a cluster of 0.18.0 and added the leader",
+      grown("a"),
+      heartbeat(4, "b"),
+    ],
+    [
+      "a renaming that was never committed",
+      startNode({ entries: [announced("1+a"), change([1, 2, 3]), announced("b", 3, 2)] }),
+      heartbeat(2, "1+a"),
+    ],
+    ["a rollback of the leader, which names no origin", grown("1+a"), heartbeat(4)],
+    [
+      "its own rollback, which has dropped its origin",
+      startNode({ terms: [1] }),
+      heartbeat(4, "1+a"),
+    ],
+  ])("follows its leader after %s", (_what, raft, message) => {
+    expect(follows(raft, message)).toBe(true);
+  });
+
+  it.each<[string, Raft, Message]>([
+    [
+      "in memory, a founding in the same term",
+      named("1+a", { isVolatile: true }),
+      heartbeat(2, "1+b"),
+    ],
+    ["on disk, a founding in any term", named("1+a"), heartbeat(4, "2+b")],
+    ["a founding beside its cluster of 0.18.0", grown("a"), heartbeat(2, "1+b")],
+    ["a cluster of 0.18.0 whose leader it does not know", named("1+a"), heartbeat(4, "b")],
+    ["any rival, as a lone founder", named("a", { voters: [1], votedFor: 1 }), heartbeat(2)],
+  ])("ignores %s", (_what, raft, message) => {
+    expect(follows(raft, message)).toBe(false);
+    expect(raft.votedFor).not.toBe(DAMAGED);
+  });
+
+  it("follows a leader that is making it the only voter, although it has voted for itself", () => {
+    const raft = startNode({ entries: [announced("a"), change([1])], votedFor: 1 });
+    expect(follows(raft, heartbeat(2, undefined, {}, 1))).toBe(true);
+  });
+
+  it("forgets an origin together with the entry that announced it", () => {
+    const raft = named("1+a", { isVolatile: true });
+    receive(raft, appendFrom(2, 1, 2, { entries: [noop(1, 2)], commit: 1 }), startMs);
+    expect(raft.origin).toBeNull();
+  });
+
+  it("puts no origin into a snapshot that ends before its announcement", () => {
+    const raft = startNode({ entries: [noop(1, 1), announced("a", 2, 2)] });
+    receive(raft, heartbeatFrom(2, 1, 2, 2), startMs);
+    drain(raft);
+    applied(raft, 2);
+    expect([1, 2].map((index) => describeSnapshot(raft, index)?.origin)).toEqual([undefined, "a"]);
+  });
+
+  it("names a foreign leader once that has outlasted a deposed one, and until it has gone", () => {
+    const raft = grown("1+a");
+    const after = (ms: number, message = heartbeat(4, "1+b")) => {
+      receive(raft, message, startMs + ms);
+      return describeStranger(raft);
+    };
+    expect([after(0), after(200)]).toEqual(["", ""]);
+    expect(after(300)).toContain("node 1 ignores node 4");
+    expect(after(900, heartbeat(2, "1+a"))).toBe("");
+  });
+});
+
+describe("a node that another origin claims as a voter", () => {
+  const claim = (from = 4, origin = "1+b") => heartbeat(from, origin, { toVoter: true });
+
+  it("takes no further part, stores its mark, and only then fails", () => {
+    const raft = makeSettledLeader(startNode({ voters: [1] }));
+    receive(raft, claim(), startMs);
+    receive(raft, heartbeat(2, raft.origin ?? ""), startMs);
+    electionTimeout(raft, startMs + 1000);
+    const hardState = { term: STRAY_TERM, votedFor: DAMAGED };
+    const { messages, writes } = drainUnwritten(raft);
+    expect([raft.role, raft.term, messages, writes]).toMatchObject([
+      "follower",
+      1,
+      [],
+      [{ hardState }],
+    ]);
+    const why = /has founded a second cluster.*empty directory and noConfiguration/;
+    expect(() => persisted(raft, writes[0]?.number ?? 0, startMs)).toThrow(why);
+    expect(() => named("1+a", hardState)).toThrow(why);
+  });
+
+  it.each<[string, Raft, Message]>([
+    ["has founded beside a cluster of 0.18.0", makeSettledLeader(startNode()), claim(4, "b")],
+    [
+      "has founded alone under 0.18.0",
+      makeSettledLeader(named("a", { voters: [1] })),
+      claim(4, "b"),
+    ],
+    [
+      "is the only voter, and was restarted as a joiner",
+      startNode({ voters: [], entries: [announced("1+a"), change([1])] }),
+      claim(),
+    ],
+  ])("is marked if it %s", (_what, raft, message) => {
+    receive(raft, message, startMs);
+    expect(raft.isStray).toBe(true);
+  });
+
+  it.each<[string, Raft, Message]>([
+    ["counts the sender as a voter too", grown("1+a"), claim(2)],
+    ["has joined its cluster", grown("1+a", { voters: [] }), claim()],
+    ["is being refilled", named("1+a", { term: 2, votedFor: 0 }), claim()],
+    ["may only have been away while its cluster was renamed", named("1+a"), claim(4, "b")],
+    [
+      "belongs to a cluster that was renamed while the sender was away",
+      makeSettledLeader(grown("a")),
+      claim(),
+    ],
+  ])("keeps running if it %s", (_what, raft, message) => {
+    receive(raft, message, startMs);
+    expect([raft.isStray, drain(raft).writes]).toEqual([false, []]);
+  });
+});
+
+describe("a node whose own voter leads another origin", () => {
+  it.each<[string, Raft, Message]>([
+    ["on disk", named("1+a"), heartbeat(2, "1+b")],
+    [
+      "in memory, if that counts on its entries",
+      named("1+a", { isVolatile: true }),
+      heartbeat(2, "1+b", { commit: 1 }),
+    ],
+  ])("fails without a mark %s", (_where, raft, message) => {
+    expect(() => receive(raft, message, startMs)).toThrow("belongs to another cluster");
+    expect(raft.votedFor).toBeNull();
+  });
+
+  it("ignores a late heartbeat of a failed founding", () => {
+    expect(follows(named("2+a", { term: 2 }), heartbeat(2, "1+b", {}, 1))).toBe(false);
+  });
+
+  it("keeps running while it has a leader of its own", () => {
+    const raft = named("1+a");
+    receive(raft, heartbeat(3, "1+a"), startMs);
+    expect(follows(raft, heartbeat(2, "1+b", { commit: 1 }))).toBe(false);
+  });
+});
