@@ -209,7 +209,7 @@ it("exports a saved run without measuring, with paths from the folder where it w
 });
 
 it("does not take benny's announcements for the output of a program", async () => {
-  const { status, out } = await run("micro --only generator/yield-lock-unlock --rounds 1");
+  const { status, out } = await run("micro --only generator/yield-gosched --rounds 1");
   expect([status, out]).toEqual([0, expect.not.stringContaining("printed output")]);
 });
 

@@ -53,7 +53,7 @@ interface Participant extends ProgramEntry {
 // biome-ignore format: one program on each line
 export const PROGRAM_LIST: readonly Participant[] = [
   { ...ours("ours-async", "await"), rows: ALL, brief: ALL, role: "main" },
-  { ...ours("ours-async-try", "try first"), rows: BASIC, brief: ["buffered"], role: "variant", triesFirst: true },
+  { ...ours("ours-async-try", "try first"), rows: ["buffered"], brief: ["buffered"], role: "variant", triesFirst: true },
   { ...ours("ours-generator", "generators"), rows: ALL, brief: ALL, role: "main" },
   { ...go(1, "one core"), rows: ALL, brief: ALL, role: "main" },
   { ...go(2, "two cores"), rows: ALL, brief: [], role: "variant" },
@@ -61,9 +61,9 @@ export const PROGRAM_LIST: readonly Participant[] = [
   // By default, every ts-chan operation may take an iteration of the event loop; its unsafe mode avoids that.
   { ...library("ts-chan-unsafe", "ts-chan", "unsafe"), rows: ALL, brief: ALL, role: "main" },
   { ...library("ts-chan"), rows: ALL, brief: [], role: "variant" },
-  { ...library("ts-chan-try", "ts-chan", "unsafe, try first"), rows: BASIC, brief: ["buffered"], role: "variant", triesFirst: true },
+  { ...library("ts-chan-try", "ts-chan", "unsafe, try first"), rows: ["buffered"], brief: ["buffered"], role: "variant", triesFirst: true },
   { ...library("js-csp"), rows: BASIC, brief: ["ping-pong"] },
-  { ...library("js-csp-try", "js-csp", "offer and poll first"), rows: BASIC, brief: ["buffered"], role: "variant", triesFirst: true },
+  { ...library("js-csp-try", "js-csp", "offer and poll first"), rows: ["buffered"], brief: ["buffered"], role: "variant", triesFirst: true },
   { ...library("thi-ng-csp", "@thi.ng/csp"), rows: BASIC, brief: NO_SPAWN },
   { ...library("thi-ng-csp-try", "@thi.ng/csp", "try first"), rows: ["buffered"], brief: ["buffered"], role: "variant", triesFirst: true },
   { ...library("medium"), rows: BASIC, brief: NO_SPAWN },

@@ -1,11 +1,10 @@
 /**
- * Operations awaited by async goroutines: some complete at once, one has to park.
+ * Operations awaited by async goroutines that complete at once.
  *
  * Invariant: each run makes its own channels, since benny tries all cases at once before it measures them.
  */
 
-import { chan, Gosched, go, Mutex, recv, select } from "goroutine-kit";
-import { map } from "goroutine-kit/pipeline";
+import { chan, Gosched, go, recv, select } from "goroutine-kit";
 import type { Case } from "./case.ts";
 
 function inGoroutine(body: (count: number) => Promise<number>): Case {
@@ -36,25 +35,6 @@ export const asyncCases: Record<string, Case> = {
     }
     return done;
   }),
-  "a call of map with limit 8, all awaited": async (count) => {
-    const calls = Array.from({ length: count }, (_, i) => i);
-    const results = await map(calls, async (i) => i, { limit: 8 });
-    return results.filter((result, i) => result === i).length;
-  },
-  "await recv that parks, woken by trySend": inGoroutine(async (count) => {
-    const numbers = chan<number>();
-    const echo = chan<number>();
-    go(async () => {
-      for await (const n of numbers) if (!echo.trySend(n)) await echo.send(n);
-    });
-    let done = 0;
-    for (let i = 0; i < count; i++) {
-      if (!numbers.trySend(i)) await numbers.send(i);
-      if ((await echo.recv()) === i) done++;
-    }
-    numbers.close();
-    return done;
-  }),
   "trySend + await select over 2, one ready": inGoroutine(async (count) => {
     const buffered = chan<number>(16);
     const empty = chan<number>();
@@ -77,14 +57,6 @@ export const asyncCases: Record<string, Case> = {
       if (event.value === i) done++;
     }
     return done;
-  }),
-  "await lock + unlock": inGoroutine(async (count) => {
-    const mutex = new Mutex();
-    for (let i = 0; i < count; i++) {
-      await mutex.lock();
-      mutex.unlock();
-    }
-    return count;
   }),
   "await Gosched": inGoroutine(async (count) => {
     for (let i = 0; i < count; i++) await Gosched();

@@ -3,14 +3,12 @@
 import { slug } from "../../../src/tools/benchmark/report/words.ts";
 import { asyncCases } from "./async-cases.ts";
 import type { Case } from "./case.ts";
-import { floorCases } from "./floor-cases.ts";
 import { generatorCases } from "./generator-cases.ts";
 import { synchronousCases } from "./synchronous-cases.ts";
 
 const GROUPS = {
   synchronous: synchronousCases,
   async: asyncCases,
-  floor: floorCases,
   generator: generatorCases,
 };
 

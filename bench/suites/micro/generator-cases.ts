@@ -1,11 +1,11 @@
 /**
- * Operations yielded by generator goroutines: some complete at once, one has to park.
+ * Operations yielded by generator goroutines that complete at once.
  *
  * Invariant: each run makes its own channels, since benny tries all cases at once before it measures them.
  */
 
-import { chan, go, Mutex, type Parked } from "goroutine-kit";
-import { Gosched, lock, recv, select, send } from "goroutine-kit/gen";
+import { chan, go, type Parked } from "goroutine-kit";
+import { Gosched, recv, select, send } from "goroutine-kit/gen";
 import type { Case } from "./case.ts";
 
 function inGoroutine(body: (count: number) => Generator<Parked, number, unknown>): Case {
@@ -36,22 +36,6 @@ export const generatorCases: Record<string, Case> = {
     }
     return done;
   }),
-  "yield* recv that parks, woken by trySend": inGoroutine(function* (count) {
-    const numbers = chan<number>();
-    const echo = chan<number>();
-    go(function* () {
-      for (let n = yield* recv(numbers); n !== undefined; n = yield* recv(numbers)) {
-        if (!echo.trySend(n)) yield* send(echo, n);
-      }
-    });
-    let done = 0;
-    for (let i = 0; i < count; i++) {
-      if (!numbers.trySend(i)) yield* send(numbers, i);
-      if ((yield* recv(echo)) === i) done++;
-    }
-    numbers.close();
-    return done;
-  }),
   "trySend + yield* select over 2, one ready": inGoroutine(function* (count) {
     const buffered = chan<number>(16);
     const empty = chan<number>();
@@ -74,14 +58,6 @@ export const generatorCases: Record<string, Case> = {
       if (event.value === i) done++;
     }
     return done;
-  }),
-  "yield* lock + unlock": inGoroutine(function* (count) {
-    const mutex = new Mutex();
-    for (let i = 0; i < count; i++) {
-      yield* lock(mutex);
-      mutex.unlock();
-    }
-    return count;
   }),
   "yield* Gosched": inGoroutine(function* (count) {
     for (let i = 0; i < count; i++) yield* Gosched();

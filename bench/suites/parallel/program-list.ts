@@ -3,7 +3,7 @@
 import { type ProgramPlan, variantOf } from "../../../src/tools/benchmark/row.ts";
 import type { ProgramEntry, Runtime } from "../../harness/program-suite.ts";
 
-/** The program that the targets refer to. */
+/** The program that the others are compared with. */
 export const REFERENCE = "message-port";
 
 function entry(program: ProgramPlan, runtime: Runtime): ProgramEntry {

@@ -1,14 +1,12 @@
 /**
  * The measured process of the Raft suite. It runs one cluster under load, as the process of `goroutine-kit compare`
  * does. It adds the deployments (where the nodes run: worker threads, TCP or the store's servers) and the
- * measurements of memory and stability that only a clone has.
+ * measurement of memory that only a clone has.
  */
 
 import type { Deployment } from "../../../src/tools/benchmark/raft/cluster.ts";
 import { measureAndExit, type NewCluster } from "../../../src/tools/benchmark/raft/process.ts";
-import { heapBytes } from "../../harness/measure.ts";
 import { measureMemory } from "./memory.ts";
-import { keepsLeader } from "./stable.ts";
 
 /** Returns a constructor for clusters on this deployment, and loads no code of the other deployments. */
 async function clusterOn(deployment: Deployment): Promise<NewCluster> {
@@ -28,8 +26,4 @@ async function clusterOn(deployment: Deployment): Promise<NewCluster> {
   return (settings) => new RemoteCluster(settings, start);
 }
 
-await measureAndExit(clusterOn, {
-  memory: (newCluster) => measureMemory(newCluster, () => process.memoryUsage.rss()),
-  heap: (newCluster) => measureMemory(newCluster, heapBytes),
-  stable: async (newCluster) => ({ stable: await keepsLeader(newCluster()) }),
-});
+await measureAndExit(clusterOn, { heap: measureMemory });

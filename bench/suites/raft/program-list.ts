@@ -43,15 +43,14 @@ function ours(style: Style, deployment: Deployment): ProgramEntry {
   const args = ["--idiom", style, "--substrate", deployment];
   return {
     ...fullRaftProgram(style, deployment),
-    cannot({ measure, where, nodes, delayMs, commandBytes, allocation }) {
+    cannot({ where, nodes, delayMs, commandBytes, allocation }) {
       if (allocation === "json" || deployment === "tcp")
         return allocation === "json" && deployment === "tcp" ? null : OTHER_PLACE;
       if (commandBytes !== COMMAND_BYTES && deployment !== "event-loop") return OTHER_PLACE;
       if ((where === "processes") !== (deployment === "processes")) return OTHER_PLACE;
       if (delayMs > 0 && deployment !== "event-loop") return NO_DELAY;
       // A worker thread takes megabytes of memory, and is of use only if it has a core to run on.
-      const manyNodes = measure === "memory" || measure === "stable" || nodes > 7;
-      return manyNodes && deployment === "worker-threads"
+      return nodes > 7 && deployment === "worker-threads"
         ? "needs a worker thread for each node"
         : null;
     },

@@ -1,6 +1,5 @@
 /** The records of the Raft suite's named rows: fixed settings of a cluster, and where each row is published. */
 
-import type { Batching, StorageKind } from "../../../src/tools/benchmark/raft/cluster.ts";
 import { FAILOVER_NOTE } from "../../../src/tools/benchmark/raft/programs.ts";
 import {
   type ClusterConfig,
@@ -121,26 +120,17 @@ function store(clients: number): NamedRow {
 }
 
 /** Rows that vary one number, first the clients, then the nodes. Some are published, by their number of nodes. */
-function series(
-  storage: StorageKind,
-  batching: Batching,
-  byNodes: Readonly<Record<number, Publication>> = {},
-): readonly NamedRow[] {
-  const where = `${storage === "disk" ? ", on disk" : ""}${batching === "off" ? ", without batching" : ""}`;
-  const mark = `${storage === "disk" ? "-disk" : ""}${batching === "off" ? "-unbatched" : ""}`;
-  const axes =
-    mark === ""
-      ? { clients: [16, 256], nodes: [3, 5, 7, 15, 51] }
-      : { clients: [1, 16, 256], nodes: [3, 5, 7] };
-  return Object.entries(axes).flatMap(([axis, counts]) =>
-    counts.map((at) => {
-      const config = { ...USUAL, storage, batching, [axis]: at };
-      const title = `commits, ${config.nodes} nodes, ${clientsText(config.clients)}${where}`;
-      const scale = { series: `Commits by ${axis}${where}`, axis, at };
-      const published = axis === "nodes" && byNodes[at];
-      const row = throughput({ name: `throughput-${at}-${axis}${mark}`, title, scale }, config);
-      return { ...row, ...(published && { published }) };
-    }),
+function series(byNodes: Readonly<Record<number, Publication>>): readonly NamedRow[] {
+  return Object.entries({ clients: [16, 256], nodes: [3, 5, 7, 15, 51] }).flatMap(
+    ([axis, counts]) =>
+      counts.map((at) => {
+        const config = { ...USUAL, [axis]: at };
+        const title = `commits, ${config.nodes} nodes, ${clientsText(config.clients)}`;
+        const scale = { series: `Commits by ${axis}`, axis, at };
+        const published = axis === "nodes" && byNodes[at];
+        const row = throughput({ name: `throughput-${at}-${axis}`, title, scale }, config);
+        return { ...row, ...(published && { published }) };
+      }),
   );
 }
 
@@ -255,31 +245,12 @@ export const ROWS: readonly NamedRow[] = [
     published: condition({ at: 3, label: "No batching" }),
   },
   ...[1, 16, 256].map(store),
-  {
-    name: "memory-a-node",
-    title: "memory of an idle node",
-    operation: "resident bytes per node of an idle cluster of three",
-    unit: "B",
-    better: "lower",
-    config: { ...USUAL, measure: "memory", clients: 1 },
-  },
-  {
-    name: "largest-cluster",
-    title: "largest cluster that keeps its leader",
-    operation: "number of nodes of the largest cluster that elects a leader, keeps it and commits",
-    unit: "",
-    better: "higher",
-    config: { ...USUAL, measure: "stable", clients: 1 },
-  },
-  ...series("memory", "on", {
+  ...series({
     3: { rounds: 4 },
     7: condition({ at: 5, label: "7 nodes" }),
     15: condition({ at: 6, label: "15 nodes" }),
     51: condition({ at: 7, label: "51 nodes" }),
   }),
-  ...series("memory", "off"),
-  ...series("disk", "on"),
-  ...series("disk", "off"),
 ];
 
 export const RECORDS: Records = byName(ROWS);

@@ -10,16 +10,7 @@ import {
   type RowPlan,
   type Unit,
 } from "../row.ts";
-import {
-  BYTES,
-  DROPS,
-  IN_FLIGHT,
-  LEADER_CHANGES,
-  MESSAGES,
-  ONE_OPERATION,
-  oneSample,
-  workOf,
-} from "../work.ts";
+import { BYTES, DROPS, IN_FLIGHT, LEADER_CHANGES, MESSAGES, oneSample, workOf } from "../work.ts";
 import { type CommitsLine, LATENCY_SHARES } from "./load.ts";
 import type { FailoverLine, MemoryLine } from "./process.ts";
 import { type ClusterConfig, configIn } from "./rows.ts";
@@ -34,11 +25,7 @@ export const QUEUED = "queued delivery";
 export function outcomeOf(row: RowPlan, program: ProgramPlan, lines: readonly object[]): Measured {
   const config = configIn(row);
   if (config.measure === "failover") return ofFailover(lines[0] as FailoverLine, config);
-  if (config.measure !== "commits") {
-    const { bytesANode, stable } = lines[0] as Partial<MemoryLine & { stable: boolean }>;
-    const work = config.measure === "heap" ? ONE_OPERATION : [workOf("nodes", config.nodes)];
-    return { kind: "measured", samples: [bytesANode ?? Number(stable)], work };
-  }
+  if (config.measure === "heap") return oneSample((lines[0] as MemoryLine).bytesANode);
   const line = (lines as CommitsLine[]).find(
     ({ clients }) => clients === config.clients,
   ) as CommitsLine;

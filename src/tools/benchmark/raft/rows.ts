@@ -7,7 +7,7 @@ import type { ClusterSettings } from "./cluster.ts";
 /** The measurement of a row, for all its programs. */
 export interface ClusterConfig
   extends Pick<ClusterSettings, "storage" | "nodes" | "clients" | "batching" | "delayMs" | "loss"> {
-  readonly measure: "commits" | "failover" | "memory" | "heap" | "stable";
+  readonly measure: "commits" | "failover" | "heap";
   readonly commandBytes: number;
   readonly allocation: Allocation;
   /** The settings of the garbage collectors. */
@@ -97,8 +97,12 @@ export function rowOf(
     .filter(({ one, other }) => names.includes(one) && names.includes(other))
     // The timing of a disk or a network decides the size of a batch, and so the number of messages.
     .map((pair): Pair => (waits(config) ? { ...pair, isSameJob: true } : pair));
-  const shared = config.storage === "disk" || config.measure === "stable";
-  return { ...spec, ...(shared && { needsWholeMachine: true }), programs, pairs: asked };
+  return {
+    ...spec,
+    ...(config.storage === "disk" && { needsWholeMachine: true }),
+    programs,
+    pairs: asked,
+  };
 }
 
 /** Returns the cluster of a row that `rowOf` has made. */

@@ -44,8 +44,6 @@ export interface Presentation {
     rows: readonly RowResult[],
     machine: Machine,
   ) => { readonly finding: string; readonly method: string } | undefined;
-  /** Returns the project's own performance targets as text, which a full run prints. */
-  readonly targets?: (rows: readonly RowResult[]) => string;
 }
 
 /** A warning that a figure cannot be taken at face value. */
