@@ -10,7 +10,7 @@
 
 import { execFile } from "node:child_process";
 import { cpSync, readFileSync } from "node:fs";
-import { mkdir, mkdtemp, rename, rm, writeFile } from "node:fs/promises";
+import { mkdir, mkdtempDisposable, rename, rm, writeFile } from "node:fs/promises";
 import { registerHooks } from "node:module";
 import { dirname, join, posix } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
@@ -78,22 +78,19 @@ export async function compileTree(tree: Tree, built: string, signal?: AbortSigna
 async function update(part: Part, folder: string, signal: AbortSignal | undefined): Promise<void> {
   const inputs = hashInputs(ROOT, part.inputs);
   if (isCurrent(folder, inputs, part)) return;
-  const fresh = await mkdtemp(join(folder, "fresh-"));
+  await using temporary = await mkdtempDisposable(join(folder, "fresh-"));
+  const fresh = temporary.path;
   const outputsIn = (root: string): string[] => part.outputs.flatMap((path) => filesIn(path, root));
-  try {
-    await part.build(fresh, signal);
-    const files = new Set(outputsIn(fresh));
-    // Each file is replaced in one step, since a process of another run may be loading it.
-    for (const path of files) {
-      await mkdir(dirname(join(folder, path)), { recursive: true });
-      await rename(join(fresh, path), join(folder, path));
-    }
-    for (const path of outputsIn(folder))
-      if (!files.has(path)) await rm(join(folder, path), { force: true });
-    writeStamp(folder, inputs, part);
-  } finally {
-    await rm(fresh, { recursive: true, force: true, maxRetries: 5 });
+  await part.build(fresh, signal);
+  const files = new Set(outputsIn(fresh));
+  // Each file is replaced in one step, since a process of another run may be loading it.
+  for (const path of files) {
+    await mkdir(dirname(join(folder, path)), { recursive: true });
+    await rename(join(fresh, path), join(folder, path));
   }
+  for (const path of outputsIn(folder))
+    if (!files.has(path)) await rm(join(folder, path), { force: true });
+  writeStamp(folder, inputs, part);
 }
 
 async function compilePrograms(into: string, signal: AbortSignal | undefined): Promise<void> {

@@ -99,10 +99,8 @@ export function measureBy(suite: Programs, runLength: RunLength): MeasureRound {
       (each) => (suite.takesPart?.(program.name, each) ?? true) && !refusalOf(program, each),
     );
     const key = `${program.name} ${program.tree?.folder}`;
-    const process =
-      processes.get(key) ?? runAlone<Line>(startFor(program, asked, 0), TIMEOUT_MS.quick, signal);
-    processes.set(key, process);
-    return judgeEnded(await process, name, program);
+    const start = () => runAlone<Line>(startFor(program, asked, 0), TIMEOUT_MS.quick, signal);
+    return judgeEnded(await processes.getOrInsertComputed(key, start), name, program);
   });
 }
 

@@ -3,7 +3,7 @@
  * processor time, so the speed of the disk does not count. The rows `delay` measure the longest delay of the event loop.
  */
 
-import { mkdtemp, rm } from "node:fs/promises";
+import { mkdtempDisposable } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
@@ -72,12 +72,8 @@ function inFolder(measure: (folder: string) => Promise<number>): Row {
     unit: "ms",
     repeats: false,
     async measure() {
-      const folder = await mkdtemp(join(tmpdir(), "goroutine-kit-store-"));
-      try {
-        return await measure(folder);
-      } finally {
-        await rm(folder, { recursive: true });
-      }
+      await using folder = await mkdtempDisposable(join(tmpdir(), "goroutine-kit-store-"));
+      return await measure(folder.path);
     },
   };
 }

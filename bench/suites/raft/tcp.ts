@@ -6,13 +6,11 @@
 import { fork } from "node:child_process";
 import { once } from "node:events";
 import { createServer } from "node:net";
-import { fileURLToPath } from "node:url";
 import { type Address, TcpTransport } from "goroutine-kit/raft/transport";
 import type { ClusterSettings } from "../../../src/tools/benchmark/raft/cluster.ts";
 import { type Answer, type Exchange, newRemoteNode, type Request } from "./remote-node.ts";
 
 const HOST = "127.0.0.1";
-const PROGRAM = fileURLToPath(import.meta.url);
 
 /** Returns unused ports. */
 export async function freePorts(count: number): Promise<readonly number[]> {
@@ -26,7 +24,7 @@ export async function freePorts(count: number): Promise<readonly number[]> {
 export async function startProcesses(settings: ClusterSettings): Promise<readonly Exchange[]> {
   const ports = await freePorts(settings.nodes);
   const start = async (id: number): Promise<Exchange> => {
-    const child = fork(PROGRAM, [JSON.stringify([settings, id, ports])], {
+    const child = fork(import.meta.filename, [JSON.stringify([settings, id, ports])], {
       serialization: "advanced",
       // Standard output is for results, so whatever a node prints goes to standard error.
       stdio: ["ignore", 2, 2, "ipc"],
@@ -63,4 +61,4 @@ async function serve([settings, id, ports]: [ClusterSettings, number, number[]])
   process.send?.("ready");
 }
 
-if (process.argv[1] === PROGRAM) await serve(JSON.parse(process.argv[2] as string));
+if (import.meta.main) await serve(JSON.parse(process.argv[2] as string));

@@ -91,8 +91,7 @@ export async function ownRafts(
         return start;
       const queuedAfter = queued.get(program.name);
       if (queuedAfter) return { ...start, command: [...start.command, "--queued"], queuedAfter };
-      const fallBack = (reason: string) =>
-        queued.set(program.name, queued.get(program.name) ?? reason);
+      const fallBack = (reason: string) => queued.getOrInsert(program.name, reason);
       return { ...start, fallBack };
     },
     title: `your ${first.title} beside ${isPlain ? `${SMALL_RAFT}/${PROGRAMS[example.name]?.file} (${styleName} style)` : listed(others.map(({ title }) => title))}`,

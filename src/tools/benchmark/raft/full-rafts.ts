@@ -41,7 +41,7 @@ export function fullRafts(childOf: (program: ProgramPlan) => Command = ownChild)
   };
 }
 
-/** In a clone, the command may run from its sources, which need tsx. */
+/** In a clone, the command may run from its sources. tsx then compiles the Rafts as the package's build does. */
 function ownChild(): Command {
   const isSource = import.meta.url.endsWith(".ts");
   const child = fileURLToPath(new URL(`child.${isSource ? "ts" : "js"}`, import.meta.url));

@@ -53,9 +53,7 @@ function talliesOf(findings: Findings, rows: readonly RowResult[]): readonly Tal
       if (!findings.hasLine(comparison)) continue;
       const names = programsOf(row, comparison).map((each) => nameIn(findings, row, each));
       const [[one = "", other = ""], key] = [names, JSON.stringify(names)];
-      const tally = pairs.get(key) ?? { one, other, comparisons: [] };
-      tally.comparisons.push(comparison);
-      pairs.set(key, tally);
+      pairs.getOrInsert(key, { one, other, comparisons: [] }).comparisons.push(comparison);
     }
   return [...pairs.values()];
 }
