@@ -14,6 +14,7 @@ import { parseArgs } from "node:util";
 import type { Output } from "../src/tools/benchmark/display.ts";
 import type { Suite } from "../src/tools/benchmark/suite.ts";
 import { runAndExitIfMain, UsageError } from "../src/tools/cli/command-line.ts";
+import { STDOUT } from "../src/tools/cli/compare/export-files.ts";
 import {
   replay,
   runBenchmarkCommand,
@@ -23,7 +24,7 @@ import {
 import { optionsOf } from "../src/tools/cli/compare/settings.ts";
 import { npmCommand } from "../src/tools/cli/run-options.ts";
 import { HELP, helpOf, listOfSuites } from "./cli/help.ts";
-import { functionsAmong, isFileError } from "./cli/input-files.ts";
+import { fromCaller, functionsAmong, isFileError } from "./cli/input-files.ts";
 import { OPTIONS, REPORT, savedReport, sessionOf } from "./cli/options.ts";
 import { besidePublished } from "./report/beside-published.ts";
 import { RAFT_FILE } from "./suites/small-raft/own-file.ts";
@@ -58,7 +59,12 @@ export async function bench(args: readonly string[], output: Output): Promise<nu
   const named = functions ?? suiteNamed(suiteIn(words));
   const options = { ...ALL_OPTIONS, ...optionsOf(named?.parameters ?? []) };
   const command = { ...base, help: named ? helpOf(named) : HELP, options };
-  return runBenchmarkCommand(command, args, output, async (values, positionals) => {
+  return runBenchmarkCommand(command, args, output, async (typed, positionals) => {
+    const values = { ...typed };
+    for (const option of ["csv", "markdown", "latex", "out"] as const) {
+      const path = typed[option];
+      if (path && (path !== STDOUT || option === "out")) values[option] = fromCaller(path);
+    }
     if (values.list) {
       output.out(await listOfSuites());
       return 0;

@@ -4,7 +4,6 @@
  * takes turns with its earlier version, the baseline, within the same rounds.
  */
 
-import { statSync } from "node:fs";
 import { join } from "node:path";
 import { listed } from "../../src/tools/benchmark/report/words.ts";
 import { git } from "../../src/tools/benchmark/results.ts";
@@ -27,6 +26,7 @@ import {
   missingDependencies,
   SMALL_RAFT,
 } from "../harness/tree.ts";
+import { inputFile } from "./input-files.ts";
 
 /**
  * A comparison with a baseline is judged by a stricter rule, so it needs more rounds than usual. The failover row
@@ -46,7 +46,7 @@ export function commitOf(against: string): string | undefined {
   if (/\.json$/i.test(against)) return undefined;
   const commit = hashOf(against);
   if (commit !== undefined) return commit;
-  if (statSync(against, { throwIfNoEntry: false })?.isFile()) return undefined;
+  if (inputFile(against)) return undefined;
   const hint =
     git("rev-parse", "HEAD") === undefined ? " (git is not installed, or this is not a clone)" : "";
   throw new UsageError(

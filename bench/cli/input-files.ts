@@ -1,7 +1,7 @@
 /** The files that a command line names, and whether a script among them is a Raft or a file of functions. */
 
 import { readFileSync, statSync } from "node:fs";
-import { basename, resolve } from "node:path";
+import { basename, isAbsolute, join, resolve } from "node:path";
 import type { Suite } from "../../src/tools/benchmark/suite.ts";
 import { UsageError } from "../../src/tools/cli/command-line.ts";
 import { exportsOf } from "../harness/bundle.ts";
@@ -17,11 +17,16 @@ export function isFileError(error: Error): boolean {
   return error instanceof FileError;
 }
 
-/** Finds a file from the folder where the command was typed, or else from the clone's root, where npm runs it. */
+/** npm runs the command in the clone's root, but a relative path starts in the folder where it was typed. */
+export function fromCaller(typed: string): string {
+  const caller = process.env["INIT_CWD"] ?? ".";
+  return isAbsolute(typed) || resolve(caller) === resolve() ? typed : join(caller, typed);
+}
+
+/** Returns the absolute path of a file, if it exists. */
 export function inputFile(typed: string): string | undefined {
-  return [resolve(process.env["INIT_CWD"] ?? "", typed), resolve(typed)].find((path) =>
-    statSync(path, { throwIfNoEntry: false })?.isFile(),
-  );
+  const path = resolve(fromCaller(typed));
+  return statSync(path, { throwIfNoEntry: false })?.isFile() ? path : undefined;
 }
 
 /**

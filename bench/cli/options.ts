@@ -1,6 +1,5 @@
 /** Turns the options of `npm run bench` into a session: which programs, in which settings, against which baseline. */
 
-import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import { settingsOf } from "../../src/tools/benchmark/parameters.ts";
 import { raftSweep } from "../../src/tools/benchmark/raft/sweep.ts";
@@ -20,7 +19,7 @@ import { type OwnFile, ownRafts } from "../suites/small-raft/own-file.ts";
 import { installedLanguages, smallRafts } from "../suites/small-raft/suite.ts";
 import { SUITES, suiteNamed } from "../suites.ts";
 import { commitOf, withCommit } from "./baseline.ts";
-import { inputFile, SCRIPT } from "./input-files.ts";
+import { fromCaller, inputFile, SCRIPT } from "./input-files.ts";
 import { withProfiles } from "./profile.ts";
 import {
   presentationOf,
@@ -59,9 +58,7 @@ export async function sessionOf(target: Target | undefined, values: Options): Pr
   const { against } = values;
   const commit = against === undefined ? undefined : commitOf(against);
   const saved =
-    against !== undefined && commit === undefined
-      ? readSavedRun(existsSync(against) ? against : (inputFile(against) ?? against))
-      : undefined;
+    against !== undefined && commit === undefined ? readSavedRun(fromCaller(against)) : undefined;
   const {
     suite,
     only = values.only,
@@ -131,7 +128,7 @@ export function savedReport(typed: string, values: Options): readonly Findings[]
     throw new UsageError(
       `--${other} does not apply to a saved run, which is only exported; to measure it again, use --against ${typed}`,
     );
-  const { file, ...results } = readSavedRun(inputFile(typed) ?? typed);
+  const { file, ...results } = readSavedRun(resolve(fromCaller(typed)));
   if ([values.csv, values.markdown, values.latex].some((path) => path && resolve(path) === file))
     throw new UsageError(`the export would overwrite ${typed}`);
   return results.suites.map((suite) => new Findings(results, suite, presentationOf(suite)));
