@@ -55,7 +55,7 @@ export async function functionsAmong(
       );
     return functionSuite(path, name, options).catch((cause: unknown) => {
       if (cause instanceof UsageError) throw cause;
-      throw new FileError(`${name} cannot be loaded: ${String(cause)}`, { cause });
+      throw new FileError((cause as Error).message, { cause });
     });
   }
   return undefined;

@@ -1,16 +1,22 @@
-/** Bundles a reader's TypeScript file with its own modules, so that the measured process needs no loader. */
+/** Bundles a reader's Raft with its own modules, so that the measured process needs no loader. */
 
 import { writeFileSync } from "node:fs";
-import { basename, dirname, extname, join } from "node:path";
+import { basename, dirname, extname } from "node:path";
 import { pathToFileURL } from "node:url";
-import { type BuildFailure, type BuildOptions, build, type Message, type Plugin } from "esbuild";
+import {
+  type BuildFailure,
+  type BuildOptions,
+  type BuildResult,
+  build,
+  type Message,
+  type Plugin,
+} from "esbuild";
+import { parseSync } from "oxc-parser";
 import { slug } from "../../src/tools/benchmark/report/words.ts";
 import { extensionOf } from "../../src/tools/checker/extension.ts";
-import { ROOT } from "../../src/tools/root.ts";
-import { entryPoints } from "./compile.ts";
 
 const SHOWN_ERRORS = 5;
-const LIBRARY = /^goroutine-kit(\/|$)/;
+export const LIBRARY: RegExp = /^goroutine-kit(\/|$)/;
 
 /** `outfile` must lie within a build, whose manifest resolves "goroutine-kit". Rejects with the compiler's errors. */
 export async function bundleRaft(file: string, outfile: string): Promise<void> {
@@ -25,63 +31,29 @@ export async function bundleRaft(file: string, outfile: string): Promise<void> {
       }),
   };
   const meta = { url: pathToFileURL(file).href, filename: file, dirname: dirname(file) };
-  await bundle(file, meta, { outfile, plugins: [withoutMain] });
-}
-
-/**
- * Like `bundleRaft`, for a file of functions. Its `import.meta.url` is that of the bundle, which the workers of a parallel
- * function import. `source` is the version of `file` to bundle, and `root` is the checkout that has it.
- */
-export async function bundleFunctions(
-  file: string,
-  outfile: string,
-  { source, root }: { readonly source: string; readonly root: string } = {
-    source: file,
-    root: ROOT,
-  },
-): Promise<void> {
-  const entries = new Map(entryPoints().map(({ path, name }) => [join(root, path), name]));
-  // Other packages stay where they are installed, since some load files of their own. The library must come from the
-  // measured build, even if it is imported by the path of its source.
-  const withoutPackages: Plugin = {
-    name: "without packages",
-    setup: (bundler) =>
-      bundler.onResolve({ filter: /./ }, async ({ path, kind, resolveDir, pluginData }) => {
-        if (pluginData || kind === "entry-point") return undefined;
-        if (LIBRARY.test(path)) return { path, external: true };
-        const found = await bundler.resolve(path, { kind, resolveDir, pluginData: true });
-        const entry = entries.get(found.path.replace(/\.js$/, ".ts"));
-        if (entry !== undefined) return { path: entry, external: true };
-        if (!/[\\/]node_modules[\\/]/.test(found.path)) return undefined;
-        const place = kind === "require-call" ? found.path : pathToFileURL(found.path).href;
-        return { path: place, external: true };
-      }),
-  };
-  await bundle(
-    source,
-    { filename: file, dirname: dirname(file) },
-    {
-      outfile,
-      plugins: [withoutPackages],
-      target: "esnext",
-      conditions: [],
-      nodePaths: [join(ROOT, "node_modules")],
-    },
+  const define = Object.fromEntries(
+    Object.entries(meta).map(([name, value]) => [`import.meta.${name}`, JSON.stringify(value)]),
   );
+  // Bundled CommonJS packages require Node's own modules.
+  const js = `const require = globalThis.process.getBuiltinModule("node:module").createRequire(${JSON.stringify(file)});`;
+  await bundle(file, { outfile, define, banner: { js }, plugins: [withoutMain] });
 }
 
 /** Returns the names that a file exports, without running it. Rejects with the compiler's errors. */
-export function exportsOf(file: string): Promise<readonly string[]> {
-  return bundle(file, {}, { write: false, packages: "external" });
+export async function exportsOf(file: string): Promise<readonly string[]> {
+  // The metafile would also list a type that the file passes on.
+  const { outputFiles } = await bundle(file, { write: false, packages: "external" });
+  const { staticExports } = parseSync("bundle.mjs", outputFiles?.[0]?.text ?? "").module;
+  return staticExports.flatMap(({ entries }) =>
+    entries.flatMap((each) => each.exportName.name ?? []),
+  );
 }
 
-/** Returns the names of the exports. `meta` replaces properties of `import.meta`. */
-async function bundle(
+export function bundle(
   file: string,
-  meta: Readonly<Record<string, string>>,
   options: BuildOptions,
-): Promise<readonly string[]> {
-  const { metafile } = await build({
+): Promise<BuildResult<{ metafile: true }>> {
+  return build({
     target: "es2022",
     ...options,
     entryPoints: [file],
@@ -92,20 +64,12 @@ async function bundle(
     format: "esm",
     // Every program is compiled alike, whichever tsconfig.json lies beside it.
     tsconfigRaw: {},
-    define: Object.fromEntries(
-      Object.entries(meta).map(([name, value]) => [`import.meta.${name}`, JSON.stringify(value)]),
-    ),
-    // Bundled CommonJS packages require Node's own modules.
-    banner: {
-      js: `const require = globalThis.process.getBuiltinModule("node:module").createRequire(${JSON.stringify(file)});`,
-    },
     logLevel: "silent",
   }).catch((error: Partial<BuildFailure>) => {
     if (error.errors === undefined) throw error;
     const lines = error.errors.slice(0, SHOWN_ERRORS).flatMap(describe);
     throw new Error(["does not compile:", ...lines].join("\n  "), { cause: error });
   });
-  return Object.values(metafile.outputs).flatMap(({ exports }) => exports);
 }
 
 function describe({ text, location }: Message): string[] {

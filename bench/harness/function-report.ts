@@ -72,7 +72,7 @@ function parameterOf(key: string, values: readonly Value[]): Parameter {
   });
 }
 
-export function sizesIn(outcome: Outcome | undefined): readonly number[] {
+function sizesIn(outcome: Outcome | undefined): readonly number[] {
   const work = outcome?.kind === "measured" ? outcome.work : [];
   return work.find(({ what }) => what === OPERATIONS)?.samples ?? [];
 }

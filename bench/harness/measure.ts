@@ -35,16 +35,12 @@ export const LATENCY_SHARES = [0.05, 0.25, 0.5, 0.75, 0.95, 0.99, 1] as const;
 export interface Measurement {
   readonly size: number;
   readonly answer: number;
-  /** The right answer, if it depends on the version of the suite. */
-  readonly expected?: number;
   /** In the workload's unit: nanoseconds per operation, bytes or milliseconds. */
   readonly value: number;
   /** The value of each batch; for latencies, the quantiles at LATENCY_SHARES. */
   readonly batches: readonly number[];
   /** The value by processor time, over all batches and the time between them; missing if there was a single run. */
   readonly processorValue?: number;
-  /** Set if the program has started a process, whose processor time is missing from that value. */
-  readonly hasChildren?: boolean;
 }
 
 export type ClockNs = () => number;
@@ -97,7 +93,12 @@ const WAKE_BATCHES = 6;
 interface Run {
   readonly answer: number;
   readonly elapsedNs: number;
+  /** For a run after an untimed set-up: the duration of that, and the processor time of the run alone. */
+  readonly setUpNs?: number;
+  readonly processorNs?: number;
 }
+
+export type RunOnce = (size: number) => Promise<Run>;
 
 async function timed(program: Program, size: number, clock: ClockNs): Promise<Run> {
   const start = clock();
@@ -148,21 +149,20 @@ export function measureTime(
   workload: Measured,
   size: number,
   runLength: RunLength,
-  measure: typeof measureSpeed = measureSpeed,
 ): Promise<Measurement> {
   if (runLength === "quick") return measureOnce(program, workload, size, HERE.clock);
-  return measure(program, workload, size, { ...phasesFor(runLength), ...workload.phases }, HERE);
+  const phases = { ...phasesFor(runLength), ...workload.phases };
+  return measureSpeed((size) => timed(program, size, HERE.clock), workload, size, phases, HERE);
 }
 
 /** Finds the size, warms up and measures batches. */
 export async function measureSpeed(
-  program: Program,
+  run: RunOnce,
   workload: Measured,
   firstSize: number,
   phases: PhaseLengths,
-  { clock, processorClock, nextSlice }: Clocks,
+  { processorClock, nextSlice }: Clocks,
 ): Promise<Measurement> {
-  const run = (size: number) => timed(program, size, clock);
   const isFixed = workload.size.kind !== "calibrated";
   const first = isFixed ? firstSize : await calibrate(run, firstSize, phases.runNs);
   await warmUp(async () => {
@@ -173,61 +173,46 @@ export async function measureSpeed(
   const size = isFixed ? firstSize : await calibrate(run, first, phases.runNs);
   const batches: number[] = [];
   let answer: number | undefined;
-  let runs = 0;
+  let [runs, processorNs] = [0, 0];
   const beganNs = processorClock();
   for (let totalNs = 0; batches.length < phases.batches && totalNs < phases.enoughNs;) {
     await nextSlice();
     const batch = await batchOf(run, size, phases.batchNs);
     answer ??= batch.answer;
     refuseChangedAnswer(answer, batch.answer, size);
-    totalNs += batch.elapsedNs;
+    totalNs += batch.spentNs;
+    processorNs += batch.processorNs;
     runs += batch.runs;
     batches.push(batch.elapsedNs / batch.runs / workload.operations(size));
   }
-  const processorValue = (processorClock() - beganNs) / runs / workload.operations(size);
+  const processorValue =
+    (processorNs || processorClock() - beganNs) / runs / workload.operations(size);
   return { size, answer: answer as number, value: geometricMean(batches), batches, processorValue };
 }
 
-/** `measureSpeed` may need over twenty runs before its first slice, and the parent waits for only 30 seconds. */
-const SLOW_RUN_NS = 500e6;
+/** An untimed set-up may take this many times the length of its batch. */
+const SET_UP_FACTOR = 4;
 
-/** Like `measureSpeed`, but a program whose smallest run is slow gets one run to warm up, and one that is measured. */
-export const measureAnySpeed: typeof measureSpeed = async (
-  program,
-  workload,
-  size,
-  phases,
-  clocks,
-) => {
-  const { clock, processorClock, nextSlice } = clocks;
-  const operations = workload.operations(size);
-  const first = await timed(program, size, clock);
-  if (first.elapsedNs >= SLOW_RUN_NS) {
-    await nextSlice();
-    const beganNs = processorClock();
-    const second = await measureOnce(program, workload, size, clock);
-    const processorValue = (processorClock() - beganNs) / operations;
-    refuseChangedAnswer(first.answer, second.answer, size);
-    // Otherwise the first run was slow only because it had to load or start something.
-    if (second.value * operations >= SLOW_RUN_NS) return { ...second, processorValue };
-  }
-  return measureSpeed(program, workload, size, phases, clocks);
-};
-
-type Batch = Run & { readonly runs: number };
-type RunOnce = (size: number) => Promise<Run>;
-
-/** Repeats the program for at least `lengthNs`. */
-async function batchOf(run: RunOnce, size: number, lengthNs: number): Promise<Batch> {
-  const { answer, ...first } = await run(size);
-  let { elapsedNs } = first;
-  let runs = 1;
-  for (; elapsedNs < lengthNs; runs++) {
-    const next = await run(size);
-    refuseChangedAnswer(answer, next.answer, size);
-    elapsedNs += next.elapsedNs;
-  }
-  return { answer, elapsedNs, runs };
+/** Repeats the program until it has spent `lengthNs`. */
+export async function batchOf(run: RunOnce, size: number, lengthNs: number) {
+  const batch = {
+    answer: 0,
+    runs: 0,
+    elapsedNs: 0,
+    spentNs: 0,
+    processorNs: 0,
+    fastestNs: Number.POSITIVE_INFINITY,
+  };
+  do {
+    const { answer, elapsedNs, setUpNs = 0, processorNs = 0 } = await run(size);
+    if (batch.runs++ === 0) batch.answer = answer;
+    refuseChangedAnswer(batch.answer, answer, size);
+    batch.elapsedNs += elapsedNs;
+    batch.spentNs += Math.max(elapsedNs, setUpNs / SET_UP_FACTOR);
+    batch.processorNs += processorNs;
+    batch.fastestNs = Math.min(batch.fastestNs, elapsedNs);
+  } while (batch.spentNs < lengthNs);
+  return batch;
 }
 
 /**
@@ -257,7 +242,7 @@ async function calibrate(run: RunOnce, firstSize: number, runNs: number): Promis
   }
 }
 
-function refuseChangedAnswer(before: number, now: number, size: number): void {
+export function refuseChangedAnswer(before: number, now: number, size: number): void {
   if (now === before) return;
   throw new Error(`the answer for size ${size} changed from ${before} to ${now}`);
 }

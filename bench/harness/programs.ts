@@ -40,7 +40,7 @@ export interface Programs {
 }
 
 /** Longer than any measurement that is not stuck. */
-const TIMEOUT_MS: Readonly<Record<RunLength, number>> = {
+export const TIMEOUT_MS: Readonly<Record<RunLength, number>> = {
   quick: 30_000,
   brief: 30_000,
   full: 180_000,
@@ -144,11 +144,6 @@ export async function measureValues(
   );
 }
 
-const WITH_CHILDREN: Outcome = {
-  kind: "cannot",
-  reason: "it starts child processes, which CPU time would leave out",
-};
-
 /** Checks the answer and the size of a printed line. */
 export function judge(
   line: Line,
@@ -160,7 +155,7 @@ export function judge(
   const { size, answer, value, processorValue = value, batches } = line;
   const fault = sizeFault(workload.size, runLength, size);
   if (fault !== null) return { kind: "failed", reason: fault };
-  const expected = line.expected ?? workload.expected(size);
+  const expected = workload.expected(size);
   if (answer !== expected) {
     const reason = `wrong answer for size ${size}: ${answer} instead of ${expected}`;
     return { kind: "failed", reason };
@@ -172,11 +167,6 @@ export function judge(
     work: workOfSize(workload.size, size),
     ...(workload.isDistribution && { distribution }),
   };
-  // A program that waits leaves its core idle, which is not a sign of a busy machine.
-  if (workload.cpuRow !== undefined) {
-    const cpu = line.hasChildren ? WITH_CHILDREN : { ...measured, samples: [processorValue] };
-    return { ...measured, sharedResults: { [workload.cpuRow]: cpu } };
-  }
   return clockOf(workload, program) === "processor" && program.deployment !== "worker threads"
     ? { ...measured, coreShares: [processorValue / value] }
     : measured;

@@ -12,8 +12,8 @@ export const SIZE_STEP = 80;
 
 /** The size of a workload. */
 export type Size =
-  /** Each program finds the size at which a run is long enough. With the unit `of`, the results record it. */
-  | { readonly kind: "calibrated"; readonly quick: number; readonly of?: string }
+  /** Each program finds the size at which a run is long enough. */
+  | { readonly kind: "calibrated"; readonly quick: number }
   /** The same for all programs, since the cost of an operation depends on it. */
   | {
       readonly kind: "fixed";
@@ -33,8 +33,6 @@ export interface Workload
   readonly size: Size;
   /** Set if it is measured as a distribution of latencies. */
   readonly isDistribution?: true;
-  /** The row that shows the same runs in CPU time, if this one has their wall time because the programs may wait. */
-  readonly cpuRow?: string;
   /** The right answer. */
   expected(size: number): number;
 }
@@ -63,7 +61,7 @@ export function operationOf({ operation, size }: Workload, runLength: RunLength)
 
 /** The amount of work that one sample stands for, by which programs are checked to have done the same. */
 export function workOfSize(size: Size, ran: number): readonly Figure[] {
-  return size.of === undefined ? ONE_OPERATION : [workOf(size.of, ran)];
+  return size.kind === "calibrated" ? ONE_OPERATION : [workOf(size.of, ran)];
 }
 
 /** Formats a size with separators: 100,000. */

@@ -21,6 +21,7 @@ const measured = z.object({
   samples: numbers.nonempty(),
   floor: numbers.nonempty().optional(),
   coreShares: numbers.optional(),
+  fixedShares: numbers.nonempty().optional(),
   distribution: z.array(z.object({ share: number, value: number })).optional(),
   work: figures,
   beside: figures,

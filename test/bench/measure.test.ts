@@ -1,14 +1,15 @@
 /** Measurements of programs, with a clock that only the program advances. */
 
 import { describe, expect, it } from "vitest";
+import { measureFunction, runnerOf } from "../../bench/harness/function-timing.ts";
 import {
   type Clocks,
   FULL_PHASES,
-  measureAnySpeed,
   measureMemory,
   measureOnce,
-  measureSpeed,
+  measureSpeed as measureRuns,
   measureWake,
+  type PhaseLengths,
 } from "../../bench/harness/measure.ts";
 import { WORKLOADS } from "../../bench/suites/channels/workload.ts";
 
@@ -31,6 +32,22 @@ const surroundings = (clock: () => number): Clocks => ({
   processorClock: () => clock() / 2,
   nextSlice: async () => {},
 });
+
+type Program = (size: number) => Promise<number>;
+
+function measureSpeed(
+  program: Program,
+  workload: Parameters<typeof measureRuns>[1],
+  size: number,
+  phases: PhaseLengths,
+  clocks: Clocks,
+) {
+  return measureRuns(runnerOf(program, clocks, true), workload, size, phases, clocks);
+}
+
+function measureAnySpeed(program: Program, clocks: Clocks) {
+  return measureFunction(runnerOf(program, clocks, true), 0, FULL_PHASES, clocks);
+}
 
 describe("a calibrated program", () => {
   it("is measured in nanoseconds per operation", async () => {
@@ -66,7 +83,7 @@ describe("a calibrated program", () => {
       return 1;
     };
     const clocks = surroundings(() => now);
-    await expect(measureAnySpeed(program, pingPong, 80, FULL_PHASES, clocks)).rejects.toThrow(
+    await expect(measureAnySpeed(program, clocks)).rejects.toThrow(
       "time does not grow with its size",
     );
   });
@@ -208,7 +225,7 @@ describe("measureMemory", () => {
 describe("a program of unknown speed", () => {
   it("runs only twice if an operation takes 50 ms, and has both clocks", async () => {
     const { program, sizes, clock } = programTaking(50e6);
-    const measured = await measureAnySpeed(program, pingPong, 80, FULL_PHASES, surroundings(clock));
+    const measured = await measureAnySpeed(program, surroundings(clock));
     expect(measured).toMatchObject({ value: 50e6, processorValue: 25e6 });
     expect(sizes).toEqual([80, 80]);
   });
@@ -216,7 +233,12 @@ describe("a program of unknown speed", () => {
   it("gets all its batches if only its first run is slow", async () => {
     const { program, sizes, clock } = programTaking(250);
     const clocks = surroundings(() => clock() + (sizes.length > 0 ? 2e9 : 0));
-    const { batches } = await measureAnySpeed(program, pingPong, 80, FULL_PHASES, clocks);
-    expect(batches).toHaveLength(10);
+    let slices = 0;
+    const { value } = await measureAnySpeed(program, {
+      ...clocks,
+      nextSlice: async () => slices++,
+    });
+    // The first slice has shown that it is not slow.
+    expect([value, slices]).toEqual([expect.closeTo(250), 1 + 10]);
   });
 });

@@ -128,19 +128,6 @@ describe.each(SUITES.map((suite) => suite.named ?? suite))(
   },
 );
 
-it("a program that may wait gets both clocks, and its idle core is not blamed on the machine", () => {
-  const workload: Workload = {
-    ...CHANNELS["ping-pong"],
-    clock: "wall",
-    cpuRow: "cpu",
-    expected: () => 1,
-  };
-  const line = { workload: "time", size: 80, answer: 1, value: 50, processorValue: 2, batches: [] };
-  const outcome = judge(line, { ...workload, size: { kind: "calibrated", quick: 80 } }, "brief");
-  expect(outcome).toMatchObject({ samples: [50], sharedResults: { cpu: { samples: [2] } } });
-  expect(outcome).not.toHaveProperty("coreShares");
-});
-
 it("a Raft's CPU and wall time, which cover different spans, give no share of the core", () => {
   const line = { clients: 1, commits: 10, commitsASecond: 1_000, processorMs: 74, messages: 40 };
   expect(ofCommits({ ...line, latencyUs: [] }, "1/s", "processor")).not.toHaveProperty(

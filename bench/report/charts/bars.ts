@@ -1,6 +1,7 @@
 /** The figures of a row of benchmarks, as bars from zero. */
 
 import * as Plot from "@observablehq/plot";
+import { caveatsOf } from "../../../src/tools/benchmark/judge.ts";
 import { isUndecided } from "../../../src/tools/benchmark/report/findings.ts";
 import {
   figureInterval,
@@ -56,7 +57,10 @@ export function barsChart(
     const range = interval
       ? { min: interval.low, max: Math.min(interval.high, reach, longest) }
       : rangeOf(program, longest);
-    const figure = `${figureOf(row, program)}${program.isUneven ? ", uneven" : ""}`;
+    const figure = [
+      figureOf(row, program),
+      ...caveatsOf({}, program).map(({ status }) => status),
+    ].join(", ");
     return {
       label: program.title,
       mean: Math.min(mean, longest),

@@ -7,25 +7,29 @@
 
 import { floorOf, programsOf, rivalIn } from "./report/comparisons.ts";
 import type { Caveat, Presentation } from "./report/presentation.ts";
+import { fixedShareOf, SET_UP } from "./report/set-up.ts";
 import { MAX_RELATIVE_SKEW, MAX_SKEW, rowOfMeans, skewOf, UNEVEN } from "./report/uneven.ts";
 import { comparisonInWords, differenceInWords, shortTitle } from "./report/words.ts";
 import type { Comparison, ProgramResult, RowResult } from "./results.ts";
 import { metricOf, type Pair, type Row, roundCounts, SAVED_RUN } from "./row.ts";
-import { median, ratioOf, typical, unpairedRatioOf } from "./statistics.ts";
+import { inverseOf, median, ratioOf, typical, unpairedRatioOf } from "./statistics.ts";
 import { verdictOf } from "./verdicts.ts";
 import { BYTES, differencesInWork } from "./work.ts";
+
+const MAX_FIXED_SHARE = 0.5;
 
 /** A pair gets no comparison if its metric has no winner, or if a caveat on one of its programs forbids a ratio. */
 export function judge(row: Row, pairs: readonly Pair[], rules: Presentation = {}): RowResult {
   const all = pairs.flatMap((pair) => comparisonOf(row, pair) ?? []);
   const programs = row.programs.map((program: ProgramResult): ProgramResult => {
-    const { summary: _summary, isUneven: wasUneven, ...measured } = program;
+    const { summary: _summary, hasSetUp: _hasSetUp, isUneven: wasUneven, ...measured } = program;
     // Up to 0.18.0, a run did not save the pairs of an uneven median, so its mark cannot be found again.
     const staysUneven = wasUneven && !pairs.some((pair) => rivalOf(row, pair, program));
     return {
       ...measured,
       ...summaryOf(row, program),
       ...((staysUneven || isUneven(row, program, all)) && { isUneven: true }),
+      ...(hasSetUp(row, program, all) && { hasSetUp: true }),
     };
   });
   const hasWinner = !rules.metrics?.[metricOf(row)]?.hasNoWinner;
@@ -36,7 +40,9 @@ export function judge(row: Row, pairs: readonly Pair[], rules: Presentation = {}
 }
 
 export function caveatsOf({ caveatOf }: Presentation, program: ProgramResult): readonly Caveat[] {
-  return [caveatOf?.(program), program.isUneven && UNEVEN].filter((each) => each !== undefined);
+  return [caveatOf?.(program), program.isUneven && UNEVEN, program.hasSetUp && SET_UP].filter(
+    (each) => each !== undefined,
+  );
 }
 
 /** Returns the caveat, if any, that keeps the figures of a pair from being compared. */
@@ -103,6 +109,23 @@ function isUneven(row: Row, program: ProgramResult, comparisons: readonly Compar
     skewOf(program) > MAX_RELATIVE_SKEW * skewOf(rivalOf(row, pair, program)) &&
     comparisonOf(rowOfMeans(row), pair)?.verdict !== pair.verdict;
   return row.unit === "ms" && (skewOf(program) > MAX_SKEW || comparisons.some(isFlattered));
+}
+
+/** Reports whether most of a program's time is fixed, or enough that it loses a comparison that it would win without. */
+function hasSetUp(row: Row, program: ProgramResult, comparisons: readonly Comparison[]): boolean {
+  const isReversed = (pair: Comparison): boolean => {
+    const rival = rivalOf(row, pair, program);
+    if (!rival || !pair.ratio || fixedShareOf(rival) > MAX_FIXED_SHARE) return false;
+    const { mean, low, high, rounds } =
+      program.name === pair.one ? pair.ratio : inverseOf(pair.ratio);
+    const gain = (1 - fixedShareOf(rival)) / (1 - fixedShareOf(program));
+    const without = { mean: gain * mean, low: gain * low, high: gain * high, rounds };
+    return (
+      pair.verdict === (program.name === pair.one ? "worse" : "better") &&
+      verdictOf(without) === "better"
+    );
+  };
+  return fixedShareOf(program) > MAX_FIXED_SHARE || comparisons.some(isReversed);
 }
 
 const isDecided = ({ ratio, verdict }: Comparison): boolean =>

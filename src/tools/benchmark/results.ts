@@ -34,6 +34,8 @@ export type ProgramResult = MeasuredProgram & {
   readonly summary?: Summary;
   /** Set if its figure is a median latency that misleads, and so is not compared (report/uneven.ts). */
   readonly isUneven?: true;
+  /** Set if too much of its time looks like set-up for it to be compared. */
+  readonly hasSetUp?: true;
   /** Set on the published pages, where the summary is that of several runs and not of the samples. It is never saved. */
   readonly isMedianOfRuns?: true;
 };

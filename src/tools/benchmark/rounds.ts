@@ -163,6 +163,9 @@ export function measuredJoined(before: Measured | undefined, now: Measured): Mea
     samples: [...(before?.samples ?? []), ...now.samples],
     work: figuresJoined(before?.work ?? [], now.work),
     ...(now.coreShares && { coreShares: [...(before?.coreShares ?? []), ...now.coreShares] }),
+    ...((now.fixedShares ?? before?.fixedShares) && {
+      fixedShares: [...(before?.fixedShares ?? []), ...(now.fixedShares ?? [])],
+    }),
     ...(now.floor && { floor: [...(before?.floor ?? []), ...now.floor] }),
     ...((now.beside ?? before?.beside) && {
       beside: figuresJoined(before?.beside ?? [], now.beside ?? []),

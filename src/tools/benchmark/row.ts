@@ -205,6 +205,10 @@ export interface Measured {
    * (processes/probe.ts). Far below 1, others had its core.
    */
   readonly coreShares?: readonly number[];
+  /** The share of a call's time that does not grow with its size, in each round that has found it. */
+  readonly fixedShares?: readonly number[];
+  /** Set if there was nothing to compare its answer with. */
+  readonly isUnchecked?: true;
   /** Quantiles of the latest round, in the row's unit; `share` is the fraction below the value. */
   readonly distribution?: readonly { readonly share: number; readonly value: number }[];
   /** Additional figures, such as latencies next to a throughput. */

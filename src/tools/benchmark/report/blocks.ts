@@ -11,6 +11,7 @@ import { wrapLine } from "../../wrap.ts";
 import type { ProgramResult as MeasuredProgram, RowResult as Row } from "../results.ts";
 import { measuredIn } from "../row.ts";
 import { floorOf } from "./comparisons.ts";
+import { SET_UP } from "./set-up.ts";
 import { hasUnevenMedian } from "./uneven.ts";
 import {
   amount,
@@ -86,6 +87,7 @@ function lineOf(row: Row, program: MeasuredProgram): readonly Line[] {
   const remarks = [
     besideInWords(program),
     hasUnevenMedian(program) ? UNEVEN_REMARK : "",
+    (program.hasSetUp && SET_UP.inWords?.(program)) || "",
     floor > 0 ? `floor ${amount(floor, row.unit, 2)}` : "",
     ...comparisons,
   ].filter((remark) => remark !== "");

@@ -37,6 +37,7 @@ export function sweepCharts(
     label: findings.nameOf(program),
     x: xOf(row),
     ...(isUndecided(row, program) && { note: NO_WINNER.noisy }),
+    ...(program.hasSetUp && { note: "looks like set-up" }),
     ...(program.isUneven && { note: UNEVEN_NOTE }),
   });
   return lineCharts(chart, sorted, others, placeOf, (own) => verdictsInWords(findings, own));

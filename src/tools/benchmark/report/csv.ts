@@ -15,7 +15,7 @@ import { programsOf } from "./comparisons.ts";
 import { coresOf } from "./cores.ts";
 import { type Findings, verdictText } from "./findings.ts";
 import type { Caveat, CsvFigure } from "./presentation.ts";
-import { hasUnevenMedian, MEDIAN_LATENCY, UNEVEN, unevenInWords } from "./uneven.ts";
+import { hasUnevenMedian, MEDIAN_LATENCY, UNEVEN } from "./uneven.ts";
 import { isSpeed, shownRatio, slug } from "./words.ts";
 
 const RESULT_COLUMNS = [
@@ -95,7 +95,7 @@ function recordsOf(
   const comparisons = row.comparisons.filter(({ one }) => one === program.name);
   const main = comparisons.find((comparison) => findings.hasLine(comparison));
   const amounts = work.filter(({ what }) => what !== "operation");
-  const [size] = amounts;
+  const [[size], [own]] = [amounts, caveatsOf({}, program)];
   return [
     {
       metric,
@@ -104,10 +104,7 @@ function recordsOf(
       ...(outcome.kind === "measured" && estimateOf(outcome.samples.slice(0, summary?.rounds))),
       ...(isPerOperation(row) && { per: "operation", work_size: size && median(size.samples) }),
       ...(main && comparisonRecord(findings, row, main)),
-      ...(program.isUneven && {
-        note: unevenInWords(program),
-        status: statusOf(findings, program, UNEVEN),
-      }),
+      ...(own && { note: own.inWords?.(program), status: statusOf(findings, program, own) }),
     },
     ...[...beside, ...amounts].flatMap((figure) => {
       const style = csvFigures

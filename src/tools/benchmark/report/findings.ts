@@ -17,12 +17,13 @@ import { MESSAGES } from "../work.ts";
 import { programsOf, rivalIn } from "./comparisons.ts";
 import { coresInWords } from "./cores.ts";
 import type { Caveat, MetricStyle, Presentation } from "./presentation.ts";
-import { rowOfMeans, UNEVEN, unevenInWords } from "./uneven.ts";
+import { rowOfMeans } from "./uneven.ts";
 import {
   capitalized,
   comparatives,
   figureInterval,
   isSpeed,
+  listed,
   NO_WINNER,
   shortTitle,
   withClock,
@@ -145,6 +146,16 @@ export class Findings {
       .join(" ");
   }
 
+  /** Names the programs whose time looks like set-up; empty if there are none. */
+  get setUp(): string {
+    const names = this.rows.flatMap(({ programs }) =>
+      programs.flatMap((each) => (each.hasSetUp ? each.title : [])),
+    );
+    return names.length === 0
+      ? ""
+      : `Where the time of ${listed([...new Set(names)])} looks like set-up, the run names no winner.`;
+  }
+
   /** Says what to do about an undecided comparison; empty if there is none. */
   get advice(): string {
     return this.rows
@@ -186,8 +197,8 @@ export class Findings {
           // The table marks a figure without a ratio, so one note below explains them all.
           if (program.outcome.kind !== "cannot")
             return caveatsOf(this.presentation, program).map((caveat) =>
-              caveat === UNEVEN
-                ? `${this.nameOf(program)} ${unevenInWords(program)}`
+              caveat.inWords
+                ? `${this.nameOf(program)} ${caveat.inWords(program)}`
                 : !caveat.hasNoRatio && !caveat.isOfProgram && caveat.note,
             );
           return `${this.sideBySide ? "" : `${program.title}: `}${program.outcome.reason}`;

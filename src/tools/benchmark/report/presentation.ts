@@ -51,6 +51,8 @@ export interface Caveat {
   /** One word, such as "stalled". */
   readonly status: string;
   readonly note: string;
+  /** Says what was found, in words that follow the name of the program. */
+  readonly inWords?: (program: ProgramResult) => string;
   /** Set if the figure cannot be compared with another. */
   readonly hasNoRatio?: true;
   /** Set if the note names its program and is stated once for all rows. */

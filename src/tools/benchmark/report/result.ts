@@ -38,9 +38,9 @@ export function resultInWords(findings: Findings): string {
       findings.presentation.summaryOf?.(findings.rows, findings.results.machine)?.finding,
     clocks.flatMap((metric) => comparisonsInWords(findings, metric) || []).join(" "),
     ...findings.metrics.map((metric) => comparisonsInWords(findings, metric)),
-    ...findings.metrics.map((metric) => figuresInWords(findings, metric)),
+    ...findings.metrics.map((metric) => !findings.setUp && figuresInWords(findings, metric)),
   ];
-  return sentences.find(Boolean) || "Nothing was measured.";
+  return `${sentences.find(Boolean) ?? ""} ${findings.setUp}`.trim() || "Nothing was measured.";
 }
 
 /** The comparisons of two named programs, one for each setting. */

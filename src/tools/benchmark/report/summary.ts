@@ -79,10 +79,14 @@ export function renderRight({ suites }: ResultSet): string {
   const kinds = suites.flatMap(({ rows }) =>
     rows
       .filter(({ metric }) => !metric?.startsWith("throughput-"))
-      .flatMap(({ programs }) => programs.map(({ outcome }) => outcome.kind)),
+      .flatMap(({ programs }) =>
+        programs.map(({ outcome }) => ("isUnchecked" in outcome ? "unchecked" : outcome.kind)),
+      ),
   );
   const count = (kind: string) => kinds.filter((each) => each === kind).length;
   const [right, failed] = [count("measured"), count("failed")];
+  if (count("unchecked") > 0)
+    return "A function ran, but neither `expected` nor another function checked its answer.";
   if (right + failed === 0) return "No program was checked.";
   return failed === 0
     ? `All ${right} programs gave the right answer.`

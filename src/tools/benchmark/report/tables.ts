@@ -1,6 +1,6 @@
 /** The tables of a suite's results. */
 
-import { reasonForNoRatio } from "../judge.ts";
+import { caveatsOf, reasonForNoRatio } from "../judge.ts";
 import { type Parameter, settingText, valueIn } from "../parameters.ts";
 import type { Comparison, ProgramResult, RowResult } from "../results.ts";
 import { isPerOperation, type Pair, type Setting, type SideBySide, samplesBeside } from "../row.ts";
@@ -9,7 +9,6 @@ import { BYTES, LEADER_CHANGES, MESSAGES } from "../work.ts";
 import { floorOf, programsOf } from "./comparisons.ts";
 import { type Findings, type Metric, verdictText } from "./findings.ts";
 import { type Cell, stacked, type Table } from "./table.ts";
-import { UNEVEN } from "./uneven.ts";
 import {
   amount,
   capitalized,
@@ -90,7 +89,8 @@ function listTable(findings: Findings): Table {
             findings.nameOf(programsOf(row, comparison)[1]),
             ...comparisonCells(row, comparison),
           ]);
-        if (program.isUneven) return [[...own, "", "", UNEVEN.status]];
+        const caveat = caveatsOf({}, program)[0];
+        if (caveat) return [[...own, "", "", caveat.status]];
         return lines.length > 0 || program.outcome.kind === "not reached" ? lines : [own];
       }),
     ),

@@ -53,11 +53,12 @@ export function rowOfMeans(row: Row): Row {
 export const UNEVEN: Caveat = {
   status: "uneven",
   note: "an uneven median misleads and gets no verdict, because some commands waited far longer than most: for other clients, for a timer, or for a busy machine",
+  inWords: unevenInWords,
   hasNoRatio: true,
 };
 
 /** For example "served commands unevenly, with a median of 3.6 µs but a mean of 145 µs". */
-export function unevenInWords(program: ProgramResult): string {
+function unevenInWords(program: ProgramResult): string {
   const measured = program.outcome as Measured;
   const mean = estimateOf(samplesBeside(program, MEAN_LATENCY) ?? [0], "us");
   return `served commands unevenly, with a median of ${estimateOf(measured.samples, "ms")} but a mean of ${mean}`;
