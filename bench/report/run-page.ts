@@ -212,7 +212,8 @@ function figureCharts(findings: Findings, metric: Metric): readonly Block[] {
   const bars = barsChart(slug(metric.name), metric.title, { ...first, programs }, (program) =>
     colour(colourOf(program)),
   );
-  const verdicts = [...verdictsInWords(findings, [first]), ...omissions];
+  const setUp = programs.some(({ hasSetUp }) => hasSetUp) ? [findings.setUp] : [];
+  const verdicts = [...verdictsInWords(findings, [first]), ...setUp, ...omissions];
   // The heading of the section is its title.
   return withLink(findings, what, bars && withSentences({ ...bars, title: "" }, verdicts));
 }

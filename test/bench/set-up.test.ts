@@ -199,7 +199,7 @@ describe("the verdict", () => {
       toLatex([findings]),
       toHtml(runDocument([findings])),
     ]) {
-      expect(text).toMatch(/looks like set-up: 98\\?% of its time/);
+      expect(text).toMatch(/looks like set-up: 98\\?% of it does not grow/);
       expect(text).not.toMatch(/\dx |the speed of|against scanned|ran (faster|slower)/);
     }
     expect(parseCsv(toCsv([findings]))).toMatchObject([

@@ -8,7 +8,7 @@ export const SET_UP: Caveat = {
   status: "set-up",
   note: "time that does not grow with the size looks like set-up, and gets no verdict. A function can do its set-up untimed, and return the function to time. If it has none, try a larger --size, or --size 1 to compare whole calls",
   inWords: (program) =>
-    `looks like set-up: ${Math.round(100 * fixedShareOf(program))}% of its time does not grow with the size`,
+    `has time that looks like set-up: ${Math.round(100 * fixedShareOf(program))}% of it does not grow with the size`,
   hasNoRatio: true,
 };
 
