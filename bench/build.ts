@@ -8,8 +8,8 @@
 
 import { execFile } from "node:child_process";
 import { randomUUID } from "node:crypto";
-import { mkdirSync, rmSync } from "node:fs";
-import { join } from "node:path";
+import { mkdirSync, realpathSync, rmSync } from "node:fs";
+import { join, resolve } from "node:path";
 import { promisify } from "node:util";
 import { runningTimeout } from "../src/tools/benchmark/processes/pauses.ts";
 import { failureOf } from "../src/tools/benchmark/rounds.ts";
@@ -25,6 +25,14 @@ const run = promisify(execFile);
 const SHORT_MS = 10_000;
 
 export const BENCH_DIST = join(ROOT, "bench", "dist");
+
+/** Returns the folder where the command was typed, which npm leaves for the clone. Another package's script has its own. */
+export function callerFolder(): string {
+  const { INIT_CWD = ".", npm_package_json: manifest } = process.env;
+  return resolve(
+    manifest && realpathSync(manifest) !== join(ROOT, "package.json") ? "." : INIT_CWD,
+  );
+}
 
 /** The program of a language: the command that starts it, and the language's version. */
 export interface Toolchain {

@@ -4,6 +4,7 @@ import { readFileSync, statSync } from "node:fs";
 import { basename, isAbsolute, join, resolve } from "node:path";
 import type { Suite } from "../../src/tools/benchmark/suite.ts";
 import { UsageError } from "../../src/tools/cli/command-line.ts";
+import { callerFolder } from "../build.ts";
 import { exportsOf } from "../harness/bundle.ts";
 import { functionSuite } from "../harness/function-suite.ts";
 import { RAFT_FILE } from "../suites/small-raft/own-file.ts";
@@ -17,10 +18,9 @@ export function isFileError(error: Error): boolean {
   return error instanceof FileError;
 }
 
-/** npm runs the command in the clone's root, but a relative path starts in the folder where it was typed. */
+/** Returns a path that leads to the same place as `typed` does from the caller's folder. */
 export function fromCaller(typed: string): string {
-  const caller = process.env["INIT_CWD"] ?? ".";
-  return isAbsolute(typed) || resolve(caller) === resolve() ? typed : join(caller, typed);
+  return isAbsolute(typed) || callerFolder() === resolve() ? typed : join(callerFolder(), typed);
 }
 
 /** Returns the absolute path of a file, if it exists. */

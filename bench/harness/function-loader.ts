@@ -5,7 +5,7 @@
  * A process installs them with `--require`, so that its workers get them too.
  */
 
-import { readFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { createRequire, findPackageJSON, isBuiltin, registerHooks, SourceMap } from "node:module";
 import { dirname, relative } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
@@ -36,12 +36,13 @@ const LIBRARY = new URL("library/", HERE).href;
 const NO_MAIN = "`main` would end the measured process; call it only `if (import.meta.main)`";
 
 let modules: Modules;
+let folder: string;
 /** For each package that the reader's code has imported, the URL from which it was found. */
 const packages = new Map<string, string>();
 
 /** `library` has the specifier to import for each entry point. */
-export function install(compiled: Modules, library: Readonly<Record<string, string>>): void {
-  modules = compiled;
+export function install(compiled: Modules, library: Record<string, string>, caller: string): void {
+  [modules, folder] = [compiled, caller];
   registerHooks({
     resolve(specifier, context, next) {
       const { parentURL = "" } = context;
@@ -59,6 +60,9 @@ export function install(compiled: Modules, library: Readonly<Record<string, stri
       try {
         return known ? { url: known, shortCircuit: true } : next(specifier, context);
       } catch (error) {
+        // The script of a worker may be named as it would be after compiling.
+        const source = specifier.replace(/js$/, "ts");
+        if (parentURL === "" && existsSync(source)) return next(source, context);
         if (!isPackage || !versionOf(name, HERE)) throw error;
         if (context.conditions.includes("import"))
           return next(specifier, { ...context, parentURL: HERE });
@@ -82,7 +86,7 @@ export function install(compiled: Modules, library: Readonly<Record<string, stri
 
 /** Runs the file in the folder where the command was typed. */
 export function importFunctions(): Promise<Functions> {
-  process.chdir(process.env["INIT_CWD"] ?? ".");
+  process.chdir(folder);
   return import(modules.entry);
 }
 
@@ -110,7 +114,7 @@ export function answerText(answer: unknown): string {
 
 /** For example "TypeError: x is not iterable, at lib/load.ts:12". The place is the innermost in the reader's code. */
 export function errorInWords(error: unknown): string {
-  if (!Error.isError(error))
+  if (!(error instanceof Error))
     return `threw ${inspect(error, { breakLength: Number.POSITIVE_INFINITY })}`;
   // The error of a goroutine is the cause of its panic.
   const stacks = `${Object(error.cause).stack}\n${error.stack}`;

@@ -9,6 +9,7 @@ import { pathToFileURL } from "node:url";
 import { type Loader, type Plugin, transform } from "esbuild";
 import { parseSync } from "oxc-parser";
 import { ROOT } from "../../src/tools/root.ts";
+import { callerFolder } from "../build.ts";
 import { bundle, exportsOf, LIBRARY } from "./bundle.ts";
 import { entryPoints } from "./compile.ts";
 import type { Module, Modules } from "./function-loader.ts";
@@ -126,7 +127,7 @@ export function flagsFor(modules: Modules, folder: string, build?: string): read
   const loader = sourceOf(`bench/harness/function-loader.${build ? "js" : "ts"}`);
   const [from, args] = [
     JSON.stringify(loader),
-    JSON.stringify([modules, Object.fromEntries(library)]),
+    JSON.stringify([modules, Object.fromEntries(library), callerFolder()]),
   ];
   const script = join(folder, build ? "built.mjs" : "sources.mjs");
   writeFileSync(script, `import { install } from ${from};\ninstall(...${args});\n`);

@@ -254,7 +254,7 @@ describe("a file of functions", { timeout: 240_000 }, () => {
   it("has each error reported with its file and line", () => {
     const folder = fileWith(
       `import { chan, go, main } from "goroutine-kit";
-      import { fail } from "./lib (1)/fail.ts";
+      import { parallel } from "goroutine-kit/parallel"; import { fail } from "./lib (1)/fail.ts";
       export const programs = {
         fine: (size) => size,
         helper: () => fail(),
@@ -262,6 +262,7 @@ describe("a file of functions", { timeout: 240_000 }, () => {
         library: async () => { const c = chan(); c.close(); await c.send(1); },
         goroutine: () => new Promise(() => go(() => { throw new Error("lost"); })),
         withMain: () => main(() => {}),
+        onWorker: parallel(import.meta.url, () => null.y),
         text: () => { throw "no"; },
         nothing() {},
       };`,
@@ -272,7 +273,7 @@ describe("a file of functions", { timeout: 240_000 }, () => {
     expect(statusesOf(folder, "--quick")).toEqual([
       "quick",
       `RangeError: no 0, at ${join("lib (1)", "fail.ts")}:7`,
-      ...[6, 7, 8, 9].map((line) => expect.stringMatching(`Error: .*, at mine.ts:${line}$`)),
+      ...[6, 7, 8, 9, 10].map((line) => expect.stringMatching(`Error: .*, at mine.ts:${line}$`)),
       "threw 'no'",
       expect.stringContaining("must be a number or a string"),
     ]);
