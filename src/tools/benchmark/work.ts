@@ -46,13 +46,13 @@ export interface WorkDifference {
  * it is not known to be equal.
  */
 export function differencesInWork(
-  one: Pick<Measured, "work">,
-  other: Pick<Measured, "work">,
+  { work: own = [] }: Partial<Pick<Measured, "work">>,
+  { work: others = [] }: Partial<Pick<Measured, "work">>,
 ): readonly WorkDifference[] {
-  const names = new Set([...one.work, ...other.work].map(({ what }) => what));
+  const names = new Set([...own, ...others].map(({ what }) => what));
   if (names.size === 0) return [{ what: "amount of work", one: undefined, other: undefined }];
   return [...names]
-    .map((what) => ({ what, one: amountOf(one.work, what), other: amountOf(other.work, what) }))
+    .map((what) => ({ what, one: amountOf(own, what), other: amountOf(others, what) }))
     .filter((amounts) => !agree(amounts));
 }
 
