@@ -2,7 +2,8 @@
 
 /** Their meanings by name. Each page lists those that it uses. */
 export const UNLISTED_TYPES: Readonly<Record<string, string>> = {
-  Acquirable: "A `Semaphore`, or one that worker threads share.",
+  Acquirable:
+    "A `Semaphore`, one that worker threads share, or the `forKey` of a `KeyedSemaphore`.",
   Duration: "A number of milliseconds, or a `Temporal.Duration` without months or years.",
   GoroutineFunction: "A plain, async or generator function that `go` can start.",
   Lockable: "A `Mutex`, an `RWMutex` or its `rLocker()`, or a lock that worker threads share.",

@@ -51,6 +51,10 @@ export class Setup {
     return this.busy(new kit.Semaphore(1), (slots) => slots.tryAcquire());
   }
 
+  keyed(): kit.KeyedSemaphore<string> {
+    return this.busy(new kit.KeyedSemaphore<string>(1), (slots) => slots.tryAcquire("key"));
+  }
+
   group(): kit.errgroup.Group {
     return this.busy(new kit.errgroup.Group(), (group) => [
       group.setLimit(1),
@@ -91,6 +95,8 @@ export const awaited: Record<string, Wait> = {
   "RWMutex#rLock": (c, s) => s.lock(new kit.RWMutex()).rLock(c),
   "Semaphore#acquire": (c, s) => s.semaphore().acquire(1, c),
   "Semaphore#acquire at size 0": (c, s) => new kit.Semaphore(s.free).acquire(1, c),
+  "KeyedSemaphore#acquire": (c, s) => s.keyed().acquire("key", c),
+  "withLock of a key": (c, s) => kit.withLock(s.keyed().forKey("key"), s.work, c),
   withLock: (c, s) => kit.withLock(s.lock(new kit.Mutex()), s.work, c),
   "WaitGroup#wait": (c, s) => s.counter(new kit.WaitGroup()).wait(c),
   "Cond#wait": (c) => cond().wait(c),
@@ -141,6 +147,7 @@ export const yielded: Record<string, (cancel: kit.Cancel, setup: Setup) => Itera
   "gen.rLock": (c, s) => gen.rLock(s.lock(new kit.RWMutex()), c),
   "gen.acquire": (c, s) => gen.acquire(s.semaphore(), 1, c),
   "gen.acquire at size 0": (c, s) => gen.acquire(new kit.Semaphore(s.free), 1, c),
+  "gen.acquire of a key": (c, s) => gen.acquire(s.keyed().forKey("key"), 1, c),
   "gen.withLock": (c, s) => gen.withLock(s.lock(new kit.Mutex()), s.work, c),
   "gen.withLock of a Semaphore": (c, s) => gen.withLock(new kit.Semaphore(s.free), s.work, c),
   "gen.wait": (c, s) => gen.wait(s.counter(new kit.WaitGroup()), c),

@@ -68,6 +68,13 @@ export function allAtOnce(step: Step): Program {
   };
 }
 
+/** The rows in which calls with equal keys take turns. Each run goes on with the next keys. */
+export function keyedCalls(step: (key: string, n: number) => PromiseLike<number>): ProgramSet {
+  const over = (keys: number, next = 0): Program =>
+    allAtOnce((n) => step(`key ${next++ % keys}`, n));
+  return { "keys-few": over(10), "keys-million": over(1_000_000) };
+}
+
 export function priorityOf(n: number): number {
   return (n * 7) % 10;
 }

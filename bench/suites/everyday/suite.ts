@@ -18,7 +18,10 @@ export const everydaySuite: Suite = programSuite({
   name: "everyday",
   title: "common tasks, compared with popular libraries",
   workloads: WORKLOADS,
-  sized: { rows: ["map-source", "limit", "priorities", "spawn"], most: 100_000 },
+  sized: {
+    rows: ["map-source", "limit", "priorities", "keys-few", "keys-million", "spawn"],
+    most: 100_000,
+  },
   programList: [
     entry("ours", "goroutine-kit"),
     entry("ours-worker", "goroutine-kit", spread),
@@ -31,7 +34,9 @@ export const everydaySuite: Suite = programSuite({
     }),
     entry("piscina-worker", "piscina", spread),
     entry("piscina-sparse", "piscina", threads),
-    ...["p-map", "p-retry", "p-limit", "p-queue", "effection"].map((name) => entry(name, name)),
+    ...["p-map", "p-retry", "p-limit", "async-lock", "p-queue", "effection"].map((name) =>
+      entry(name, name),
+    ),
   ],
   pairsOf: ([ours, ...others]) =>
     ours ? others.map(({ name }) => ({ one: ours.name, other: name })) : [],

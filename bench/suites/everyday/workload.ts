@@ -26,6 +26,15 @@ function against(rival: string, title: string, operation: string, count: number,
   return { title, operation, unit: "ns", clock: "processor", size, expected: sumBelow, programs };
 }
 
+function keyed(title: string, keys: string): Task {
+  const operation = `a call waits for its key's only permit, with ${keys}`;
+  return {
+    ...against("p-limit", `limit for ${title}`, operation, 10_000, "calls at once"),
+    note: "p-limit has a Map with a limiter for each key, and drops a limiter when it is idle.",
+    programs: ["ours", "p-limit", "async-lock"],
+  };
+}
+
 /** The options of piscina that differ from its defaults. */
 export function piscinaOptions(workers: number): Readonly<Record<string, number | boolean>> {
   const threads = { minThreads: workers, maxThreads: workers };
@@ -129,6 +138,8 @@ export const WORKLOADS = {
     ...against("p-queue", "concurrency limit with priorities", "a call with one of 10 priorities waits for one of 8 permits", 10_000, "calls at once"),
     published: inTasks(2),
   },
+  "keys-few": keyed("one of 10 keys", "10 keys, each of which many calls wait for"),
+  "keys-million": keyed("one of a million keys", "a million keys, each of which is used once in a while"),
   spawn: {
     ...against("effection", "start and join, generators", "a generator starts, adds its number and ends", 2000, "generators"),
     published: { rounds: 4 },

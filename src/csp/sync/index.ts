@@ -13,6 +13,7 @@ export { Cond, newCond } from "./cond.ts";
 export * as errgroup from "./errgroup.ts";
 export * from "./errors.ts";
 export type { Guard, Permit } from "./guard.ts";
+export { KeyedSemaphore } from "./keyed-semaphore.ts";
 export type { Locker } from "./locker.ts";
 export { Mutex } from "./mutex.ts";
 export { Once, onceFunc, onceValue, onceValues } from "./once.ts";

@@ -66,7 +66,7 @@ interface LockOrSemaphore {
  * await Promise.all([run("first", 0), run("report", 0), run("urgent", 1)]); // => first, urgent, report
  * ```
  *
- * @param locker a Mutex, an RWMutex (for writing), its `rLocker()`, a Semaphore, or one of these shared between threads.
+ * @param locker a Mutex, an RWMutex (for writing), its `rLocker()`, a Semaphore, one of these shared between threads, or the `forKey` of a KeyedSemaphore.
  * @param fn async, a generator function or a plain one.
  * @param options an options object, a context or a signal. If the wait is cancelled, the promise rejects with the reason.
  * @throws {NotALockerError} (as a rejection) if `locker` is none of these.

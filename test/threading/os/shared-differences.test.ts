@@ -12,7 +12,6 @@ import {
   SharedQueue,
   SharedRLock,
 } from "../../../src/threading/os/index.ts";
-import { spyOnWarnings } from "../../runtime/warnings.ts";
 import { local } from "../variants.ts";
 
 it("the default lock of a SharedCondition is not reentrant", async () => {

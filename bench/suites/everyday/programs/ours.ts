@@ -1,6 +1,15 @@
 /** goroutine-kit on one thread. */
 
-import { background, chan, go, Semaphore, WaitGroup, withCancel, withLock } from "goroutine-kit";
+import {
+  background,
+  chan,
+  go,
+  KeyedSemaphore,
+  Semaphore,
+  WaitGroup,
+  withCancel,
+  withLock,
+} from "goroutine-kit";
 import { recv, send } from "goroutine-kit/gen";
 import { map, retry } from "goroutine-kit/pipeline";
 import type { Program } from "../../../harness/program.ts";
@@ -8,6 +17,7 @@ import {
   allAtOnce,
   counting,
   inLanes,
+  keyedCalls,
   type ProgramSet,
   priorityOf,
   same,
@@ -16,6 +26,7 @@ import {
 } from "../program-set.ts";
 
 const [server] = withCancel(background());
+const accounts = new KeyedSemaphore<string>(1);
 const places = new Semaphore(8);
 
 const spawn: Program = async (size) => {
@@ -70,6 +81,10 @@ export const programSet: ProgramSet = {
   ),
   limit: allAtOnce((n) => withLock(places, () => same(n))),
   priorities: allAtOnce((n) => withLock(places, () => same(n), { priority: priorityOf(n) })),
+  ...keyedCalls(async (key, n) => {
+    using _ = await accounts.acquire(key);
+    return await same(n);
+  }),
   spawn,
   "ping-pong": pingPong,
 };

@@ -1,0 +1,168 @@
+/**
+ * A semaphore for each key.
+ *
+ * Invariant: a key has its Semaphore exactly while some of it is held. Every request fits the size, so nobody waits for a key
+ * that is not held, and a cancelled wait never leaves an idle key behind.
+ */
+
+import { printAs } from "../../runtime/diagnostics/printing.ts";
+import { requireInteger } from "../../runtime/errors/arguments.ts";
+import { describe, setting } from "../../runtime/errors/describe.ts";
+import { warnOfAnyExtra } from "../../runtime/errors/options.ts";
+import { rejected } from "../../runtime/scheduler/scheduler.ts";
+import type { WaitQueue } from "../../runtime/scheduler/waiter.ts";
+import { type Cancel, rejectionIfAborted, signalOf } from "../../runtime/waits/cancel.ts";
+import { type Operation, operation } from "../../runtime/waits/operation.ts";
+import { ReleasedMoreThanHeldError } from "./errors.ts";
+import type { Permit } from "./guard.ts";
+import { ACQUIRING, ACQUIRING_ASYNC, type Acquirable, RANKING } from "./operations.ts";
+import { Semaphore } from "./semaphore.ts";
+
+/**
+ * Limits each key by itself, such as a host, a tenant or an account. The waiters of a key are served in order, so a size of 1
+ * keeps each key's work in order. Keys are compared as in a Map, and one that nobody holds takes no memory.
+ *
+ * @example
+ * ```ts
+ * const hosts = new KeyedSemaphore<string>(2);
+ * async function visit(host: string) {
+ *   using _ = await hosts.acquire(host); // releases at the end of the block
+ *   await sleep(1);
+ * }
+ * const visits = ["a", "a", "a", "b"].map((host) => visit(host));
+ * console.log(hosts.waiting("a"), hosts.waiting("b")); // => 1 0
+ * await Promise.all(visits);
+ * ```
+ */
+export class KeyedSemaphore<K> {
+  /** The number of permits of each key. */
+  readonly size: number;
+  readonly #byKey = new Map<K, Semaphore>();
+
+  static {
+    printAs(this, (sem) => `KeyedSemaphore { size: ${sem.size}, keys: ${sem.#byKey.size} }`);
+  }
+
+  /** @throws {RangeError} if `size` is not a positive integer. */
+  constructor(size: number) {
+    if (arguments.length > 1 && new.target === KeyedSemaphore)
+      warnOfAnyExtra("KeyedSemaphore", arguments[1]);
+    requireInteger("KeyedSemaphore: size", size, 1);
+    this.size = size;
+  }
+
+  /**
+   * Waits for a permit of `key`. The permit releases when it is disposed of; otherwise call `release`.
+   *
+   * @param cancel ends the wait: the promise rejects with its reason, and nothing is held.
+   */
+  acquire(key: K, cancel?: Cancel): Promise<Permit> {
+    const refused = cancel !== undefined && rejectionIfAborted(cancel);
+    return refused || this.#semaphoreOf(key).acquire(1, cancel);
+  }
+
+  /** Takes a permit of `key` if that is possible without waiting. Returns whether it succeeded. */
+  tryAcquire(key: K): boolean {
+    return this.#semaphoreOf(key).tryAcquire();
+  }
+
+  /**
+   * Releases a permit of `key`.
+   *
+   * @throws {ReleasedMoreThanHeldError} if none is held.
+   */
+  release(key: K): void {
+    const semaphore = this.#byKey.get(key);
+    if (semaphore === undefined) throw new ReleasedMoreThanHeldError();
+    semaphore.release();
+  }
+
+  /** Returns the number of permits of `key` that are held. */
+  held(key: K): number {
+    return this.#byKey.get(key)?.held ?? 0;
+  }
+
+  /** Returns the number of callers that wait for `key`. To shed load, test it before you acquire. */
+  waiting(key: K): number {
+    return this.#byKey.get(key)?.waiting ?? 0;
+  }
+
+  /**
+   * Returns `key` as a semaphore for `withLock(hosts.forKey(host), fn)` and `yield* acquire(hosts.forKey(host))`. These can
+   * also ask for a priority, or for a weight from 1 to `size`.
+   */
+  forKey(key: K): Acquirable {
+    return new Key(this.size, () => this.#semaphoreOf(key));
+  }
+
+  /** The caller must acquire it at once. */
+  #semaphoreOf(key: K): Semaphore {
+    let semaphore = this.#byKey.get(key);
+    if (semaphore === undefined)
+      this.#byKey.set(key, (semaphore = new SemaphoreOfKey(this.size, key, this.#byKey)));
+    return semaphore;
+  }
+}
+
+class SemaphoreOfKey<K> extends Semaphore {
+  readonly #key: K;
+  readonly #byKey: Map<K, Semaphore>;
+
+  constructor(size: number, key: K, byKey: Map<K, Semaphore>) {
+    super(size);
+    this.#key = key;
+    this.#byKey = byKey;
+  }
+
+  override release(weight?: number): void {
+    super.release(weight);
+    if (this.held === 0) this.#byKey.delete(this.#key);
+  }
+
+  override describe(): string {
+    return `${super.describe()} for the key ${describe(setting(this.#key)).replace("the string ", "")}`;
+  }
+}
+
+/** The result of `forKey`. It looks the key's semaphore up for each request, since that is dropped whenever it is idle. */
+class Key implements Acquirable {
+  readonly #size: number;
+  readonly #semaphore: () => Semaphore;
+  #Queue: typeof WaitQueue | undefined;
+
+  constructor(size: number, semaphore: () => Semaphore) {
+    this.#size = size;
+    this.#semaphore = semaphore;
+  }
+
+  acquire(weight: number, cancel?: Cancel): Promise<Permit> {
+    return this[ACQUIRING_ASYNC](weight, cancel, 0);
+  }
+
+  [ACQUIRING_ASYNC](weight: number, cancel: Cancel | undefined, priority: number): Promise<Permit> {
+    try {
+      return this.#semaphoreFor(weight, cancel)[ACQUIRING_ASYNC](weight, cancel, priority);
+    } catch (error) {
+      return rejected(error);
+    }
+  }
+
+  [ACQUIRING](weight: number, cancel?: Cancel, priority?: number): Operation<Permit> {
+    return operation((g) =>
+      this.#semaphoreFor(weight, cancel)[ACQUIRING](weight, cancel, priority).perform(g),
+    );
+  }
+
+  [RANKING](Queue: typeof WaitQueue): void {
+    this.#Queue = Queue;
+  }
+
+  #semaphoreFor(weight: number, cancel: Cancel | undefined): Semaphore {
+    requireInteger("KeyedSemaphore: weight", weight, 1, this.#size);
+    const signal = cancel === undefined ? undefined : signalOf(cancel);
+    if (signal?.aborted) throw signal.reason;
+    const semaphore = this.#semaphore();
+    if (this.#Queue !== undefined) semaphore[RANKING](this.#Queue);
+    return semaphore;
+  }
+}
