@@ -1,4 +1,4 @@
-/** The errors of pipelines. All but MapError and IdleTimeoutError are thrown before anything has started. */
+/** The errors of pipelines. All but MapError, IdleTimeoutError and AbandonedError are thrown before anything has started. */
 
 import { mustBe, mustBeInteger } from "../../runtime/errors/arguments.ts";
 import { describe, optionNames, setting } from "../../runtime/errors/describe.ts";
@@ -17,6 +17,16 @@ export class SourceError extends TypeError {
         source,
         hint,
       ),
+    );
+  }
+}
+
+/** A reader has subscribed to a `broadcast` whose readers had all left before the end of its source. */
+export class AbandonedError extends Error {
+  override readonly name = "AbandonedError";
+  constructor() {
+    super(
+      "broadcast: its last reader has left before the source had ended, so the source was released; make a new broadcast, or set keepOpen",
     );
   }
 }

@@ -41,20 +41,24 @@ export class Subscription<T> {
   /** A reader that is cancelled before its first receive must not hold back the others. */
   readonly #cancel: CancelSignal;
   readonly #onCancel: Listener = listenerOf(() => this.leave());
+  /** The number of values that were replayed to it; 0 once it has caught up. */
+  #replayed: number;
   #out: Output<T> | null = null;
   #hasEnded = false;
   #failure: Failure | null = null;
 
-  constructor(publisher: Publisher<T>, cancel: CancelSignal) {
+  constructor(publisher: Publisher<T>, cancel: CancelSignal, history: readonly T[]) {
+    for (const value of history) this.#values.push(value);
+    this.#replayed = history.length;
     this.#publisher = publisher;
     this.#waiting = new WaitQueue("broadcast.subscribe", publisher);
     this.#cancel = cancel;
     if (!cancel.aborted) cancel.add(this.#onCancel);
   }
 
-  /** The number of values that it has yet to receive. */
+  /** The number of values by which it is behind. A replay does not count, so this is negative while it gains on the source. */
   get length(): number {
-    return this.#values.length;
+    return this.#values.length - this.#replayed;
   }
 
   /** Hands `value` to the reader if that is waiting, and otherwise keeps it. */
@@ -141,6 +145,7 @@ export class Subscription<T> {
 
   #shift(): void {
     this.#values.shift();
+    if (this.#values.length === 0) this.#replayed = 0;
     this.#publisher.advanced(this);
   }
 }

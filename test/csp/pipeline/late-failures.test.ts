@@ -1,0 +1,112 @@
+// No stage waits for a generator in the middle of a read, but a cleanup that then fails is reported. That fails a simulation.
+
+import { describe, expect, it } from "vitest";
+import {
+  batch,
+  broadcast,
+  debounce,
+  idleTimeout,
+  map,
+  mapUnordered,
+  merge,
+  type Source,
+  throttle,
+} from "../../../src/csp/pipeline/index.ts";
+import { background, type Context, errorIs, now, sleep, withCancel } from "../../../src/index.ts";
+import { simulate } from "../../../src/testing/index.ts";
+import { runModule } from "../../conformance/process.ts";
+
+type Stage = (source: Source<number>, ctx: Context) => AsyncIterable<unknown>;
+const same = (n: number) => n;
+
+const stages: Record<string, Stage> = {
+  map: (source, ctx) => map(source, same, { limit: 2 }, ctx),
+  mapUnordered: (source, ctx) => mapUnordered(source, same, { limit: 2 }, ctx),
+  batch: (source, ctx) => batch(source, 1, Infinity, ctx),
+  merge: (source, ctx) => merge([source], ctx),
+  throttle: (source, ctx) => throttle(source, 1, ctx),
+  debounce: (source, ctx) => debounce(source, 1, ctx),
+  broadcast: (source, ctx) => broadcast(source, {}, ctx).subscribe(),
+  "a reader of broadcast": (source, ctx) => broadcast(source).subscribe(ctx),
+  "a function of broadcast": (source, ctx) => broadcast(() => source).subscribe(ctx),
+  "a chain": (source, ctx) => batch(map(idleTimeout(source, 5000), same, { limit: 2 }), 1, 1, ctx),
+};
+
+interface Plan {
+  readonly leave: "break" | "cancel" | "break, then cancel";
+  /** The end of the second read. */
+  readonly read: "returns" | "is cancelled" | "fails" | "never ends";
+  readonly cleanupFails: boolean;
+}
+
+/** Returns the error of the simulation, or "none". */
+function outcomeOf(stage: Stage, { leave, read, cleanupFails }: Plan): Promise<string> {
+  const program = async () => {
+    const [[ctx, cancel], began] = [withCancel(background()), now()];
+    async function* rows() {
+      using _ = { [Symbol.dispose]: () => cleanupFails && JSON.parse("commit") };
+      yield 1;
+      if (read === "never ends") await new Promise(() => {});
+      await sleep(100, read === "is cancelled" ? ctx : undefined);
+      if (read === "fails") throw new Error("the read has failed");
+      yield 2;
+    }
+    try {
+      for await (const _ of stage(rows(), ctx)) {
+        await sleep(20);
+        if (leave !== "cancel") break;
+        cancel();
+      }
+    } catch (error) {
+      if (!errorIs(error, ctx.err())) throw error;
+    }
+    expect(now() - began, "the loop does not wait for the read").toBeLessThan(50);
+    if (leave === "break, then cancel") cancel();
+    await sleep(200);
+  };
+  return simulate(1, program).then(
+    () => "none",
+    (error: Error) => `${error.message} ${String(error.cause)} ${JSON.stringify(error)}`,
+  );
+}
+
+describe.each(Object.entries(stages))("%s", (name, stage) => {
+  it.each<Omit<Plan, "cleanupFails">>([
+    { leave: "break", read: "returns" },
+    { leave: "cancel", read: "returns" },
+    { leave: "cancel", read: "is cancelled" },
+    { leave: "break, then cancel", read: "is cancelled" },
+  ])("reports a failed cleanup, and nothing else: $leave, and the read $read", async (plan) => {
+    expect(await outcomeOf(stage, { ...plan, cleanupFails: true })).toMatch(/commit|Suppressed/);
+    expect(await outcomeOf(stage, { ...plan, cleanupFails: false })).toBe("none");
+  });
+
+  it("reports a failed read only if the source was cancelled", async () => {
+    const plan = { read: "fails", cleanupFails: false } as const;
+    const failed = /the read has failed/;
+    expect(await outcomeOf(stage, { ...plan, leave: "cancel" })).toMatch(failed);
+    expect(await outcomeOf(stage, { ...plan, leave: "break" })).toMatch(
+      name.includes("function") ? failed : /^none$/,
+    );
+  });
+
+  it("does not wait for a read that never ends", async () => {
+    const plan = { leave: "break", read: "never ends", cleanupFails: true } as const;
+    expect(await outcomeOf(stage, plan)).toBe("none");
+  });
+});
+
+it("outside a simulation, it is printed at once and sets the exit status", async () => {
+  const { status, stdout, stderr } = await runModule(`
+    import { sleep } from "goroutine-kit";
+    import { map } from "goroutine-kit/pipeline";
+    const read = Promise.withResolvers();
+    async function* rows() { try { yield 1; yield await read.promise; } finally { throw new Error("commit failed"); } }
+    for await (const _ of map(rows(), (n) => n, { limit: 2 })) { await sleep(1); break; }
+    read.resolve();
+    await sleep(1);
+    console.error("later");
+    console.log("went on");`);
+  expect([status, stdout]).toEqual([1, "went on\n"]);
+  expect(stderr).toMatch(/after the stream had ended:\nError: commit failed.*later\n$/s);
+});
