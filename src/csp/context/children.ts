@@ -49,6 +49,10 @@ export class Children<C extends Child> {
   #pruneAt = FIRST_PRUNE;
   #removals = 0;
 
+  get isEmpty(): boolean {
+    return this.#refs.size === 0;
+  }
+
   add(ref: ChildRef<C>): void {
     if (this.#refs.size >= this.#pruneAt) this.#prune();
     this.#refs.add(ref);

@@ -42,14 +42,17 @@ export class CallKeeper {
     ctx.atEnd(() => this.#dropHold());
   }
 
+  get hasListeners(): boolean {
+    return this.#hasListeners;
+  }
+
   /** Called when the call has ended with `result`. */
   keepFor(result: unknown): void {
     const ctx = this.#ctx;
     this.#isRunning = false;
     if (this.#hasListeners) this.#holdAsLatest();
-    // A stream may begin to listen only when it is read.
-    const mayListenUnseen = hidesListeners() || isAsyncIterable(result);
-    if (!isObject(result) || !(this.#hasListeners || mayListenUnseen)) return;
+    const isUnseen = mayListenUnseen(result);
+    if (!isObject(result) || !(this.#hasListeners || isUnseen)) return;
     if (!callersOf(ctx).some(canEnd)) return;
     // A field may be a proxy that throws.
     const undos = (attempt(() => lastingPartsOf(result)) ?? [result]).map((part) =>
@@ -60,7 +63,7 @@ export class CallKeeper {
     };
     // A result in a cache must not keep the values of a request that has ended.
     ctx.atEnd(leaveResult);
-    if (!mayListenUnseen) this.#leaveResult = leaveResult;
+    if (!isUnseen) this.#leaveResult = leaveResult;
   }
 
   listenersChanged(hasListeners: boolean): void {
@@ -98,6 +101,11 @@ export class CallKeeper {
     if (isKept) this.#ctx.holdAlive();
     else this.#ctx.releaseHold();
   }
+}
+
+/** Reports whether a signal may have listeners that are not counted yet. A stream may begin to listen only when it is read. */
+export function mayListenUnseen(result: unknown): boolean {
+  return hidesListeners() || isAsyncIterable(result);
 }
 
 /**

@@ -17,7 +17,7 @@
  *   it refers to, until a full garbage collection.
  */
 
-import { watchListeners } from "../../../runtime/platform/signal-listeners.ts";
+import { hidesListeners, watchListeners } from "../../../runtime/platform/signal-listeners.ts";
 import { isTimeReal } from "../../../runtime/time/clock.ts";
 import { type Expiry, untilExpired } from "../../../runtime/time/date-timer.ts";
 import {
@@ -157,7 +157,7 @@ class ReceivedContext extends CancelContext {
     if (this.#expiry !== undefined) this.#watch.expireAt(this.#expiry);
   }
 
-  // Every other use of its end begins with one of these four. A new child and a wait ask for `endPoll`.
+  // Every other use of its end begins with one of these three, or with its signal. A new child and a wait ask for `endPoll`.
   override done(): RecvChan<never> {
     this.catchUp();
     this.#startWatch();
@@ -166,7 +166,6 @@ class ReceivedContext extends CancelContext {
 
   override get signal(): AbortSignal {
     this.catchUp();
-    this.#startWatch();
     return super.signal;
   }
 
@@ -184,12 +183,15 @@ class ReceivedContext extends CancelContext {
     return sharedEnd.hasFlag(this.#agent, this.#address, IS_LOOSE);
   }
 
-  protected override keepAliveFor(signal: AbortSignal): void {
-    if (this.isLoose) watchListeners(signal, this);
-    else this.holdAlive();
+  // Most jobs only read their signal, which needs no watch.
+  protected override adoptSignal(signal: AbortSignal): void {
+    if (!this.isLoose) return super.adoptSignal(signal);
+    watchListeners(signal, this);
+    if (hidesListeners()) this.#startWatch();
   }
 
   listenersChanged(hasListeners: boolean): void {
+    this.#startWatch();
     this.#watch?.listenersChanged(hasListeners);
   }
 
