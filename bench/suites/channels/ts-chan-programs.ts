@@ -49,13 +49,13 @@ export function makeChan<T = number>(capacity: number, safety: Safety): Chan<T> 
   return new library.Chan<T>(capacity).setUnsafe(safety === "unsafe");
 }
 
-export function makeSelect(channels: readonly Chan[], safety: Safety): Select {
+function makeSelect(channels: readonly Chan[], safety: Safety): Select {
   const cases = channels.map((channel) => library.recv(channel));
   return new library.Select(cases).setUnsafe(safety === "unsafe");
 }
 
 /** Returns the value of the selected case. */
-export function selected(select: Select, index: number): number {
+function selected(select: Select, index: number): number {
   const ready = select.cases[index];
   if (ready === undefined) throw new Error(`ts-chan: no case ${index}`);
   return select.recv(ready).value;
