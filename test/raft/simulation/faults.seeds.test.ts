@@ -49,7 +49,6 @@ describe.each(teams)("a cluster of nodes in %s", (_names, rafts) => {
     expect(total(reports, "crashes")).toBeGreaterThan(100);
     expect(total(reports, "wipes")).toBeGreaterThan(50);
     expect(total(reports, "oldCopies")).toBeGreaterThan(0);
-    expect(total(reports, "strays")).toBeGreaterThan(0);
     expect(total(reports, "restores")).toBeGreaterThan(20);
     expect(total(reports, "changes")).toBeGreaterThan(50);
     expect(total(reports, "transfers")).toBeGreaterThan(10);
@@ -57,6 +56,18 @@ describe.each(teams)("a cluster of nodes in %s", (_names, rafts) => {
     for (const report of reports)
       for (const name of stateNames) reached[name] += report.reached[name];
     expect(missedIn(reports.length, reached)).toEqual([]);
+  });
+
+  it("does so in 20 seeds in which a grown cluster often loses many disks, and stops the strays", async () => {
+    const reports = await sweep(20, (makeNode) => {
+      const profile = drawFaultProfile();
+      const cluster = { ...profile.cluster, voters: 1, spares: 4 };
+      return runCluster(
+        { ...profile, cluster, weights: { ...profile.weights, wipeMany: 20 } },
+        { makeNode },
+      );
+    });
+    expect(total(reports, "strays")).toBeGreaterThan(5);
   });
 
   it("does so in 25 seeds without pre-vote", async () => {
