@@ -119,6 +119,9 @@ describe.each(["csp", "threads"])("with raft/%s", (style) => {
       import { cpSync } from "node:fs";
       process.chdir(${JSON.stringify(mkdtempSync(join(folder, "data-")))});
       let snapshotEveryEntries, acknowledged;
+      const founders = await Promise.all([1, 2, 3].map(start));
+      for (const node of founders) await node.read(() => null);
+      for (const node of founders) await node.stop();
       // The second round leaves commands after the last snapshot. With node 3 down, node 1 must store them all.
       for (snapshotEveryEntries of [${every}, 10_000]) {
         const nodes = await Promise.all([1, 2].map(start));
