@@ -15,7 +15,7 @@
  */
 
 import type { Message } from "../messages.ts";
-import { currentConfiguration, type Raft } from "../raft.ts";
+import { currentConfiguration, type Raft, type Stranger } from "../raft.ts";
 import { lastIndex } from "../replication/log.ts";
 import { inForce, isVoter, type NodeId, votersOf } from "./configuration.ts";
 
@@ -82,13 +82,6 @@ export function claimsAsVoter(raft: Raft, node: NodeId): boolean {
 
 /** The number of election timeouts for which a foreign leader must call to be named, and be silent to be forgotten. */
 const STRANGER_TIMEOUTS = 3;
-
-/** The heartbeats of foreign leaders. `node` has sent the last one. */
-export interface Stranger {
-  readonly node: NodeId;
-  readonly firstMs: number;
-  readonly lastMs: number;
-}
 
 export function noteStranger(raft: Raft, node: NodeId): void {
   const { nowMs } = raft;
