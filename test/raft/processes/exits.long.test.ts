@@ -74,7 +74,7 @@ describe.each(["csp", "threads"])("a server of %s", (style) => {
     expect(await one.closeTerminal()).toBe(0);
   });
 
-  it("that leads a cluster of its own cannot disturb the cluster that it meets later", async () => {
+  it("that leads a cluster of its own keeps it, while new nodes that name it as a founder wait", async () => {
     const [a, b, c, webA, webB, webC] = await freePorts(6);
     const http = (port: number | undefined) => `127.0.0.1:${port}`;
     const all = `1=127.0.0.1:${a},2=127.0.0.1:${b},3=127.0.0.1:${c}`;
@@ -84,17 +84,11 @@ describe.each(["csp", "threads"])("a server of %s", (style) => {
     const one = node(1, ["--peers", all, "--http", http(webA), "--style", style]);
     const two = node(2, ["--peers", all, "--http", http(webB), "--style", style]);
     await Promise.all([one.start(), two.start()]);
-    await putUntil(201, `http://${http(webA)}`);
-    // Either the new cluster already had an id when they met, or node 3 finds another leader in its term.
-    const ids = /belongs to the cluster with id \w+, (but|not) /;
-    const leaders =
-      /raft serve: node 3: nodes 3 and \d both lead term \d+; two clusters share node ids/;
-    const output = () => [one, two, alone].map((each) => each.output).join("\n");
-    const either = new RegExp(`${ids.source}|${leaders.source}`);
-    await expect.poll(output, { timeout: 30_000 }).toMatch(either);
-    if (leaders.test(alone.output)) expect(await alone.ended()).toBe(1);
-    else expect((await fetch(`http://${http(webC)}/kv/a`)).status).toBe(200);
-    await putUntil(200, `http://${http(webA)}`);
-    for (const each of [one, two]) expect(await each.stop()).toBe(stoppedStatus);
+    for (const web of [webA, webB]) {
+      const whyNotReady = async () => (await fetch(`http://${http(web)}/ready`)).text();
+      await expect.poll(whyNotReady, { timeout: 30_000 }).toContain("started with an empty log");
+    }
+    await putUntil(200, `http://${http(webC)}`);
+    for (const each of [one, two, alone]) expect(await each.stop()).toBe(stoppedStatus);
   });
 });
