@@ -264,3 +264,14 @@ describe("a simulation whose program has returned", () => {
     );
   });
 });
+
+it("leakCheck ends after its three seconds, however few iterations those have taken", async () => {
+  const check = leakCheck();
+  let [iterations, isOver] = [0, false];
+  go(async () => {
+    for (; !isOver; await turn()) if (++iterations === 70) skipWait();
+  });
+  await expect(check.verify()).rejects.toThrow(LeakError);
+  isOver = true;
+  expect(iterations).toBeLessThan(80);
+});

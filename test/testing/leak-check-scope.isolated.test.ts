@@ -314,3 +314,53 @@ describe("where stack traces do not show who waits", () => {
     expect(await verdictOf(check)).toBe(verdict);
   });
 });
+
+it.each([
+  ["passes", () => {}],
+  ["leaks", () => go(drain, gate())],
+])("says at once that a test %s", async (verdict, test) => {
+  const check = leakCheck();
+  test();
+  let [iterations, isOver] = [0, false];
+  const count = () => isOver || (iterations++, setImmediate(count).unref());
+  count();
+  expect(await verdictOf(check)).toBe(verdict);
+  isOver = true;
+  expect(iterations).toBeLessThan(10);
+});
+
+it("sees a stray wait beside an older goroutine that awaits an ordinary promise", async () => {
+  const { promise, resolve } = Promise.withResolvers<void>();
+  onTestFinished(() => resolve());
+  go(() => promise);
+  const check = leakCheck();
+  block(gate());
+  expect(await verdictOf(check)).toBe("leaks");
+});
+
+it("still tells the tests apart when it verifies again", async () => {
+  const other = asHook(() => [leakCheck(), AsyncResource.bind(() => go(drain, gate()))] as const);
+  const check = leakCheck();
+  other[1]();
+  const verdicts = [await verdictOf(check), await verdictOf(check), await verdictOf(other[0])];
+  expect(verdicts).toEqual(["passes", "passes", "leaks"]);
+});
+
+describe("a callback of a shared server, which belongs to no test,", () => {
+  const server = new AsyncResource("server");
+
+  it.each([
+    ["a goroutine", () => go(drain, gate())],
+    ["a wait", () => block(gate())],
+  ])("can leak %s", async (_, leave) => {
+    const check = leakCheck();
+    server.runInAsyncScope(leave);
+    expect(await verdictOf(check)).toBe("leaks");
+  });
+
+  it("leaves its wait to the check that ends last", async () => {
+    const [older, check] = [asHook(leakCheck), leakCheck()];
+    server.runInAsyncScope(() => block(gate()));
+    expect([await verdictOf(check), await verdictOf(older)]).toEqual(["passes", "leaks"]);
+  });
+});

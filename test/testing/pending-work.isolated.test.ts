@@ -5,6 +5,7 @@ import { scrypt } from "node:crypto";
 import { once } from "node:events";
 import { readFile } from "node:fs/promises";
 import { type AddressInfo, connect, createServer } from "node:net";
+import { performance } from "node:perf_hooks";
 import { setTimeout as delay, setImmediate as turn } from "node:timers/promises";
 import { promisify } from "node:util";
 import { brotliCompress } from "node:zlib";
@@ -92,7 +93,7 @@ it("gives a plain function some iterations, although nothing is seen to be pendi
 
 it.each<[string, () => GoroutineBody]>([
   ["an async function", () => delay(SLOW_MS)],
-  ["a select", () => select({ done: recv(delay(SLOW_MS)) })],
+  ["a select", () => select({ done: recv(delay(SLOW_MS)), never: recv(chan()) })],
   [
     "a generator",
     function* () {
@@ -169,4 +170,14 @@ describe("an executor", () => {
     await pool.submit(() => 1).result();
     await expect(check.verify()).rejects.toThrow(/ThreadPoolExecutor-\d+_0/);
   });
+});
+
+it("lets the event loop sleep during a long wait", async () => {
+  const check = leakCheck();
+  const idleMs = () => performance.eventLoopUtilization().idle;
+  const before = idleMs();
+  go(async () => {
+    while (idleMs() < before + 20) await delay(10);
+  });
+  await expect(check.verify()).resolves.toBeUndefined();
 });
