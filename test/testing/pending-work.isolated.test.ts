@@ -30,7 +30,7 @@ const SLOW_MS = 150;
 /** Returns a connection to a server that answers slowly. */
 async function connection() {
   const server = createServer((peer) =>
-    peer.on("data", () => setTimeout(() => peer.end("."), SLOW_MS)),
+    peer.on("data", () => setTimeout(() => peer.write("."), SLOW_MS)),
   );
   await once(server.listen(0, "127.0.0.1"), "listening");
   const socket = connect((server.address() as AddressInfo).port, "127.0.0.1");
