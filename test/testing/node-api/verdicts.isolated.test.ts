@@ -47,8 +47,13 @@ function loggedMs(): () => number {
     write: (text: Buffer, _: unknown, done: Any) => done(null, (line = text.toString())),
   });
   const log = new (builtin("console").Console)(out);
-  log.time("a");
-  return () => (log.timeLog("a"), /ms$/m.test(line) ? 0 : HOUR_MS);
+  let hasBegun = false;
+  return () => {
+    if (!hasBegun) log.time("a");
+    hasBegun = true;
+    log.timeLog("a");
+    return line.includes(" 1:00:00.000") ? HOUR_MS : 0;
+  };
 }
 
 /** Each clock, as a function that reads it in milliseconds. */
