@@ -130,10 +130,10 @@ export function machine(): Machine {
 /** The version of an installed package; this package's for "goroutine-kit". */
 export function packageVersion(name: string): string {
   const folder = name === "goroutine-kit" ? ROOT : join(ROOT, "node_modules", name);
-  const manifest = JSON.parse(readFileSync(join(folder, "package.json"), "utf8")) as {
-    version: string;
-  };
-  return manifest.version;
+  const manifest = join(folder, "package.json");
+  // The versions are read after the measurement, which an error would lose.
+  if (!existsSync(manifest)) return "not installed";
+  return (JSON.parse(readFileSync(manifest, "utf8")) as { version: string }).version;
 }
 
 /** The state of the measured sources. The commit is null outside a repository. */

@@ -2,7 +2,7 @@
 
 import { expect, it } from "vitest";
 import { machineNotices } from "../../../src/tools/benchmark/report/notices.ts";
-import { machine, type RowResult } from "../../../src/tools/benchmark/results.ts";
+import { machine, packageVersion, type RowResult } from "../../../src/tools/benchmark/results.ts";
 import type { Suite } from "../../../src/tools/benchmark/suite.ts";
 import { resultsOf } from "./results.ts";
 import { runSuites, suitesOf } from "./suites.ts";
@@ -71,4 +71,8 @@ it.each([
     "measured",
     kind,
   ]);
+});
+
+it("a package that is missing does not cost a run its results", () => {
+  expect(packageVersion("no-such-package")).toBe("not installed");
 });
