@@ -60,7 +60,7 @@ export function withDeadlineCause(
   if (dateMs === Number.POSITIVE_INFINITY) return withCancel(above);
   // The context gets a timer even if the parent's deadline is earlier, since a change of the clock may reverse their
   // order.
-  const ctx = parentMs < dateMs ? new CancelContext(above) : new DateContext(above, dateMs);
+  const ctx = parentMs < dateMs ? new CancelContext(above) : new DateContext(above, dateMs, cause);
   propagate(ctx);
   expire(ctx, untilDate(dateMs), cause, dateMs);
   return [ctx, cancelFunc(ctx)];
@@ -93,7 +93,7 @@ export function withTimeoutCause(
   const parentEndsFirst = endsBefore(source, dueMs);
   // If the parent's deadline is earlier and cannot move, the parent always ends first, so the child needs no timer.
   if (parentEndsFirst && !mayMove(source)) return withCancel(above);
-  const ctx = parentEndsFirst ? new CancelContext(above) : new TimeoutContext(above, dueMs);
+  const ctx = parentEndsFirst ? new CancelContext(above) : new TimeoutContext(above, dueMs, cause);
   propagate(ctx);
   expire(ctx, timeoutMs, cause);
   return [ctx, cancelFunc(ctx)];
@@ -131,35 +131,8 @@ export function expire(
   const timer =
     dateMs === undefined ? startTimer(delayMs, end) : startDateTimer(dateMs, delayMs, end);
   ctx.atEnd(() => void timer.stop());
-  if (isMainThread && !(mayCross && isTimeReal())) return timer;
-  const dueMs = wallTime() + delayMs;
-  pollTimer(ctx, timer, dueMs, dateMs, end);
-  if (ctx instanceof DeadlineContext && isTimeReal())
-    ctx.fixedExpiry = { dueMs, dateMs: dateMs ?? dueMs + skewMs(), cause };
+  if (!isMainThread) pollTimer(ctx, timer, wallTime() + delayMs, dateMs, end);
   return timer;
-}
-
-let mayCross = false;
-
-/**
- * Says that contexts may be sent to other threads, which notice a deadline by their own clock. From now on the main thread
- * reads the clock too, so that it never takes a context for live after another thread has reported its end.
- */
-export function letDeadlinesCross(): void {
-  mayCross = true;
-}
-
-/** Returns the earliest expiry of `ctx` and of the contexts that can end it. A deadline that may be lifted has none. */
-export function expiryOf(ctx: CancelContext): Expiry | undefined {
-  let first: Expiry | undefined;
-  // A set visits what is added to it meanwhile, and each context once.
-  const above = new Set<CancelContext & { readonly fixedExpiry?: Expiry | undefined }>([ctx]);
-  for (const { fixedExpiry, cancelParents } of above) {
-    if (fixedExpiry !== undefined && fixedExpiry.dueMs < (first?.dueMs ?? Number.POSITIVE_INFINITY))
-      first = fixedExpiry;
-    for (const parent of cancelParents) above.add(parent);
-  }
-  return first;
 }
 
 // Code on a worker thread often computes without yielding, so the timer cannot fire. The context therefore also checks
@@ -173,23 +146,26 @@ function pollTimer(
   end: () => void,
 ): void {
   const isDue = () => (dateMs === undefined ? wallTime() >= dueMs : untilDate(dateMs) <= 0);
-  const wasReal = isTimeReal();
   ctx.addPoll((readsClock) => {
-    if (readsClock && timer.pending && isDue() && isTimeReal() === wasReal) end();
+    if (readsClock && timer.pending && isDue()) end();
   });
 }
 
 /** A context with a deadline of its own. */
 abstract class DeadlineContext extends CancelContext {
-  #fixedExpiry: Expiry | undefined = undefined;
+  readonly #cause: unknown;
+  readonly #isReal = isTimeReal();
 
-  /** Set if other threads may end the context by their own clock. */
-  get fixedExpiry(): Expiry | undefined {
-    return this.#fixedExpiry;
+  constructor(parent: Context, cause: unknown) {
+    super(parent);
+    this.#cause = cause;
   }
 
-  set fixedExpiry(expiry: Expiry) {
-    this.#fixedExpiry = expiry;
+  /** The moment at which other threads may end it; undefined if it follows a test's clock. */
+  get fixedExpiry(): Expiry | undefined {
+    if (!this.#isReal) return undefined;
+    const dateMs = this.deadline();
+    return { dueMs: dateMs - skewMs(), dateMs, cause: this.#cause };
   }
 
   abstract override deadline(): number;
@@ -208,8 +184,8 @@ class TimeoutContext extends DeadlineContext {
   /** On the scale of `wallTime()`. */
   readonly #dueMs: number;
 
-  constructor(parent: Context, dueMs: number) {
-    super(parent);
+  constructor(parent: Context, dueMs: number, cause: unknown) {
+    super(parent, cause);
     this.#dueMs = dueMs;
   }
 
@@ -225,8 +201,8 @@ class TimeoutContext extends DeadlineContext {
 class DateContext extends DeadlineContext {
   readonly #dateMs: number;
 
-  constructor(parent: Context, dateMs: number) {
-    super(parent);
+  constructor(parent: Context, dateMs: number, cause: unknown) {
+    super(parent, cause);
     this.#dateMs = dateMs;
   }
 

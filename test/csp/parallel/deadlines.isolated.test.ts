@@ -60,6 +60,7 @@ it("the worker gets the cause of the deadline", async () => {
 it.each<[string, (ctx: Context, cancel: () => void) => unknown]>([
   ["err", (ctx) => ctx.err()],
   ["its signal", (ctx) => ctx.signal.reason],
+  ["a child", (ctx) => withCancel(ctx)[0].err()],
   ["a late cancel", (ctx, cancel) => (cancel(), cause(ctx))],
 ])("this thread agrees before its own timer has fired, through %s", async (_name, read) => {
   const [ctx, cancel] = withTimeout(background(), 30);
@@ -94,8 +95,24 @@ it.each<[string, () => Context | Promise<Context>]>([
   expect(await whileBlocked((words) => endsLater(ctx, words))).toBe(false);
 });
 
-it("fake time does not end a context whose timer is real", () => {
+it("a sibling of the context that was sent agrees too", async () => {
+  const parent = soon();
+  const [sibling] = withCancel(parent);
+  const ended = noticed(withCancel(parent)[0]);
+  expect(sibling.err()).toBe(DeadlineExceeded);
+  await ended;
+});
+
+it("a deadline that was never sent still waits for its timer", async () => {
+  const ctx = soon();
+  const ended = noticed(soon());
+  expect(ctx.err()).toBeUndefined();
+  await ended;
+});
+
+it("fake time does not end a context whose timer is real", async () => {
   const [ctx, cancel] = withTimeout(background(), 60_000);
+  await noticed(ctx, "not at all");
   vi.useFakeTimers();
   onTestFinished(() => void vi.useRealTimers());
   vi.advanceTimersByTime(120_000);

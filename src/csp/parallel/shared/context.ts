@@ -32,7 +32,6 @@ import type { RecvChan } from "../../chan-types.ts";
 import { CancelContext, nearestCancellable, type Poll } from "../../context/cancel-context.ts";
 import type { ChildRef } from "../../context/children.ts";
 import { NEVER } from "../../context/context.ts";
-import { expiryOf, letDeadlinesCross } from "../../context/deadline.ts";
 import {
   background,
   type Context,
@@ -41,10 +40,10 @@ import {
 } from "../../context/index.ts";
 import { propagate } from "../../context/parents.ts";
 import "../crossable.ts";
+import { sendExpiry } from "./expiry.ts";
 
 const { IS_LOOSE, IS_SIGNAL, NEVER_ENDS } = sharedEnd;
 
-letDeadlinesCross();
 registerSignals({
   isContext,
   share,
@@ -87,7 +86,7 @@ function follow(agent: Agent, address: number, ctx: Context): CancelContext {
     sharedEnd.publishEnd(agent, address, follower.endCause, follower.err() === DeadlineExceeded),
   );
   propagate(follower);
-  const expiry = ctx.deadline() === undefined ? undefined : expiryOf(follower);
+  const expiry = ctx.deadline() === undefined ? undefined : sendExpiry(follower);
   if (expiry !== undefined) sharedEnd.setExpiry(agent, address, expiry);
   return follower;
 }
