@@ -1,5 +1,8 @@
 /** Recognises objects that a copy of their own properties would empty, so that they can be refused instead. */
 
+/** A use of a private member that is not a call, since a private method is no content. */
+const PRIVATE_FIELD = /\.#[\w$]+(?![\w$(])/;
+
 const byPrototype = new WeakMap<object, boolean>();
 
 /** Reports whether `value`, which has no enumerable properties, has content all the same. */
@@ -19,7 +22,9 @@ function showsContent(prototype: object): boolean {
   const isContent = ([key, each]: [string, PropertyDescriptor]): boolean => {
     if ("get" in each) return key !== "__proto__";
     if (typeof each.value !== "function") return each.enumerable === true;
-    return key === "constructor" && Function.prototype.toString.call(each.value).includes("this.#");
+    return (
+      key === "constructor" && PRIVATE_FIELD.test(Function.prototype.toString.call(each.value))
+    );
   };
   return (
     properties[Symbol.toStringTag]?.value !== undefined ||

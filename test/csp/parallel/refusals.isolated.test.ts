@@ -137,14 +137,17 @@ describe("an instance without public fields", () => {
   }
   class Counter {
     #count = 0;
-    next() {
-      return ++this.#count;
+    static next(counter: Counter) {
+      return ++counter.#count;
     }
   }
   class Filter {
     declare text?: string;
     matches(line: string) {
-      return line.includes(this.text ?? "#");
+      return line.includes(this.#pattern());
+    }
+    #pattern() {
+      return this.text ?? "#";
     }
   }
   const labelled = () => Object.assign(new Money(), { label: "a" });
@@ -168,11 +171,18 @@ describe("an instance without public fields", () => {
     );
   });
 
-  it("arrives if it is really empty, and is left out of an error", async () => {
+  it("arrives if it is really empty, or is part of an error", async () => {
     const channel = sharedChan<unknown>(1);
-    const error = Object.assign(new Error("no funds"), { balance: new Money(), code: 7 });
+    const error = Object.assign(new Error("no funds"), {
+      details: { row: 7, balance: new Money() },
+    });
     await channel.send([new Filter(), Object.create(null), runInNewContext("({})"), error]);
     const [filter, bare, foreign, copy] = (await channel.recv()) as object[];
-    expect([filter, bare, foreign, Object.keys(copy as object)]).toEqual([{}, {}, {}, ["code"]]);
+    expect([filter, bare, foreign, { ...copy }]).toEqual([
+      {},
+      {},
+      {},
+      { details: { row: 7, balance: {} } },
+    ]);
   });
 });
