@@ -11,7 +11,7 @@ import { describe, setting } from "../../runtime/errors/describe.ts";
 import { warnOfAnyExtra } from "../../runtime/errors/options.ts";
 import { rejected } from "../../runtime/scheduler/scheduler.ts";
 import type { WaitQueue } from "../../runtime/scheduler/waiter.ts";
-import { type Cancel, rejectionIfAborted, signalOf } from "../../runtime/waits/cancel.ts";
+import type { Cancel } from "../../runtime/waits/cancel.ts";
 import { type Operation, operation } from "../../runtime/waits/operation.ts";
 import { ReleasedMoreThanHeldError } from "./errors.ts";
 import type { Permit } from "./guard.ts";
@@ -37,7 +37,7 @@ import { Semaphore } from "./semaphore.ts";
 export class KeyedSemaphore<K> {
   /** The number of permits of each key. */
   readonly size: number;
-  readonly #byKey = new Map<K, Semaphore>();
+  readonly #byKey = new Map<K, SemaphoreOfKey<K>>();
 
   static {
     printAs(this, (sem) => `KeyedSemaphore { size: ${sem.size}, keys: ${sem.#byKey.size} }`);
@@ -57,8 +57,7 @@ export class KeyedSemaphore<K> {
    * @param cancel ends the wait: the promise rejects with its reason, and nothing is held.
    */
   acquire(key: K, cancel?: Cancel): Promise<Permit> {
-    const refused = cancel !== undefined && rejectionIfAborted(cancel);
-    return refused || this.#semaphoreOf(key).acquire(1, cancel);
+    return this.#semaphoreOf(key).acquire(1, cancel);
   }
 
   /** Takes a permit of `key` if that is possible without waiting. Returns whether it succeeded. */
@@ -96,7 +95,7 @@ export class KeyedSemaphore<K> {
   }
 
   /** The caller must acquire it at once. */
-  #semaphoreOf(key: K): Semaphore {
+  #semaphoreOf(key: K): SemaphoreOfKey<K> {
     let semaphore = this.#byKey.get(key);
     if (semaphore === undefined)
       this.#byKey.set(key, (semaphore = new SemaphoreOfKey(this.size, key, this.#byKey)));
@@ -116,6 +115,22 @@ class SemaphoreOfKey<K> extends Semaphore {
 
   override release(weight?: number): void {
     super.release(weight);
+    this.dropIfIdle();
+  }
+
+  override [ACQUIRING_ASYNC](
+    weight: number,
+    cancel: Cancel | undefined,
+    priority: number,
+  ): Promise<Permit> {
+    try {
+      return super[ACQUIRING_ASYNC](weight, cancel, priority);
+    } finally {
+      this.dropIfIdle(); // it may have been refused
+    }
+  }
+
+  dropIfIdle(): void {
     if (this.held === 0) this.#byKey.delete(this.#key);
   }
 
@@ -125,12 +140,12 @@ class SemaphoreOfKey<K> extends Semaphore {
 }
 
 /** The result of `forKey`. It looks the key's semaphore up for each request, since that is dropped whenever it is idle. */
-class Key implements Acquirable {
+class Key<K> implements Acquirable {
   readonly #size: number;
-  readonly #semaphore: () => Semaphore;
+  readonly #semaphore: () => SemaphoreOfKey<K>;
   #Queue: typeof WaitQueue | undefined;
 
-  constructor(size: number, semaphore: () => Semaphore) {
+  constructor(size: number, semaphore: () => SemaphoreOfKey<K>) {
     this.#size = size;
     this.#semaphore = semaphore;
   }
@@ -141,26 +156,29 @@ class Key implements Acquirable {
 
   [ACQUIRING_ASYNC](weight: number, cancel: Cancel | undefined, priority: number): Promise<Permit> {
     try {
-      return this.#semaphoreFor(weight, cancel)[ACQUIRING_ASYNC](weight, cancel, priority);
+      return this.#semaphoreFor(weight)[ACQUIRING_ASYNC](weight, cancel, priority);
     } catch (error) {
       return rejected(error);
     }
   }
 
   [ACQUIRING](weight: number, cancel?: Cancel, priority?: number): Operation<Permit> {
-    return operation((g) =>
-      this.#semaphoreFor(weight, cancel)[ACQUIRING](weight, cancel, priority).perform(g),
-    );
+    return operation((g) => {
+      const semaphore = this.#semaphoreFor(weight);
+      try {
+        return semaphore[ACQUIRING](weight, cancel, priority).perform(g);
+      } finally {
+        semaphore.dropIfIdle();
+      }
+    });
   }
 
   [RANKING](Queue: typeof WaitQueue): void {
     this.#Queue = Queue;
   }
 
-  #semaphoreFor(weight: number, cancel: Cancel | undefined): Semaphore {
+  #semaphoreFor(weight: number): SemaphoreOfKey<K> {
     requireInteger("KeyedSemaphore: weight", weight, 1, this.#size);
-    const signal = cancel === undefined ? undefined : signalOf(cancel);
-    if (signal?.aborted) throw signal.reason;
     const semaphore = this.#semaphore();
     if (this.#Queue !== undefined) semaphore[RANKING](this.#Queue);
     return semaphore;

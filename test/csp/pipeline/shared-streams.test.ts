@@ -163,6 +163,25 @@ describe("a source that is a function", () => {
     },
   );
 
+  run("may throw its cancellation from its cleanup after a break", async () => {
+    async function* body(ctx: Context) {
+      try {
+        yield* upTo(10);
+      } finally {
+        await sleep(1, ctx);
+      }
+    }
+    const iterate = (ctx: Context, inner = body(ctx), n = 0): Iterable<number> => ({
+      [Symbol.iterator]: () => ({
+        next: () => ({ value: n++ }),
+        return: () => inner.next().then(() => inner.return()) as never,
+      }),
+    });
+    for (const open of [body, iterate])
+      for await (const _ of broadcast<number>(open).subscribe()) break;
+    await sleep(10);
+  });
+
   it.each<[string, () => unknown, unknown]>([
     ["throws", () => JSON.parse(""), expect.any(SyntaxError)],
     ["rejects", () => Promise.reject(failure), failure],
@@ -196,7 +215,7 @@ describe("a later reader", () => {
     expect(await read(shared.subscribe())).toEqual(abandoned);
   });
 
-  run("gets only the error after a cancellation, and the replay after stop", async () => {
+  run("gets no part of a source that was cancelled or stopped", async () => {
     const [ctx, cancel] = withCancel(background());
     const options = { replay: 2, keepOpen: true };
     const [cancelled, stopped] = [broadcast(tokens, options, ctx), broadcast(tokens, options)];
@@ -204,6 +223,6 @@ describe("a later reader", () => {
     cancel();
     stopped.stop();
     expect(await read(cancelled.subscribe())).toEqual([Canceled]);
-    expect(await read(stopped.subscribe())).toEqual([1, 2]);
+    expect(await read(stopped.subscribe())).toEqual([]);
   });
 });
