@@ -49,9 +49,10 @@ function shortened(site: string, i: number, sites: readonly string[]): string {
 const KEPT_CANCELLATIONS = 2000;
 const SHOWN_CANCELLATIONS = 8;
 
-/** Reports whether `error` is or wraps the error of a context or a signal that the program has cancelled. */
+/** Reports whether `error` is or wraps the error of a context, a signal or a future that the program has cancelled. */
 export function hasCancellation(error: unknown): boolean {
-  return someCause(error, (part) => endingOf(part) === "cancel");
+  const isOfFuture = (part: unknown) => attempt(() => (part as Error).name) === "CancelledError";
+  return someCause(error, (part) => endingOf(part) === "cancel" || isOfFuture(part));
 }
 
 /** The sites of a run's latest cancellations. All contexts share one `Canceled`, so that error cannot tell. */
