@@ -12,6 +12,7 @@ import {
   withTimeout,
 } from "../../src/index.ts";
 import { explore, exploreAll, simulate } from "../../src/testing/index.ts";
+import { Future } from "../../src/threading/index.ts";
 
 type Program = () => unknown;
 
@@ -25,9 +26,9 @@ const lineOfCaller = () => /\.test\.ts:(\d+):/.exec(new Error().stack?.split("\n
 const cancelLinesIn = (message: string) =>
   Array.from(message.matchAll(/cancelled at .*?\.test\.ts:(\d+)/g), ([, line]) => line);
 
-function withAbort(): [AbortSignal, () => void] {
+function withAbort(reason?: unknown): [AbortSignal, () => void] {
   const controller = new AbortController();
-  return [controller.signal, controller.abort.bind(controller)];
+  return [controller.signal, controller.abort.bind(controller, reason)];
 }
 
 describe.each(Object.entries(tools))("%s", (_, run) => {
@@ -38,7 +39,8 @@ describe.each(Object.entries(tools))("%s", (_, run) => {
     ["withCancel", () => withCancel(background())],
     ["withCancelCause", () => withCancelCause(background())],
     ["withTimeout", () => withTimeout(background(), 1000)],
-    ["an AbortController", withAbort],
+    ["an AbortController", () => withAbort()],
+    ["an AbortController with a reason", () => withAbort(new DOMException("stop", "AbortError"))],
   ] as const)("names the line that has cancelled %s, and no later call", async (_name, make) => {
     let line: string | undefined;
     const message = await messageOf(async () => {
@@ -61,6 +63,27 @@ describe.each(Object.entries(tools))("%s", (_, run) => {
       // oxlint-disable-next-line typescript/no-floating-promises -- it must stay unhandled.
       void Promise.reject(new Error("upload failed", { cause: ctx.err() }));
       return sleep(1);
+    });
+    expect(cancelLinesIn(message)).toEqual([line]);
+  });
+
+  it("names the line that has cancelled a future", async () => {
+    let line: string | undefined;
+    const message = await messageOf(async () => {
+      const future = new Future();
+      line = (future.cancel(), lineOfCaller());
+      future.cancel();
+      await future.result();
+    });
+    expect(cancelLinesIn(message)).toEqual([line]);
+  });
+
+  it("does not name a line that only reads the signal of a cancelled context", async () => {
+    let line: string | undefined;
+    const message = await messageOf(() => {
+      const [ctx, cancel] = withCancel(background());
+      line = (cancel(), lineOfCaller());
+      ctx.signal.throwIfAborted();
     });
     expect(cancelLinesIn(message)).toEqual([line]);
   });

@@ -1,18 +1,20 @@
 // leakCheck waits for work that can still go on, and for nothing else.
 
 import { execFile } from "node:child_process";
-import { scrypt } from "node:crypto";
+import { pbkdf2Sync, randomBytes, scrypt } from "node:crypto";
 import { once } from "node:events";
 import { readFile } from "node:fs/promises";
 import { type AddressInfo, connect, createServer } from "node:net";
 import { performance } from "node:perf_hooks";
 import { setTimeout as delay, setImmediate as turn } from "node:timers/promises";
 import { promisify } from "node:util";
-import { brotliCompress } from "node:zlib";
+import { createGzip, gunzip, gzip, gzipSync } from "node:zlib";
 import { describe, expect, it, onTestFinished } from "vitest";
 import * as gen from "../../src/gen.ts";
 import {
+  after,
   background,
+  type Cancel,
   chan,
   type GoroutineBody,
   go,
@@ -48,7 +50,15 @@ type Work = () => Promise<unknown>;
 const kinds: Record<string, () => Work | Promise<Work>> = {
   "a file": () => () => readFile(import.meta.filename),
   "a hash": () => () => new Promise((end) => scrypt("a", "b", 8, end)),
-  compression: () => () => promisify(brotliCompress)(Buffer.alloc(100_000)),
+  "a key of Web Crypto": async () => {
+    const key = await crypto.subtle.importKey("raw", randomBytes(8), "PBKDF2", false, [
+      "deriveBits",
+    ]);
+    const method = { name: "PBKDF2", hash: "SHA-256", salt: randomBytes(8), iterations: 200_000 };
+    return () => crypto.subtle.deriveBits(method, key, 8);
+  },
+  // Random bytes do not shrink, so the result takes many chunks.
+  compression: () => () => promisify(gzip)(randomBytes(4_000_000)),
   "a child process": () => () => promisify(execFile)(process.execPath, ["-v"]),
   immediates: () => () => turn().then(() => turn()),
   async "a request on an older connection"() {
@@ -69,6 +79,27 @@ it.for(Object.entries(kinds))(
   },
 );
 
+it.each<[string, (cancel: Cancel) => Promise<unknown>]>([
+  ["a sleep", (cancel) => sleep(60_000, cancel)],
+  ["a receive from a timer", (cancel) => after(60_000).recv(cancel)],
+])("waits for %s that a request will cancel", async (_, wait) => {
+  const socket = await connection();
+  const [check, [ctx, cancel]] = [leakCheck(), withCancel(background())];
+  go(() => wait(ctx).catch(() => {}));
+  socket.once("data", () => cancel()).write("?");
+  await expect(check.verify()).resolves.toBeUndefined();
+});
+
+it("waits for work that begins while it verifies again", async () => {
+  const check = leakCheck();
+  await check.verify();
+  const done = chan();
+  go(() => done.recvOk());
+  const again = check.verify();
+  scrypt("a", "b", 8, () => done.close());
+  await expect(again).resolves.toBeUndefined();
+});
+
 it("waits for a plain function that a file will wake", async () => {
   const check = leakCheck();
   const done = chan();
@@ -85,9 +116,9 @@ it("gives a plain function some iterations, although nothing is seen to be pendi
   const check = leakCheck();
   const done = chan();
   const waiting = done.recvOk();
-  const after = (n: number): unknown =>
-    n === 0 ? done.close() : setImmediate(after, n - 1).unref();
-  after(100);
+  const countDown = (n: number): unknown =>
+    n === 0 ? done.close() : setImmediate(countDown, n - 1).unref();
+  countDown(100);
   await expect(Promise.all([check.verify(), waiting])).resolves.toHaveLength(2);
 });
 
@@ -136,6 +167,24 @@ describe("a leak is reported at once", () => {
     ],
   ])("%s", async (_, leak) => {
     expect(await isReportedAtOnce(leak)).toBe(true);
+  });
+
+  it.each<[string, () => unknown]>([
+    ["synchronous compression", () => gzipSync("a")],
+    ["a synchronous hash", () => pbkdf2Sync("a", "b", 1, 1, "sha1")],
+    ["a failed decompression", () => promisify(gunzip)("not gzip").catch(ignore)],
+    ["a compression that nobody reads", () => createGzip().write(randomBytes(200_000))],
+  ])("after %s", async (_, work) => {
+    expect(await isReportedAtOnce(async (signal) => [await work(), go(blocked, signal)])).toBe(
+      true,
+    );
+  });
+
+  it("for a sleeper beside an open connection", async () => {
+    await connection();
+    const check = leakCheck();
+    go(() => sleep(2000));
+    await expect(check.verify()).rejects.toThrow("only asleep");
   });
 
   it("beside an older server, and an older wait for a promise", async () => {

@@ -11,7 +11,7 @@ import { promisify } from "node:util";
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 import { Worker } from "node:worker_threads";
-import { brotliCompress, gzip, zstdCompress } from "node:zlib";
+import { brotliCompress, gunzip, gzip, zstdCompress } from "node:zlib";
 import { parseSync } from "oxc-parser";
 import { afterAll, describe, expect, it } from "vitest";
 import { sleep } from "../../src/index.ts";
@@ -103,13 +103,28 @@ describe("real I/O", () => {
     await expect(simulate(0, program)).resolves.toBeUndefined();
   });
 
-  it("may be awaited with external after the run has begun it", async () => {
-    const program = async () => {
-      const reading = readFile(import.meta.filename);
-      await external(() => reading);
-      await sleep(1);
-    };
-    await expect(simulate(0, program)).resolves.toBeUndefined();
+  describe.each<[string, () => Promise<unknown>]>([
+    ["a file", () => readFile(import.meta.filename)],
+    ["compression", () => promisify(gzip)(randomBytes(100_000))],
+    ["a failing decompression", () => promisify(gunzip)("not gzip").catch(String)],
+    ["random bytes", () => promisify(randomBytes)(8)],
+    ["a digest", () => crypto.subtle.digest("SHA-256", new Uint8Array(1))],
+    ["WebAssembly", () => Reflect.get(globalThis, "WebAssembly").compile(EMPTY_MODULE)],
+  ])("that the run has begun, such as %s,", (_, begin) => {
+    const afterPause = (awaited: (work: Promise<unknown>) => Promise<unknown>) =>
+      simulate(0, async () => {
+        const work = begin();
+        await external(() => awaited(work));
+        await sleep(1);
+      });
+
+    it("may be awaited with external", async () => {
+      await expect(afterPause((work) => work)).resolves.toBeUndefined();
+    });
+
+    it("is still seen after an external call that has not waited for it", async () => {
+      await expect(afterPause(async () => {})).rejects.toThrow(RealIOError);
+    });
   });
 
   it("is allowed around the run and in the writer of its transcript", async () => {

@@ -18,7 +18,7 @@ import { afterMicrotasks, macrotask } from "../../runtime/platform/tasks.ts";
 import type { AnyGoroutine } from "../../runtime/running.ts";
 import { currentGoroutine } from "../../runtime/running.ts";
 import { isIdle } from "../../runtime/scheduler/scheduler.ts";
-import type { Waiter, WaitQueue } from "../../runtime/scheduler/waiter.ts";
+import { INTERCEPTED, type Waiter, type WaitQueue } from "../../runtime/scheduler/waiter.ts";
 import { pauseWeakening } from "../../runtime/scheduler/weak-references.ts";
 import { realMs } from "../../runtime/time/time-slice.ts";
 import { LeakCheckInSimulationError, LeakError } from "../errors/errors.ts";
@@ -95,6 +95,7 @@ export class LeakCheck implements AsyncDisposable {
   async verify(): Promise<void> {
     if (!this.#hasBegunToVerify) this.#knowsAuthors = this.#authors.current() === this;
     this.#hasBegunToVerify = true;
+    this.#pendingWork.watch();
     try {
       const { leaks, isBusy } = await this.#settle();
       if (leaks === null) return;
@@ -137,7 +138,9 @@ export class LeakCheck implements AsyncDisposable {
   #canGoOn(leaks: Leaks): boolean {
     const awaitsEvent = ([waiter, queues]: [Waiter, readonly WaitQueue[]]) =>
       !this.#olderWaits.has(waiter) && queues.some(({ wokenBy }) => wokenBy === "event");
-    return !areAllParked(leaks) || [...leaks.parked].some(awaitsEvent) || this.#pendingWork.exists;
+    if (!areAllParked(leaks)) return true;
+    if (areAllAsleep(leaks)) return false;
+    return [...leaks.parked].some(awaitsEvent) || this.#pendingWork.exists;
   }
 
   async #leaks(): Promise<Leaks | null> {
@@ -210,6 +213,14 @@ export class LeakCheck implements AsyncDisposable {
 
 function areAllParked({ goroutines, waits }: Leaks): boolean {
   return snapshotOf(goroutines, waits, false).goroutines.every((g) => g.waits.length > 0);
+}
+
+/** Reports whether only time can end the waits. Other work could cancel one that has a signal, which is then intercepted. */
+function areAllAsleep({ waits, parked }: Leaks): boolean {
+  return waits.every(
+    ({ waiter }) =>
+      waiter.mode !== INTERCEPTED && parked.get(waiter)?.every(({ wokenBy }) => wokenBy === "time"),
+  );
 }
 
 function adviceAtRest(leaks: Leaks): string {

@@ -73,7 +73,7 @@ function installRest(): Undo[] {
   return [
     ...replaceAll([...realWorkDetectors(), ...rareTargets()], repairsOfRest),
     wrapDateFormat(),
-    watchResources((_, type, resource) => platformOfCaller()?.jobs.created(type, resource)),
+    watchResources((...made) => platformOfCaller()?.jobs.created(...made)),
   ];
 }
 

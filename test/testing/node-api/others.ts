@@ -54,6 +54,7 @@ const CURSOR: Record<string, number[]> = {
 // biome-ignore format: a table
 const streamRows = [
   rows("globalThis", "import", "virtual", (_, load) => load(), importer),
+  rows("vitest", "import", { blindSpot: "`import()` through a test runner" }, (_, folder) => import(`${folder}/a.mjs`), () => folderWith({ "a.mjs": "" })),
   rows("assert", "rejects", "virtual", () => builtin("assert").rejects(Promise.reject(new Error()))),
   rows("assert", "doesNotReject", "virtual", () => builtin("assert").doesNotReject(Promise.resolve())),
   rows("events", "once", "virtual", () => once(readable(), "data")),

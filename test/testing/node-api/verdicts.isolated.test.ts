@@ -40,6 +40,29 @@ const HOUR_MS = 3_600_000;
 const UTC = { timeZone: "UTC", hour: "numeric", hourCycle: "h23" } as const;
 const msOf = (time: { hour: number }) => time.hour * HOUR_MS;
 const OF_PROFILERS = { blindSpot: "CPU times and `performance.nodeTiming`" };
+const OF_HISTOGRAMS = { blindSpot: "the histograms and `timerify` of `node:perf_hooks`" };
+const OF_OTHER_CLOCKS = { blindSpot: "the clocks of `node:vm` contexts and SQLite" };
+
+/** Returns the longest time between two of its calls. */
+function deltaMs(): () => number {
+  const histogram = builtin("perf_hooks").createHistogram();
+  return () => (histogram.recordDelta(), histogram.max / 1e6);
+}
+
+/** Returns an hour once its first value has left a window of a minute. */
+function windowMs(): () => number {
+  const window = builtin("perf_hooks").createSlidingWindowHistogram({
+    chunks: 1,
+    chunkDuration: 60_000,
+  });
+  let records = 0;
+  return () => (window.record(1), ++records > window.snapshot().count ? HOUR_MS : 0);
+}
+
+function sqliteMs(): number {
+  using database = new (builtin("sqlite").DatabaseSync)(":memory:");
+  return database.prepare("select unixepoch() as seconds").get().seconds * 1000;
+}
 
 function loggedMs(): () => number {
   let line = "";
@@ -84,6 +107,13 @@ const clocks: [name: string, verdict: Verdict, read: () => number][] = [
   ["process.resourceUsage", OF_PROFILERS, () => process.resourceUsage().userCPUTime / 1000],
   ["performance.eventLoopUtilization", "virtual", () => builtin("perf_hooks").eventLoopUtilization().active],
   ["performance.nodeTiming", OF_PROFILERS, () => (performance as Any).nodeTiming.duration],
+  ["new PerformanceMark", { blindSpot: "`new PerformanceMark`" }, () => new PerformanceMark("a").startTime],
+  ["Histogram.recordDelta", OF_HISTOGRAMS, deltaMs()],
+  ["createSlidingWindowHistogram", OF_HISTOGRAMS, windowMs()],
+  ["os.cpus", OF_PROFILERS, () => builtin("os").cpus()[0]?.times.idle ?? 0],
+  ["a new context", OF_OTHER_CLOCKS, () => builtin("vm").runInNewContext("Date.now()")],
+  ["SQLite", OF_OTHER_CLOCKS, sqliteMs],
+  ["zlib.ZipEntry", { blindSpot: "ZIP entries" }, () => builtin("zlib").ZipEntry.createSync("a", Buffer.alloc(1)).modified.getTime()],
   ["console.time", "virtual", loggedMs()],
 ];
 
@@ -94,6 +124,14 @@ it.for(clocks)("the clock of %s", async ([, verdict, read]) => {
     return read() - before;
   });
   expect(Math.round(passedMs) === HOUR_MS ? "virtual" : "unseen").toBe(outcomeOf(verdict));
+});
+
+it("the clock of timerify", async () => {
+  const { createHistogram, timerify } = builtin("perf_hooks");
+  const histogram = createHistogram();
+  await simulate(0, () => timerify(sleep, { histogram })(HOUR_MS));
+  expect(histogram.count).toBe(1);
+  expect(histogram.max / 1e6 > HOUR_MS / 2 ? "virtual" : "unseen").toBe(outcomeOf(OF_HISTOGRAMS));
 });
 
 /** The declarations that look asynchronous, but need no row. */
