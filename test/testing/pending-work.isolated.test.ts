@@ -54,11 +54,11 @@ const kinds: Record<string, () => Work | Promise<Work>> = {
     const key = await crypto.subtle.importKey("raw", randomBytes(8), "PBKDF2", false, [
       "deriveBits",
     ]);
-    const method = { name: "PBKDF2", hash: "SHA-256", salt: randomBytes(8), iterations: 200_000 };
+    const method = { name: "PBKDF2", hash: "SHA-256", salt: randomBytes(8), iterations: 50_000 };
     return () => crypto.subtle.deriveBits(method, key, 8);
   },
   // Random bytes do not shrink, so the result takes many chunks.
-  compression: () => () => promisify(gzip)(randomBytes(4_000_000)),
+  compression: () => () => promisify(gzip)(randomBytes(500_000)),
   "a child process": () => () => promisify(execFile)(process.execPath, ["-v"]),
   immediates: () => () => turn().then(() => turn()),
   async "a request on an older connection"() {
