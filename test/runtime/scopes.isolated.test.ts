@@ -26,6 +26,7 @@ import {
 import { sched } from "../../src/runtime/running.ts";
 
 type Steps = Generator<Parked, void, unknown>;
+// oxlint-disable-next-line typescript/no-explicit-any -- it is an async function or a generator function.
 type Fn = () => any;
 /** Calls `fn` CALLS times, in the way that is tested. `look` checks the store of the code around the calls. */
 type Runner = (fn: Fn, look: () => void) => unknown;
@@ -37,7 +38,7 @@ const user = new AsyncLocalStorage<unknown>();
 /** Runs a generator as a goroutine, and waits for it. */
 function inGenerator(body: () => Steps): Promise<void> {
   const group = new errgroup.Group();
-  group.go(body);
+  group.tryGo(body);
   return group.wait();
 }
 
@@ -181,7 +182,7 @@ const ways = {
   enterWith: (id: number): undefined => void user.enterWith(id),
 };
 
-async function check(runner: Runner, kind: "async" | "generator", way: keyof typeof ways) {
+async function wrongStores(runner: Runner, kind: "async" | "generator", way: keyof typeof ways) {
   const wrong: string[] = [];
   const expectStore = (expected: unknown, where: string) => {
     if (user.getStore() !== expected) wrong.push(`${where}: ${String(user.getStore())}`);
@@ -217,15 +218,15 @@ async function check(runner: Runner, kind: "async" | "generator", way: keyof typ
     await Promise.all([running, ended.wait()]);
     look();
   });
-  expect(wrong).toEqual([]);
+  return wrong;
 }
 
 function table(runners: Record<string, Runner>, kinds: ("async" | "generator")[]): void {
   for (const [name, runner] of Object.entries(runners))
     for (const kind of kinds)
-      it.each(["withScope", "enterWith"] as const)(`${name}: %s in ${kind} functions`, (way) =>
-        check(runner, kind, way),
-      );
+      it.each(["withScope", "enterWith"] as const)(`${name}: %s in ${kind} functions`, async (way) => {
+        expect(await wrongStores(runner, kind, way)).toEqual([]);
+      });
 }
 
 describe("while goroutines are not followed", () => {

@@ -10,7 +10,7 @@ const user = new AsyncLocalStorage<number>();
 async function enter(id: number): Promise<unknown[]> {
   const found = user.getStore();
   user.enterWith(id);
-  await null;
+  await Promise.resolve();
   return [found, user.getStore()];
 }
 

@@ -16,7 +16,8 @@ import { allBlocked, explore, simulate } from "../../../src/testing/index.ts";
 
 const failure = new Error("the source has failed");
 const upTo = (count: number) => Array.from({ length: count }, (_, n) => n);
-const run = (name: string, program: () => Promise<unknown>) => it(name, () => explore(10, program));
+const run = (name: string, program: () => Promise<unknown>) =>
+  it(name, () => expect(explore(10, program)).resolves.toBeDefined());
 
 /** Returns the values of a stream, and then its error if it has one. */
 async function read(stream: AsyncIterable<unknown>): Promise<unknown[]> {
