@@ -102,4 +102,4 @@ function suiteIn(positionals: readonly string[]): string | undefined {
     : positionals.map((each) => each.split("/")[0]).find(suiteNamed);
 }
 
-await runAndExitIfMain(import.meta.url, bench);
+await runAndExitIfMain(import.meta, bench);

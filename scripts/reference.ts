@@ -109,7 +109,7 @@ async function writePages(published: Published): Promise<void> {
     await writeFile(join(docs, path), content);
 }
 
-await runAndExitIfMain(import.meta.url, (args, terminal) =>
+await runAndExitIfMain(import.meta, (args, terminal) =>
   runCommand({ name: "reference", help: HELP, options: OPTIONS }, args, terminal, (values) =>
     publish(values, terminal),
   ),

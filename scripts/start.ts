@@ -157,4 +157,4 @@ async function writePaper(
   return status;
 }
 
-await runAndExitIfMain(import.meta.url, start);
+await runAndExitIfMain(import.meta, start);

@@ -66,4 +66,4 @@ async function build(request: Values<typeof options>, output: Output): Promise<n
   return 0;
 }
 
-await runIfMain(import.meta.url, site);
+await runIfMain(import.meta, site);

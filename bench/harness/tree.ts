@@ -64,7 +64,7 @@ export async function buildPackage(tree: Tree, signal?: AbortSignal): Promise<vo
   const options = { cwd: tree.folder, signal };
   // The first flag also skips the type check. A build script that predates a flag ignores it.
   const flags = ["--if-changed", "--no-examples"];
-  const args = ["--import", "tsx", "scripts/build.ts", ...flags];
+  const args = ["scripts/build.ts", ...flags];
   const building =
     tree.commit === null
       ? promisify(execFile)(process.execPath, args, options)

@@ -8,9 +8,7 @@
  *   --from URL` ignores RAFT_DATA.
  */
 
-import { existsSync, realpathSync } from "node:fs";
 import process from "node:process";
-import { pathToFileURL } from "node:url";
 import { type ParseArgsConfig, parseArgs } from "node:util";
 import { nearest } from "./nearest.ts";
 import { takenByNpm } from "./npm-options.ts";
@@ -215,24 +213,18 @@ export async function readArguments<const K extends Kinds, Result>(
   return results.length === 0 ? process.exit(status) : (results[0] as Result);
 }
 
-/** Runs a command with the arguments and the terminal of this process, if the module at `url` is its program. */
+/** Runs a command with the arguments and the terminal of this process, if the module of `meta` is its program. */
 export async function runIfMain(
-  url: string,
+  meta: ImportMeta,
   run: (args: readonly string[], terminal: Terminal) => Promise<number>,
 ): Promise<void> {
-  const [, program, ...args] = process.argv;
-  // npm starts a program by a symbolic link to it.
-  if (
-    program !== undefined &&
-    existsSync(program) &&
-    url === pathToFileURL(realpathSync(program)).href
-  )
-    process.exitCode = await run(withoutSeparator(args), terminalOf(process));
+  if (meta.main)
+    process.exitCode = await run(withoutSeparator(process.argv.slice(2)), terminalOf(process));
 }
 
 /** Like `runIfMain`, but then ends the process, since a user's suite may have left a timer or a socket open. */
-export const runAndExitIfMain: typeof runIfMain = (url, run) =>
-  runIfMain(url, async (args, terminal) => {
+export const runAndExitIfMain: typeof runIfMain = (meta, run) =>
+  runIfMain(meta, async (args, terminal) => {
     const status = await run(args, terminal);
     // An exit discards what a pipe has not yet accepted.
     for (const stream of [process.stdout, process.stderr])

@@ -232,4 +232,4 @@ function detail({ program, outcome }: ProgramRun, part: Show["part"]): object {
   };
 }
 
-await runIfMain(import.meta.url, examples);
+await runIfMain(import.meta, examples);

@@ -155,4 +155,4 @@ function version(): string {
   return manifest.version;
 }
 
-await runIfMain(import.meta.url, main);
+await runIfMain(import.meta, main);

@@ -79,4 +79,4 @@ function render(
   return functions ? renderFunctions(comparisons) : renderComparisons(comparisons);
 }
 
-await runIfMain(import.meta.url, metrics);
+await runIfMain(import.meta, metrics);

@@ -173,4 +173,4 @@ function stageNamed(name = "restarts"): Stage {
   return stage;
 }
 
-await runIfMain(import.meta.url, simulate);
+await runIfMain(import.meta, simulate);
