@@ -4,8 +4,7 @@
 import { existsSync } from "node:fs";
 import { mkdir, readdir } from "node:fs/promises";
 import { delimiter, join, resolve } from "node:path";
-// Version 7, since `bench --against` builds older commits with these packages, and version 8 has no default export.
-import spawn from "cross-spawn";
+import { spawn, spawnSync } from "cross-spawn";
 
 /** A program and its arguments. Programs in node_modules/.bin are found by name. */
 export type Command = readonly string[];
@@ -118,7 +117,7 @@ export function findPrograms(
 export function endGroup(pid: number | undefined, signal: NodeJS.Signals = "SIGKILL"): void {
   if (pid === undefined) return;
   try {
-    if (process.platform === "win32") spawn.sync("taskkill", ["/pid", `${pid}`, "/t", "/f"]);
+    if (process.platform === "win32") spawnSync("taskkill", ["/pid", `${pid}`, "/t", "/f"]);
     else process.kill(-pid, signal);
   } catch {
     // It has already ended.

@@ -1,7 +1,15 @@
 /** The sources of the working tree or of a commit, copied for a build. Invariant: the repository is only read. */
 
 import { type ExecException, exec, execFile, execFileSync } from "node:child_process";
-import { cpSync, existsSync, mkdirSync, readdirSync, symlinkSync } from "node:fs";
+import {
+  cpSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { git } from "../../src/tools/benchmark/results.ts";
@@ -61,6 +69,9 @@ export async function buildPackage(tree: Tree, signal?: AbortSignal): Promise<vo
     // Within the clone, Node finds the tools without a link, which some file systems lack.
     if (!tree.folder.startsWith(ROOT)) throw error;
   }
+  // Commits up to 0.18.0 were written for cross-spawn 7, which had a default export.
+  for (const file of [join(tree.folder, "scripts/command.ts")].filter(existsSync))
+    writeFileSync(file, readFileSync(file, "utf8").replace("import spawn ", "import { spawn } "));
   const options = { cwd: tree.folder, signal };
   // The first flag also skips the type check. A build script that predates a flag ignores it.
   const flags = ["--if-changed", "--no-examples"];

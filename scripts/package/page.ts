@@ -2,7 +2,7 @@
 
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import spawn from "cross-spawn";
+import { spawn } from "cross-spawn";
 import { chromium } from "playwright-core";
 import { type Server, serveFolder } from "../../site/build/static-server.ts";
 import { type PageOutcome } from "../browser.ts";

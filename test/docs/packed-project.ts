@@ -8,7 +8,7 @@ import { Agent, createServer, get } from "node:http";
 import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { basename, delimiter, join } from "node:path";
-import crossSpawn from "cross-spawn";
+import { spawnSync } from "cross-spawn";
 import { afterAll, beforeAll, onTestFinished } from "vitest";
 import { copyWithBuild } from "../../scripts/build/stamp.ts";
 import { runCommand } from "../../scripts/command.ts";
@@ -52,7 +52,7 @@ export function runInProject([program = "", ...args]: readonly string[]): Ended 
     npm_config_loglevel: "error",
   };
   const options = { cwd: project, env, encoding: "utf8", timeout: 120_000 } as const;
-  const { status, stdout, stderr } = crossSpawn.sync(program, args, options);
+  const { status, stdout, stderr } = spawnSync(program, args, options);
   return { status: status ?? -1, stdout, stderr };
 }
 

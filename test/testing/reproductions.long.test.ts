@@ -4,7 +4,7 @@ import { cpSync, mkdtempSync, rmSync } from "node:fs";
 import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import spawn from "cross-spawn";
+import { spawnSync } from "cross-spawn";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { type ExploreError, explore, simulate } from "../../src/testing/index.ts";
 
@@ -23,7 +23,7 @@ const races: Race[] = load("./races.mjs").races;
 
 beforeAll(() => {
   const args = ["install", "--ignore-scripts", "--no-audit", "--no-fund", "--prefer-offline"];
-  const { status, stderr } = spawn.sync("npm", args, { cwd: folder, encoding: "utf8" });
+  const { status, stderr } = spawnSync("npm", args, { cwd: folder, encoding: "utf8" });
   if (status !== 0) throw new Error(`npm install failed:\n${stderr}`);
 });
 afterAll(() => rmSync(folder, { recursive: true }));
