@@ -9,6 +9,7 @@
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { stop as stopEsbuild } from "esbuild";
+import { fromCaller } from "../bench/cli/input-files.ts";
 import { missingLanguages } from "../bench/harness/languages.ts";
 import { BUDGET_MS, LIMIT_MS, REFERENCE, rowsIn, START } from "../bench/presets.ts";
 import { stylesCaption, stylesTable } from "../bench/report/headlines/small-raft.ts";
@@ -81,7 +82,7 @@ async function run(
   command: string,
   output: Output,
 ): Promise<number> {
-  const { only, all, reference, json, out = "report" } = values;
+  const { only, all, reference, json, out } = values;
   const { runLength, rounds } = readRunLength(values);
   if (reference && runLength !== "brief")
     throw new UsageError(`--reference and --${runLength} cannot be combined`);
@@ -96,7 +97,7 @@ async function run(
   const time = runLength === "brief" &&
     !reference &&
     !all && { budgetMs: BUDGET_MS, limitMs: rounds === null ? LIMIT_MS : undefined };
-  const folder = new OutputFolder(openFolder(out));
+  const folder = new OutputFolder(openFolder(out === undefined ? "report" : fromCaller(out)));
   folder.check(reportPaths(SUITES));
   const display = new Display(output, { runLength, json });
   const remarks = [

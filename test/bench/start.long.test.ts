@@ -4,7 +4,7 @@ import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
-import { afterAll, describe, expect, it } from "vitest";
+import { afterAll, describe, expect, it, vi } from "vitest";
 import { start } from "../../scripts/start.ts";
 import type { ResultSet } from "../../src/tools/benchmark/results.ts";
 import { withCurrentNames } from "../../src/tools/benchmark/saved-names.ts";
@@ -43,6 +43,13 @@ it("refuses a folder with the user's paper before it measures anything", async (
   const thesis = folderWith({ "paper.md": "mine" });
   const { status, out, err } = await run(["--quick", "--only", "threading/lock", "--out", thesis]);
   expect([status, out, readFileSync(join(thesis, "paper.md"), "utf8")]).toEqual([2, "", "mine"]);
+  expect(err).toContain("refusing to overwrite paper.md");
+});
+
+it("looks for a relative --out in the caller's folder", async () => {
+  vi.stubEnv("INIT_CWD", folderWith({ "paper.md": "mine" }));
+  const ended = run(["--quick", "--only", "threading/lock", "--out", "."]);
+  const { err } = await ended.finally(vi.unstubAllEnvs);
   expect(err).toContain("refusing to overwrite paper.md");
 });
 
