@@ -46,7 +46,11 @@ else {
 }
 
 function describe(functions: Functions, options: readonly string[]): Description {
-  const hook = Object.keys(functions).find((key) => HOOK.test(key.replaceAll("_", "")));
+  const compared: unknown[] = Object.values(functions.programs ?? {});
+  const [hook] =
+    Object.entries(functions).find(
+      ([key, value]) => HOOK.test(key.replaceAll("_", "")) && !compared.includes(value),
+    ) ?? [];
   if (hook)
     throw new Refusal(
       `the export ${hook} looks like a hook, but nothing would call it. To keep set-up out of the timing, do it at the top level, or in a function that returns the function to time; see docs/benchmarks.md`,

@@ -3,7 +3,7 @@
  * what only a bundler understands, such as an enum, an import without its extension, or JSON without an attribute.
  */
 
-import { readFileSync, realpathSync, writeFileSync } from "node:fs";
+import { existsSync, readFileSync, realpathSync, writeFileSync } from "node:fs";
 import { join, resolve, sep } from "node:path";
 import { pathToFileURL } from "node:url";
 import { type Loader, type Plugin, transform } from "esbuild";
@@ -57,6 +57,10 @@ export async function compileFunctions(file: string, root: string = ROOT): Promi
   const formats = new Map(
     Object.entries(metafile.inputs).map(([path, each]) => [resolve(path), each.format]),
   );
+  // The plug-in is not asked about the files that match an import with a template.
+  const recorded = new Set(paths.values());
+  for (const path of formats.keys())
+    if (!recorded.has(path) && existsSync(path)) paths.set(urlOf(path), path);
   const own: Record<string, Module> = {};
   for (const [url, path] of paths) {
     const compiled = await compile(url, path, formats.get(path) === "cjs");

@@ -131,11 +131,13 @@ export function outcomeOf(
         : `wrong answer for size ${size}: ${got} instead of ${wanted}`;
       return { kind: "failed", reason };
     }
+  const shares = second && "shares" in second ? second.shares : undefined;
   const by = (clock: "wall" | "processor", sample: number): Measured => ({
     kind: "measured",
     samples: [sample],
     work: [workOf(OPERATIONS, result.size)],
-    ...(second && "shares" in second && { fixedShares: [second.shares[clock]] }),
+    ...(shares && { fixedShares: [shares[clock]] }),
+    ...(shares?.hasWaited && clock === "wall" && { hasWaited: true }),
     ...(ended.hasPrinted && { hasPrinted: true }),
     ...(witnesses.length === 0 && { isUnchecked: true }),
   });

@@ -86,7 +86,7 @@ export async function measureFunction(
 }
 
 /** The share of a call's time that does not grow with its size, from 0 to 1, by each clock. */
-export type FixedShares = { readonly wall: number; readonly processor: number };
+export type FixedShares = Readonly<{ wall: number; processor: number; hasWaited?: true }>;
 
 /** `idleClock` is the time that the event loop has spent waiting. */
 type ProbeClocks = Clocks & { readonly idleClock: () => number };
@@ -115,10 +115,8 @@ export async function fixedShares(
   if (below === undefined) return larger();
   if (Math.max(below.wall, below.processor) < DOUBTFUL_SHARE) return below;
   const above = await larger().catch(() => below);
-  return {
-    wall: Math.min(below.wall, above.wall),
-    processor: Math.min(below.processor, above.processor),
-  };
+  const wall = Math.min(below.wall, above.wall);
+  return { ...below, wall, processor: Math.min(below.processor, above.processor) };
 }
 
 /** The sizes take turns in this many batches each, but slow calls stop after ENOUGH_NS. */
@@ -152,5 +150,5 @@ async function sharesBetween(
   const processor = shareOf(there.processorNs / there.runs / (here.processorNs / here.runs));
   // On a busy machine, no long call is undisturbed. Unless the function waits, its processor time tells better.
   const wall = Math.max(shareOf(there.wallNs / here.wallNs), hasWaited ? 0 : processor);
-  return { wall, processor };
+  return { wall, processor, ...(hasWaited && { hasWaited }) };
 }

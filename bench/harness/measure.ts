@@ -235,7 +235,7 @@ async function calibrate(run: RunOnce, firstSize: number, runNs: number): Promis
     if (elapsedNs >= runNs / 2) return size;
     if (size >= IMPOSSIBLE_SIZE)
       throw new Error(
-        "the program's time does not grow with its size; it must repeat its operation `size` times, where `size` is its argument",
+        "the program's time does not grow with its size; it must repeat its operation `size` times, where `size` is its argument. To compare whole calls of your own functions, use --size 1",
       );
     const factor = Math.min(10, Math.max(1.5, runNs / Math.max(1, elapsedNs)));
     size = Math.ceil((size * factor) / SIZE_STEP) * SIZE_STEP;

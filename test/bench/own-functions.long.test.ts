@@ -251,6 +251,19 @@ describe("a file of functions", { timeout: 240_000 }, () => {
     expect(statusesOf(folder, "--quick")).toEqual(["quick", "quick"]);
   });
 
+  it("may import by a template, and export its functions under the names of hooks", () => {
+    const folder = fileWith(
+      `const kind = "a";
+      export const before = async () => (await import(\`./lib/v-\${kind}.ts\`)).Kind.B, after = () => 1;
+      export const programs = { before, after };`,
+      {
+        "lib/v-a.ts": `import { one } from "./one"; export enum Kind { B = one }`,
+        "lib/one.ts": "export const one = 1;",
+      },
+    );
+    expect(statusesOf(folder, "--quick")).toEqual(["quick", "quick"]);
+  });
+
   it("has each error reported with its file and line", () => {
     const folder = fileWith(
       `import { chan, go, main } from "goroutine-kit";

@@ -115,7 +115,7 @@ describe("the fixed share of a call", () => {
       (size, { compute }) => compute(size > 24 ? Number.NaN : 2 ** size),
     ],
   ])("is 0 if the function %s", async (_, size, program) => {
-    expect(await sharesOf(program, size)).toEqual({
+    expect(await sharesOf(program, size)).toMatchObject({
       wall: expect.closeTo(0),
       processor: expect.closeTo(0),
     });
@@ -135,7 +135,11 @@ describe("the fixed share of a call", () => {
 
   it("is found for each clock", async () => {
     const program: Program = (size, { compute, wait }) => (compute(1e6), wait(1e6 * size));
-    expect(await sharesOf(program, 80)).toEqual({ wall: expect.closeTo(1 / 81), processor: 1 });
+    expect(await sharesOf(program, 80)).toEqual({
+      wall: expect.closeTo(1 / 81),
+      processor: 1,
+      hasWaited: true,
+    });
   });
 });
 
@@ -151,11 +155,12 @@ const ROW: RowPlan = {
 };
 
 /** The times of a function's set-up and of its operations. */
-type Times = readonly [fixed: number, growing: number];
+type Times = readonly [fixed: number, growing: number, hasWaited?: true];
 
-const sampleOf = ([fixed, growing]: Times): Measured => ({
+const sampleOf = ([fixed, growing, hasWaited]: Times): Measured => ({
   ...oneSample(fixed + growing),
   fixedShares: [fixed / (fixed + growing)],
+  ...(hasWaited && { hasWaited }),
 });
 
 function verdictOf(...times: readonly Times[]): string | undefined {
@@ -179,6 +184,19 @@ describe("the verdict", () => {
       }),
       { numRuns: 2_000 },
     );
+  });
+
+  it("is withheld if a smaller set-up explains a loss, and only then", () => {
+    expect(verdictOf([70, 100], [0, 100])).toBeUndefined();
+    expect(verdictOf([0, 100], [70, 98])).toBeUndefined();
+    expect(verdictOf([70, 100], [0, 50])).toBe("worse");
+  });
+
+  it("stays with a function whose waits overlap if it wins, and only then", () => {
+    expect(verdictOf([95, 5, true], [0, 700, true])).toBe("better");
+    expect(verdictOf([0, 700, true], [95, 5, true])).toBe("worse");
+    expect(verdictOf([95, 5, true], [0, 50])).toBeUndefined();
+    expect(verdictOf([95, 5, true], [700, 1, true])).toBeUndefined();
   });
 
   it("is missing from every output, each of which says why", async () => {

@@ -17,6 +17,8 @@ import { verdictOf } from "./verdicts.ts";
 import { BYTES, differencesInWork } from "./work.ts";
 
 const MAX_FIXED_SHARE = 0.5;
+/** A smaller gain from leaving out the fixed time may be noise in its estimate. */
+const CLEAR_GAIN = 1.25;
 
 /** A pair gets no comparison if its metric has no winner, or if a caveat on one of its programs forbids a ratio. */
 export function judge(row: Row, pairs: readonly Pair[], rules: Presentation = {}): RowResult {
@@ -111,21 +113,27 @@ function isUneven(row: Row, program: ProgramResult, comparisons: readonly Compar
   return row.unit === "ms" && (skewOf(program) > MAX_SKEW || comparisons.some(isFlattered));
 }
 
-/** Reports whether most of a program's time is fixed, or enough that it loses a comparison that it would win without. */
-function hasSetUp(row: Row, program: ProgramResult, comparisons: readonly Comparison[]): boolean {
-  const isReversed = (pair: Comparison): boolean => {
-    const rival = rivalOf(row, pair, program);
-    if (!rival || !pair.ratio || fixedShareOf(rival) > MAX_FIXED_SHARE) return false;
+/**
+ * Reports whether most of a program's time is fixed, or enough to explain a loss. Waits that overlap do not grow either,
+ * so a program that waits keeps its wins: without that time, they would only be larger.
+ */
+function hasSetUp(row: Row, program: ProgramResult, all: readonly Comparison[]): boolean {
+  const own = all.filter((pair) => rivalOf(row, pair, program));
+  const wins = (pair: Comparison): boolean =>
+    pair.verdict === (program.name === pair.one ? "better" : "worse");
+  const isExplained = (pair: Comparison): boolean => {
+    const rivals = fixedShareOf(rivalOf(row, pair, program));
+    const loses = pair.verdict === (program.name === pair.one ? "worse" : "better");
+    if (!loses || !pair.ratio || rivals > MAX_FIXED_SHARE) return false;
     const { mean, low, high, rounds } =
       program.name === pair.one ? pair.ratio : inverseOf(pair.ratio);
-    const gain = (1 - fixedShareOf(rival)) / (1 - fixedShareOf(program));
-    const without = { mean: gain * mean, low: gain * low, high: gain * high, rounds };
-    return (
-      pair.verdict === (program.name === pair.one ? "worse" : "better") &&
-      verdictOf(without) === "better"
-    );
+    const gain = (1 - rivals) / (1 - fixedShareOf(program));
+    const without = verdictOf({ mean: gain * mean, low: gain * low, high: gain * high, rounds });
+    return without === "better" || (without !== "worse" && gain > CLEAR_GAIN);
   };
-  return fixedShareOf(program) > MAX_FIXED_SHARE || comparisons.some(isReversed);
+  const hasWaited = program.outcome.kind === "measured" && program.outcome.hasWaited;
+  if (hasWaited && own.length > 0 && own.every(wins)) return false;
+  return fixedShareOf(program) > MAX_FIXED_SHARE || own.some(isExplained);
 }
 
 const isDecided = ({ ratio, verdict }: Comparison): boolean =>
