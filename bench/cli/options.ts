@@ -221,7 +221,7 @@ async function chooseFiles(
     files.set(path, { path, typed });
   }
   const { languages = [], remarks = [] } = lang === undefined ? {} : await installedLanguages(lang);
-  const chosen = readStyle({ style, twin: undefined });
+  const chosen = readStyle(style);
   const hint =
     files.size === 1 && !chosen && !lang
       ? ["To choose the example, add --style channels or --style locks."]

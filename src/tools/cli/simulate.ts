@@ -18,7 +18,7 @@ import { checkFile, DEFAULT_SEEDS, type FileRequest } from "./simulate/file.ts";
 import type { Request } from "./simulate/full-raft.ts";
 import { initFile } from "./simulate/init.ts";
 import type { Output } from "./simulate/output.ts";
-import { readStyle, STYLE_OPTIONS } from "./style.ts";
+import { readStyle } from "./style.ts";
 
 const LARGEST_SEED = 0xffff_ffff;
 
@@ -73,7 +73,7 @@ const OPTIONS = {
   seeds: "string",
   from: "string",
   seed: "string",
-  ...STYLE_OPTIONS,
+  style: "string",
   out: "string",
   init: "string",
   stage: "string",
@@ -85,7 +85,7 @@ export function simulate(args: readonly string[], output: Output): Promise<numbe
   return runCommand(command, args, output, async (values, files) => {
     if (values.init !== undefined) {
       refuseBesideInit(values, files);
-      return initFile(values.init, readStyle(values), output);
+      return initFile(values.init, readStyle(values.style), output);
     }
     if (files.length > 0) return checkFile(fileRequestOf(values, files), output);
     if (values.out !== undefined) throw new UsageError("--out needs a FILE");
@@ -99,7 +99,7 @@ export function simulate(args: readonly string[], output: Output): Promise<numbe
 /** @throws {UsageError} if a value is out of range. */
 function requestOf(values: Values<typeof OPTIONS>): Request {
   const { json, transcript, bugs, forward, seeds, from, seed } = values;
-  const style = readStyle(values);
+  const style = readStyle(values.style);
   const common = {
     json,
     forward,
@@ -139,8 +139,8 @@ function fileRequestOf(values: Values<typeof OPTIONS>, files: readonly string[])
   });
   if (values.forward)
     throw new UsageError("--forward applies to the library's Raft, not to a FILE");
-  if (request.kind === "bugs" || readStyle(values) !== undefined) {
-    const flag = values.bugs ? "--bugs" : values.style === undefined ? "--twin" : "--style";
+  if (request.kind === "bugs" || values.style !== undefined) {
+    const flag = values.bugs ? "--bugs" : "--style";
     throw new UsageError(`${flag} applies to the library's Raft, not to a FILE`);
   }
   const common = {
@@ -159,7 +159,7 @@ function refuseBesideInit(values: Values<typeof OPTIONS>, files: readonly string
   const flags = Object.entries(values)
     .filter(
       ([name, value]) =>
-        name !== "init" && !(name in STYLE_OPTIONS) && value !== undefined && value !== false,
+        name !== "init" && name !== "style" && value !== undefined && value !== false,
     )
     .map(([name]) => `--${name}`);
   const others = [...flags, ...files];

@@ -111,7 +111,7 @@ it("a node starts from an environment with spaces, line ends, units and capitals
     RAFT_HTTP_NAMES: "a, B:8101,",
     RAFT_QUOTA_MB: "2GB",
     RAFT_ELECTION_TIMEOUT_MS: "1s",
-    RAFT_TWIN: "Threads",
+    RAFT_STYLE: "Threads",
     RAFT_JOIN: "False",
   };
   const stop = new AbortController();
@@ -135,8 +135,7 @@ it("a node starts from an environment with spaces, line ends, units and capitals
 it.each([
   [["--style", "locks"], {}],
   [[], { RAFT_STYLE: "Locks" }],
-  [["--style", "locks"], { RAFT_TWIN: "csp" }],
-  [["--twin", "threads"], { RAFT_STYLE: "channels" }],
+  [["--style", "locks"], { RAFT_STYLE: "channels" }],
 ])("%j with %j runs the Raft with threads", async (flags, environment) => {
   const stop = new AbortController();
   let printed = "";

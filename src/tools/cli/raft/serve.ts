@@ -13,7 +13,7 @@ import { newNode as newThreadsNode } from "../../../raft/threads/node.ts";
 import { describeAddress } from "../../../raft/transport/address.ts";
 import { checkCertificates } from "../../../raft/transport/sockets.ts";
 import { type Output, UsageError, type Values, wholeNumber } from "../command-line.ts";
-import { readStyle, STYLE_OPTIONS } from "../style.ts";
+import { readStyle } from "../style.ts";
 import { type Logger, loggerFor, observerWith } from "./log.ts";
 import {
   addressOf,
@@ -100,14 +100,13 @@ const optionKinds = {
   "election-timeout-ms": "string",
   "heartbeat-ms": "string",
   "snapshot-every": "string",
-  ...STYLE_OPTIONS,
+  style: "string",
 } as const;
 
 const command = {
   name: "raft serve",
   help: HELP,
   options: optionKinds,
-  alternatives: ["style", "twin"] as const,
 };
 
 /**
@@ -167,7 +166,7 @@ async function run(
 
 function served(values: Values<typeof optionKinds>, environment: Environment) {
   const { http, cluster } = values;
-  const raftName = readStyle(values) ?? "csp";
+  const raftName = readStyle(values.style) ?? "csp";
   const makeNode = rafts[raftName];
   const id = wholeNumber("--id", required("id", values.id));
   const data = required("data", values.data);
