@@ -38,7 +38,7 @@ it("/ready names the founder that is missing", async () => {
   const servers = await Promise.all([start(1), start(2)]);
   for (const server of servers)
     await eventually(async () =>
-      expect(await ask(server, "/ready")).toMatch(/^503 .*no answer from node 3;/s),
+      expect(await ask(server, "/ready")).toMatch(/^503 .*lacks the consent of node 3 \(/s),
     );
   await start(3);
   await eventually(async () => expect(await ask(servers[0], "/ready")).toMatch(/^200/));

@@ -61,7 +61,7 @@ describe.each(bothRafts)("a new cluster in %s", (_name, makeNode) => {
       const nodes = await Promise.all([1, 2, 3, 5].map(founder));
       for (let round = 0; round < 5; round++)
         for (const node of nodes)
-          await expect(node.add("x")).rejects.toThrow(/no answer from node 4$/);
+          await expect(node.add("x")).rejects.toThrow(/lacks the consent of node 4 \(/);
       nodes.push(await founder(4));
       expect(await nodes[0]?.add("a")).toBe("a");
       for (const node of nodes) await node.stop();
@@ -126,9 +126,17 @@ describe.each(bothRafts)("a new cluster in %s", (_name, makeNode) => {
       await cluster.wipe(id);
       await expect(cluster.leader()).rejects.toThrow("no leader");
       await expect(cluster.node(others[0] ?? 0).propose(command)).rejects.toThrow(
-        `no answer from node ${id}`,
+        `lacks the consent of node ${id}`,
       );
       cluster.network.heal();
+      cluster.member(id).joins = true;
+      await cluster.start(id);
+      await expect(cluster.leader()).rejects.toThrow("no leader");
+      await expect(cluster.node(others[0] ?? 0).propose(command)).rejects.toThrow(
+        "if the cluster has never stored a command, start it with the same bootstrap",
+      );
+      await cluster.stop(id);
+      cluster.member(id).joins = false;
       await cluster.start(id);
       await cluster.node((await cluster.leader()).id).propose(command);
       await cluster.stopAll();
@@ -220,6 +228,32 @@ describe.each(bothRafts)("a new cluster in %s", (_name, makeNode) => {
       });
     },
   );
+
+  it("never marks the first founding, although the second one has grown", () =>
+    explore(3, async () => {
+      collectWarnings();
+      const start = starter();
+      const founders = (disks: readonly MemoryDisk[]) =>
+        Promise.all(
+          disks.map((disk, at) => start(at + 1, configurationOf([1, 2, 3]), new OwnStorage(disk))),
+        );
+      const newDisks = () => [1, 2, 3].map(() => new MemoryDisk());
+      const disks = newDisks();
+      let nodes = await founders(disks);
+      await nodes[0]?.add("a");
+      for (const node of nodes) await node.stop();
+      nodes = await founders(newDisks());
+      const fourth = await start(4, noConfiguration, inMemory());
+      await nodes[0]?.add("X");
+      for (const node of nodes)
+        if ((await node.status()).role === "leader") await node.changeMembership(addVoter(4));
+      expect(await fourth.add("Y")).toBe("XY");
+      for (const node of nodes) await node.stop();
+      nodes = await founders(disks);
+      await sleep(2000);
+      expect(await nodes[0]?.add("b")).toBe("ab");
+      for (const node of [...nodes, fourth]) await node.stop();
+    }));
 
   it("never brings down the survivor if a wiped pair founds it in memory", async () => {
     const warnings = collectWarnings();

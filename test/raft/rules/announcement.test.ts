@@ -27,7 +27,7 @@ import {
 
 const founders = configurationOf([1, 2, 3], [4]);
 const TEXT = '{"origin":"000003e8","founders":{"voters":[1,2,3],"learners":[4]}}';
-const announcement: Entry = { ...noop(1, 1), data: bytes(TEXT.replace("0", "1+0")) };
+const announcement: Entry = { ...noop(1, 1), data: bytes(TEXT.replace("0000", "1+0.")) };
 
 /** Returns the entries with which a node begins its term. */
 function announced(entries: readonly Entry[], maxEntryBytes = Number.POSITIVE_INFINITY): Entry[] {
@@ -74,7 +74,7 @@ describe("an announcement", () => {
         const entries = [...earlier, ...parts];
         for (const raft of [after(entries), startNode({ bootstrap: noConfiguration, entries })])
           expect([raft.origin, currentConfiguration(raft)]).toEqual([
-            `${before === 0 ? "1+" : ""}000003e8`,
+            before === 0 ? "1+0.03e8" : "000003e8",
             founders,
           ]);
       }),

@@ -98,14 +98,14 @@ describe("a founder on disk", () => {
     const raft = startNode({ id: 2 });
     deliver(raft, emptyPreVote(1, 2));
     expect(notLeader(raft).message).toMatch(
-      /needs all its founders, and there is no answer from node 3$/,
+      /needs all its founders, and lacks the consent of node 3 \(/,
     );
   });
 
   it("names a founder whose vote is missing, although it has granted its pre-vote", () => {
     const raft = candidate();
     deliver(raft, vote(3));
-    expect(notLeader(raft).message).toMatch(/no answer from node 2$/);
+    expect(notLeader(raft).message).toMatch(/lacks the consent of node 2 \(/);
   });
 
   it("gets no pre-vote from a node that was started to join", () => {

@@ -103,7 +103,8 @@ describe.each(requests)("a $kind of another origin", (request) => {
 
 it("leaders and candidates name their origin, and claim their voters once the members have changed", () => {
   const raft = startNode({ voters: [1, 2], learners: [3] });
-  const origin = "1+000003e8";
+  raft.wallTime = () => 36 ** 2;
+  const origin = "1+100.03e8";
   expect(makeLeader(raft).messages).toMatchObject([{ origin }, { origin }]);
   const claims = (leader: Raft) => {
     heartbeatTimeout(leader, startMs);
@@ -121,6 +122,23 @@ it("leaders and candidates name their origin, and claim their voters once the me
   }
 });
 
+const nameless = { ...snapshot, index: 1, term: 1, configurationIndex: 0 };
+
+it.each<[string, InitialState, string]>([
+  ["was made by 0.18.0 at the founding", { entries: [announced("b")] }, "b"],
+  ["is the first in a whole log", { entries: [noop(1, 1), announced("b", 2, 2)] }, "b"],
+  ["has replaced another", { entries: [announced("1+a"), announced("b", 2, 2)] }, "b?"],
+  ["follows a snapshot of 0.17.0", { snapshot: nameless, entries: [announced("b", 2, 2)] }, "b?"],
+  ["is in a snapshot", { snapshot: { ...nameless, origin: "b" }, term: 1 }, "b"],
+  ["is a founding name", { snapshot: nameless, entries: [announced("1+a", 2, 2)] }, "1+a"],
+])("requests show whether a name may be a new one if it %s", (_what, initial, shown) => {
+  const raft = startNode(initial);
+  const messages = makeLeader(raft).messages;
+  heartbeatTimeout(raft, startMs);
+  messages.push(...drain(raft).messages);
+  expect(new Set(messages.map(({ origin }) => origin))).toEqual(new Set([shown]));
+});
+
 describe("a node", () => {
   it.each<[string, Raft, Message]>([
     ["a failed founding in memory", named("1+a", { isVolatile: true }), heartbeat(2, "2+b")],
@@ -129,8 +147,12 @@ describe("a node", () => {
       named("1+a", { voters: [2], learners: [1] }),
       heartbeat(2, "2+b"),
     ],
-    ["a failed founding by 0.18.0", named("a"), heartbeat(2, "2+b")],
-    ["a rollback that has renamed the cluster", grown("1+a"), heartbeat(2, "b")],
+    [
+      "a failed founding by 0.18.0 in memory",
+      named("a", { isVolatile: true }),
+      heartbeat(2, "2+b"),
+    ],
+    ["a rollback that has renamed the cluster", grown("1+a"), heartbeat(2, "b?")],
     [
       "a rollback that has renamed a cluster of 0.18.0 and added the leader",
       grown("a"),
@@ -160,6 +182,20 @@ describe("a node", () => {
     ["on disk, a founding in any term", named("1+a"), heartbeat(4, "2+b")],
     ["a founding beside its cluster of 0.18.0", grown("a"), heartbeat(2, "1+b")],
     ["a cluster of 0.18.0 whose leader it does not know", named("1+a"), heartbeat(4, "b")],
+    ["a cluster of 0.18.0 whose leader it knows", named("1+a"), heartbeat(2, "b")],
+    ["a renamed cluster whose leader it does not know", named("1+a"), heartbeat(4, "b?")],
+    ["a founding beside its cluster of 0.18.0, after a restart", named("a"), heartbeat(2, "1+b")],
+    ["its own voter, which leads another founding", named("1+a"), heartbeat(2, "1+b")],
+    [
+      "in memory, another founding that counts on its entries",
+      named("1+a", { isVolatile: true }),
+      heartbeat(2, "1+b", { commit: 1 }),
+    ],
+    [
+      "another founding, as a learner with data",
+      startNode({ voters: [2], learners: [1], entries: [announced("1+a"), noop(2, 1)] }),
+      heartbeat(2, "2+b"),
+    ],
     ["any rival, as a lone founder", named("a", { voters: [1], votedFor: 1 }), heartbeat(2)],
   ])("ignores %s", (_what, raft, message) => {
     expect(follows(raft, message)).toBe(false);
@@ -198,10 +234,10 @@ describe("a node", () => {
 });
 
 describe("a node that another origin claims as a voter", () => {
-  const claim = (from = 4, origin = "1+b") => heartbeat(from, origin, { toVoter: true });
+  const claim = (from = 4, origin = "1+9") => heartbeat(from, origin, { toVoter: true });
 
   it("takes no further part, stores its mark, and only then fails", () => {
-    const raft = makeSettledLeader(startNode({ voters: [1] }));
+    const raft = makeSettledLeader(named("1+a", { voters: [1] }));
     receive(raft, claim(), startMs);
     receive(raft, heartbeat(2, raft.origin ?? ""), startMs);
     electionTimeout(raft, startMs + 1000);
@@ -209,27 +245,19 @@ describe("a node that another origin claims as a voter", () => {
     const { messages, writes } = drainUnwritten(raft);
     expect([raft.role, raft.term, messages, writes]).toMatchObject([
       "follower",
-      1,
+      2,
       [],
       [{ hardState }],
     ]);
-    const why = /has founded a second cluster.*empty directory and noConfiguration/;
+    const why =
+      /has founded a second cluster.*back it up.*wrong address.*empty directory and noConf/;
     expect(() => persisted(raft, writes[0]?.number ?? 0, startMs)).toThrow(why);
     expect(() => named("1+a", hardState)).toThrow(why);
   });
 
   it.each<[string, Raft, Message]>([
     ["has founded beside a cluster of 0.18.0", makeSettledLeader(startNode()), claim(4, "b")],
-    [
-      "has founded alone under 0.18.0",
-      makeSettledLeader(named("a", { voters: [1] })),
-      claim(4, "b"),
-    ],
-    [
-      "is the only voter, and was restarted as a joiner",
-      startNode({ voters: [], entries: [announced("1+a"), change([1])] }),
-      claim(),
-    ],
+    ["has founded after the sender's cluster", named("1+a"), claim()],
   ])("is marked if it %s", (_what, raft, message) => {
     receive(raft, message, startMs);
     expect(raft.isStray).toBe(true);
@@ -238,6 +266,14 @@ describe("a node that another origin claims as a voter", () => {
   it.each<[string, Raft, Message]>([
     ["counts the sender as a voter too", grown("1+a"), claim(2)],
     ["has joined its cluster", grown("1+a", { voters: [] }), claim()],
+    ["has founded before the sender's cluster", named("1+a"), claim(4, "1+b")],
+    ["has founded at the same time", named("1+9.0001"), claim(4, "1+9.0002")],
+    ["has a name without a time", makeSettledLeader(named("a", { voters: [1] })), claim(4, "b")],
+    [
+      "is the only voter, and was restarted as a joiner",
+      startNode({ voters: [], entries: [announced("1+a"), change([1])] }),
+      claim(),
+    ],
     ["is being refilled", named("1+a", { term: 2, votedFor: 0 }), claim()],
     ["may only have been away while its cluster was renamed", named("1+a"), claim(4, "b")],
     [
@@ -252,18 +288,6 @@ describe("a node that another origin claims as a voter", () => {
 });
 
 describe("a node whose own voter leads another origin", () => {
-  it.each<[string, Raft, Message]>([
-    ["on disk", named("1+a"), heartbeat(2, "1+b")],
-    [
-      "in memory, if that counts on its entries",
-      named("1+a", { isVolatile: true }),
-      heartbeat(2, "1+b", { commit: 1 }),
-    ],
-  ])("fails without a mark %s", (_where, raft, message) => {
-    expect(() => receive(raft, message, startMs)).toThrow("belongs to another cluster");
-    expect(raft.votedFor).toBeNull();
-  });
-
   it("ignores a late heartbeat of a failed founding", () => {
     expect(follows(named("2+a", { term: 2 }), heartbeat(2, "1+b", {}, 1))).toBe(false);
   });

@@ -63,7 +63,10 @@ export function describeFounding(raft: Raft): string {
   const missing = founders.filter((node) => node !== options.id && isMissing(node));
   if (missing.length === 0) return "";
   const who = missing.map((node) => `node ${node}`).join(", ");
-  return `a new cluster needs all its founders, and there is no answer from ${who}`;
+  return (
+    `a new cluster needs all its founders, and lacks the consent of ${who} (a founder gives none while it is down or runs with ` +
+    "noConfiguration or --join; if the cluster has never stored a command, start it with the same bootstrap as the others)"
+  );
 }
 
 /** Reports whether the node's storage is meant to last, and the node would found a cluster alone if it lost that. */

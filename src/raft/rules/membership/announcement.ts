@@ -5,7 +5,7 @@
  *   restarts with `noConfiguration` would be refilled without learning that it is a voter, and could never lead.
  * - The *origin*, a random name that the first leader gives its cluster (origin.ts).
  *
- *     {"origin":"1+5c01a9e3","founders":{"voters":[1,2,3]}}
+ *     {"origin":"1+mxk3f9a2.a9e3","founders":{"voters":[1,2,3]}}
  *
  * Every leader announces both, so they also reach a log that began without them. Snapshots keep them.
  *
@@ -16,7 +16,6 @@
 
 import { isBytes } from "../bytes.ts";
 import { appendOwn } from "../clients/propose.ts";
-import type { SnapshotDescription } from "../messages.ts";
 import type { Raft } from "../raft.ts";
 import { type Entry, lastIndex } from "../replication/log.ts";
 import {
@@ -25,7 +24,7 @@ import {
   inForce,
   noConfiguration,
 } from "./configuration.ts";
-import { newOrigin } from "./origin.ts";
+import { adoptOriginOf, newOrigin, noteOrigin } from "./origin.ts";
 
 export interface Announcement {
   readonly origin: string;
@@ -68,18 +67,6 @@ export function recallAnnouncements(raft: Raft): void {
   const { log, snapshot } = raft;
   adoptOriginOf(raft, snapshot);
   for (let at = 0; at < log.entries.length; at++) noteAnnouncement(raft, log.entries, at);
-}
-
-/** Adopts the origin of a snapshot, or forgets the origin if it has none. */
-export function adoptOriginOf(raft: Raft, snapshot: SnapshotDescription | null): void {
-  raft.origin = snapshot?.origin ?? null;
-  raft.originIndex = snapshot?.index ?? 0;
-}
-
-function noteOrigin(raft: Raft, origin: string, index: number): void {
-  if (origin === raft.origin) return;
-  raft.origin = origin;
-  raft.originIndex = index;
 }
 
 /** Returns the announcement that ends with `entries[at]`, or null if there is none. */
