@@ -224,9 +224,12 @@ async function wrongStores(runner: Runner, kind: "async" | "generator", way: key
 function table(runners: Record<string, Runner>, kinds: ("async" | "generator")[]): void {
   for (const [name, runner] of Object.entries(runners))
     for (const kind of kinds)
-      it.each(["withScope", "enterWith"] as const)(`${name}: %s in ${kind} functions`, async (way) => {
-        expect(await wrongStores(runner, kind, way)).toEqual([]);
-      });
+      it.each(["withScope", "enterWith"] as const)(
+        `${name}: %s in ${kind} functions`,
+        async (way) => {
+          expect(await wrongStores(runner, kind, way)).toEqual([]);
+        },
+      );
 }
 
 describe("while goroutines are not followed", () => {
