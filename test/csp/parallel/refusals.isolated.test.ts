@@ -142,7 +142,11 @@ describe("an instance without public fields", () => {
     }
   }
   class Filter {
+    static #made = 0;
     declare text?: string;
+    static count() {
+      return [++Filter.#made, ".#lock", "#fff;"];
+    }
     matches(line: string) {
       return line.includes(this.#pattern());
     }
