@@ -137,7 +137,7 @@ export function outcomeOf(
     samples: [sample],
     work: [workOf(OPERATIONS, result.size)],
     ...(shares && { fixedShares: [shares[clock]] }),
-    ...(shares?.hasWaited && clock === "wall" && { hasWaited: true }),
+    ...(clock === "wall" && shares?.hasWaited && shares.processor < 0.5 && { hasWaited: true }),
     ...(ended.hasPrinted && { hasPrinted: true }),
     ...(witnesses.length === 0 && { isUnchecked: true }),
   });

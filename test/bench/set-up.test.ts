@@ -227,6 +227,18 @@ describe("the verdict", () => {
   });
 });
 
+it("a function that waits is spared only if its work grows with the size", () => {
+  const result = { size: 80, value: 50, answers: {}, hasChildren: false, versions: {} };
+  const withCpuShare = (processor: number) =>
+    outcomeOf(
+      { lines: [result, { shares: { wall: 1, processor, hasWaited: true } }], error: "" },
+      [],
+      false,
+    );
+  expect(withCpuShare(0.1)).toHaveProperty("hasWaited");
+  expect(withCpuShare(0.9)).not.toHaveProperty("hasWaited");
+});
+
 it("a function has both clocks, keeps its figure if the probe fails, and does not blame its waits on the machine", () => {
   const result = {
     size: 80,

@@ -207,7 +207,7 @@ export interface Measured {
   readonly coreShares?: readonly number[];
   /** The share of a call's time that does not grow with its size, in each round that has found it. */
   readonly fixedShares?: readonly number[];
-  /** Set if the figure includes time in which the function had nothing to do. */
+  /** Set if the figure includes waits, and the work between them grows with the size. */
   readonly hasWaited?: true;
   /** Set if there was nothing to compare its answer with. */
   readonly isUnchecked?: true;
