@@ -177,7 +177,9 @@ const threads: Record<string, Runner> = {
   "withLock of threads": together((fn) => threading.withLock(new threading.Lock(), fn)),
 };
 
+const enterBound = user.enterWith.bind(user);
 const ways = {
+  "a bound enterWith": (id: number): undefined => void enterBound(id),
   withScope: (id: number): Disposable => user.withScope(id),
   enterWith: (id: number): undefined => void user.enterWith(id),
 };
@@ -224,7 +226,7 @@ async function wrongStores(runner: Runner, kind: "async" | "generator", way: key
 function table(runners: Record<string, Runner>, kinds: ("async" | "generator")[]): void {
   for (const [name, runner] of Object.entries(runners))
     for (const kind of kinds)
-      it.each(["withScope", "enterWith"] as const)(
+      it.each(["withScope", "enterWith", "a bound enterWith"] as const)(
         `${name}: %s in ${kind} functions`,
         async (way) => {
           expect(await wrongStores(runner, kind, way)).toEqual([]);
