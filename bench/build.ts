@@ -8,8 +8,8 @@
 
 import { execFile } from "node:child_process";
 import { randomUUID } from "node:crypto";
-import { mkdirSync, realpathSync, rmSync } from "node:fs";
-import { join, resolve } from "node:path";
+import { existsSync, mkdirSync, realpathSync, rmSync } from "node:fs";
+import { delimiter, join, resolve } from "node:path";
 import { promisify } from "node:util";
 import { runningTimeout } from "../src/tools/benchmark/processes/pauses.ts";
 import { failureOf } from "../src/tools/benchmark/rounds.ts";
@@ -162,6 +162,11 @@ export async function findFreePython(file: string): Promise<Toolchain | Unavaila
     kind: "failed",
     reason: `${FREE_THREADED} must be a Python without the GIL, but got ${asked}`,
   };
+}
+
+export function onPath(program: string): boolean {
+  const folders = (process.env["PATH"] ?? "").split(delimiter);
+  return folders.some((folder) => existsSync(join(folder, program)));
 }
 
 /** Returns the output of a short command; undefined if it is missing, fails or hangs. */

@@ -84,7 +84,7 @@ function coverageOf(original: readonly number[], copy: readonly number[]): reado
   );
   const margin = drawn.reduce((sum, { low, high }) => sum + Math.sqrt(high / low), 0) / DRAWN_RUNS;
   return [
-    `For identical programs, the interval of ${ROUNDS_A_RUN} rounds reaches ${percent(margin)} % to each side. It contains 1 in ` +
+    `For identical programs, the interval of ${ROUNDS_A_RUN} rounds reaches ${(100 * (margin - 1)).toFixed(1)} % to each side. It contains 1 in ` +
       `${covering(apart)} of ${apart.length} separate runs, and in ${((100 * covering(drawn)) / DRAWN_RUNS).toFixed(1)} % of runs drawn at random from all rounds.`,
   ];
 }
@@ -116,9 +116,3 @@ const results = await measureSuites(
   display,
 );
 process.exitCode = display.conclude(results);
-
-/** The distance of a ratio from 1, in percent. Below one percent it has a decimal. */
-function percent(ratio: number): string {
-  const distance = Math.abs(ratio - 1) * 100;
-  return distance.toFixed(distance < 0.95 ? 1 : 0);
-}

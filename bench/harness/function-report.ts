@@ -9,7 +9,7 @@ import {
 import type { Presentation } from "../../src/tools/benchmark/report/presentation.ts";
 import { slug } from "../../src/tools/benchmark/report/words.ts";
 import type { RowResult, SuiteResult } from "../../src/tools/benchmark/results.ts";
-import { metricOf, type Outcome, type Value } from "../../src/tools/benchmark/row.ts";
+import { measuredOf, metricOf, type Value } from "../../src/tools/benchmark/row.ts";
 import { count } from "./size.ts";
 
 export const WALL_ROW = "wall-time";
@@ -72,17 +72,14 @@ function parameterOf(key: string, values: readonly Value[]): Parameter {
   });
 }
 
-function sizesIn(outcome: Outcome | undefined): readonly number[] {
-  const work = outcome?.kind === "measured" ? outcome.work : [];
-  return work.find(({ what }) => what === OPERATIONS)?.samples ?? [];
-}
-
 /** Older saved runs lack their sizes, which differed. */
 function sizesInWords(row: RowResult): string {
   if (row.parameters?.[SIZE.key] !== undefined) return "";
   if (row.name !== metricOf(row))
     return "The harness found a size for each setting, so give --size unless the time is proportional to the size.";
-  const sizes = row.programs.filter((each) => each.summary).map((each) => sizesIn(each.outcome)[0]);
+  const sizes = row.programs
+    .filter((each) => each.summary)
+    .map((each) => measuredOf(each)?.work.find(({ what }) => what === OPERATIONS)?.samples[0]);
   const [size, ...others] = new Set(sizes);
   if (size !== undefined && others.length === 0) return `Every call had the size ${count(size)}.`;
   if (sizes.length < 2) return "";

@@ -24,16 +24,11 @@ import {
  */
 export const NODE: readonly string[] = [process.execPath, "--max-old-space-size=8192"];
 
-/** Returns the path of a compiled file in a program's build. `file` is relative to bench/suites. */
-function builtFile({ tree }: Partial<ProgramPlan>, file: string): string {
-  return join(tree?.folder ?? BENCH_DIST, "bench", "suites", file);
-}
-
 export function profileEnvironment({ profileTo }: Partial<ProgramPlan>): Command["env"] {
   return profileTo === undefined ? {} : { [PROFILE_TO]: profileTo };
 }
 
-/** Returns the command that runs such a file. */
+/** Returns the command that runs a compiled file of a program's build. `file` is relative to bench/suites. */
 export function nodeStart(
   program: Partial<ProgramPlan>,
   file: string,
@@ -42,10 +37,8 @@ export function nodeStart(
 ): Command {
   // A profile uses the package's build for bundlers, in which each function is in the file of its source.
   const conditions = program.profileTo && program.side === "ours" ? ["--conditions=module"] : [];
-  return {
-    command: [...node, ...conditions, builtFile(program, file), ...args],
-    env: profileEnvironment(program),
-  };
+  const script = join(program.tree?.folder ?? BENCH_DIST, "bench", "suites", file);
+  return { command: [...node, ...conditions, script, ...args], env: profileEnvironment(program) };
 }
 
 export type Language = "go" | "python" | "free-python";

@@ -34,9 +34,9 @@ export interface Programs {
   /** The command that starts a program, or the missing language. */
   startOf(program: ProgramPlan): Command | Unavailable;
   /** False if the program is not in the row of a workload. */
-  takesPart?(programName: string, name: string): boolean;
+  takesPart(programName: string, name: string): boolean;
   /** The largest size that a program can run in reasonable time and memory, if limited. */
-  limitOf?(program: ProgramPlan, name: string): number | undefined;
+  limitOf(program: ProgramPlan, name: string): number | undefined;
 }
 
 /** Longer than any measurement that is not stuck. */
@@ -55,7 +55,7 @@ export function measureBy(suite: Programs, runLength: RunLength): MeasureRound {
     const start = suite.startOf(program);
     if ("kind" in start) return start;
     const { size } = workloadOf(name);
-    const limit = suite.limitOf?.(program, name) ?? Number.POSITIVE_INFINITY;
+    const limit = suite.limitOf(program, name) ?? Number.POSITIVE_INFINITY;
     if (size.kind === "calibrated" || size[runLength] <= limit) return null;
     const reason = `${count(size[runLength])} ${size.of} would take too much time or memory`;
     return { kind: "cannot", reason };
@@ -96,7 +96,7 @@ export function measureBy(suite: Programs, runLength: RunLength): MeasureRound {
     const refusal = refusalOf(program, name);
     if (refusal !== null) return refusal;
     const asked = Object.keys(suite.workloads).filter(
-      (each) => (suite.takesPart?.(program.name, each) ?? true) && !refusalOf(program, each),
+      (each) => suite.takesPart(program.name, each) && !refusalOf(program, each),
     );
     const key = `${program.name} ${program.tree?.folder}`;
     const start = () => runAlone<Line>(startFor(program, asked, 0), TIMEOUT_MS.quick, signal);

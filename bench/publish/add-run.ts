@@ -2,7 +2,7 @@
 
 import { caveatsOf } from "../../src/tools/benchmark/judge.ts";
 import { caveatOf } from "../../src/tools/benchmark/raft/metrics.ts";
-import { rowIn, rowsOfSuite } from "../../src/tools/benchmark/report/comparisons.ts";
+import { rowIn, rowsById, rowsOfSuite } from "../../src/tools/benchmark/report/comparisons.ts";
 import type { ResultSet, RowResult, SuiteResult } from "../../src/tools/benchmark/results.ts";
 import { MIN_ROUNDS } from "../../src/tools/benchmark/rounds.ts";
 import { plainName } from "../../src/tools/benchmark/row.ts";
@@ -17,12 +17,6 @@ import { setupOf } from "../report/reference-run.ts";
 
 /** The runs of older releases are only in git's history. */
 const KEPT_RELEASES = 3;
-
-function rowsOf({ suites }: ResultSet): readonly (readonly [id: string, row: RowResult])[] {
-  return suites.flatMap(({ name, rows }) =>
-    rows.map((row) => [`${name}/${row.name}`, row] as const),
-  );
-}
 
 /**
  * Adds a run to the ranges. If it is newer than the reference run and has all rows and programs, it replaces that run.
@@ -40,7 +34,7 @@ export function publishedWith(
   if (hasAllRows && isNewer && uninstalledIn(run).length === 0) return { ...run, history };
   const resized = (id: string): RowResult | undefined =>
     isNewer && isExact(id) ? rowIn(run.suites, id) : undefined;
-  const added = rowsOf(run).filter(([id]) => publicationOf(id) && !rowIn(before.suites, id));
+  const added = rowsById(run).filter(([id]) => publicationOf(id) && !rowIn(before.suites, id));
   const notes = (setupOf(run) === setupOf(before) ? [] : added).map(
     ([id]) => `The row \`${id}\` is from another run, of ${setupOf(run)}.`,
   );
@@ -96,7 +90,7 @@ export function withoutPaths(run: Published): Published {
 
 function entryOf(run: ResultSet): PublishedRun {
   const { startedAt, commit, machine, versions } = run;
-  const figures = Object.fromEntries(rowsOf(run).map(([id, row]) => [id, figuresOf(row)]));
+  const figures = Object.fromEntries(rowsById(run).map(([id, row]) => [id, figuresOf(row)]));
   const { cpu, cores, platform } = machine;
   const [release = "", node = ""] = [versions["goroutine-kit"], versions["Node"]];
   return { startedAt, commit, release, cpu, cores, platform, node, figures };
@@ -124,7 +118,7 @@ export function historyText(history: readonly PublishedRun[]): string {
 
 /** Returns the reasons why a run must not be published, given the names (`suite/row`) of the rows it needs. */
 export function objectionsTo(run: ResultSet, needed: readonly string[]): readonly string[] {
-  const rows = rowsOf(run);
+  const rows = rowsById(run);
   const present = rows.map(([name]) => plainName({ name }));
   const isSound = (id: string, { outcome }: RowResult["programs"][number]): boolean =>
     outcome.kind === "measured"
@@ -141,7 +135,7 @@ export function objectionsTo(run: ResultSet, needed: readonly string[]): readonl
 
 /** Returns the programs that a run lacks because they were not installed. */
 export function uninstalledIn(run: ResultSet): readonly string[] {
-  const programs = rowsOf(run).flatMap(([, row]) => row.programs);
+  const programs = rowsById(run).flatMap(([, row]) => row.programs);
   return [
     ...new Set(
       programs.flatMap(({ outcome }) => (outcome.kind === "not installed" ? outcome.what : [])),

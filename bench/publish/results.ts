@@ -1,6 +1,6 @@
 /** The tables and charts of the pages of results. */
 
-import { rowIn, rowsOfSuite } from "../../src/tools/benchmark/report/comparisons.ts";
+import { rowIn, rowsById, rowsOfSuite } from "../../src/tools/benchmark/report/comparisons.ts";
 import { markdownTable } from "../../src/tools/benchmark/report/table.ts";
 import { amount, capitalized, digits, shortTitle } from "../../src/tools/benchmark/report/words.ts";
 import type { ResultSet, RowResult } from "../../src/tools/benchmark/results.ts";
@@ -64,14 +64,11 @@ type Rows = readonly { readonly id: string; readonly label?: string; readonly wi
 
 /** Returns these rows of a run with their labels and ids. A swept row comes once for each setting. */
 function rowsIn(
-  { suites }: ResultSet,
+  results: ResultSet,
   wanted: Rows,
 ): readonly (readonly [label: string, id: string, row: RowResult])[] {
-  const all = suites.flatMap(({ name, rows }) =>
-    rows.map((row) => [`${name}/${row.name}`, row] as const),
-  );
   return wanted.flatMap(({ id, label }) =>
-    all
+    rowsById(results)
       .filter(([name]) => plainName({ name }) === id)
       .map(([name, row]) => [label ?? row.title, name, row] as const),
   );
@@ -99,15 +96,9 @@ function againstEach(rows: Rows): Lines {
     });
 }
 
-/** A line for each of these rows and pairs, by their labels. */
-function grid(
-  rows: Readonly<Record<string, string>>,
-  pairs: Readonly<Record<string, readonly [string, string]>>,
-): Lines {
-  return () =>
-    Object.entries(rows).flatMap(([what, id]) =>
-      Object.entries(pairs).map(([who, pair]): Line => [`${what}, ${who}`, id, ...pair]),
-    );
+/** A line of one row for each of these pairs, by their labels. */
+function byPair(what: string, id: string, pairs: Record<string, readonly [string, string]>): Lines {
+  return () => Object.entries(pairs).map(([who, pair]) => [`${what}, ${who}`, id, ...pair]);
 }
 
 function table(columns: Columns, ...parts: readonly Lines[]): Sections[string] {
@@ -226,15 +217,12 @@ const LANGUAGE_SECTIONS: Sections = {
   ]),
   cores: table(
     { one: "Two cores", other: "One core" },
-    grid({ "small Raft": "small-raft/two-cores" }, SECOND_CORE),
-    grid(
-      { primes: "cores/computation" },
-      {
-        ...SECOND_CORE,
-        "TypeScript on worker threads": ["workers-2", "workers"],
-        "TypeScript on the event loop": ["event-loop-2", "event-loop"],
-      },
-    ),
+    byPair("small Raft", "small-raft/two-cores", SECOND_CORE),
+    byPair("primes", "cores/computation", {
+      ...SECOND_CORE,
+      "TypeScript on worker threads": ["workers-2", "workers"],
+      "TypeScript on the event loop": ["event-loop-2", "event-loop"],
+    }),
   ),
   "one cluster": largestClusterTable,
 };

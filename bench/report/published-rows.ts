@@ -96,12 +96,9 @@ export function rowsCalled(name: string): readonly string[] {
 
 /** Returns the commands that measure these rows or whole suites again, one for each suite. */
 export function commandsFor(ids: readonly string[]): readonly string[] {
-  const suites = new Map<string, readonly string[]>();
-  for (const id of new Set(ids.map((name) => plainName({ name })))) {
-    const [suite = "", ...row] = id.split("/");
-    suites.set(suite, [...(suites.get(suite) ?? []), row.join("/")]);
-  }
-  return [...suites].map(([suite, rows]) => {
+  const paths = [...new Set(ids.map((name) => plainName({ name })))].map((id) => id.split("/"));
+  return [...Map.groupBy(paths, ([suite = ""]) => suite)].map(([suite, found]) => {
+    const rows = found.map((path) => path.slice(1).join("/"));
     const [group = rows.join()] =
       Object.entries(GROUPS[suite] ?? {}).find(
         ([, own]) => own.toSorted().join() === rows.toSorted().join(),

@@ -54,9 +54,10 @@ export function barsChart(
       ?.mean;
     if (mean === undefined) return [];
     const interval = isOneRun ? figureInterval(row, program) : undefined;
+    const runs = program.isMedianOfRuns && program.summary;
     const range = interval
       ? { min: interval.low, max: Math.min(interval.high, reach, longest) }
-      : rangeOf(program, longest);
+      : runs && { min: runs.min, max: Math.min(runs.max, longest) };
     const figure = [
       figureOf(row, program),
       ...caveatsOf({}, program).map(({ status }) => status),
@@ -108,12 +109,4 @@ export function barsChart(
     return rowChart(shown, width, reading, { x: { axis: null }, marks });
   });
   return { name, title, description, ...drawn };
-}
-
-/** Returns the range of the published runs, if the figure is their median. */
-function rangeOf(
-  { summary, isMedianOfRuns }: ProgramResult,
-  longest: number,
-): { min: number; max: number } | undefined {
-  return summary && isMedianOfRuns && { min: summary.min, max: Math.min(summary.max, longest) };
 }

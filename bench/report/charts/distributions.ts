@@ -6,6 +6,7 @@
 import * as Plot from "@observablehq/plot";
 import { amount } from "../../../src/tools/benchmark/report/words.ts";
 import type { RowResult } from "../../../src/tools/benchmark/results.ts";
+import { measuredOf } from "../../../src/tools/benchmark/row.ts";
 import { type Chart, drawTwice } from "./draw.ts";
 import { colourOf } from "./programs.ts";
 import { rowChart } from "./rows.ts";
@@ -16,22 +17,15 @@ const SHORTEST = 1e-3;
 /** Undefined if fewer than two programs have a distribution. */
 export function distributionsChart(name: string, row: RowResult): Chart | undefined {
   const boxes = row.programs.flatMap((program) => {
-    const distribution =
-      (program.outcome.kind === "measured" && program.outcome.distribution) || [];
+    const distribution = measuredOf(program)?.distribution ?? [];
     if (distribution.length === 0) return [];
     // Every language reports these quantiles (LATENCY_SHARES in harness/measure.ts).
     const at = (share: number) =>
       Math.max(SHORTEST, distribution.find((each) => each.share === share)?.value ?? Number.NaN);
-    const [p5, p25, p50, p75, p95, p99] = [
-      at(0.05),
-      at(0.25),
-      at(0.5),
-      at(0.75),
-      at(0.95),
-      at(0.99),
-    ];
-    const [label, value] = [program.title, amount(p50, row.unit)];
-    return { label, value, colour: colourOf(program), p5, p25, p50, p75, p95, p99 };
+    const box = { p25: at(0.25), p50: at(0.5), p75: at(0.75) };
+    const tails = { p5: at(0.05), p95: at(0.95), p99: at(0.99) };
+    const value = amount(box.p50, row.unit);
+    return { label: program.title, value, colour: colourOf(program), ...box, ...tails };
   });
   if (boxes.length < 2) return undefined;
   boxes.sort((a, b) => a.p99 - b.p99);

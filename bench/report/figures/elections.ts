@@ -139,10 +139,7 @@ function curveOf(row: RowResult, program: ProgramResult): Series["points"] {
 function byTiming(rows: readonly RowResult[]): readonly Group[] {
   const timingOf = ({ parameters: { delayMs, syncMs, trials } = {} }: RowResult): string =>
     `${delayMs} ms per message, ${syncMs} ms per disk write, ${trials === 1 ? "1 trial" : `up to ${trials} trials`}`;
-  return [...new Set(rows.map(timingOf))].map((timing) => [
-    timing,
-    rows.filter((row) => timingOf(row) === timing),
-  ]);
+  return [...Map.groupBy(rows, timingOf)];
 }
 
 const programsNamed = (row: RowResult, name: string): readonly ProgramResult[] =>

@@ -8,7 +8,8 @@
 import type { Table } from "../../../src/tools/benchmark/report/table.ts";
 import { amount, capitalized } from "../../../src/tools/benchmark/report/words.ts";
 import type { ProgramResult, RowResult } from "../../../src/tools/benchmark/results.ts";
-import type { Figure, Unit } from "../../../src/tools/benchmark/row.ts";
+import { type Figure, measuredOf, type Unit } from "../../../src/tools/benchmark/row.ts";
+import { workOf } from "../../../src/tools/benchmark/work.ts";
 
 /** The phases of a trial, and the caps that can end one. Saved runs number them from 1, so only append. */
 const FAILED_PHASES = [
@@ -69,17 +70,14 @@ export function besideOf(
     campaigns: failed?.trial.campaigns ?? 0,
     drops: failed?.trial.drops ?? 0,
   };
-  return Object.entries(FIGURES).map(([key, [what, unit]]) => ({
-    what,
-    unit,
-    samples: [figures[key as keyof Figures]],
-  }));
+  return Object.entries(FIGURES).map(([key, [what, unit]]) =>
+    workOf(what, figures[key as keyof Figures], unit),
+  );
 }
 
-/** Returns a program's searches, from the smallest limit to the largest. */
-function limitsOf(program: ProgramResult | undefined): readonly Limit[] {
-  if (program?.outcome.kind !== "measured") return [];
-  const { samples, beside = [] } = program.outcome;
+/** Returns the search of a program that found the median limit. */
+export function medianLimit(program: ProgramResult | undefined): Limit | undefined {
+  const { samples = [], beside = [] } = measuredOf(program) ?? {};
   const limitOf = (held: number, round: number): Limit => {
     const figures = Object.entries(FIGURES).map(([key, [name]]) => [
       key,
@@ -87,11 +85,7 @@ function limitsOf(program: ProgramResult | undefined): readonly Limit[] {
     ]);
     return { held, ...(Object.fromEntries(figures) as Figures) };
   };
-  return samples.map(limitOf).sort((one, other) => one.held - other.held);
-}
-
-export function medianLimit(program: ProgramResult | undefined): Limit | undefined {
-  const limits = limitsOf(program);
+  const limits = samples.map(limitOf).sort((one, other) => one.held - other.held);
   return limits[(limits.length - 1) >> 1];
 }
 

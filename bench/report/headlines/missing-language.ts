@@ -3,10 +3,9 @@
  * says how to install the missing language.
  */
 
-import { existsSync } from "node:fs";
-import { delimiter, join } from "node:path";
 import { rowIn } from "../../../src/tools/benchmark/report/comparisons.ts";
 import type { Run } from "../../../src/tools/benchmark/results.ts";
+import { onPath } from "../../build.ts";
 import { withMedians } from "../medians.ts";
 import { readPublished } from "../published-runs.ts";
 import { causeInWords, languagesInWords, SMALL_RAFT } from "./sentences.ts";
@@ -49,10 +48,9 @@ export function languagesOrPublished(run: Run): readonly string[] {
 
 /** A distribution's version may be too old, so the language's own page is always named. */
 function howToInstall(language: Language, { machine }: Run): string {
-  const folders = (process.env["PATH"] ?? "").split(delimiter);
   // macOS has had an unrelated program named apt.
   const candidates = machine.platform === "darwin" ? ["brew"] : Object.keys(INSTALLERS);
-  const found = candidates.find((name) => folders.some((folder) => existsSync(join(folder, name))));
+  const found = candidates.find(onPath);
   const command = (machine.platform === "win32" ? WINDOWS : INSTALLERS[found ?? ""])?.[language];
   const page = PAGES[language];
   return command === undefined ? page : `${command}, or ${page}`;

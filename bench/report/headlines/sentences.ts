@@ -5,12 +5,16 @@
  * Invariant: each claim follows from a comparison of the run. Without that comparison, the sentence is empty or says why.
  */
 
-import { comparisonBetween, rowIn } from "../../../src/tools/benchmark/report/comparisons.ts";
+import {
+  comparisonBetween,
+  rowIn,
+  rowsOfSuite,
+} from "../../../src/tools/benchmark/report/comparisons.ts";
 import { listed, times } from "../../../src/tools/benchmark/report/words.ts";
 import type { Run, SuiteResult } from "../../../src/tools/benchmark/results.ts";
 import type { Ratio } from "../../../src/tools/benchmark/statistics.ts";
 import { verdictOf } from "../../../src/tools/benchmark/verdicts.ts";
-import { ratiosByClients } from "../figures/clients.ts";
+import { LANGUAGES as BY_OPTION } from "../../suites/small-raft/rows.ts";
 
 type Suites = readonly SuiteResult[];
 
@@ -51,11 +55,7 @@ export function ratioIn(suites: Suites, id: string, one: string, other: string):
 }
 
 /** The small Raft's programs: in each language, the one with channels and the one with a lock. */
-export const LANGUAGES = [
-  { language: "Go", channels: "go", lock: "go-mutex" },
-  { language: "TypeScript", channels: "csp", lock: "threads" },
-  { language: "Python", channels: "python-queue", lock: "python" },
-] as const;
+export const LANGUAGES = Object.values(BY_OPTION);
 
 export function languagesInWords({ suites, machine }: Run): string {
   const comparison = decided(suites, SMALL_RAFT, "go", "python");
@@ -138,7 +138,12 @@ export function fullRaftsInBrief(run: Run): string {
   const pair = ["csp-event-loop", "threads-event-loop"] as const;
   const ratio = ratioIn(run.suites, "raft/commit-throughput", ...pair);
   if (ratio === undefined) return "";
-  const points = ratiosByClients(run);
+  const byClients = new Map<number, Ratio>();
+  for (const row of rowsOfSuite(run.suites, "raft")) {
+    const own = comparisonBetween(row, ...pair)?.ratio;
+    if (own && row.scale?.series === "Commits by clients") byClients.set(row.scale.at, own);
+  }
+  const points = [...byClients].map(([at, ratio]) => ({ at, ratio })).sort((a, b) => a.at - b.at);
   const ends = points
     .filter(({ at }, i) => at !== 256 && (i === 0 || i === points.length - 1))
     .map(caseOf);

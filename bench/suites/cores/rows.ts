@@ -4,7 +4,7 @@ import type { ProgramPlan, RowPlan } from "../../../src/tools/benchmark/row.ts";
 import type { Records } from "../../harness/record.ts";
 
 /** A program, and the unit that it splits the work into. */
-export const PROGRAMS = [
+const PROGRAMS = [
   { name: "go", title: "Go", unit: "goroutine", side: "language", style: "go" },
   { name: "event-loop", title: "the event loop", unit: "goroutine", side: "ours", style: "go" },
   { name: "workers", title: "goroutine-kit", unit: "worker thread", side: "ours", style: "go" },
@@ -19,7 +19,7 @@ export const PROGRAMS = [
 ] as const;
 
 /** The name of the program that runs the job in two parts. Saved results contain it. */
-export const splitName = (runtime: string): string => `${runtime}-2`;
+const splitName = (runtime: string): string => `${runtime}-2`;
 
 export const ROW: RowPlan = {
   name: "computation",

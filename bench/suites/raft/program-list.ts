@@ -24,7 +24,7 @@ import type { ClusterConfig } from "../../../src/tools/benchmark/raft/rows.ts";
 import type { Outcome, ProgramPlan, Unavailable } from "../../../src/tools/benchmark/row.ts";
 import { variantOf } from "../../../src/tools/benchmark/row.ts";
 import type { Suite } from "../../../src/tools/benchmark/suite.ts";
-import { buildGo, buildPrograms, NO_GO, outputOf, type Toolchain } from "../../build.ts";
+import { buildGo, buildPrograms, NO_GO, onPath, outputOf, type Toolchain } from "../../build.ts";
 import { nodeStart } from "../../harness/languages.ts";
 
 export interface ProgramEntry extends ProgramPlan {
@@ -134,11 +134,6 @@ const etcdServer: ProgramEntry = {
   cannot: ({ where }) => (where === "processes" ? null : OTHER_PLACE),
   start: () => goStart(ETCD_SERVER, {}),
 };
-
-function onPath(binary: string): boolean {
-  const folders = (process.env.PATH ?? "").split(delimiter);
-  return folders.some((folder) => existsSync(join(folder, binary)));
-}
 
 export const PROGRAM_LIST: readonly ProgramEntry[] = [
   ours("csp", "event-loop"),

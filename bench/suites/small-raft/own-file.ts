@@ -14,8 +14,8 @@ import { missingLanguages } from "../../harness/languages.ts";
 import { SMALL_RAFT } from "../../harness/tree.ts";
 import { PROGRAMS, smallRaftBuilds } from "./build.ts";
 import type { Style } from "./program.ts";
-import { CELLS } from "./rows.ts";
-import { adapt, LANGUAGES, type Language, smallRafts } from "./suite.ts";
+import { CELLS, LANGUAGES } from "./rows.ts";
+import { adapt, type Language, smallRafts } from "./suite.ts";
 
 export const RAFT_FILE = /\.(m?[jt]s|go|py)$/i;
 
@@ -125,7 +125,7 @@ If that passes, see "In the benchmark" in docs/raft-checker.md.`;
 function exampleFor(path: string, style: Style | undefined): ProgramPlan {
   const language = ({ ".go": "go", ".py": "py" } as const)[extensionOf(path)] ?? "ts";
   const hasLock = style === undefined ? language === "py" : style === "threads";
-  const example = LANGUAGES[language][hasLock ? "other" : "one"];
+  const example = LANGUAGES[language][hasLock ? "lock" : "channels"];
   return CELLS.find(({ name }) => name === example) as ProgramPlan;
 }
 

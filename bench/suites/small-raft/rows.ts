@@ -28,6 +28,13 @@ export const CELLS: readonly ProgramPlan[] = [
   { ...python, name: "python", title: "Python with a lock" },
 ];
 
+/** The programs with channels and with a lock, by the name of their language in `--lang`. */
+export const LANGUAGES = {
+  go: { language: "Go", channels: "go", lock: "go-mutex" },
+  ts: { language: "TypeScript", channels: "csp", lock: "threads" },
+  py: { language: "Python", channels: "python-queue", lock: "python" },
+} as const;
+
 /** Go with a mutex and Python with a queue, each on the other's kind of thread. */
 const OTHER_THREADS: readonly ProgramPlan[] = [
   { ...python, name: "go-os-threads", title: "Go on OS threads" },

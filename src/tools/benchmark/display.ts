@@ -69,16 +69,13 @@ export class Display implements Listener {
   }
 
   paragraph(text: string): void {
-    this.block(this.#wrapped(text));
+    this.lines([text]);
   }
 
   /** Prints each text on its own line, wrapped. */
   lines(texts: readonly string[]): void {
-    this.block(texts.map((text) => this.#wrapped(text)).join("\n"));
-  }
-
-  #wrapped(text: string): string {
-    return wrapText(printable(text), Math.min(this.#output.width, MAX_CELLS));
+    const width = Math.min(this.#output.width, MAX_CELLS);
+    this.block(texts.map((text) => wrapText(printable(text), width)).join("\n"));
   }
 
   /** Prints the warnings, the summary, the failures and the JSON. Returns the exit status. */

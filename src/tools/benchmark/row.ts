@@ -165,10 +165,8 @@ export interface ProgramPlan {
   readonly profileTo?: string;
 }
 
-type Titles = Required<Pick<ProgramPlan, "title" | "shortTitle">>;
-
 /** Returns the titles of a program such as "Go, one core", which is "Go" for short. */
-export function variantOf(name: string, variant: string): Titles {
+export function variantOf(name: string, variant: string): { title: string; shortTitle: string } {
   return {
     title: `${name}, ${variant}`,
     shortTitle: name === "goroutine-kit" ? `our ${variant}` : name,
@@ -284,9 +282,7 @@ export function withSharedRows(row: RowPlan, rows: readonly RowPlan[]): readonly
 
 /** Returns the outcomes of those programs of the rows that have figures. */
 export function measuredIn(rows: readonly Row[]): readonly Measured[] {
-  return rows.flatMap(({ programs }) =>
-    programs.flatMap(({ outcome }) => (outcome.kind === "measured" ? outcome : [])),
-  );
+  return rows.flatMap(({ programs }) => programs.flatMap((each) => measuredOf(each) ?? []));
 }
 
 /** Returns the number of rounds of each program that has figures. */
@@ -294,11 +290,15 @@ export function roundCounts(row: Row): readonly number[] {
   return measuredIn([row]).map(({ samples }) => samples.length);
 }
 
+/** Returns the outcome of a program, if it has figures. */
+export function measuredOf(program: MeasuredProgram | undefined): Measured | undefined {
+  return program?.outcome.kind === "measured" ? program.outcome : undefined;
+}
+
 /** Returns the samples of one of a program's additional figures. */
 export function samplesBeside(
   program: MeasuredProgram | undefined,
   name: string,
 ): readonly number[] | undefined {
-  if (program?.outcome.kind !== "measured") return undefined;
-  return program.outcome.beside?.find(({ what }) => what === name)?.samples;
+  return measuredOf(program)?.beside?.find(({ what }) => what === name)?.samples;
 }

@@ -21,7 +21,7 @@ export function startDriver(
     killSignal: "SIGKILL",
   });
   let counts: Counts | undefined;
-  let [answers, stderr, hasEnded] = [0, "", false];
+  let [answers, stderr] = [0, ""];
   createInterface({ input: child.stdout }).on("line", (line) => {
     // An edited Raft may print lines of its own.
     if (!/^\{"started":.*\d\}$/.test(line)) return onPrint();
@@ -36,17 +36,13 @@ export function startDriver(
   child.on("error", ({ message }) => {
     stderr += message;
   });
-  const ended = new Promise<void>((resolve) => {
-    child.on("close", () => {
-      hasEnded = true;
-      resolve();
-    });
-  });
+  const ended = new Promise((resolve) => child.on("close", resolve));
   return {
     async poll(instruction) {
       const before = answers;
       child.stdin.write(`${instruction}\n`);
       await sleep(POLL_MS, undefined, { signal });
+      const hasEnded = child.exitCode !== null || child.signalCode !== null;
       const usage = hasEnded ? undefined : usageOf(child.pid ?? 0);
       if (usage !== undefined)
         return { ...usage, ms: performance.now(), counts: answers > before ? counts : undefined };

@@ -57,8 +57,7 @@ export function lineCharts(
   const panels = new Map<string, Map<string, Series>>();
   for (const row of rows) {
     const panel = settingText(row.parameters, others);
-    const lines = panels.get(panel) ?? new Map<string, Series>();
-    panels.set(panel, lines);
+    const lines = panels.getOrInsert(panel, new Map());
     for (const program of row.programs) {
       const { outcome, summary } = program;
       if (outcome.kind !== "measured" || summary === undefined) continue;

@@ -1,13 +1,20 @@
 /** Finds the rows, programs and comparisons of a run by their ids. */
 
-import type { Comparison, ProgramResult, RowResult, SuiteResult } from "../results.ts";
-import type { MeasuredProgram, Pair, Row } from "../row.ts";
+import type { Comparison, ProgramResult, RowResult, Run, SuiteResult } from "../results.ts";
+import { type MeasuredProgram, measuredOf, type Pair, type Row } from "../row.ts";
 import { inverseOf, typical } from "../statistics.ts";
 import type { Rival } from "../verdicts.ts";
 
 /** Returns the rows of one suite of a run; none if the run lacks it. */
 export function rowsOfSuite(suites: readonly SuiteResult[], suite: string): readonly RowResult[] {
   return suites.find(({ name }) => name === suite)?.rows ?? [];
+}
+
+/** Returns all rows of a run, each with its `suite/row`. */
+export function rowsById({ suites }: Run): readonly (readonly [id: string, row: RowResult])[] {
+  return suites.flatMap(({ name, rows }) =>
+    rows.map((row) => [`${name}/${row.name}`, row] as const),
+  );
 }
 
 /** Returns the row `suite/row` of a run. */
@@ -35,14 +42,7 @@ export function comparisonBetween(
 
 /** Returns the highest floor of these programs, or 0 if none has one. A floor is the result of the harness alone. */
 export function floorOf(programs: readonly (MeasuredProgram | undefined)[]): number {
-  return Math.max(
-    0,
-    ...programs.map((program) =>
-      program?.outcome.kind === "measured" && program.outcome.floor
-        ? typical(program.outcome.floor)
-        : 0,
-    ),
-  );
+  return Math.max(0, ...programs.map((each) => typical(measuredOf(each)?.floor ?? [0])));
 }
 
 export function rivalIn(row: Row, pair: Pair): Rival {

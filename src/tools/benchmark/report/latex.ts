@@ -5,7 +5,7 @@
 
 import { sum } from "../statistics.ts";
 import { definitionsFor, latexText, shownByLatex } from "./latex-text.ts";
-import { type Layout, layoutsOf, type Table } from "./table.ts";
+import { type Layout, layoutOf, type Table } from "./table.ts";
 
 /** The text width in ems of each font size. */
 const TEXT_EMS = { small: 35.5, footnotesize: 38.5, scriptsize: 42, tiny: 48 } as const;
@@ -57,7 +57,7 @@ interface Fit {
 }
 
 function fitOf(table: Table): Fit {
-  const layouts = layoutsOf(table);
+  const layouts = (table.folds ?? [[]]).map((folded) => layoutOf(table, folded));
   const caps = Array.from({ length: 30 }, (_, i) => 30 - i);
   const fits: readonly Fit[] = [
     ...layouts.flatMap((layout) =>

@@ -84,10 +84,6 @@ function headingOf(text: string): string {
   return /^\S*[\d.]/.test(text) ? text : capitalized(text);
 }
 
-export function layoutsOf(table: Table): readonly Layout[] {
-  return (table.folds ?? [[]]).map((folded) => layoutOf(table, folded));
-}
-
 /** Returns the table in the first layout that fits `width`, or else in the last. */
 export function renderTable(table: Table, width: number): string {
   const candidates = (table.folds ?? [[]]).flatMap((folded) =>
