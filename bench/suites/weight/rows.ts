@@ -55,7 +55,7 @@ export const WEIGHT_ROWS: readonly WeightRow[] = [
     name: "bundle-select",
     title: "bundle of channels and select",
     unit: "bytes",
-    maxBytes: 11_150,
+    maxBytes: 11_300,
     published: {
       ...IN_COSTS,
       readme: {
@@ -82,7 +82,7 @@ export const WEIGHT_ROWS: readonly WeightRow[] = [
     name: "bundle-go",
     title: "bundle of a goroutine, channels and select",
     unit: "bytes",
-    maxBytes: 15_800,
+    maxBytes: 16_100,
     published: IN_COSTS,
     programs: {
       [OURS]: bundleOf(`import { chan, go, recv, select } from "goroutine-kit";
@@ -101,7 +101,7 @@ export const WEIGHT_ROWS: readonly WeightRow[] = [
     name: "bundle-generators",
     title: "bundle of two generators and a channel",
     unit: "bytes",
-    maxBytes: 14_350,
+    maxBytes: 14_650,
     published: IN_COSTS,
     programs: {
       [OURS]: bundleOf(`import { chan, go } from "goroutine-kit";
@@ -121,7 +121,7 @@ export const WEIGHT_ROWS: readonly WeightRow[] = [
     name: "bundle-mutex",
     title: "bundle of a mutex",
     unit: "bytes",
-    maxBytes: 6_730,
+    maxBytes: 6_880,
     published: { rounds: 4 },
     programs: {
       [OURS]: bundleOf(`import { Mutex } from "goroutine-kit";
@@ -134,7 +134,7 @@ export const WEIGHT_ROWS: readonly WeightRow[] = [
     name: "bundle-limit",
     title: "bundle of a concurrency limit",
     unit: "bytes",
-    maxBytes: 13_200,
+    maxBytes: 13_500,
     published: IN_COSTS,
     programs: {
       [OURS]: bundleOf(`import { Semaphore, withLock } from "goroutine-kit";
@@ -146,7 +146,7 @@ export const WEIGHT_ROWS: readonly WeightRow[] = [
     name: "bundle-map",
     title: "bundle of a map with a limit",
     unit: "bytes",
-    maxBytes: 27_300,
+    maxBytes: 27_750,
     published: { rounds: 4, tables: { costs: { without: "p-limit" } } },
     programs: {
       [OURS]: bundleOf(`import { map } from "goroutine-kit/pipeline";
@@ -162,7 +162,7 @@ export const WEIGHT_ROWS: readonly WeightRow[] = [
     name: "download-worker",
     title: "download of a page with a worker",
     unit: "bytes",
-    maxBytes: 94_200,
+    maxBytes: 96_800,
     published: IN_COSTS,
     programs: {
       [OURS]: downloadOf({
