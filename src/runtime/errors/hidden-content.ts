@@ -1,7 +1,7 @@
 /** Recognises objects that a copy of their own properties would empty, so that they can be refused instead. */
 
 /** The declaration of an instance's private field. A method or a static field is no content. */
-const PRIVATE_FIELD = /(?<!\.|static\s+)#[\w$]+(?=\s*[=;}\n])/g;
+const PRIVATE_FIELD = /(?<!\.|static\s*)#[\w$]+(?=\s*[=;}\n/])/g;
 
 const byPrototype = new WeakMap<object, boolean>();
 

@@ -12,6 +12,7 @@ import {
   TransferLostError,
   transfer,
 } from "../../../src/csp/parallel/index.ts";
+import { hidesContent } from "../../../src/runtime/errors/hidden-content.ts";
 import { SharedQueue } from "../../../src/threading/os/index.ts";
 
 const moved = <T extends object>(object: T): T => transfer(object, [object]);
@@ -173,6 +174,15 @@ describe("an instance without public fields", () => {
     expect(() => sharedChan<unknown>(1).trySend(new Money())).toThrow(
       /^value is an object of class Money, which would arrive empty: .* plain data$/,
     );
+  });
+
+  it.each([
+    ["#n // cents\n get() { return this.#n }", true],
+    ["#n /* cents */ = 1; get() { return this.#n }", true],
+    ["get(){return this.#n}#n", true],
+    ["static#n=0;static get(){return this.#n}", false],
+  ])("is judged by the source %j, which no compiler has tidied", (body, hides) => {
+    expect(hidesContent(runInNewContext(`new class {${body}}`))).toBe(hides);
   });
 
   it("arrives if it is really empty, or is part of an error", async () => {
