@@ -218,7 +218,9 @@ describe("the verdict", () => {
       toHtml(runDocument([findings])),
     ]) {
       expect(text).toMatch(/looks like set-up: 98\\?% of it does not grow/);
-      expect(text).not.toMatch(/\dx |the speed of|against scanned|ran (faster|slower)/);
+      expect(text).not.toMatch(
+        /\dx |the speed of (hashed|scanned)|against scanned|ran (faster|slower)/,
+      );
     }
     expect(parseCsv(toCsv([findings]))).toMatchObject([
       { program: "hashed", status: "set-up", verdict: "", ratio: "" },

@@ -50,6 +50,7 @@ const eventOptions = { capacity: 1, overflow: "fail" };
 const objects: Record<string, () => object> = {
   Chan: () => kit.chan(),
   Cond: () => kit.newCond(new kit.Mutex()),
+  KeyedSemaphore: () => new kit.KeyedSemaphore(1),
   Mutex: () => new kit.Mutex(),
   Once: () => new kit.Once(),
   RateLimiter: () => new pipeline.RateLimiter(1, 1),
@@ -96,6 +97,7 @@ const warning: [string, unknown[]][] = [
   ["fromEmitter", [new EventEmitter(), "event", eventOptions]],
   ["fromEventTarget", [new EventTarget(), "event", eventOptions]],
   ["fromReadableStream", [new ReadableStream(), {}]],
+  ["KeyedSemaphore", [1]],
   ["main", [nothing]],
   ["newTicker", [never]],
   ["newTimer", [never]],
@@ -131,8 +133,8 @@ const takingOptions: [string, unknown[]][] = [
 
 const exempt = {
   "never waits": `cause close contextKey ContextKey dump errorIs Goexit Gosched gen.Gosched named now NumGoroutine since
-    trace trySelect until withValue add allow broadcast describe done forget release reserve resize rLocker rUnlock
-    setLimit signal tryAcquire tryLock tryRecv tryRecvOk tryRLock trySend unlock`,
+    trace trySelect until withValue add allow broadcast describe done forget forKey held release reserve resize rLocker rUnlock
+    setLimit signal tryAcquire tryLock tryRecv tryRecvOk tryRLock trySend unlock waiting`,
   "has no parameters": "background stacks todo Mutex Once RWMutex singleflight.Group",
   "is tested with the other mistakes": "Cond errgroup.Group newCond WaitGroup",
   "takes any value there": "go withDeadlineCause withTimeoutCause",
