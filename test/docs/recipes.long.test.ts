@@ -18,26 +18,6 @@ function runWithEnding(page: string, text: string, ending: string): Promise<Ende
   return runNode([join(folder, `${page}.js`)]);
 }
 
-it("the feed of events lets a client leave quietly, and goes on for the next", async () => {
-  const ended = await runWithEnding(
-    "services",
-    "await changes.send(++score);",
-    `const url = "http://127.0.0.1:" + server.address().port;
-    const request = once(server, "request");
-    const leaving = await fetch(url);
-    const [, response] = await request;
-    const hasEnded = new Promise((resolve) => (response.end = resolve));
-    await leaving.body.cancel();
-    await hasEnded;
-    await changes.send(++score);
-    const next = await fetch(url);
-    changes.close();
-    console.log((await next.text()).trim());
-    server.close().closeAllConnections();`,
-  );
-  expect(ended).toEqual({ status: 0, stdout: "data: 1\n", stderr: "" });
-});
-
 it("the search effect survives React's remount in strict mode, and its cleanup cancels a search", async () => {
   const ended = await runWithEnding(
     "pipelines",

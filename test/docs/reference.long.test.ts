@@ -45,9 +45,9 @@ describe("the reference pages", () => {
 
   it("leave out what only the package or the compiler uses", () => {
     const all = REFERENCE_PAGES.map(({ name }) => read(name)).join("\n");
-    expect(
-      all.match(/SharedLocation|Checked\w*<|this\.#|`address|`replay`|\binfer [A-Z]/g),
-    ).toBeNull();
+    expect(all.match(/SharedLocation|Checked\w*<|this\.#|`address|\binfer [A-Z]/g)).toBeNull();
+    // A broadcast has a public option of this name.
+    expect(all.replace(read("api-pipeline"), "")).not.toContain("`replay`");
   });
 });
 

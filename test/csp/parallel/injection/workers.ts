@@ -45,8 +45,9 @@ threads.Worker = class extends threads.Worker {
       `import(${probeUrl}).then(({ currentProbe, replaceAtomics }) => {
         replaceAtomics();
         currentProbe().becomeWorker(${number}, ${threadNumber});
-        ${boot}
-      });`,
+        ${String(boot).replace(/export \{\};$/, "")}
+      });
+      export {};`,
       options,
     );
     this.#seen = seenWorker(number, threadNumber);
