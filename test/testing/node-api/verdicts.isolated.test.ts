@@ -3,10 +3,11 @@
 
 import { readFileSync } from "node:fs";
 import { setImmediate as turn } from "node:timers/promises";
-import { afterAll, describe, expect, it } from "vitest";
+import { afterAll, beforeEach, describe, expect, it } from "vitest";
 import { sleep } from "../../../src/index.ts";
 import { RealIOError, simulate } from "../../../src/testing/index.ts";
 import { root } from "../../repository/sources.ts";
+import { spyOnWarnings } from "../../runtime/warnings.ts";
 import { fileRows } from "./files.ts";
 import { declaredAsyncFunctions, exportedFunctions } from "./inventory.ts";
 import { networkRows } from "./network.ts";
@@ -15,6 +16,8 @@ import { type Any, builtin, leftOpen, type Verdict } from "./table.ts";
 
 const rows = [...fileRows, ...networkRows, ...otherRows];
 afterAll(() => leftOpen.dispose());
+// Several of the functions are experimental, and say so.
+beforeEach(() => void spyOnWarnings());
 
 const guide = readFileSync(`${root}/docs/testing-with-seeds.md`, "utf8").replace(/\s+/g, " ");
 
