@@ -1,15 +1,7 @@
 /** goroutine-kit on one thread. */
 
-import {
-  background,
-  chan,
-  go,
-  KeyedSemaphore,
-  Semaphore,
-  WaitGroup,
-  withCancel,
-  withLock,
-} from "goroutine-kit";
+import * as kit from "goroutine-kit";
+import { background, chan, go, Semaphore, WaitGroup, withCancel, withLock } from "goroutine-kit";
 import { recv, send } from "goroutine-kit/gen";
 import { map, retry } from "goroutine-kit/pipeline";
 import type { Program } from "../../../harness/program.ts";
@@ -26,7 +18,8 @@ import {
 } from "../program-set.ts";
 
 const [server] = withCancel(background());
-const accounts = new KeyedSemaphore<string>(1);
+// Made at its first use, so that the other rows also run with a baseline that lacks the class.
+let accounts: kit.KeyedSemaphore<string> | undefined;
 const places = new Semaphore(8);
 
 const spawn: Program = async (size) => {
