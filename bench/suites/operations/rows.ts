@@ -1,17 +1,14 @@
-/** The rows of the operations suite that have one thread: our programs of three suites, and uses.ts. */
+/** The rows of the operations suite that have one thread: our programs of two suites, and uses.ts. */
 
 import { type ProgramSet, programOf } from "../channels/program-set.ts";
 import { programSet as awaits } from "../channels/programs/ours-async.ts";
 import { programSet as generators } from "../channels/programs/ours-generator.ts";
 import { WORKLOAD_NAMES, WORKLOADS, type WorkloadName } from "../channels/workload.ts";
-import { OPERATIONS, parkThreads, startAndJoin } from "../threading/program-set.ts";
 import { everydayRows } from "./everyday-rows.ts";
 import { RAFT_ROWS } from "./raft-rows.ts";
-import { heap, type Row, type Rows, SIZE, summing, timed, waking } from "./row.ts";
+import { heap, type Row, type Rows, SIZE, timed, waking } from "./row.ts";
 import { STORE_ROWS } from "./store-rows.ts";
 import { USES } from "./uses.ts";
-
-const THREADS = 10_000;
 
 /**
  * Returns null for the latency workloads. They only measure the scheduler's time slice, which is the same in every
@@ -40,12 +37,6 @@ function channelRows(group: string, programSet: ProgramSet): [string, Row][] {
 export const ROWS: Rows = new Map([
   ...channelRows("await", awaits),
   ...channelRows("generator", generators),
-  ...Object.entries(OPERATIONS).map(([name, { program, expected }]): [string, Row] => [
-    `threading/${name}`,
-    timed(program, { size: SIZE, operations: SIZE, expected: expected(SIZE) }),
-  ]),
-  ["threading/start", summing(startAndJoin, THREADS)],
-  ["threading/memory", heap(parkThreads, THREADS)],
   ...USES,
   ...everydayRows("everyday", "ours", () => import("../everyday/programs/ours.ts")),
   ...RAFT_ROWS,

@@ -9,6 +9,7 @@ import { buildPackage } from "../../harness/tree.ts";
 export const PROGRAMS = {
   import: "rows.mjs",
   require: "rows.cjs",
+  threading: "threading-rows.mjs",
   parallel: "parallel-rows.mjs",
 } as const;
 
@@ -45,6 +46,7 @@ export async function buildTree(tree: Tree, signal: AbortSignal): Promise<void> 
   await Promise.all([
     bundle(PROGRAMS.import, serving("ROWS", "rows.ts")),
     bundle(PROGRAMS.require, { ...serving("ROWS", "rows.ts"), format: "cjs" }),
+    bundle(PROGRAMS.threading, serving("THREADING_ROWS", "threading-rows.ts")),
     bundle(PROGRAMS.parallel, { ...parallel, plugins: [bodiesApart] }),
     bundle("store-audience.mjs", from("store-audience.ts")),
     ...BODIES.map((body) => bundle(fileOf(body), from(`../${body}`))),

@@ -5,8 +5,7 @@
 
 import { pathToFileURL } from "node:url";
 import { isDeepStrictEqual, parseArgs } from "node:util";
-import { WaitGroup } from "../../../src/index.ts";
-import { sleep, Thread } from "../../../src/threading/index.ts";
+import { sleep, WaitGroup } from "../../../src/index.ts";
 import { divertOutput, printResult } from "../../../src/tools/benchmark/processes/slice.ts";
 import {
   Clients,
@@ -39,9 +38,11 @@ if (measure !== "commits" && measure !== "failover") {
 // The program sees no arguments, as if it ran alone, and its own output must not mix with the results.
 process.argv.length = 2;
 divertOutput();
+// Importing it makes every goroutine slower to start, so a Raft with goroutines must run without it.
+const threading = style === "threads" ? await import("../../../src/threading/index.ts") : undefined;
 const program =
   values.bundle === undefined
-    ? { Cluster: compileCluster(sourceOf(style, values.root)) }
+    ? { Cluster: compileCluster(sourceOf(style, values.root), threading) }
     : await import(pathToFileURL(values.bundle).href);
 // The exports of a CommonJS program become the default export of its bundle.
 const Cluster: ClusterClass | undefined = program.Cluster ?? program.default?.Cluster;
@@ -83,14 +84,14 @@ const clients = new Clients(Number(values.clients));
 
 /** Runs the clients as goroutines or as threads. */
 const runAll: RunAll = async (count, client) => {
-  if (style === "csp") {
+  if (threading === undefined) {
     const running = new WaitGroup();
     for (let id = 0; id < count; id++) running.go(() => client(id));
     return running.wait();
   }
   const threads = Array.from(
     { length: count },
-    (_, id) => new Thread({ target: () => client(id) }),
+    (_, id) => new threading.Thread({ target: () => client(id) }),
   );
   for (const thread of threads) thread.start();
   for (const thread of threads) await thread.join();

@@ -9,14 +9,9 @@ import { join } from "node:path";
 import { compileFunction } from "node:vm";
 import type { Cluster as Example } from "../../../examples/27-raft/raft.ts";
 import * as kit from "../../../src/index.ts";
-import * as threading from "../../../src/threading/index.ts";
 import { ROOT } from "../../../src/tools/root.ts";
 
 const FILES = { csp: "raft.ts", threads: "raft.threads.ts" };
-const MODULES: Record<string, object> = {
-  "goroutine-kit": kit,
-  "goroutine-kit/threading": threading,
-};
 
 export type Style = keyof typeof FILES;
 /** The class `Cluster`, which has the same members in both programs. */
@@ -27,12 +22,12 @@ export function sourceOf(style: Style, root: string = ROOT): string {
   return readFileSync(join(root, "examples", "27-raft", FILES[style]), "utf8");
 }
 
-export function compileCluster(source: string): ClusterClass {
+export function compileCluster(source: string, threading: object | undefined): ClusterClass {
   // esbuild is loaded only here, since a measured process needs none.
   const { transformSync } = createRequire(import.meta.url)("esbuild") as typeof import("esbuild");
   const { code } = transformSync(source, { loader: "ts", format: "cjs", target: "es2022" });
   const module = { exports: {} as { Cluster: ClusterClass } };
-  const link = (name: string) => ({ ...MODULES[name], main() {} });
+  const link = (name: string) => ({ ...(name === "goroutine-kit" ? kit : threading), main() {} });
   compileFunction(code, ["module", "require"])(module, link);
   return module.exports.Cluster;
 }

@@ -16,6 +16,7 @@ import { buildGoDriver } from "../../../bench/suites/small-raft/go.ts";
 import { compileCluster, type Style, sourceOf } from "../../../bench/suites/small-raft/program.ts";
 import { go, sleep } from "../../../src/index.ts";
 import { simulate } from "../../../src/testing/index.ts";
+import * as threading from "../../../src/threading/index.ts";
 import { findPython } from "../../../src/tools/python.ts";
 import { ROOT } from "../../../src/tools/root.ts";
 
@@ -96,7 +97,7 @@ const SCENARIOS: readonly (readonly [
 type Player = (size: number, steps: readonly string[]) => Promise<string[]>;
 
 function play(idiom: Style): Player {
-  const Cluster = compileCluster(sourceOf(idiom));
+  const Cluster = compileCluster(sourceOf(idiom), threading);
   return (size, steps) =>
     simulate(
       1,

@@ -18,8 +18,8 @@ import {
 } from "../program-set.ts";
 
 const [server] = withCancel(background());
-// Made at its first use, so that the other rows also run with a baseline that lacks the class.
-let accounts: kit.KeyedSemaphore<string> | undefined;
+// The other rows also run with a baseline that lacks the class.
+const accounts = kit.KeyedSemaphore && new kit.KeyedSemaphore<string>(1);
 const places = new Semaphore(8);
 
 const spawn: Program = async (size) => {
