@@ -1,5 +1,5 @@
 /**
- * What a node does about a request of another origin (origin.ts). Both clusters look healthy from inside, so the rules
+ * The handling of a request from another origin (origin.ts). Both clusters look healthy from inside, so the rules
  * must find out which one is the mistake.
  *
  * Invariant: only a *stray* stops, and never starts again. That is a founder which has lost its disk and founded a second
