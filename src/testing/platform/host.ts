@@ -54,8 +54,8 @@ function tickRunner(): (() => void) | undefined {
 }
 
 /**
- * Calls `created` with each asynchronous resource that is made, except promises, and `called` before its callback. Returns
- * a function that stops it.
+ * Calls `created` with each asynchronous resource that is made, except promises, ticks and microtasks, and `called` before its
+ * callback. Returns a function that stops it.
  */
 export function watchResources(
   created: (id: number, type: string, resource: object) => void,
@@ -63,7 +63,10 @@ export function watchResources(
 ): () => void {
   if (!isNode) return () => {};
   const hook = asyncHooks?.createHook({
-    init: (id, type, _, resource) => created(id, type, resource),
+    init(id, type, _, resource) {
+      // A simulation makes several of these for each step, and they are no work.
+      if (type !== "TickObject" && type !== "Microtask") created(id, type, resource);
+    },
     ...(called && { before: called }),
     trackPromises: false,
   });
