@@ -145,7 +145,7 @@ export const WORKLOADS = {
     published: { rounds: 4 },
   },
   "ping-pong": {
-    ...against("effection", "ping-pong, generators", "a number goes to another generator and back, over two buffered channels", 2000, "numbers"),
+    ...against("effection", "buffered ping-pong, generators", "a number goes to another generator and back, over two buffered channels", 2000, "numbers"),
     published: inTasks(9),
   },
   "sparse-calls": {
