@@ -11,8 +11,8 @@ import { type Published, rangeOf, rangeText } from "../report/published-runs.ts"
 
 /** test/bench/claims.test.ts checks it against every published run. */
 export const ANSWER =
-  "With 256 clients, the two Rafts commit within 10% of each other in every run, but on one event loop " +
-  "a lone client waits a quarter to a third longer with goroutines, which is one or two microseconds.";
+  "Under load, the two Rafts are about equally fast: with 256 clients, they are within 10% of each other in every run. " +
+  "If all nodes share one event loop, a lone client waits a quarter to a third longer with goroutines, which is one or two microseconds.";
 
 /** Our advice, in Markdown. */
 export const ADVICE =
@@ -65,4 +65,4 @@ export function raftsChart(results: Published): Chart {
 
 /** Says how to read that chart. */
 export const RAFTS_CAPTION =
-  "Each bar is the range over repeated runs, and its dot is their median. The cluster has three nodes. On one event loop, they use `sharesCommands`, which is off by default, and their latency differs most between the styles. Over TCP and disk that difference is lost in the noise.";
+  "Each bar is the range over repeated runs, and its dot is their median. The cluster has three nodes. On one event loop, they pass commands without copying them, which is not the default. There the latency differs most between the styles. Over TCP and disk that difference is lost in the noise.";

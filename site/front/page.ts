@@ -13,7 +13,7 @@ import { clusterPicture, selectPicture, threadsPicture } from "./pictures.ts";
 export const FIRST_OUTPUT = "write a b c\nwrite d\nwrite e";
 
 export function homePage(source: (path: string) => string, results: Published): Page {
-  const ping = readmeProgram(source);
+  const opening = readmeProgram(source);
   return {
     file: "index.html",
     title:
@@ -27,8 +27,8 @@ export function homePage(source: (path: string) => string, results: Published): 
 <p class="lead">In Go’s model, communicating sequential processes (CSP), lightweight tasks called <em>goroutines</em> pass values over buffered or unbuffered <em>channels</em>. This library brings that model to async functions and worker threads.</p>
 <nav class="ways" aria-label="Where to start"><a href="guides/tutorial.html">Start the tutorial</a><a href="examples/index.html">Read the examples</a><a href="#faster">Run the benchmark</a></nav>
 </div>
-<div>${listing(ping.source, "typescript")}
-<p class="caption">It prints <code>${escapeHtml(ping.output)}</code>. <a href="playground.html#example=${ping.id}">Open it in the playground</a></p></div>
+<div>${listing(opening.source, "typescript")}
+<p class="caption">It prints <code>${escapeHtml(opening.output)}</code>. <a href="playground.html#example=${opening.id}">Open it in the playground</a></p></div>
 </div>
 <div class="pictures">
 <figure>${clusterPicture()}<figcaption><b>Raft</b> keeps several servers, or nodes, in agreement. We wrote it with goroutines and with threads. <a href="clusters.html">Watch both run</a>, or <a href="guides/raft-exercises.html">break one yourself</a>.</figcaption></figure>
@@ -51,7 +51,7 @@ ${listing(source("site/front/first.go"), "go")}
 <pre><code>${FIRST_OUTPUT}</code></pre>
 <p class="label"><a href="playground.html#example=first">Open it in the playground</a>, or run it from a clone of the repository</p>
 <pre tabindex="0"><code>npm install
-npx tsx site/front/first.ts</code></pre>
+node site/front/first.ts</code></pre>
 <p class="note">The package is not on npm yet; <a href="guides/where-it-works.html#installing">pack it from a clone</a> to install it.</p>
 </div>
 </section>

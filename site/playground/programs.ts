@@ -40,7 +40,7 @@ export function readmeProgram(
     /^```ts\n([^`]*)```\s+```text\n([^`]*)\n```/m.exec(source("README.md")) ?? [];
   if (code === undefined || output === undefined)
     throw new Error("README.md has no program followed by its output");
-  return { id: "readme", title: "Ping", source: code, output };
+  return { id: "readme", title: "Timeout", source: code, output };
 }
 
 /** The longer program of the home page. */
