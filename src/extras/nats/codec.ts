@@ -15,14 +15,15 @@ export interface Codec {
 }
 
 /**
- * JSON in UTF-8, the default: readable by clients in every language. `encode` throws a TypeError for a value with a part that
- * JSON would empty, such as a Map, a Set, an Error, NaN, or an instance with private fields or getters and no public field. Otherwise it works like
- * `JSON.stringify`: it calls `toJSON`, so a Date arrives as a string, and a typed array arrives as a plain object. It leaves out
- * private fields, and properties that are functions or `undefined`; in an array, these become `null`.
+ * JSON in UTF-8, the default: readable by clients in every language. `encode` throws a TypeError for a value that holds binary
+ * data (a typed array, a Buffer, an ArrayBuffer or a DataView), or a part that JSON would empty, such as a Map, a Set, an Error, NaN,
+ * or an instance with private fields or getters and no public field. Otherwise it works like `JSON.stringify`: it calls `toJSON`, so
+ * a Date arrives as a string. It leaves out private fields, and properties that are functions or `undefined`; in an array, these
+ * become `null`.
  */
 export const json: Codec = {
   encode(value) {
-    const text = JSON.stringify(value, refuseEmptied) as string | undefined;
+    const text = JSON.stringify(value, refuseLosses) as string | undefined;
     if (text === undefined) throw new TypeError(`${describe(value)} has no JSON form`);
     return new TextEncoder().encode(text);
   },
@@ -31,15 +32,29 @@ export const json: Codec = {
   },
 };
 
+const BINARY_ADVICE =
+  "which JSON would turn into a plain object; convert it to base64 or to an array first, or open the queue with codec: bytes if each value is a Uint8Array";
+const EMPTIED_ADVICE =
+  "which JSON would store without its content; convert it first, give it a toJSON method, or use another codec";
+
 /** A replacer for `JSON.stringify`, which has called `toJSON` already. */
-function refuseEmptied(this: Record<string, unknown>, key: string, value: unknown): unknown {
-  // The `toJSON` of an invalid Date returns null.
+function refuseLosses(this: Record<string, unknown>, key: string, value: unknown): unknown {
+  // The `toJSON` of a Buffer returns `{ type: "Buffer", data }`, and that of an invalid Date returns null.
+  const mayBeBuffer = (value as { type?: unknown } | null | undefined)?.type === "Buffer";
+  if (isBinary(mayBeBuffer ? this[key] : value)) throw refusal(key, this[key], BINARY_ADVICE);
   const part = value === null && tagOf(this[key]) === "Date" ? Number.NaN : value;
-  if (!isEmptied(part)) return value;
+  if (isEmptied(part)) throw refusal(key, this[key], EMPTIED_ADVICE);
+  return value;
+}
+
+function refusal(key: string, part: unknown, advice: string): TypeError {
   const place = key === "" ? "the value" : `the part ${JSON.stringify(key)} of the value`;
-  throw new TypeError(
-    `json.encode: ${place} is ${describe(this[key])}, which JSON would store without its content; convert it first, give it a toJSON method, or use another codec`,
-  );
+  return new TypeError(`json.encode: ${place} is ${describe(part)}, ${advice}`);
+}
+
+function isBinary(value: unknown): boolean {
+  if (typeof value !== "object" || value === null) return false;
+  return ArrayBuffer.isView(value) || ["ArrayBuffer", "SharedArrayBuffer"].includes(tagOf(value));
 }
 
 function isEmptied(value: unknown): boolean {
@@ -48,12 +63,8 @@ function isEmptied(value: unknown): boolean {
   const tag = tagOf(value);
   if (tag === "Number") return isEmptied(value.valueOf());
   if ([Map, Set, Error].some((kind) => value instanceof kind || tag === kind.name)) return true;
-  if (Array.isArray(value) || isTypedArray(value)) return false;
+  if (Array.isArray(value)) return false;
   return Object.keys(value).length === 0 && hidesContent(value);
-}
-
-function isTypedArray(value: object): boolean {
-  return ArrayBuffer.isView(value) && !(value instanceof DataView);
 }
 
 function tagOf(value: unknown): string {

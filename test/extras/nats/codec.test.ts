@@ -1,5 +1,6 @@
-// The default codec refuses what JSON would empty, and is JSON otherwise.
+// The default codec refuses bytes and what JSON would empty, and is JSON otherwise.
 
+import { runInNewContext } from "node:vm";
 import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { json } from "../../../src/extras/nats/codec.ts";
@@ -32,7 +33,6 @@ it.each<[string, unknown]>([
   ["an iterator", [1].values()],
   ["Headers", new Headers({ a: "1" })],
   ["a RegExp", /a/],
-  ["an ArrayBuffer", new ArrayBuffer(1)],
   ["a promise", Promise.resolve(1)],
   ["URLSearchParams", new URLSearchParams("a=1")],
   ["NaN", Number.NaN],
@@ -44,6 +44,36 @@ it.each<[string, unknown]>([
   expect(() => json.encode(part)).toThrow(/^json.encode: the value is .*without its content/);
   expect(() => json.encode([{ tags: part }])).toThrow('the part "tags" of the value');
   expect(() => json.encode({ list: [1, part] })).toThrow(TypeError);
+});
+
+it.each<[string, unknown]>([
+  ["a Uint8Array", Uint8Array.of(7)],
+  ["an empty Uint8Array", new Uint8Array(0)],
+  ["a Float16Array", Float16Array.of(0.5)],
+  ["a BigInt64Array", BigInt64Array.of(7n)],
+  ["a Buffer", Buffer.from("a")],
+  ["an ArrayBuffer", new ArrayBuffer(1)],
+  ["a SharedArrayBuffer", new SharedArrayBuffer(1)],
+  ["a DataView", new DataView(new ArrayBuffer(1))],
+  ["an ArrayBuffer with a property", Object.assign(new ArrayBuffer(1), { name: "a" })],
+  ["a typed array of another realm", runInNewContext("Int32Array.of(7)")],
+  ["a Buffer from toJSON", { toJSON: () => Buffer.from("a") }],
+])("refuses %s at any depth, and says how to send bytes", (_name, part) => {
+  expect(() => json.encode(part)).toThrow(/^json.encode: the value is .*base64.*codec: bytes/);
+  expect(() => json.encode([{ file: part }])).toThrow(/the part "file" of the value.*base64/);
+  expect(() => json.encode({ list: [1, part] })).toThrow(TypeError);
+});
+
+it("accepts bytes that have a toJSON method of the program's", () => {
+  const withJson = (data: Uint8Array) => Object.assign(data, { toJSON: () => data.toBase64() });
+  expect(decoded([Uint8Array.of(7), Buffer.of(7)].map(withJson))).toEqual(["Bw==", "Bw=="]);
+});
+
+it("decodes the bytes that earlier releases have stored, and can send them on", () => {
+  const stored = '[{"0":7},{"type":"Buffer","data":[7]}]';
+  const value = json.decode(Buffer.from(stored));
+  expect(value).toEqual([{ 0: 7 }, { type: "Buffer", data: [7] }]);
+  expect(new TextDecoder().decode(json.encode(value))).toBe(stored);
 });
 
 it("keeps every JSON value", async () => {
@@ -72,6 +102,6 @@ it("accepts empty objects that have nothing to lose", () => {
       return "Ping";
     }
   }
-  const values = [new Ping(), Object.create(null), new Uint8Array(0), Uint8Array.of(7)];
-  expect(decoded(values)).toEqual([{}, {}, {}, { 0: 7 }]);
+  const values = [new Ping(), Object.create(null)];
+  expect(decoded(values)).toEqual([{}, {}]);
 });
