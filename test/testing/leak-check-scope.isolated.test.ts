@@ -10,6 +10,7 @@ import {
   chan,
   Gosched,
   go,
+  newTicker,
   recv,
   select,
   withCancel,
@@ -261,13 +262,12 @@ it("ignores the new wait of an older goroutine", async () => {
 });
 
 describe("the report", () => {
-  it("lists only the stray waits that have leaked, and says that they may be older", async () => {
+  it("lists only the stray waits that have leaked", async () => {
     const check = leakCheck();
     block(gate());
     after(60_000).recv().catch(String);
     const message = await messageOf(check);
     expect(message.match(/\[.*\]/g)).toEqual([expect.stringContaining("chan receive on chan")]);
-    expect(message).toContain("an older function");
   });
 
   it("on a goroutine has the new waits that may be its own, but not those of a daemon", async () => {
@@ -277,7 +277,66 @@ describe("the report", () => {
     withCancel(background())[0].done().recv().catch(String);
     const message = await messageOf(check);
     expect(message.match(/\[chan receive/g)).toHaveLength(2);
-    expect(message).not.toMatch(/an older function|ordinary promise|never blocks/);
+    expect(message).not.toMatch(/older|earlier test|ordinary promise|never blocks/);
+  });
+});
+
+describe("the report names a cause only where it can apply:", () => {
+  const CAUSES = { moved: /loop .* has moved/, late: /earlier test/, tick: /stopped ticker/ };
+  async function causesOf(check: LeakCheck): Promise<string[]> {
+    const message = await messageOf(check);
+    expect(message).toContain("not started with go");
+    return Object.entries(CAUSES).flatMap(([cause, words]) => (words.test(message) ? cause : []));
+  }
+
+  it("an older loop that has moved to another channel", async () => {
+    const [first, second] = [chan(), gate()];
+    first.recv().then(() => drain(second), String);
+    const check = leakCheck();
+    await first.send(1);
+    expect(await causesOf(check)).toEqual(["moved", "late"]);
+  });
+
+  it("an earlier test's function that blocks late, but no loop if none has moved", async () => {
+    const [ch, { promise, resolve }] = [gate(), Promise.withResolvers<void>()];
+    block(gate());
+    promise.then(() => drain(ch), String);
+    const check = leakCheck();
+    resolve();
+    expect(await causesOf(check)).toEqual(["late"]);
+  });
+
+  it("neither, for the test's own wait", async () => {
+    const older = chan();
+    block(older);
+    const check = leakCheck();
+    older.close();
+    block(gate());
+    expect(await causesOf(check)).toEqual([]);
+  });
+
+  it("an earlier test, if a hook has begun the check and so the author is unknown", async () => {
+    const check = asHook(leakCheck);
+    block(gate());
+    expect(await causesOf(check)).toEqual(["late"]);
+  });
+
+  it("a tick that has lost a race, which is a leak only once its ticker has stopped", async () => {
+    using ticker = newTicker(60_000);
+    const check = leakCheck();
+    await Promise.race([ticker.c.recv(), turn()]);
+    expect(await verdictOf(check)).toBe("passes");
+    ticker.stop();
+    expect(await causesOf(check)).toContain("tick");
+  });
+
+  it("a tick in a simulation, without advice on closing its channel", async () => {
+    const run = simulate(1, async () => {
+      using ticker = newTicker(60_000);
+      await Promise.race([ticker.c.recv(), Gosched()]);
+    });
+    await expect(run).rejects.toThrow(CAUSES.tick);
+    await expect(run).rejects.not.toThrow("close its channel");
   });
 });
 

@@ -134,3 +134,40 @@ describe("real I/O", () => {
     expect(await Promise.all(calls)).toHaveLength(6);
   });
 });
+
+describe("the advice", () => {
+  const util = process.getBuiltinModule("node:util") as unknown as Record<
+    "debounce" | "throttle",
+    (fn: () => void, ...limits: number[]) => () => Promise<void>
+  >;
+  const messageOf = (start: () => unknown) =>
+    simulate(0, () => Promise.all([start(), sleep(60_000)])).then(String, String);
+
+  it.each([
+    ["debounce", () => util.debounce(() => {}, 1)],
+    ["throttle", () => util.throttle(() => {}, 1, 200)],
+  ])("on util.%s gives its remedy before that for packages", async (name, limit) => {
+    const message = await messageOf(() => {
+      const call = limit();
+      return Promise.all([call(), call()]);
+    });
+    expect(message).toMatch(/^RealIOError: simulate: the program has started a real timer/);
+    expect(message).toMatch(new RegExp(`util.${name}.*calls setTimeout.*preload`));
+  });
+
+  it("on an immediate does not name util.debounce, which starts none", async () => {
+    const message = await messageOf(() => new Promise((end) => savedImmediate(end)));
+    expect(message).toContain("preload");
+    expect(message).not.toContain("debounce");
+  });
+
+  it("on a file and a timer has a remedy for each", async () => {
+    const start = () => [savedTimeout(() => {}, 1), stat(import.meta.filename)];
+    expect(await messageOf(start)).toMatch(/real I\/O \(FSReqPromise\).*external.*\n.*real timer/);
+  });
+
+  it("on a deadlock blames import() only under a test runner", async () => {
+    const run = simulate(0, () => new Promise(() => {}));
+    await expect(run).rejects.toThrow("import() through a test runner");
+  });
+});

@@ -17,7 +17,8 @@ import { type Origin, replay } from "./origin.ts";
 
 const SAVED_TIMERS =
   'A timer function that was saved before the run stays real. If a package saves one at its import, as bluebird does, import it with preload(() => import("package")).';
-const TIMERS_OF_NODE = "The timers of util.debounce and util.throttle are always real.";
+const TIMERS_OF_NODE =
+  "Node's util.debounce and util.throttle always use real timers, so replace them with a version that calls setTimeout.";
 
 /** A simulation could not continue. */
 export abstract class SimulationError extends Error {
@@ -56,7 +57,7 @@ function notParkedText(all: Snapshot): string {
   const { goroutines } = all;
   const silent = goroutines.filter((g) => g.waits.length === 0).map((g) => `${g.id} (${g.name})`);
   if (silent.length === 0 || all.unattributed.length >= silent.length) return "";
-  return `\nNot parked: goroutine ${silent.join(", ")}. It awaits a promise that no goroutine settles, or real I/O (fetch, a file, import(), a real timer), which never ends in a simulation. Wrap real I/O in external().`;
+  return `\nNot parked: goroutine ${silent.join(", ")}. It awaits a promise that no goroutine settles, or real I/O (fetch, a file, a real timer, import() through a test runner), which never ends in a simulation. Wrap real I/O in external().`;
 }
 
 /** Virtual time would have passed while real I/O was pending; see "Real I/O" in docs/api-testing.md. */
@@ -80,9 +81,19 @@ function pendingText(kinds: readonly string[], shared: string | undefined): stri
 }
 
 function realIOText(kinds: readonly string[]): string {
-  const text = `simulate: the program has started real I/O (${[...new Set(kinds)].join(", ")}), which never ends in a simulation. Wrap it in external(), or replace it with a fake.`;
-  if (!kinds.includes("Timeout") && !kinds.includes("Immediate")) return text;
-  return `${text} ${SAVED_TIMERS} ${TIMERS_OF_NODE}`;
+  const isTimer = (kind: string): boolean => kind === "Timeout" || kind === "Immediate";
+  const { timers, io } = Object.groupBy(new Set(kinds), (kind) =>
+    isTimer(kind) ? "timers" : "io",
+  );
+  const started = (what: string, some: readonly string[]): string =>
+    `simulate: the program has started ${what} (${some.join(", ")}), which never ends in a simulation.`;
+  const causes = timers?.includes("Timeout") ? `${TIMERS_OF_NODE} ${SAVED_TIMERS}` : SAVED_TIMERS;
+  return [
+    io && `${started("real I/O", io)} Wrap it in external(), or replace it with a fake.`,
+    timers && `${started("a real timer", timers)} ${causes} To wait in real time, use external().`,
+  ]
+    .filter(Boolean)
+    .join("\n");
 }
 
 /** A promise was rejected, and had no handler when nothing was left to run; `cause` is the reason. */

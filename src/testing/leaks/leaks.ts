@@ -36,6 +36,7 @@ import {
   reportOf,
 } from "./left-behind.ts";
 import { PendingWork } from "./pending-work.ts";
+import { needsPartner } from "./wait-sites.ts";
 
 /** The time for work that can still go on. Test runners commonly give up after five seconds. */
 const LONGEST_MS = 3000;
@@ -50,8 +51,10 @@ const BUSY_ITERATIONS_WITHOUT_SUSPECTS = 64;
 const BUSY_ADVICE = `\nGoroutines were still running after ${LONGEST_MS / 1000} s. Look for a loop that never blocks, or await their work in the test.`;
 
 const AWAITING_ADVICE = `\nThe check has waited ${LONGEST_MS / 1000} s for a goroutine that awaits an ordinary promise. Await its work in the test, or cancel it.`;
-const STRAY_ADVICE =
-  "\nThe wait may also be that of an older function: a loop that has moved to another channel, or an earlier test's function that has blocked late. Start such functions with go, before the check.";
+const MOVED_ADVICE =
+  "\nA wait that was older than the check has ended, so this one may be that of an older loop which has moved to another channel or lock. Start such a loop with go, before the check.";
+const LATE_ADVICE =
+  "\nThe wait is not known to be this test's. If a function of an earlier test has begun it late, await that function in its own test, or start it with go.";
 
 const setTimeout = realTimer("setTimeout");
 
@@ -66,6 +69,7 @@ export class LeakCheck implements AsyncDisposable {
   readonly #executorNumber = nextNumber("executor");
   readonly #pendingWork = new PendingWork();
   readonly #olderWaits: WeakSet<Waiter>;
+  readonly #olderCount: number;
   readonly #olderLengths: WeakMap<WaitQueue, number>;
   /** The goroutine that runs the test, if any. The runtime may take it for the owner of the test's stray waits. */
   readonly #tester = currentGoroutine();
@@ -79,6 +83,7 @@ export class LeakCheck implements AsyncDisposable {
   constructor() {
     const parked = parkedOf(parkedWaiters());
     this.#olderWaits = new WeakSet(parked.keys());
+    this.#olderCount = parked.size;
     this.#olderLengths = queueLengths(parked);
     if (!authors?.running.size) authors = new Authors();
     this.#authors = authors;
@@ -99,7 +104,7 @@ export class LeakCheck implements AsyncDisposable {
     try {
       const { leaks, isBusy } = await this.#settle();
       if (leaks === null) return;
-      const advice = isBusy ? BUSY_ADVICE : adviceAtRest(leaks);
+      const advice = isBusy ? BUSY_ADVICE : adviceAtRest(leaks) + this.#doubtsAbout(leaks);
       throw new LeakError(reportOf(leaks, this.#authors.sites), `\n${advice}`.trimEnd());
     } finally {
       this.#authors.end(this);
@@ -167,6 +172,14 @@ export class LeakCheck implements AsyncDisposable {
     return goroutines.length > 0 || waits.length > 0 ? { goroutines, waits, parked } : null;
   }
 
+  /** Names the ways in which a stray wait may belong to a function that is older than the check. */
+  #doubtsAbout({ goroutines, waits, parked }: Leaks): string {
+    const areOwn = waits.every(({ waiter }) => this.#authors.ofWait(waiter) === this);
+    if (goroutines.length > 0 || areOwn) return "";
+    const older = [...parked.keys()].filter((waiter) => this.#olderWaits.has(waiter));
+    return `${older.length < this.#olderCount ? MOVED_ADVICE : ""}${LATE_ADVICE}`;
+  }
+
   #hasStarted(g: AnyGoroutine): boolean {
     const { idleIn = this.#executorNumber } = g as Live;
     if (this.#olderGoroutines.has(g.id) || idleIn < this.#executorNumber) return false;
@@ -177,8 +190,7 @@ export class LeakCheck implements AsyncDisposable {
   #hasLeft(waiter: Waiter, parked: Parked, lengths: WeakMap<WaitQueue, number>): boolean {
     const queues = parked.get(waiter) ?? [];
     const hasGrown = (queue: WaitQueue) =>
-      queue.wokenBy !== "partner" ||
-      (lengths.get(queue) ?? 0) > (this.#olderLengths.get(queue) ?? 0);
+      !needsPartner(queue) || (lengths.get(queue) ?? 0) > (this.#olderLengths.get(queue) ?? 0);
     if (this.#olderWaits.has(waiter) || this.#isForeign(waiter)) return false;
     if (!canBlockForever(waiter, queues) || !queues.every(hasGrown)) return false;
     if (this.#authors.ofWait(waiter) === this) return true;
@@ -225,7 +237,7 @@ function areAllAsleep({ waits, parked }: Leaks): boolean {
 
 function adviceAtRest(leaks: Leaks): string {
   const awaiting = areAllParked(leaks) ? "" : AWAITING_ADVICE;
-  return `${awaiting}${adviceFor(leaks, false)}${leaks.goroutines.length > 0 ? "" : STRAY_ADVICE}`;
+  return `${awaiting}${adviceFor(leaks, false)}`;
 }
 
 function queueLengths(parked: Parked): WeakMap<WaitQueue, number> {

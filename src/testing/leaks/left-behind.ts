@@ -23,15 +23,18 @@ import {
   occupiedQueues,
   type Waiter,
   type WaitQueue,
+  type WokenBy,
 } from "../../runtime/scheduler/waiter.ts";
 import { selectOf } from "../../runtime/waits/selecting.ts";
 import { STRAY_WAITS } from "../errors/hints.ts";
-import type { WaitSites } from "./wait-sites.ts";
+import { needsPartner, type WaitSites } from "./wait-sites.ts";
 
 const ASLEEP_ADVICE =
   "\nThe check does not wait for timers. If something is only asleep, let that time pass before the test ends, or cancel it.";
 const BLOCKED_ADVICE =
-  "\nEnd each wait before the test ends: close its channel, release its lock, or cancel it. If nobody may receive a reply, send it on a chan(1). The loser of a Promise.race goes on waiting, even a receive from a ticker, so use select instead.";
+  "\nEnd each wait before the test ends: close its channel, release its lock, or cancel it. If nobody may receive a reply, send it on a chan(1). The loser of a Promise.race goes on waiting, so use select instead.";
+const TICK_ADVICE =
+  "\nA receive from a stopped ticker never ends. If it has lost a Promise.race, use select instead, which withdraws the cases that lose.";
 
 /** The queues of each parked wait. A select is one wait, with a queue for each case. */
 export type Parked = ReadonlyMap<Waiter, readonly WaitQueue[]>;
@@ -74,7 +77,7 @@ export function parkedOf(waiters: readonly Waiter[]): Parked {
 /** Reports whether a wait needs a partner. A select does if any case does, since a loop outlasts its timeouts. */
 export function canBlockForever(waiter: Waiter, queues: readonly WaitQueue[] = []): boolean {
   // In the mode CALL no function waits: an adapter, such as that of a web stream, holds a place in the queue.
-  return waiter.mode !== CALL && queues.some(({ wokenBy }) => wokenBy === "partner");
+  return waiter.mode !== CALL && queues.some(needsPartner);
 }
 
 /** Formats `leaks`. A wait that no line awaits is shown with the line at which it began. */
@@ -95,9 +98,16 @@ export function adviceFor(
   mayHaveTimers: boolean,
   unlessBlocked = "",
 ): string {
-  const isAsleep = waits.some(({ waiter }) =>
-    parked.get(waiter)?.some(({ wokenBy }) => wokenBy === "time"),
+  const causesOf = (found: readonly FoundWait[]): WokenBy[] =>
+    found.flatMap(({ waiter }) => parked.get(waiter) ?? []).map(({ wokenBy }) => wokenBy);
+  const isAsleep = causesOf(waits).includes("time");
+  const blocked = causesOf(
+    waits.filter(({ waiter }) => canBlockForever(waiter, parked.get(waiter))),
   );
-  const isBlocked = waits.some(({ waiter }) => canBlockForever(waiter, parked.get(waiter)));
-  return `${mayHaveTimers || isAsleep ? ASLEEP_ADVICE : ""}${isBlocked ? BLOCKED_ADVICE : unlessBlocked}`;
+  return [
+    mayHaveTimers || isAsleep ? ASLEEP_ADVICE : "",
+    blocked.includes("partner") ? BLOCKED_ADVICE : "",
+    blocked.includes("reset") ? TICK_ADVICE : "",
+    blocked.length === 0 ? unlessBlocked : "",
+  ].join("");
 }

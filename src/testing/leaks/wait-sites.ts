@@ -21,6 +21,11 @@ const FRAMES = 24;
 const SHOWN_FRAMES = 3;
 const OF_NO_USE = /[ (](?:node|ext):|<anonymous>\)$|\(index \d+\)$/;
 
+/** Reports whether only another operation of the program can end the waits of `queue`. */
+export function needsPartner({ wokenBy }: WaitQueue): boolean {
+  return wokenBy === "partner" || wokenBy === "reset";
+}
+
 const newError = () => new Error();
 
 export class WaitSites {
@@ -41,7 +46,7 @@ export class WaitSites {
     if (waiter instanceof Goroutine) return;
     let fewest = Number.POSITIVE_INFINITY;
     for (const queue of wait.queues()) {
-      if (queue.wokenBy !== "partner") continue;
+      if (!needsPartner(queue)) continue;
       const count = this.#counts.get(queue) ?? 0;
       if (count < FIRST_OF_QUEUE) this.#counts.set(queue, count + 1);
       fewest = Math.min(fewest, count);

@@ -6,7 +6,7 @@ import { once } from "node:events";
 /**
  * - "virtual": it follows the virtual clock, or ends within the run.
  * - "RealIOError": the run fails before a virtual timeout can win against it.
- * - A blind spot is neither. The manual must name it, in these words.
+ * - A blind spot is neither. README.md must name it, in these words.
  */
 export type Verdict = "virtual" | "RealIOError" | { readonly blindSpot: string };
 

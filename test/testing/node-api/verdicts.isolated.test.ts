@@ -6,7 +6,6 @@ import { setImmediate as turn } from "node:timers/promises";
 import { afterAll, beforeEach, describe, expect, it } from "vitest";
 import { sleep } from "../../../src/index.ts";
 import { RealIOError, simulate } from "../../../src/testing/index.ts";
-import { root } from "../../repository/sources.ts";
 import { spyOnWarnings } from "../../runtime/warnings.ts";
 import { fileRows } from "./files.ts";
 import { declaredAsyncFunctions, exportedFunctions } from "./inventory.ts";
@@ -19,12 +18,12 @@ afterAll(() => leftOpen.dispose());
 // Several of the functions are experimental, and say so.
 beforeEach(() => void spyOnWarnings());
 
-const guide = readFileSync(`${root}/docs/testing-with-seeds.md`, "utf8").replace(/\s+/g, " ");
+const readme = readFileSync(`${import.meta.dirname}/README.md`, "utf8").replace(/\s+/g, " ");
 
-/** Returns what a run must show. It never shows the result for a blind spot that the guide does not name. */
+/** Returns what a run must show. It never shows the result for a blind spot that the README does not name. */
 function outcomeOf(verdict: Verdict): string {
   if (typeof verdict === "string") return verdict;
-  return guide.includes(verdict.blindSpot) ? "unseen" : `in the guide: ${verdict.blindSpot}`;
+  return readme.includes(verdict.blindSpot) ? "unseen" : `in the README: ${verdict.blindSpot}`;
 }
 
 it.for(rows)("$name", async ({ prepare, start, verdict }) => {
