@@ -1,5 +1,5 @@
 // `wg.go` starts a goroutine and counts it until it ends,
-// like Go 1.25's `wg.Go`.
+// so it does the work of Go's `Add` and `Done`.
 
 import { main, WaitGroup } from "goroutine-kit";
 

@@ -54,7 +54,7 @@ describe("the examples", () => {
     expect(unexplained).toEqual([]);
   });
 
-  it("have different numbers", () => {
-    expect(new Set(examples.map(({ number }) => number)).size).toBe(examples.length);
+  it("have folders with different numbers", () => {
+    expect(new Set(examples.map(({ folder }) => folder.slice(0, 2))).size).toBe(examples.length);
   });
 });

@@ -43,13 +43,13 @@ const HELP = `usage: goroutine-kit examples [--json] [WORD]
        goroutine-kit examples [--source | --output] [--lang LANG,...]
                               [--json] EXAMPLE
 
-Lists the paired examples, or those that match a word. Given the name of an
-example, runs it and prints the goroutines beside the threads, step by step:
-first in TypeScript, then Go beside Python. "goroutine" and "server-thread"
-instead show a listing of Kiederle's paper beside its TypeScript port. Of a
+Lists the paired examples, or those that match a word. Given the number or name
+of an example, runs it and prints the goroutines beside the threads, step by
+step: first in TypeScript, then Go beside Python. "goroutine" and
+"server-thread" instead show a listing of Kiederle's paper beside its port. Of a
 long example, it prints only the steps in which the styles differ. With fewer
-than 79 columns, or 120 for a long example, it prints one below the other. In a
-pipe, COLUMNS sets the width.
+than 119 columns, code that is too wide goes one below the other. In a pipe, the
+output comes first, and COLUMNS sets the width.
 
   --lang    show these programs side by side instead:
 ${LANGUAGES.map((each) => `              ${each.name.padEnd(7)} ${titleWithStyle(each)}`).join("\n")}
@@ -60,7 +60,12 @@ ${LANGUAGES.map((each) => `              ${each.name.padEnd(7)} ${titleWithStyle
 `;
 
 /** The output of the command. */
-export type Output = Pick<Terminal, "out" | "err" | "width" | "paint">;
+export type Output = Pick<Terminal, "out" | "err" | "width" | "paint" | "isTerminal">;
+
+const IS_SOURCE = import.meta.url.endsWith(".ts");
+
+/** Only a clone runs the sources. */
+const TYPED = IS_SOURCE ? "npm run examples --" : "npx goroutine-kit examples";
 
 const command = {
   name: "examples",
@@ -78,7 +83,9 @@ export function examples(args: readonly string[], output: Output): Promise<numbe
     if (request.kind === "show") return show(request, output, warn);
     const listed = request.examples;
     const render = listed === all ? renderOverview : renderList;
-    output.out(request.json ? jsonText(listed.map(summary)) : render(listed, output));
+    output.out(
+      request.json ? jsonText(listed.map(summary)) : render(listed, { ...output, command: TYPED }),
+    );
     return 0;
   });
 }
@@ -86,6 +93,7 @@ export function examples(args: readonly string[], output: Output): Promise<numbe
 interface Show {
   readonly kind: "show";
   readonly example: Example;
+  readonly next: Example | undefined;
   /** The value of `--lang`, if it is given. */
   readonly languages: readonly LanguageName[] | undefined;
   readonly part: "all" | "source" | "output";
@@ -111,8 +119,16 @@ function requestOf(
     if (useless !== "") throw new UsageError(`${useless} needs an example`);
     return { kind: "list", examples: all, json };
   }
+  const exact = findExample(all, wanted);
+  if (exact === undefined && /^\d+$/.test(wanted))
+    throw new UnknownNameError(
+      `unknown example "${wanted}"`,
+      wanted,
+      [],
+      `the numbers go from 1 to ${all.length}`,
+    );
   const found = searchExamples(all, wanted);
-  const example = findExample(all, wanted) ?? (found.length === 1 ? found[0] : undefined);
+  const example = exact ?? (found.length === 1 ? found[0] : undefined);
   if (example === undefined && found.length > 1) return { kind: "list", examples: found, json };
   if (example === undefined) {
     // A single word of a name is a valid search.
@@ -128,6 +144,7 @@ function requestOf(
   return {
     kind: "show",
     example,
+    next: all[example.number],
     languages: lang === undefined ? undefined : languagesOf(lang),
     part: source ? "source" : output ? "output" : "all",
     json,
@@ -147,7 +164,7 @@ function languagesOf(list: string): LanguageName[] {
 }
 
 async function show(request: Show, output: Output, warn: Warn): Promise<number> {
-  const { example, languages, part } = request;
+  const { example, next, languages, part } = request;
   const programs = example.programs.filter(
     ({ language }) => languages?.includes(language.name) ?? true,
   );
@@ -163,8 +180,8 @@ async function show(request: Show, output: Output, warn: Warn): Promise<number> 
     output.out(jsonText({ ...summary(example), programs: runs.map((run) => detail(run, part)) }));
   } else {
     const steps = part === "output" ? [] : stepsOf(ROOT, { ...example, programs }, warn);
-    const view = { runs, steps, part, isChosen: languages !== undefined };
-    output.out(renderExample(example, view, output));
+    const view = { runs, steps, part, next, isChosen: languages !== undefined };
+    output.out(renderExample(example, view, { ...output, command: TYPED }));
   }
   const problems = runs.flatMap((run) => problemOf(run) ?? []);
   for (const problem of problems) output.err(`examples: ${problem.trimEnd()}\n`);
@@ -180,7 +197,7 @@ async function runAll(
   programs: readonly Program[],
   onSlowBuild: () => void,
 ): Promise<ProgramRun[]> {
-  const typescript = import.meta.url.endsWith(".ts") ? fromSources(ROOT) : fromBuild(ROOT);
+  const typescript = IS_SOURCE ? fromSources(ROOT) : fromBuild(ROOT);
   const languages = programs.map(({ language }) => language.name);
   let goFailure: Outcome | undefined;
   let notice: NodeJS.Timeout | undefined;
@@ -215,8 +232,8 @@ function problemOf({ program, outcome }: ProgramRun): string | undefined {
   return `${program.file} printed something other than the recorded output:\n${program.recorded}`;
 }
 
-function summary({ number, name, title, shows, paper, notes }: Example): object {
-  return { number, name, title, shows, paper, notes: notes.map(withoutLinks) };
+function summary({ number, name, folder, title, shows, paper, notes }: Example): object {
+  return { number, name, folder, title, shows, paper, notes: notes.map(withoutLinks) };
 }
 
 function detail({ program, outcome }: ProgramRun, part: Show["part"]): object {

@@ -48,10 +48,10 @@ export interface Program {
 }
 
 export interface Example {
-  /** Two digits. */
-  readonly number: string;
+  /** Its place in the reading order, from 1. */
+  readonly number: number;
   readonly name: string;
-  /** The name of the folder: number and name. */
+  /** The name of the folder: two digits and the name. The digits need not be its number. */
   readonly folder: string;
   readonly title: string;
   /** The title of its chapter; empty if there are no chapters. */
@@ -93,9 +93,11 @@ export function readExamples(root: string = ROOT, warn?: Warn): Example[] {
   const placed = chapters.flatMap((chapter) => chapter.examples);
   const others = folders.filter((folder) => !placed.includes(folder));
   const last = { title: chapters.length === 0 ? "" : "More", examples: others };
-  return [...chapters, last].flatMap(({ title, examples }) =>
-    examples.flatMap((folder) => readExample(home, folder, title, complain) ?? []),
-  );
+  return [...chapters, last]
+    .flatMap(({ title, examples }) =>
+      examples.flatMap((folder) => readExample(home, folder, title, complain) ?? []),
+    )
+    .map((example, i) => ({ number: i + 1, ...example }));
 }
 
 /** Groups examples by chapter, in their order. */
@@ -129,8 +131,8 @@ function readExample(
   folder: string,
   chapter: string,
   complain: Complain,
-): Example | undefined {
-  const [number, name] = [folder.slice(0, 2), folder.slice(3)];
+): Omit<Example, "number"> | undefined {
+  const name = folder.slice(3);
   const missing: string[] = [];
   const read = (...files: readonly string[]): string | undefined => {
     const found = files.find((file) => existsSync(join(home, folder, file)));
@@ -151,7 +153,7 @@ function readExample(
   if (description === undefined && readme !== undefined)
     complain(folder, "README.md needs a heading and a sentence that says what the example shows");
   const untitled = { title: name, shows: "", paper: undefined, notes: [] };
-  return { number, name, folder, chapter, ...(description ?? untitled), programs };
+  return { name, folder, chapter, ...(description ?? untitled), programs };
 }
 
 /** Reports whether `text` is the program's recorded output, or one of its recorded outcomes. */
@@ -211,7 +213,7 @@ export function findExample(examples: readonly Example[], wanted: string): Examp
   const folder = basename(wanted);
   return examples.find(
     (example) =>
-      example.number === wanted.padStart(2, "0") ||
+      String(example.number) === wanted.replace(/^0/, "") ||
       example.name === folder ||
       example.folder === folder,
   );

@@ -8,11 +8,14 @@
 
 import { cellsOf, expandTabs, padToCells } from "../../cells.ts";
 import { wrapLine } from "../../wrap.ts";
+import { fitCode, fitsWhole } from "./code-lines.ts";
 
 /** A part of a panel, below a rule with its label. */
 export interface Section {
   readonly label: string;
   readonly text: string;
+  /** True if the text is a program's output, and not code. */
+  readonly isOutput?: boolean;
 }
 
 /** The sections of one column, from top to bottom. All panels have the same number of sections. */
@@ -27,11 +30,10 @@ export interface Paint {
 /** Leaves every text unchanged. */
 export const PLAIN: Paint = { label: (text) => text, rule: (text) => text };
 
-/**
- * The minimum width, of which two fit a terminal of 80 columns. In narrower ones so many lines wrap that seeing them
- * side by side no longer helps.
- */
+/** The minimum width, of which two fit a terminal of 80 columns. */
 const SMALLEST_COLUMN = 38;
+/** From this width on, so few lines of code break that columns are still worth it. */
+const ROOMY_COLUMN = 58;
 const GAP = 3;
 const TAB_STOP = 4;
 
@@ -40,8 +42,13 @@ export function widthFor(columns: number): number {
   return columns * (SMALLEST_COLUMN + GAP) - GAP;
 }
 
+/** Returns the smallest width in which any code goes side by side in this many columns. */
+export function roomyWidthFor(columns: number): number {
+  return columns * (ROOMY_COLUMN + GAP) - GAP;
+}
+
 /** The number of columns in a row: all, half of them, or one, so that all rows have the same length. */
-export function columnsFor(panels: number, width: number): number {
+function columnsFor(panels: number, width: number): number {
   for (let rows = 1; rows < panels; rows++) {
     const columns = panels / rows;
     if (Number.isInteger(columns) && widthFor(columns) <= width) {
@@ -51,10 +58,20 @@ export function columnsFor(panels: number, width: number): number {
   return 1;
 }
 
+function cellsFor(columns: number, width: number): number {
+  return Math.max(1, Math.floor((width - GAP * (columns - 1)) / columns));
+}
+
+/** Reports whether these sections read well side by side: their columns are roomy, or no line would have to break. */
+export function fitBeside(sections: readonly Section[], width: number): boolean {
+  const cells = cellsFor(sections.length, width);
+  return cells >= ROOMY_COLUMN || sections.every(({ text }) => fitsWhole(text, cells));
+}
+
 /** Formats the panels side by side in `width` cells. Each line ends with a newline. */
 export function renderPanels(panels: readonly Panel[], width: number, paint: Paint): string {
   const columns = columnsFor(panels.length, width);
-  const cells = Math.max(1, Math.floor((width - GAP * (columns - 1)) / columns));
+  const cells = cellsFor(columns, width);
   const rows: string[] = [];
   for (let first = 0; first < panels.length; first += columns) {
     rows.push(renderRow(panels.slice(first, first + columns), cells, paint));
@@ -75,7 +92,7 @@ function renderRow(panels: readonly Panel[], cells: number, paint: Paint): strin
 }
 
 function renderTexts(beside: readonly Section[], cells: number, paint: Paint): string {
-  const columns = beside.map(({ text }) => linesOf(text, cells));
+  const columns = beside.map((section) => linesOf(section, cells));
   const height = Math.max(...columns.map((lines) => lines.length));
   let text = "";
   for (let at = 0; at < height; at++) {
@@ -92,34 +109,8 @@ function rule(label: string, cells: number, paint: Paint): string {
   return `${paint.rule("─")} ${paint.label(short)} ${paint.rule(rest)}`;
 }
 
-function linesOf(text: string, cells: number): string[] {
-  const lines = text
-    .trimEnd()
-    .split("\n")
-    .map((line) => expandTabs(line, TAB_STOP));
-  return withCommentsJoined(lines.join("\n"), cells)
-    .split("\n")
-    .flatMap((line) => wrapLine(line, cells, marginOf(line)));
-}
-
-/** A comment of several lines, or a docstring. */
-const PARAGRAPH = /^( *(?:\/\/|#) ).*(?:\n\1.*)+|^ *"""[^"]*"""/gm;
-
-/** Joins the lines of each comment that is too wide, since wrapping them one by one would leave every other line short. */
-function withCommentsJoined(text: string, cells: number): string {
-  return text.replace(PARAGRAPH, (comment) =>
-    comment.split("\n").some((line) => cellsOf(line) > cells)
-      ? comment.replace(/\n *(?:\/\/ |# )?/g, " ")
-      : comment,
-  );
-}
-
-/**
- * The indent of continuation lines: the comment marker if the line is a comment, otherwise four spaces more
- * than the line has.
- */
-function marginOf(line: string): string {
-  const [comment] = /^ *(?:\/\/|#) /.exec(line) ?? [];
-  const [spaces = ""] = /^ */.exec(line) ?? [];
-  return comment ?? `${spaces}    `;
+function linesOf({ text, isOutput }: Section, cells: number): string[] {
+  if (!isOutput) return fitCode(text, cells);
+  const lines = text.trimEnd().split("\n");
+  return lines.flatMap((line) => wrapLine(expandTabs(line, TAB_STOP), cells, "    "));
 }

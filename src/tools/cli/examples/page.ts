@@ -12,15 +12,15 @@ import {
   titleWithStyle,
   withoutLinks,
 } from "./catalogue.ts";
-import { columnsFor, type Panel, renderPanels, widthFor } from "./columns.ts";
 import {
-  inReadingOrder,
-  LISTING_LABEL,
-  listingOf,
-  openingListingOf,
-  PAPER_TITLE,
-  sectionOf,
-} from "./paper-path.ts";
+  fitBeside,
+  type Panel,
+  renderPanels,
+  roomyWidthFor,
+  type Section,
+  widthFor,
+} from "./columns.ts";
+import { inReadingOrder, LISTING_LABEL, listingOf, openingListingOf } from "./paper-path.ts";
 import type { Outcome } from "./runner.ts";
 import { isLong, openingOf, type Step } from "./steps.ts";
 
@@ -31,52 +31,55 @@ export interface ProgramRun {
 }
 
 /** The terminal to format for. */
-type Screen = Pick<Terminal, "width" | "paint">;
-
-/** The names of all examples, by chapter. It fits a screen of 80 by 24, so that the first chapter stays in view. */
-export function renderOverview(examples: readonly Example[], { width, paint }: Screen): string {
-  const lines = chaptersOf(examples).flatMap(({ title, examples: own }) => [
-    paint.label(wrapText(title, width)),
-    ...(own.every(({ paper }) => paper !== undefined)
-      ? renderPath(own, width)
-      : indented(own.map(({ name }) => name).join(", "), width)),
-  ]);
-  return pageOf([lines.join("\n"), wrapText(OVERVIEW_HINT, width)]);
+interface Screen extends Pick<Terminal, "width" | "paint" | "isTerminal"> {
+  /** What the reader types to run this command. */
+  readonly command: string;
 }
 
-const OVERVIEW_HINT = 'To run an example, add its name. To search, add a word such as "patterns".';
+/** All examples by chapter, each with its number, its name and the first sentence of its description. */
+export function renderOverview(examples: readonly Example[], screen: Screen): string {
+  const { width, paint, command } = screen;
+  const chapters = chaptersOf(examples).map(({ title, examples: own }) => {
+    const cells = Math.max(...own.map((example) => labelOf(example).length)) + 2;
+    const rows = own.flatMap((example) => {
+      const [sentence = ""] = plain(example.shows).split(/(?<=\.) /);
+      return width < widthFor(2)
+        ? [labelOf(example), ...indented(sentence, width)]
+        : wrapLine(labelOf(example).padEnd(cells) + sentence, width, " ".repeat(cells));
+    });
+    return [paint.label(wrapText(title, width)), ...rows].join("\n");
+  });
+  return pageOf([...chapters, `${wrapText(OVERVIEW_HINT, width)}\n${MARGIN}${command} 1`]);
+}
 
-/** The path through the student's paper. Beside each example is the section that it mirrors. */
-function renderPath(examples: readonly Example[], width: number): string[] {
-  const cells = Math.max(...examples.map(({ name }) => name.length));
-  const labelOf = (name: string): string =>
-    width >= widthFor(2) ? name.padEnd(cells + 1) : `${name}:`;
-  return [
-    `These mirror ${PAPER_TITLE} by Kiederle:`,
-    ...examples.map((example) => `${labelOf(example.name)} ${sectionOf(example)}`),
-  ].flatMap((line) => indented(line, width));
+const OVERVIEW_HINT =
+  'To run an example, add its number or its name. To search, add a word such as "timeout". Start with:';
+
+function labelOf({ number, name }: Example): string {
+  return `${String(number).padStart(2)}  ${name}`;
 }
 
 function plain(markdown: string): string {
   return withoutLinks(markdown).replaceAll("`", "");
 }
 
-/** The results of a search: by chapter, each example with its name, description and section of the paper. */
+/** The results of a search: by chapter, each example with its number, name, description and section of the paper. */
 export function renderList(examples: readonly Example[], { width, paint }: Screen): string {
-  const blocks = examples.map(({ name, chapter, shows, paper }, i) =>
-    [
+  const blocks = examples.map((example, i) => {
+    const { chapter, shows, paper } = example;
+    return [
       ...(chapter === (examples[i - 1]?.chapter ?? "")
         ? []
         : [`${i === 0 ? "" : "\n"}${paint.rule(chapter)}`]),
-      `  ${paint.label(name)}`,
+      paint.label(labelOf(example)),
       ...indented(plain(shows), width),
       ...(paper === undefined ? [] : indented(`Paper: ${plain(paper)}`, width)),
-    ].join("\n"),
-  );
+    ].join("\n");
+  });
   return `${blocks.join("\n")}\n\n${wrapText(LIST_HINT, width)}\n`;
 }
 
-const LIST_HINT = "The list is in reading order. To run an example, add its name.";
+const LIST_HINT = "To run an example, add its number or its name.";
 
 const MARGIN = "    ";
 
@@ -91,29 +94,47 @@ export interface View {
   readonly part: "all" | "source" | "output";
   /** True if the reader chose the languages. Four then share a row if they fit. */
   readonly isChosen: boolean;
+  /** The example that follows in reading order, if any. */
+  readonly next: Example | undefined;
 }
 
-/** One example: how its styles differ, its programs and its remaining notes. The output comes last, to stay on the screen. */
+/**
+ * One example: how its styles differ, its programs, its remaining notes, and the way to the next. The output is where the
+ * reader looks first: at the end in a terminal, where it stays on the screen, and at the top in a pager or a file.
+ */
 export function renderExample(example: Example, view: View, screen: Screen): string {
-  const { title, shows, paper, folder } = example;
-  const heading = screen.paint.label(title);
+  const { number, title, shows, paper, folder } = example;
+  const heading = screen.paint.label(wrapText(`${number}. ${title}`, screen.width));
   if (view.part === "output") return pageOf([heading, ...renderOutputs(view.runs, screen)]);
   const wrapped = (text: string): string => wrapText(text, screen.width);
   const [difference = "", ...notes] = example.notes.map((note) => wrapped(withPaths(note, folder)));
-  const above = paper === undefined ? [shows] : [shows, `Paper: ${paper}`];
+  const above = [
+    shows,
+    ...(paper === undefined ? [] : [`Paper: ${paper}`]),
+    `Files: examples/${folder}`,
+  ];
+  const outputs = view.part === "source" ? [] : renderOutputs(view.runs, screen);
   // Programs of one style have no differences to select.
   const styles = new Set(view.runs.map(({ program }) => program.language.style));
   const isExcerpt = view.part === "all" && styles.size > 1 && isLong(view.steps);
   const steps = isExcerpt ? view.steps.filter(({ differs }) => differs) : view.steps;
   return pageOf([
     [heading, ...above.map(wrapped)].join("\n"),
+    ...(screen.isTerminal ? [] : outputs),
     difference,
     ...renderSources(example, { ...view, steps }, isExcerpt, screen),
     ...notes,
     isExcerpt ? wrapped(EXCERPT_HINT) : "",
     view.isChosen ? "" : wrapped(langHintOf(example)),
-    ...(view.part === "source" ? [] : renderOutputs(view.runs, screen)),
+    ...(screen.isTerminal ? outputs : []),
+    renderNext(view.next, screen),
   ]);
+}
+
+function renderNext(next: Example | undefined, { width, command }: Screen): string {
+  if (next === undefined)
+    return `${wrapText("This is the last example. To list them all:", width)}\n${MARGIN}${command.replace(/ --$/, "")}`;
+  return `${wrapText(`Next: ${plain(next.title)}`, width)}\n${MARGIN}${command} ${next.number}`;
 }
 
 const pageOf = (blocks: readonly string[]): string =>
@@ -144,7 +165,7 @@ function withPaths(note: string, folder: string): string {
  */
 function groupsOf(example: Example, { runs, isChosen }: View, width: number): Program[][] {
   const programs = runs.map(({ program }) => program);
-  if (isChosen && (runs.length < 4 || columnsFor(4, width) === 4)) return [programs];
+  if (isChosen && (runs.length < 4 || width >= roomyWidthFor(4))) return [programs];
   const listing = openingListingOf(example);
   const isFirst = ({ file, language }: Program): boolean =>
     listing === undefined ? file.endsWith(".ts") : language.style === listing.language.style;
@@ -152,9 +173,6 @@ function groupsOf(example: Example, { runs, isChosen }: View, width: number): Pr
   const groups = [all.filter(isFirst), all.filter((program) => !isFirst(program))];
   return groups.filter((group) => group.length > 0);
 }
-
-/** The long examples have long, deeply indented lines, too many of which would wrap in a narrower terminal. */
-const LONG_EXAMPLE_WIDTH = 120;
 
 /**
  * Without room for columns, alternating steps would cut each program into fragments, so each is printed whole. An
@@ -179,10 +197,11 @@ function renderSources(example: Example, view: View, isExcerpt: boolean, screen:
   ];
   const columns = Math.max(1, ...groups.map(({ length }) => length));
   if (columns === 1) return groups.flat().flatMap(whole);
-  const needed = Math.max(widthFor(columns), isLong(view.steps) ? LONG_EXAMPLE_WIDTH : 0);
-  const isStacked = width < needed;
+  const needed = roomyWidthFor(columns);
+  // The long examples have long, deeply indented lines, so hardly any of their steps would fit narrow columns.
+  const isStacked = width < (isLong(view.steps) ? needed : widthFor(columns));
   const hint = wrapText(
-    `To see the programs side by side, widen the terminal to ${needed} columns.`,
+    `To see every step side by side, widen the terminal to ${needed} columns.`,
     width,
   );
   if (isStacked && !isExcerpt)
@@ -191,7 +210,7 @@ function renderSources(example: Example, view: View, isExcerpt: boolean, screen:
     headingOf(programs),
     ...renderSteps(programs, view.steps, isStacked, screen),
   ]);
-  return isStacked ? [...listings, hint] : listings;
+  return width < needed ? [...listings, hint] : listings;
 }
 
 function renderSteps(
@@ -200,15 +219,19 @@ function renderSteps(
   isStacked: boolean,
   { width, paint }: Screen,
 ): string[] {
-  return steps.flatMap(({ text, title, code }, i) => {
+  let wasBeside = false;
+  return steps.flatMap(({ text, title, code }) => {
     const sections = programs.map(({ file, source, language }) => ({
-      label: isStacked || i === 0 ? file : "",
+      label: file,
       text: (text === "" ? openingOf(source) : "") + (code[language.name] ?? ""),
     }));
-    if (sections.every((section) => section.text === "")) return [];
-    const panels = isStacked ? [sections] : sections.map((section): Panel => [section]);
+    const filled = sections.filter((section) => section.text !== "");
+    if (filled.length === 0) return [];
+    const isBeside = !isStacked && fitBeside(sections, width);
+    const columns = sections.map((each): Panel => [wasBeside ? { ...each, label: "" } : each]);
+    wasBeside = isBeside;
     const note = text === "" ? "" : `${paint.label(wrapText(text, width))}\n`;
-    const listing = renderPanels(panels, width, paint);
+    const listing = renderPanels(isBeside ? columns : [filled], width, paint);
     return [...(title === undefined ? [] : [paint.label(`-- ${title}`)]), note + listing];
   });
 }
@@ -227,8 +250,8 @@ function renderOutputs(runs: readonly ProgramRun[], { width, paint }: Screen): s
   const printers = new Map<string, Program[]>();
   for (const { program, outcome } of runs)
     if (outcome?.kind === "ended") printers.getOrInsert(outcome.text, []).push(program);
-  const panels = [...printers].map(
-    ([text, programs]): Panel => [{ label: outputLabel(programs, runs.length), text }],
+  const sections = [...printers].map(
+    ([text, programs]): Section => ({ label: outputLabel(programs, runs.length), text }),
   );
   const notes: string[] = [];
   for (const { program, outcome } of runs) {
@@ -239,10 +262,13 @@ function renderOutputs(runs: readonly ProgramRun[], { width, paint }: Screen): s
     if (printers.size > 0 && [...printers.keys()].every((text) => isRecorded(program, text)))
       notes.push(wrapText(`(${why}; its recorded output is the same.)`, width));
     else
-      panels.push([
-        { label: file, text: `(${why}, so this is the recorded output.)\n${recorded}` },
-      ]);
+      sections.push({
+        label: file,
+        text: `(${why}, so this is the recorded output.)\n${recorded}`,
+      });
   }
+  const outputs = sections.map((section) => ({ ...section, isOutput: true }));
+  const panels = fitBeside(outputs, width) ? outputs.map((output): Panel => [output]) : [outputs];
   return [paint.label("== Output"), renderPanels(panels, width, paint), notes.join("\n")];
 }
 

@@ -32,7 +32,7 @@ describe("the catalogue", () => {
   it("contains the texts of each example's README", () => {
     expect(readExamples(rootWith({}))).toMatchObject([
       {
-        number: "01",
+        number: 1,
         name: "one",
         folder: "01-one",
         title: "One",

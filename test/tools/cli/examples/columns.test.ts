@@ -87,13 +87,13 @@ describe("panels", () => {
     expect(rendered.split("\n")[1]).toBe(`    go 通道${" ".repeat(33)} │ x`);
   });
 
-  it("indent wrapped code by four spaces, and repeat the marker of a wrapped comment", () => {
+  it("indent wrapped code by two spaces, and repeat the marker of a wrapped comment", () => {
     const code = `  ${"go ".repeat(20)}\n`;
     const comment = `  # ${"why ".repeat(12)}\n`;
     const lines = renderPanels([panel("a", code), panel("b", comment)], 91, PLAIN).split("\n");
     expect(lines.slice(1, 3)).toEqual([
       `  ${"go ".repeat(14)} │   # ${"why ".repeat(10)}`.trimEnd(),
-      `      ${"go ".repeat(6)}`.padEnd(44) + ` │   # why why`,
+      `    ${"go ".repeat(6)}`.padEnd(44) + ` │   # why why`,
     ]);
   });
 

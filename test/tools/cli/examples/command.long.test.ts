@@ -15,7 +15,8 @@ import { runSync } from "../../../run-program.ts";
 import { folderWith } from "../../../temporary-folder.ts";
 
 function runIn(width: number, ...args: string[]) {
-  return runCaptured((output) => examples(args, { ...output, width, paint: PLAIN }));
+  const screen = { width, paint: PLAIN, isTerminal: true };
+  return runCaptured((output) => examples(args, { ...output, ...screen }));
 }
 
 const run = (...args: string[]) => runIn(80, ...args);
@@ -39,12 +40,46 @@ function runProgram(path: string, ...args: string[]) {
 const outputOf02 = "a = 4, b = 2\n";
 
 describe("examples", () => {
-  it("lists the names of all examples in reading order, without Markdown", async () => {
-    const { status, out, err } = await run();
+  it.each([40, 80, 160])("numbers and describes all examples in %i columns", async (width) => {
+    const { status, out, err } = await runIn(width);
     expect({ status, err }).toEqual({ status: 0, err: "" });
-    const names = out.match(/(?<=^ {4}|, )[a-z-]+(?= {2}|,(?! ")|$)/gm);
-    expect(names).toEqual(readExamples().map(({ name }) => name));
+    const text = out.replace(/\s+/g, " ");
+    const rows = readExamples().map(({ name }, i) => `${i + 1} ${name}`);
+    expect(text.match(/\d+ [a-z-]+(?= [A-Z])/g)).toEqual(rows);
+    expect(text).toContain("4 wait-group Main waits until several goroutines are done. 5 lock");
+    expect(text).toMatch(/npm run examples -- 1 $/);
     expect(out).not.toContain("`");
+    expect(out.split("\n").filter((line) => cellsOf(line) > width)).toEqual([]);
+  });
+
+  it("leads from each example to the next, by the numbers of the list", async () => {
+    const titles: string[] = [];
+    for (let next: string | undefined = "1"; next !== undefined;) {
+      const { out } = await runIn(200, next, "--source", "--lang", "ts");
+      titles.push(out.slice(0, out.indexOf("\n")));
+      next = /\nNext: .*\n +npm run examples -- (\d+)\n$/.exec(out)?.[1];
+      if (next === undefined) expect(out).toMatch(/last example.*\n +npm run examples\n$/);
+    }
+    expect(titles).toEqual(readExamples().map(({ title }, i) => `${i + 1}. ${title}`));
+  });
+
+  it("puts the output first in a pipe, which is read from the top", async () => {
+    const { out } = await runCaptured((output) =>
+      examples(["2", "--lang=ts"], { ...output, width: 80, paint: PLAIN, isTerminal: false }),
+    );
+    expect(out.split("\n").slice(0, 12)).toContain(outputOf02.trim());
+    expect(out.match(/== Output/g)).toHaveLength(1);
+  });
+
+  it("breaks no line of code that would fit 80 columns", async () => {
+    for (const { folder, programs } of readExamples()) {
+      const { out } = await run(folder, "--source");
+      const lines = programs
+        .flatMap(({ source }) => source.replace(/"""[^]*?"""/g, "").split("\n"))
+        .map((line) => line.replaceAll("\t", "    "))
+        .filter((line) => line.length <= 80 && !/^ *(\/\/|#) /.test(line));
+      expect(lines.filter((line) => !out.includes(line))).toEqual([]);
+    }
   });
 
   it("lists a chapter's examples with description and section of the paper", async () => {
@@ -52,21 +87,13 @@ describe("examples", () => {
     expect(out).not.toContain("`");
     expect(out).toContain(
       [
-        "  operation-done",
+        " 2  operation-done",
         "    Main waits for the multiplication, by receiving from a channel or by joining",
         "    the thread, so only one outcome is left.",
         '    Paper: Kiederle, "Goroutines", second listing',
-        "  server-thread",
+        " 3  server-thread",
       ].join("\n"),
     );
-  });
-
-  it("leaves the path through the student's paper on a screen of 24 lines", async () => {
-    // The prompt takes the last line.
-    expect((await run()).out.split("\n").slice(-24).join("\n")).toMatch(
-      /^Kiederle's paper.*\n {4}goroutine +"Goroutines".*\n {4}raft .*\nPatterns\n/s,
-    );
-    expect((await runIn(40)).out).not.toMatch(/.{41}/);
   });
 
   it.each([70, 80, 120])(
@@ -81,7 +108,7 @@ describe("examples", () => {
         expect(out).toContain(part);
       expect(out).not.toContain("#onAppendEntries");
       expect(out.includes("│")).toBe(width >= 120);
-      expect(out.includes("widen the terminal to 120 columns")).toBe(width < 120);
+      expect(out.includes("widen the terminal to 119 columns")).toBe(width < 120);
       expect(out, "step by step").toMatch(/thread\.join\(\).*await select\(/s);
       for (const args of [["--source"], ["--lang", "ts"]])
         expect((await runIn(width, "raft", ...args)).out).toContain("#onAppendEntries");
@@ -106,13 +133,13 @@ describe("examples", () => {
 
   it("lists the examples that match a word, or shows the only one", async () => {
     const several = await run("Philosophers");
-    expect(several.out.match(/^ {2}\w.*/gm)).toEqual([
-      "  dining-philosophers-deadlock",
-      "  dining-philosophers-ordered",
-      "  dining-philosophers-waiter",
+    expect(several.out.match(/^\d+ .*/gm)).toEqual([
+      "25  dining-philosophers-deadlock",
+      "26  dining-philosophers-ordered",
+      "27  dining-philosophers-waiter",
     ]);
-    expect((await run("sieve", "--source")).out).toMatch(/^Prime sieve\n/);
-    expect((await run("setLimit", "--source")).out).toMatch(/^Bounded concurrency\n/);
+    expect((await run("sieve", "--source")).out).toMatch(/^28\. Prime sieve\n/);
+    expect((await run("setLimit", "--source")).out).toMatch(/^14\. Bounded concurrency\n/);
   });
 
   it("lists the examples as JSON with --json", async () => {
@@ -120,7 +147,8 @@ describe("examples", () => {
     expect(status).toBe(0);
     expect(JSON.parse(out)).toHaveLength(readExamples().length);
     expect((JSON.parse(out) as unknown[])[1]).toMatchObject({
-      number: "02",
+      number: 2,
+      folder: "02-operation-done",
       name: "operation-done",
       title: "Operation done",
       paper: 'Kiederle, "Goroutines", second listing',
@@ -130,7 +158,7 @@ describe("examples", () => {
   it("prints the sources of an example, and their common output once", async () => {
     const { status, out, err } = await runIn(120, "2", "--lang", "threads,ts");
     expect({ status, err }).toEqual({ status: 0, err: "" });
-    expect(out).toMatch(/^Operation done\n/);
+    expect(out).toMatch(/^2\. Operation done\n/);
     expect(labelsIn(out)).toEqual([
       "operation-done.ts|operation-done.threads.ts",
       "both programs print",
@@ -144,8 +172,9 @@ describe("examples", () => {
     [120, ["--lang=ts,go"], ["ts|go"]],
     [120, ["--lang=python,go"], ["go|py"]],
     [120, ["--lang=py,go,threads,ts"], ["ts|threads.ts", "go|py"]],
-    [200, ["--lang=py,go,threads,ts"], ["ts|go|threads.ts|py"]],
-    [119, [], ["ts", "threads.ts", "go", "py"]],
+    [240, ["--lang=py,go,threads,ts"], ["ts|threads.ts", "go|py"]],
+    [241, ["--lang=py,go,threads,ts"], ["ts|go|threads.ts|py"]],
+    [118, [], ["ts", "threads.ts", "go", "py"]],
     [78, [], ["ts", "threads.ts", "go", "py"]],
   ])("in %i columns with %j, has the rows %j", async (width, args, rows) => {
     const { out } = await runIn(width, "raft", "--source", ...args);
@@ -166,7 +195,7 @@ describe("examples", () => {
     ["goroutine", "Go", ["go|ts", "py|threads.ts"]],
     ["server-thread", "Python", ["py|threads.ts", "go|ts"]],
   ])("opens %s with the paper's listing in %s, beside its port", async (name, language, rows) => {
-    const { out } = await run(name, "--source");
+    const { out } = await runIn(120, name, "--source");
     expect(labelsIn(out).map((row) => row.replaceAll(`${name}.`, ""))).toEqual(rows);
     expect(out.match(/^== .*/m)?.[0]).toContain(`== ${language}, Kiederle's listing | TypeScript`);
   });
@@ -184,7 +213,9 @@ describe("examples", () => {
       const { out } = await runIn(width, example.folder, "--source");
       const lines = out.split("\n");
       expect(lines.filter((line) => cellsOf(line) > width)).toEqual([]);
-      const columns = [0, 1].map((i) => squeezed(lines.map((line) => line.split("│")[i]).join("")));
+      const columns = [0, -1].map((i) =>
+        squeezed(lines.map((line) => line.split("│").at(i)).join("")),
+      );
       for (const { text, code } of stepsOf(ROOT, example))
         for (const part of [text, ...Object.values(code)])
           expect(columns.join("\n")).toContain(squeezed(part));
@@ -199,7 +230,7 @@ describe("examples", () => {
   it("prints each program in one piece if there is no room for two columns", async () => {
     const { out } = await runIn(78, "2", "--source");
     expect(out.match(/^─ /gm)).toHaveLength(4);
-    expect(out).toContain("widen the terminal to 79 columns");
+    expect(out).toContain("widen the terminal to 119 columns");
   });
 
   it("keeps different outputs apart", async () => {
@@ -249,21 +280,21 @@ describe("examples", () => {
     const { status, out } = await run("02", "--output", "--lang=ts");
     expect(status).toBe(0);
     expect(out.replace(/─+/g, "─")).toBe(
-      `Operation done\n\n== Output\n\n─ operation-done.ts prints ─\n${outputOf02}`,
+      `2. Operation done\n\n== Output\n\n─ operation-done.ts prints ─\n${outputOf02}`,
     );
   });
 
-  it("names the files once above their columns, and ends with the output", async () => {
-    const { out } = await run("02", "--lang=ts,threads");
+  it("names the files once above their columns, and leaves the output on a terminal's screen", async () => {
+    const { out } = await runIn(120, "02", "--lang=ts,threads");
     expect(out.match(/operation-done\.ts/g)).toHaveLength(1);
-    expect(out).toMatch(/Our paper discusses .*\na = 4, b = 2\n$/s);
+    expect(out).toMatch(/Our paper discusses .*\na = 4, b = 2\n\nNext: .{1,120}$/s);
   });
 
   it("prints an example as JSON with --json", async () => {
     const { status, out } = await run("02", "--json", "--lang", "ts");
     expect(status).toBe(0);
     expect(JSON.parse(out)).toMatchObject({
-      number: "02",
+      number: 2,
       programs: [
         {
           language: "ts",
@@ -281,14 +312,15 @@ describe("examples", () => {
   });
 
   it("prints the first note of the README above the programs, and the others below", async () => {
-    const { out } = await run("18", "--source", "--lang", "py");
+    const { out } = await run("18-dining-philosophers-deadlock", "--source", "--lang", "py");
     expect(out.split("\n\n")[1]).toMatch(/^Both styles deadlock /);
-    expect(out.trimEnd().split("\n\n").at(-1)).toMatch(/^The outputs differ on purpose\. /);
+    expect(out.trimEnd().split("\n\n").at(-2)).toMatch(/^The outputs differ on purpose\. /);
   });
 
   it.each([
     [["nonsense"], 'unknown example "nonsense"; leave it out to list all examples'],
-    [["99"], 'unknown example "99"; leave it out'],
+    [["99"], 'unknown example "99"; the numbers go from 1 to 31'],
+    [["40"], 'unknown example "40"; the numbers go'],
     [["02", "03"], "only one example at a time; also given: 03"],
     [["02", "--lang", "ts,rust"], '--lang: unknown name "rust"; choose from ts, go, threads, py'],
     [["02", "--lang", ""], '--lang: unknown name ""; choose from ts, go, threads, py'],
