@@ -1,10 +1,10 @@
 /** Every example in a doc comment of src compiles, runs without errors, and prints the output that it shows. */
 
-import { rmSync } from "node:fs";
+import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { commentExamples } from "./comments.ts";
-import { programFolder, root, runNode, typeErrors, writeProgram } from "./programs.ts";
+import { programFolder, root, runNode, typeErrors } from "./programs.ts";
 
 const examples = commentExamples(root);
 
@@ -12,7 +12,7 @@ const folder = programFolder();
 const fileOf = (index: number) => join(folder, `example-${index}.ts`);
 
 beforeAll(() => {
-  examples.forEach(({ program = "" }, index) => writeProgram(fileOf(index), program));
+  examples.forEach(({ program = "" }, index) => writeFileSync(fileOf(index), program));
 });
 
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -31,7 +31,7 @@ describe("the examples in doc comments", () => {
   it.for(examples.map(({ path, line }, index) => [`${path}:${line}`, index] as const))(
     "%s runs without errors",
     async ([, index]) => {
-      const { status, stdout, stderr } = await runNode([fileOf(index).replace(/ts$/, "js")]);
+      const { status, stdout, stderr } = await runNode([fileOf(index)]);
       expect(status, stderr).toBe(0);
       const output = examples[index]?.output;
       if (output !== undefined) expect(stdout.trimEnd().split("\n")).toEqual(output);

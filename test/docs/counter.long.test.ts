@@ -2,12 +2,12 @@
 
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { mkdtempSync } from "node:fs";
+import { mkdtempSync, writeFileSync } from "node:fs";
 import { readFile, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { afterAll, beforeEach, expect, it, onTestFinished } from "vitest";
 import { freePorts } from "../free-ports.ts";
-import { programFolder, root, typeErrors, writeProgram } from "./programs.ts";
+import { programFolder, root, typeErrors } from "./programs.ts";
 
 const page = await readFile(join(root, "docs/raft.md"), "utf8");
 const ports = await freePorts(10);
@@ -20,8 +20,8 @@ const source = (counter + administration)
   .replace("7200 + n", `[${ports.join()}][n + 4] ?? 0`)
   .replace("8200 + id", `[${ports.join()}][id - 1]`)
   .replace("forwardProposals", "snapshotEveryEntries: 2, $&");
-writeProgram(join(folder, "counter.ts"), source);
-writeProgram(join(folder, "first-counter.ts"), counter);
+writeFileSync(join(folder, "counter.ts"), source);
+writeFileSync(join(folder, "first-counter.ts"), counter);
 afterAll(() => rm(folder, { recursive: true }));
 
 let data = "";
@@ -31,7 +31,7 @@ beforeEach(() => {
 
 /** Resolves once the node listens for requests. */
 async function start(id: number) {
-  const child = spawn(process.execPath, [join(folder, "counter.js"), String(id)], {
+  const child = spawn(process.execPath, [join(folder, "counter.ts"), String(id)], {
     cwd: data,
     stdio: ["ignore", "pipe", "inherit"],
   });

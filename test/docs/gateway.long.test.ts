@@ -2,6 +2,7 @@
 
 import { spawn } from "node:child_process";
 import { once } from "node:events";
+import { writeFileSync } from "node:fs";
 import { readFile, rm } from "node:fs/promises";
 import { createServer, get, type IncomingMessage, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
@@ -9,12 +10,12 @@ import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { afterAll, expect, it, onTestFinished } from "vitest";
 import { chan } from "../../src/index.ts";
-import { programFolder, root, typeErrors, writeProgram } from "./programs.ts";
+import { programFolder, root, typeErrors } from "./programs.ts";
 
 const page = await readFile(join(root, "docs/services.md"), "utf8");
 const source = /^## A streaming gateway$.*?^```ts fragment\n(.*?)^```$/ms.exec(page)?.[1] ?? "";
 const folder = programFolder();
-writeProgram(join(folder, "gateway.ts"), source);
+writeFileSync(join(folder, "gateway.ts"), source);
 afterAll(() => rm(folder, { recursive: true }));
 
 async function start(env: Record<string, string> = {}) {
@@ -22,7 +23,7 @@ async function start(env: Record<string, string> = {}) {
   const upstream = createServer((_request, response) => void arrivals.trySend(response));
   await once(upstream.listen(0, "127.0.0.1"), "listening");
   const UPSTREAM = `http://127.0.0.1:${(upstream.address() as AddressInfo).port}`;
-  const child = spawn(process.execPath, ["gateway.js"], {
+  const child = spawn(process.execPath, ["gateway.ts"], {
     cwd: folder,
     env: { ...process.env, PORT: "0", UPSTREAM, ...env },
   });

@@ -5,7 +5,7 @@ import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { runModule } from "../conformance/process.ts";
-import { programFolder, root, runNode, writeProgram } from "./programs.ts";
+import { programFolder, root, runNode } from "./programs.ts";
 import { portable } from "./snippets.ts";
 
 const HANG = `import { chan, go } from "goroutine-kit";
@@ -22,8 +22,8 @@ describe("the hang that the page follows", () => {
   async function printedBy(source: string): Promise<string> {
     const folder = programFolder();
     onTestFinished(() => rmSync(folder, { recursive: true }));
-    writeProgram(join(folder, "service.ts"), source);
-    return (await runNode(["--enable-source-maps", join(folder, "service.js")])).stdout;
+    writeFileSync(join(folder, "service.ts"), source);
+    return (await runNode([join(folder, "service.ts")])).stdout;
   }
 
   const service = recipeWith("reply.send").trimStart();

@@ -3,22 +3,22 @@
 import { spawn } from "node:child_process";
 import { createHash } from "node:crypto";
 import { once } from "node:events";
+import { writeFileSync } from "node:fs";
 import { readFile, rm } from "node:fs/promises";
 import { type IncomingMessage, type OutgoingHttpHeaders, request } from "node:http";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { afterAll, expect, it, onTestFinished } from "vitest";
 import { hasSignals } from "../conformance/process.ts";
-import { programFolder, root, typeErrors, writeProgram } from "./programs.ts";
+import { programFolder, root, typeErrors } from "./programs.ts";
 
 const page = await readFile(join(root, "docs/worker-threads.md"), "utf8");
 const section = /^### A job server$.*/ms.exec(page)?.[0] ?? "";
 const [jobs = "", server = ""] = section.match(/(?<=^```ts fragment\n).*?(?=^```$)/gms) ?? [];
 const folder = programFolder();
 const ANNOUNCE = `(await import("node:fs")).writeSync(1, "imported\\n");`;
-writeProgram(join(folder, "jobs.mts"), jobs + ANNOUNCE);
-writeProgram(join(folder, "server.mts"), server);
-writeProgram(join(folder, "all.ts"), `import "./server.mjs";`);
+writeFileSync(join(folder, "jobs.mts"), jobs + ANNOUNCE);
+writeFileSync(join(folder, "server.mts"), server);
 afterAll(() => rm(folder, { recursive: true }));
 
 const HOUR = String(3_600_000);
@@ -37,7 +37,7 @@ async function start(settings: Record<string, string> = {}) {
     GRACE_MS: HOUR,
     ...settings,
   };
-  const child = spawn(process.execPath, ["server.mjs"], { cwd: folder, env });
+  const child = spawn(process.execPath, ["server.mts"], { cwd: folder, env });
   onTestFinished(() => void child.kill("SIGKILL"));
   const ended = Promise.all([once(child, "exit"), child.stderr.toArray()]).then(
     ([[status], stderr]) => ({ status, stderr: stderr.join("") }),
@@ -112,7 +112,7 @@ it("counts a timeout from the start of the job", async () => {
 });
 
 it.runIf(hasSignals)("reloads its jobs on SIGHUP, unless they are broken", async () => {
-  const deploy = (source: string) => writeProgram(join(folder, "jobs.mts"), source);
+  const deploy = (source: string) => writeFileSync(join(folder, "jobs.mts"), source);
   onTestFinished(() => deploy(jobs + ANNOUNCE));
   const { child, pid, post } = await start();
   expect(pid).toBe(child.pid);

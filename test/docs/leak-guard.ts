@@ -1,8 +1,8 @@
 // A preload that fails a documented program if it leaks a goroutine. Readers copy these programs into others that live on.
 
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
-import { writeProgram } from "./programs.ts";
 
 /** Lets the program live on after `main`, and fails it if goroutines remain. */
 const GUARD = `import { isMainThread } from "node:worker_threads";
@@ -25,6 +25,6 @@ if (isMainThread) {
 
 /** Writes the guard into a folder of programs, and returns the options of Node that load it. */
 export function writeGuard(folder: string): string[] {
-  writeProgram(join(folder, "guard.mts"), GUARD);
-  return ["--import", pathToFileURL(join(folder, "guard.mjs")).href];
+  writeFileSync(join(folder, "guard.mts"), GUARD);
+  return ["--import", pathToFileURL(join(folder, "guard.mts")).href];
 }

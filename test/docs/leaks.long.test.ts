@@ -3,14 +3,14 @@
  * snippets.long.test.ts checks those of the other guides.
  */
 
-import { rmSync } from "node:fs";
+import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { readExamples } from "../../src/tools/cli/examples/catalogue.ts";
 import { readText } from "../../src/tools/root.ts";
 import { namesIn } from "../repository/sources.ts";
 import { writeGuard } from "./leak-guard.ts";
-import { type Ended, programFolder, root, runNode, writeProgram } from "./programs.ts";
+import { type Ended, programFolder, root, runNode } from "./programs.ts";
 import { snippetsOf } from "./snippets.ts";
 
 /** The programs of pages whose lesson is a deadlock. */
@@ -46,8 +46,8 @@ afterAll(() => rmSync(folder, { recursive: true }));
 
 function runGuarded({ title, source }: Program): Promise<Ended> {
   const file = join(folder, title.replace(/\W/g, "-"));
-  writeProgram(`${file}.ts`, source);
-  return runNode([...guard, `${file}.js`]);
+  writeFileSync(`${file}.ts`, source);
+  return runNode([...guard, `${file}.ts`]);
 }
 
 describe("the check for leaks", () => {

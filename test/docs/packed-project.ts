@@ -12,7 +12,7 @@ import { spawnSync } from "cross-spawn";
 import { afterAll, beforeAll, onTestFinished } from "vitest";
 import { copyWithBuild } from "../../scripts/build/stamp.ts";
 import { runCommand } from "../../scripts/command.ts";
-import { type Ended, root, writeProgram } from "./programs.ts";
+import { type Ended, root } from "./programs.ts";
 import { commandBlocksOf } from "./snippets.ts";
 
 export const tutorial = await readFile(join(root, "docs/tutorial.md"), "utf8");
@@ -77,7 +77,7 @@ beforeAll(async () => {
   await mkdir(modules);
   await writeFile(join(modules, "package.json"), '{ "type": "module" }');
   await writeFile(join(modules, "probe.js"), PROBE);
-  writeProgram(join(modules, "service.ts"), source);
+  await writeFile(join(modules, "service.ts"), source);
   await once(rates.listen(0, "127.0.0.1"), "listening");
 }, 300_000);
 
@@ -97,7 +97,7 @@ export interface Ask {
 
 export async function startService(env: Record<string, string> = {}) {
   const RATES_URL = `http://127.0.0.1:${(rates.address() as AddressInfo).port}`;
-  const child = spawn(process.execPath, ["--expose-gc", "--import", "./probe.js", "service.js"], {
+  const child = spawn(process.execPath, ["--expose-gc", "--import", "./probe.js", "service.ts"], {
     cwd: modules,
     env: { ...process.env, PORT: "0", RATES_URL, ...env },
     stdio: ["pipe", "pipe", "pipe", "ipc"],

@@ -1,9 +1,9 @@
-// Programs from the documentation, as TypeScript for type checks against the sources, and as JavaScript that runs with
-// the compiled sources.
+// Projects for the programs of the documentation. Node runs their TypeScript as the manual says, without a compiler or a
+// loader, and with the compiled sources as the package. Their types are checked against the sources.
 
-import { mkdtempSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, realpathSync, symlinkSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { transformSync } from "esbuild";
 import { compiledRoot } from "../compiled.ts";
 import { type ProgramResult, runNode as run } from "../run-program.ts";
 
@@ -31,22 +31,20 @@ export async function typeErrors(folder: string): Promise<string> {
   return (await runNode([tsc, "-p", folder])).stdout;
 }
 
-/** Creates a folder for programs, with a tsconfig.json that includes `settings`. */
-export function programFolder(settings: object = {}): string {
-  const folder = mkdtempSync(join(compiledRoot, "docs-"));
-  const config = { extends: "../../../../tsconfig.json", include: ["*.ts"], exclude: [] };
-  writeFileSync(join(folder, "tsconfig.json"), JSON.stringify({ ...config, ...settings }));
-  return folder;
-}
+/** The packages that the manual's programs import. tsx is not among them, so a program that needs it fails. */
+const PACKAGES: readonly string[] = ["@nats-io", "@types", "rxjs", "ts-chan", "vitest", "ws"];
 
-/** Writes a program to `file`, which ends with .ts, and its compiled form to the same path with .js. */
-export function writeProgram(file: string, source: string): void {
-  writeFileSync(file, source);
-  const { code } = transformSync(source, {
-    loader: "ts",
-    format: "esm",
-    target: "es2022",
-    sourcemap: "inline",
-  });
-  writeFileSync(file.replace(/ts$/, "js"), code);
+/** Creates a project for programs, with a tsconfig.json that includes `settings`. */
+export function programFolder(settings: object = {}): string {
+  // Node strips no types below a node_modules, so the folder cannot be beside the compiled sources.
+  const folder = realpathSync(mkdtempSync(join(tmpdir(), "goroutine-kit-docs-")));
+  const install = (name: string, target: string): void =>
+    symlinkSync(target, join(folder, "node_modules", name), "junction");
+  mkdirSync(join(folder, "node_modules"));
+  install("goroutine-kit", compiledRoot);
+  for (const name of PACKAGES) install(name, join(root, "node_modules", name));
+  const config = { extends: join(root, "tsconfig.json"), include: ["*.ts", "*.mts"], exclude: [] };
+  writeFileSync(join(folder, "tsconfig.json"), JSON.stringify({ ...config, ...settings }));
+  writeFileSync(join(folder, "package.json"), '{ "type": "module" }');
+  return folder;
 }

@@ -2,6 +2,7 @@
 
 import { spawn } from "node:child_process";
 import { once } from "node:events";
+import { writeFileSync } from "node:fs";
 import { readFile, rm } from "node:fs/promises";
 import { createServer, type ServerResponse } from "node:http";
 import { type AddressInfo, connect } from "node:net";
@@ -10,12 +11,12 @@ import { createInterface } from "node:readline";
 import { json, text } from "node:stream/consumers";
 import { afterAll, describe, expect, it, onTestFinished } from "vitest";
 import { hasSignals } from "../conformance/process.ts";
-import { programFolder, root, typeErrors, writeProgram } from "./programs.ts";
+import { programFolder, root, typeErrors } from "./programs.ts";
 
 const page = await readFile(join(root, "docs/services.md"), "utf8");
 const source = /^## A service that drains a queue$.*?^```ts fragment\n(.*?)^```$/ms.exec(page)?.[1];
 const folder = programFolder();
-writeProgram(join(folder, "ingest.ts"), source ?? "");
+writeFileSync(join(folder, "ingest.ts"), source ?? "");
 afterAll(() => rm(folder, { recursive: true }));
 
 type Store = (events: string[], response: ServerResponse) => unknown;
@@ -32,7 +33,7 @@ async function start(store: Store, { isHeld = true, graceMs = 60_000 } = {}) {
   onTestFinished(() => server.close().closeAllConnections());
   const STORE_URL = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
   const env = { ...process.env, PORT: "0", STORE_URL, GRACE_MS: String(graceMs) };
-  const child = spawn(process.execPath, ["ingest.js"], { cwd: folder, env });
+  const child = spawn(process.execPath, ["ingest.ts"], { cwd: folder, env });
   onTestFinished(() => void child.kill("SIGKILL"));
   const [closed, stderr] = [once(child, "close"), text(child.stderr)];
   const lines = createInterface(child.stdout)[Symbol.asyncIterator]();

@@ -1,10 +1,10 @@
 // The programs of docs/raft.md and its reference, changed as a reader would change them.
 // snippets.long.test.ts runs them as they are.
 
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
-import { type Ended, programFolder, root, runNode, writeProgram } from "./programs.ts";
+import { type Ended, programFolder, root, runNode } from "./programs.ts";
 import { snippetsOf } from "./snippets.ts";
 
 const pages = ["raft", "raft-reference"].map((name) =>
@@ -29,8 +29,8 @@ function clusterWith(options: string): string {
 
 describe.each(["csp", "threads"])("with raft/%s", (style) => {
   function run(source: string): Promise<Ended> {
-    writeProgram(join(folder, "recipe.ts"), source.replace("raft/csp", `raft/${style}`));
-    return runNode([join(folder, "recipe.js")]);
+    writeFileSync(join(folder, "recipe.ts"), source.replace("raft/csp", `raft/${style}`));
+    return runNode([join(folder, "recipe.ts")]);
   }
 
   /** Runs the program that contains `text`, with `replacement` in its place. */
@@ -75,9 +75,9 @@ describe.each(["csp", "threads"])("with raft/%s", (style) => {
     const job = sourceWith("cancelJob")
       .replace("await sleep(1000, ctx)", work)
       .replace("while (", "globalThis.started.trySend(Number(import.meta.url.at(-1))); $&");
-    writeProgram(join(folder, "job.ts"), job);
+    writeFileSync(join(folder, "job.ts"), job);
     // Each node has a copy of the job's module.
-    const cluster = clusterWith('...(await import("./job.js?" + id))');
+    const cluster = clusterWith('...(await import("./job.ts?" + id))');
     const ended = await run(`${cluster}
       globalThis.started = (await import("goroutine-kit")).chan(1);
       const nodes = await Promise.all([1, 2, 3].map(start));

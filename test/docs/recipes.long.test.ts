@@ -1,9 +1,9 @@
 // What the guides say about their recipes beyond the printed output. snippets.long.test.ts runs them as they are.
 
-import { readFileSync, rmSync } from "node:fs";
+import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, expect, it } from "vitest";
-import { type Ended, programFolder, root, runNode, writeProgram } from "./programs.ts";
+import { type Ended, programFolder, root, runNode } from "./programs.ts";
 import { snippetsOf } from "./snippets.ts";
 
 const folder = programFolder();
@@ -14,8 +14,8 @@ function runWithEnding(page: string, text: string, ending: string): Promise<Ende
   const snippets = snippetsOf(readFileSync(join(root, `docs/${page}.md`), "utf8"));
   const source = snippets.find((snippet) => snippet.source.includes(text))?.source ?? "";
   expect(source).toContain(text);
-  writeProgram(join(folder, `${page}.ts`), source.slice(0, source.indexOf(text)) + ending);
-  return runNode([join(folder, `${page}.js`)]);
+  writeFileSync(join(folder, `${page}.ts`), source.slice(0, source.indexOf(text)) + ending);
+  return runNode([join(folder, `${page}.ts`)]);
 }
 
 it("the search effect survives React's remount in strict mode, and its cleanup cancels a search", async () => {

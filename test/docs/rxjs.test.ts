@@ -1,6 +1,6 @@
 // The recipes for RxJS in docs/adapters.md, as they are printed.
 
-import { readFileSync, rmSync } from "node:fs";
+import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import * as fc from "fast-check";
@@ -28,7 +28,7 @@ import {
   withCancel,
 } from "../../src/index.ts";
 import { allBlocked, simulate } from "../../src/testing/index.ts";
-import { programFolder, root, writeProgram } from "./programs.ts";
+import { programFolder, root } from "./programs.ts";
 import { snippetsOf } from "./snippets.ts";
 
 const folder = programFolder();
@@ -38,8 +38,8 @@ afterAll(() => rmSync(folder, { recursive: true }));
 async function recipe<F>(name: string): Promise<F> {
   const snippets = snippetsOf(readFileSync(join(root, "docs/adapters.md"), "utf8"));
   const source = snippets.find((each) => each.source.includes(`function ${name}`))?.source ?? "";
-  writeProgram(join(folder, `${name}.ts`), `${source.split(/^}$/m)[0]}}\nexport default ${name};`);
-  return (await import(pathToFileURL(join(folder, `${name}.js`)).href)).default;
+  writeFileSync(join(folder, `${name}.ts`), `${source.split(/^}$/m)[0]}}\nexport default ${name};`);
+  return (await import(pathToFileURL(join(folder, `${name}.ts`)).href)).default;
 }
 
 const toObservable =

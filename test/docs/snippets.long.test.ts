@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { natsServer, Server } from "../extras/nats/server.ts";
 import { writeGuard } from "./leak-guard.ts";
-import { programFolder, root, runNode, typeErrors, writeProgram } from "./programs.ts";
+import { programFolder, root, runNode, typeErrors } from "./programs.ts";
 import { pagesIn, portable, snippetsOf } from "./snippets.ts";
 
 // The examples join in, which saves a run of the compiler.
@@ -22,7 +22,7 @@ let guard: string[] = [];
 
 beforeAll(() => {
   guard = writeGuard(folder);
-  for (const { file, source } of programs) writeProgram(file, `${source}\nexport {};\n`);
+  for (const { file, source } of programs) writeFileSync(file, `${source}\nexport {};\n`);
 });
 
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -41,7 +41,7 @@ describe("the programs in the docs", () => {
 
   it("pass in Vitest if they are tests", { timeout: 120_000 }, async () => {
     const config = join(folder, "vitest.config.mjs");
-    const test = { include: ["*.test.js"], pool: "threads" };
+    const test = { include: ["*.test.ts"], pool: "threads" };
     writeFileSync(config, `export default ${JSON.stringify({ root: folder, test })};`);
     const ended = await runNode(["node_modules/vitest/vitest.mjs", "run", "--config", config]);
     expect(ended.status, ended.stdout + ended.stderr).toBe(0);
@@ -55,9 +55,8 @@ describe("the programs in the docs", () => {
       if (program.needs === "nats-server" && natsServer === null) return skip("no nats-server");
       await using server = program.needs === "nats-server" ? await Server.start() : null;
       const env = server === null ? {} : { NATS_URL: `127.0.0.1:${server.port}` };
-      const flags = program.stream === "stderr" ? ["--enable-source-maps"] : [];
-      if (program.status === 0 && !program.leaks) flags.push(...guard);
-      const ended = await runNode([...flags, program.file.replace(/ts$/, "js")], env);
+      const flags = program.status === 0 && !program.leaks ? guard : [];
+      const ended = await runNode([...flags, program.file], env);
       expect(ended.status, ended.stderr).toBe(program.status);
       if (program.output !== undefined) {
         expect(portable(ended[program.stream]).trimEnd()).toBe(portable(program.output).trimEnd());

@@ -2,6 +2,7 @@
 
 import { execFile } from "node:child_process";
 import { once } from "node:events";
+import { writeFileSync } from "node:fs";
 import { mkdtemp, readdir, readFile, rm } from "node:fs/promises";
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
@@ -9,12 +10,12 @@ import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { afterAll, expect, it, onTestFinished } from "vitest";
 import { exitStatusOf } from "../run-program.ts";
-import { programFolder, root, typeErrors, writeProgram } from "./programs.ts";
+import { programFolder, root, typeErrors } from "./programs.ts";
 
 const page = await readFile(join(root, "docs/services.md"), "utf8");
 const source = /^## A streaming client$.*?^```ts fragment\n(.*?)^```$/ms.exec(page)?.[1] ?? "";
 const folder = programFolder();
-writeProgram(join(folder, "client.ts"), source);
+writeFileSync(join(folder, "client.ts"), source);
 afterAll(() => rm(folder, { recursive: true }));
 
 type Answer = (prompt: string, attempt: number, response: ServerResponse) => unknown;
@@ -38,7 +39,7 @@ async function run(prompts: string[], answer: Answer, silenceMs = 60_000) {
     (resolve) => {
       execFile(
         process.execPath,
-        ["../client.js", ...prompts],
+        ["../client.ts", ...prompts],
         { cwd, env },
         (error, stdout, stderr) => resolve({ status: exitStatusOf(error), stdout, stderr }),
       );

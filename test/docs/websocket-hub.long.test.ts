@@ -1,18 +1,19 @@
 // The hub of docs/services.md, run as it is printed there but on a free port, with real clients.
 
 import { on, once } from "node:events";
+import { writeFileSync } from "node:fs";
 import { readFile, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { afterAll, expect, it } from "vitest";
 import { WebSocket } from "ws";
 import { NumGoroutine } from "../../src/index.ts";
-import { programFolder, root, typeErrors, writeProgram } from "./programs.ts";
+import { programFolder, root, typeErrors } from "./programs.ts";
 
 const page = await readFile(join(root, "docs/services.md"), "utf8");
 const source = /^## A WebSocket hub$.*?^```ts fragment\n(.*?)^```$/ms.exec(page)?.[1] ?? "";
 const folder = programFolder();
-writeProgram(join(folder, "hub.ts"), source.replace("port: 8080", 'host: "127.0.0.1", port: 0'));
+writeFileSync(join(folder, "hub.ts"), source.replace("port: 8080", 'host: "127.0.0.1", port: 0'));
 afterAll(() => rm(folder, { recursive: true }));
 
 it("compiles", async () => {
@@ -20,7 +21,7 @@ it("compiles", async () => {
 });
 
 it("drops a client that does not read, and serves the other in order", async () => {
-  const { server } = await import(pathToFileURL(join(folder, "hub.js")).href);
+  const { server } = await import(pathToFileURL(join(folder, "hub.ts")).href);
   if (server.address() === null) await once(server, "listening");
   const before = NumGoroutine();
   const fast = new WebSocket(`ws://127.0.0.1:${server.address().port}`);
