@@ -62,7 +62,7 @@ export function instructionsOf(guide: string, clone: string): Instructions {
     pack: lineWith("npm pack").split(" && ").map(wordsOf),
     tarball: new Map(tarball.map((command) => [command[0] as string, command])),
     git: wordsOf(lineWith("git+file:")),
-    yarn: blocks.find((block) => block.includes(lineWith("yarn tsx")))?.map(wordsOf) ?? [],
+    yarn: blocks.find((block) => block.includes(lineWith("yarn node")))?.map(wordsOf) ?? [],
   };
 }
 
