@@ -27,3 +27,10 @@ it("splits no string of any example in 80 columns", () => {
     for (const text of line.match(/".*?"|`.*?`/g) ?? [])
       expect(fitCode(line, 80).join("\n")).toContain(text);
 });
+
+it("does not take a comma in a string for the end of an item", () => {
+  expect(fitCode('report("one, two, three", fourth, fifth, x)', 30)).toEqual([
+    'report("one, two, three",',
+    "  fourth, fifth, x)",
+  ]);
+});
