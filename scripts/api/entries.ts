@@ -1,6 +1,7 @@
 // The entries of one reference page: for each export, its signature, its comment, its options and its members.
 //
-// Invariant: a member or an option is described once, in the first entry that has it. Later entries link there.
+// Invariant: a member or an option is described once, in the first entry that has it. Later entries link there. That
+// includes a method that a shared class has in common with its local counterpart, word for word.
 
 import ts from "typescript-6";
 import { anchorOf } from "../../bench/report/document/document.ts";
@@ -39,6 +40,8 @@ export class Entries {
   readonly optionTypes: Set<ts.Symbol> = new Set();
   /** The heading under which each member or option is described. */
   readonly #headings: Map<ts.Declaration, string> = new Map();
+  /** The same for methods, by `#wordingOf`. */
+  readonly #headingsByWording: Map<string, string> = new Map();
   readonly #checker: ts.TypeChecker;
   readonly #listed: readonly Export[];
 
@@ -101,6 +104,11 @@ export class Entries {
 
   #members({ name, symbol }: Export, heading: string): string[] {
     const all = this.#membersOf(symbol);
+    for (const method of all.filter((member) => isCallable(declarationOf(member)))) {
+      const place = this.#headings.get(declarationOf(method)) ?? heading;
+      const first = this.#headingsByWording.getOrInsert(this.#wordingOf(name, method), place);
+      if (first !== heading) this.#headings.getOrInsert(declarationOf(method), first);
+    }
     const { fresh, links } = this.#claim(all, heading);
     const methods = fresh.filter((member) => isCallable(declarationOf(member)));
     const main = MAIN_METHODS.flatMap((each) => methods.filter((method) => method.name === each));
@@ -113,6 +121,15 @@ export class Entries {
         return [`#### ${title}`, ...this.#overloads(method.name, method, title)];
       }),
     ];
+  }
+
+  /** The signatures and comments of a method, with the name of its class. `Queue` and `SharedQueue` count as one class. */
+  #wordingOf(owner: string, { name, declarations = [] }: ts.Symbol): string {
+    const parts = declarations.flatMap((each) => [
+      signatureOf(name, each, this.#checker),
+      ...paragraphsOf(commentOf(each)),
+    ]);
+    return [owner.replace(/^Shared/, ""), ...parts].join(" ").replace(/\s+/g, " ");
   }
 
   /** Returns the members that are new to the page, which `heading` must describe, and links to the others. */

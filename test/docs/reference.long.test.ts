@@ -36,6 +36,14 @@ describe("the reference pages", () => {
     expect(sectionOf("api-pipeline", "`mapUnordered`")).toMatch(/`stopOnError`.*\]\(#map\)/);
   });
 
+  it("describe a method of a shared class only if it differs from the local one", () => {
+    expect(sectionOf("api-threading", "`SharedQueue` (class)")).toMatch(
+      /`get`.*\]\(#queue-class\)/,
+    );
+    expect(sectionOf("api-threading", "`SharedQueue.get`")).toBeUndefined();
+    expect(sectionOf("api-threading", "`SharedQueue.put`")).toContain("CannotCrossError");
+  });
+
   it("keep the corner cases of parallel out of its entry, and link to them", () => {
     const entry = sectionOf("api-parallel", "`parallel`");
     expect(entry).toContain("[Failed imports](#failed-imports)");
