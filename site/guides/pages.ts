@@ -43,7 +43,7 @@ const GROUPS: Readonly<Record<string, readonly string[]>> = {
     "benchmark-reference",
     "benchmark-method",
   ],
-  Reference: ["commands", "where-it-works", "how-it-works", "changelog"],
+  Reference: ["commands", "where-it-works", "how-it-works", "changelog", "upgrading"],
   Extras: ["store", "store-http", "store-operations", "nats"],
 };
 
