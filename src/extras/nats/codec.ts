@@ -40,8 +40,9 @@ const EMPTIED_ADVICE =
 /** A replacer for `JSON.stringify`, which has called `toJSON` already. */
 function refuseLosses(this: Record<string, unknown>, key: string, value: unknown): unknown {
   // The `toJSON` of a Buffer returns `{ type: "Buffer", data }`, and that of an invalid Date returns null.
-  const mayBeBuffer = (value as { type?: unknown } | null | undefined)?.type === "Buffer";
-  if (isBinary(mayBeBuffer ? this[key] : value)) throw refusal(key, this[key], BINARY_ADVICE);
+  const mayBeBuffer = Object.getOwnPropertyDescriptor(value ?? {}, "type")?.value === "Buffer";
+  const bytes = mayBeBuffer ? this[key] : value;
+  if (isBinary(bytes)) throw refusal(key, bytes, BINARY_ADVICE);
   const part = value === null && tagOf(this[key]) === "Date" ? Number.NaN : value;
   if (isEmptied(part)) throw refusal(key, this[key], EMPTIED_ADVICE);
   return value;

@@ -64,6 +64,32 @@ it.each<[string, unknown]>([
   expect(() => json.encode({ list: [1, part] })).toThrow(TypeError);
 });
 
+it("names the bytes that a toJSON method has returned", () => {
+  expect(() => json.encode({ a: { toJSON: () => new Uint8Array(1) } })).toThrow(
+    /value is [^,]*Uint8Array/,
+  );
+});
+
+it("calls a getter once", () => {
+  let calls = 0;
+  expect(
+    decoded([
+      {
+        get type() {
+          return ++calls;
+        },
+      },
+    ]),
+  ).toEqual([{ type: 1 }]);
+  expect(calls).toBe(1);
+});
+
+it("reads no property that JSON does not read", () => {
+  const get = (target: object, key: string) =>
+    key === "type" ? expect.unreachable() : Reflect.get(target, key);
+  expect(decoded([new Proxy({ a: 1 }, { get })])).toEqual([{ a: 1 }]);
+});
+
 it("accepts bytes that have a toJSON method of the program's", () => {
   const withJson = (data: Uint8Array) => Object.assign(data, { toJSON: () => data.toBase64() });
   expect(decoded([Uint8Array.of(7), Buffer.of(7)].map(withJson))).toEqual(["Bw==", "Bw=="]);
