@@ -330,6 +330,16 @@ describe("the report names a cause only where it can apply:", () => {
     expect(await causesOf(check)).toContain("tick");
   });
 
+  it("a select on a stopped ticker, with advice to cancel its context", async () => {
+    const run = simulate(1, async () => {
+      using ticker = newTicker(60_000);
+      const [ctx] = withCancel(background());
+      go(() => select({ tick: recv(ticker.c), done: recv(ctx.done()) }));
+      await Gosched();
+    });
+    await expect(run).rejects.toThrow(/stopped ticker.*cancel/);
+  });
+
   it("a tick in a simulation, without advice on closing its channel", async () => {
     const run = simulate(1, async () => {
       using ticker = newTicker(60_000);

@@ -34,7 +34,7 @@ const ASLEEP_ADVICE =
 const BLOCKED_ADVICE =
   "\nEnd each wait before the test ends: close its channel, release its lock, or cancel it. If nobody may receive a reply, send it on a chan(1). The loser of a Promise.race goes on waiting, so use select instead.";
 const TICK_ADVICE =
-  "\nA receive from a stopped ticker never ends. If it has lost a Promise.race, use select instead, which withdraws the cases that lose.";
+  "\nA receive from a stopped ticker never ends. Receive in a select that also waits for a context, and cancel that. Unlike a Promise.race, a select withdraws the cases that lose.";
 
 /** The queues of each parked wait. A select is one wait, with a queue for each case. */
 export type Parked = ReadonlyMap<Waiter, readonly WaitQueue[]>;
