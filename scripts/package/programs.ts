@@ -38,7 +38,7 @@ const COMMANDS: readonly (readonly [args: string, status: number, says: string])
   ["--version", 0, "."],
   ["--help", 0, "raft serve"],
   ["examples", 0, "prime-sieve"],
-  ["examples 02 --output --lang ts", 0, "a = 4, b = 2"],
+  ["examples 2 --output --lang ts", 0, "a = 4, b = 2"],
   ["raft serve --help", 0, "--peers"],
   ["simulate --seeds 1", 0, "1"],
   ["simulate ../node_modules/goroutine-kit/examples/27-raft/raft.threads.ts --seeds 3", 0, "PASS"],

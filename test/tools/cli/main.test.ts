@@ -118,7 +118,7 @@ describe("goroutine-kit", () => {
   });
 
   it("runs a command with its arguments, and returns its status", async () => {
-    const { status, out } = await run("examples", "01", "--source", "--lang", "go", "--json");
+    const { status, out } = await run("examples", "1", "--source", "--lang", "go", "--json");
     expect(status).toBe(0);
     expect(JSON.parse(out)).toBeTypeOf("object");
   });

@@ -213,9 +213,7 @@ export function findExample(examples: readonly Example[], wanted: string): Examp
   const folder = basename(wanted);
   return examples.find(
     (example) =>
-      String(example.number) === wanted.replace(/^0/, "") ||
-      example.name === folder ||
-      example.folder === folder,
+      String(example.number) === wanted || example.name === folder || example.folder === folder,
   );
 }
 

@@ -16,6 +16,7 @@ const PARAGRAPH = /^( *(?:\/\/|#) ).*(?:\n\1.*)+|^ *"""[^"]*"""/gm;
 /** The beginning of a line of prose. Its first group is what each further line repeats. */
 const PROSE = /^( *(?:\/\/ |# |(?=""")))/;
 const STRING = /(["'`])(?:\\.|(?!\1).)*\1/g;
+const TRAILING_COMMENT = /(?<= (?:\/\/|#) ).*/;
 
 /** Returns the lines of `code`, none of them wider than `cells`. */
 export function fitCode(code: string, cells: number): string[] {
@@ -73,7 +74,8 @@ const BOUNDARY =
 const SHORTEST_LIST = 16;
 
 function breaksOf(line: string): Break[] {
-  const masked = line.replace(STRING, (text) => "_".repeat(text.length));
+  const mask = (text: string): string => "_".repeat(text.length);
+  const masked = line.replace(STRING, mask).replace(TRAILING_COMMENT, mask);
   const breaks: Break[] = [];
   const open: number[] = [];
   for (let at = 0; at < masked.length; at++) {

@@ -34,3 +34,11 @@ it("does not take a comma in a string for the end of an item", () => {
     "  fourth, fifth, x)",
   ]);
 });
+
+it("marks every line of a comment that follows code", () => {
+  expect(fitCode("yieldNow() // or else, on one core, the others starve", 30)).toEqual([
+    "yieldNow()",
+    "  // or else, on one core, the",
+    "  // others starve",
+  ]);
+});

@@ -277,7 +277,7 @@ describe("examples", () => {
   });
 
   it("prints only the title and the outputs with --output", async () => {
-    const { status, out } = await run("02", "--output", "--lang=ts");
+    const { status, out } = await run("2", "--output", "--lang=ts");
     expect(status).toBe(0);
     expect(out.replace(/─+/g, "─")).toBe(
       `2. Operation done\n\n== Output\n\n─ operation-done.ts prints ─\n${outputOf02}`,
@@ -285,13 +285,13 @@ describe("examples", () => {
   });
 
   it("names the files once above their columns, and leaves the output on a terminal's screen", async () => {
-    const { out } = await runIn(120, "02", "--lang=ts,threads");
+    const { out } = await runIn(120, "2", "--lang=ts,threads");
     expect(out.match(/operation-done\.ts/g)).toHaveLength(1);
     expect(out).toMatch(/Our paper discusses .*\na = 4, b = 2\n\nNext: .{1,120}$/s);
   });
 
   it("prints an example as JSON with --json", async () => {
-    const { status, out } = await run("02", "--json", "--lang", "ts");
+    const { status, out } = await run("2", "--json", "--lang", "ts");
     expect(status).toBe(0);
     expect(JSON.parse(out)).toMatchObject({
       number: 2,
@@ -305,7 +305,7 @@ describe("examples", () => {
         },
       ],
     });
-    const alone = await run("02", "--json", "--lang", "ts", "--source");
+    const alone = await run("2", "--json", "--lang", "ts", "--source");
     expect(
       Object.keys((JSON.parse(alone.out) as { programs: object[] }).programs[0] ?? {}),
     ).toEqual(["language", "file", "source"]);
@@ -321,10 +321,10 @@ describe("examples", () => {
     [["nonsense"], 'unknown example "nonsense"; leave it out to list all examples'],
     [["99"], 'unknown example "99"; the numbers go from 1 to 31'],
     [["40"], 'unknown example "40"; the numbers go'],
-    [["02", "03"], "only one example at a time; also given: 03"],
-    [["02", "--lang", "ts,rust"], '--lang: unknown name "rust"; choose from ts, go, threads, py'],
-    [["02", "--lang", ""], '--lang: unknown name ""; choose from ts, go, threads, py'],
-    [["02", "--source", "--output"], "--source and --output cannot be combined"],
+    [["2", "3"], "only one example at a time; also given: 3"],
+    [["2", "--lang", "ts,rust"], '--lang: unknown name "rust"; choose from ts, go, threads, py'],
+    [["2", "--lang", ""], '--lang: unknown name ""; choose from ts, go, threads, py'],
+    [["2", "--source", "--output"], "--source and --output cannot be combined"],
     [["--source"], "--source needs an example"],
     [["--lang", "ts"], "--lang needs an example"],
     [["--nonsense"], "--nonsense"],
@@ -345,13 +345,13 @@ describe("examples", () => {
 
 describe("examples, in its own process", () => {
   it("shows the recorded output of languages that are not installed", () => {
-    const { status, stdout, stderr } = runProgram("", "02", "--output");
+    const { status, stdout, stderr } = runProgram("", "2", "--output");
     expect({ status, stderr }).toEqual({ status: 0, stderr: "" });
     expect(stdout.match(/^─ .*?(?= ─)/gm)).toEqual(["─ ts and threads print"]);
     expect(stdout).toContain("(Go is not installed; its recorded output is the same.)");
     expect(stdout).toContain("(Python is not installed; its recorded output is the same.)");
     expect(stdout.split("\n").filter((line) => line === outputOf02.trim())).toHaveLength(1);
-    expect(runProgram("", "02", "--output", "--lang", "go").stdout).toContain(
+    expect(runProgram("", "2", "--output", "--lang", "go").stdout).toContain(
       `(Go is not installed, so this is the recorded output.)\n${outputOf02}`,
     );
   });
@@ -361,7 +361,7 @@ describe("examples, in its own process", () => {
     for (const name of ["python3", "go"]) {
       writeFileSync(join(path, name), "#!/bin/sh\necho Install me >&2\nexit 9\n", { mode: 0o755 });
     }
-    const { status, stdout } = runProgram(path, "02", "--lang", "go,py", "--json");
+    const { status, stdout } = runProgram(path, "2", "--lang", "go,py", "--json");
     expect(status).toBe(0);
     expect(JSON.parse(stdout)).toMatchObject({
       programs: [{ notInstalled: "Go" }, { notInstalled: "Python" }],
@@ -372,7 +372,7 @@ describe("examples, in its own process", () => {
     const path = folderWith({});
     const go = '#!/bin/sh\n[ "$1" = version ] && echo go version && exit\necho oops >&2\nexit 1\n';
     writeFileSync(join(path, "go"), go, { mode: 0o755 });
-    const { status, stdout, stderr } = runProgram(path, "02", "--lang", "ts,go", "--output");
+    const { status, stdout, stderr } = runProgram(path, "2", "--lang", "ts,go", "--output");
     expect(status).toBe(1);
     expect(stdout).toMatch(/operation-done\.ts prints ─+\na = 4, b = 2\n/);
     expect(stdout).toContain("(operation-done.go failed; its recorded output is the same.)");
@@ -380,7 +380,7 @@ describe("examples, in its own process", () => {
   });
 
   it("prints no colours unless it writes to a terminal", () => {
-    const { status, stdout } = runProgram(process.env["PATH"] ?? "", "02", "--source");
+    const { status, stdout } = runProgram(process.env["PATH"] ?? "", "2", "--source");
     expect(status).toBe(0);
     expect(stdout).not.toContain("\u001b");
   });
