@@ -2,7 +2,9 @@
  * The reader's actions on both clusters, and their encoding in the URL: `#7/700w/1060k3/@1200` means seed 7, a write
  * at 700 ms, node 3 powered off at 1060 ms, shown at 1200 ms.
  *
- * Invariant: decoding an encoded URL gives the same scene.
+ * Invariants:
+ * - Decoding an encoded URL gives the same scene.
+ * - No two actions of a scene have the same time. Those of one millisecond follow each other within it.
  */
 
 export const NODES = 5;
@@ -45,6 +47,8 @@ export interface Scene {
 const LAST_MS = 60_000;
 const MAX_ACTIONS = 60;
 const FIRST_SEED = 7;
+/** The time between the actions of one millisecond. A leader logs a write within it, and `MAX_ACTIONS` of them fit. */
+const TURN_MS = 1 / 64;
 
 const KINDS: ReadonlyMap<string, ActionKind> = new Map(
   Object.entries(LETTERS).map(([kind, letter]) => [letter, kind as ActionKind]),
@@ -52,15 +56,16 @@ const KINDS: ReadonlyMap<string, ActionKind> = new Map(
 
 export function toHash({ seed, actions, atMs }: Scene): string {
   const words = actions.map(
-    ({ atMs: ms, kind, node, peer }) => `${ms}${LETTERS[kind]}${node || ""}${peer || ""}`,
+    ({ atMs: ms, kind, node, peer }) =>
+      `${Math.floor(ms)}${LETTERS[kind]}${node || ""}${peer || ""}`,
   );
-  const moment = atMs === null ? [] : [`@${Math.round(atMs)}`];
+  const moment = atMs === null ? [] : [`@${Math.floor(atMs)}`];
   return `#${[seed, ...words, ...moment].join("/")}`;
 }
 
 /** Says why a URL cannot hold the scene; undefined if it can. */
 export function whyNoLink({ actions, atMs }: Scene): string | undefined {
-  if (Math.max(atMs ?? 0, actions.at(-1)?.atMs ?? 0) > LAST_MS)
+  if (Math.floor(Math.max(atMs ?? 0, actions.at(-1)?.atMs ?? 0)) > LAST_MS)
     return `Not copied: a link holds only the first ${LAST_MS / 1000} seconds`;
   if (actions.length > MAX_ACTIONS) return `Not copied: a link holds only ${MAX_ACTIONS} actions`;
   return undefined;
@@ -77,7 +82,7 @@ export function fromHash(hash: string): Scene {
     if (action !== null && actions.length < MAX_ACTIONS) actions.push(action);
   }
   const seed = /^\d{1,9}$/.test(first) ? Number(first) : FIRST_SEED;
-  return { seed, actions: lettered(actions), atMs };
+  return { seed, actions: inTurn(actions), atMs };
 }
 
 function actionOf(word: string): Action | null {
@@ -89,16 +94,22 @@ function actionOf(word: string): Action | null {
   return { atMs: Number(ms), kind, node: Number(node), peer: Number(peer), text: "" };
 }
 
-/** The actions by time, with a letter for each write. */
-export function lettered(actions: readonly Action[]): Action[] {
-  let writes = 0;
+/** Sorts the actions by millisecond, and gives each its own time and each write its letter. */
+export function inTurn(actions: readonly Action[]): Action[] {
+  let [writes, freeMs] = [0, 0];
   return actions
-    .toSorted((one, other) => one.atMs - other.atMs)
-    .map((action) =>
-      action.kind === "write"
-        ? { ...action, text: String.fromCharCode(97 + (writes++ % 26)) }
-        : action,
-    );
+    .toSorted((one, other) => Math.floor(one.atMs) - Math.floor(other.atMs))
+    .map((action) => {
+      const atMs = Math.max(Math.floor(action.atMs), freeMs);
+      freeMs = atMs + TURN_MS;
+      const text = action.kind === "write" ? String.fromCharCode(97 + (writes++ % 26)) : "";
+      return { ...action, atMs, text };
+    });
+}
+
+/** The actions in the same millisecond as `ms`. */
+export function actionsAt(actions: readonly Action[], ms: number): Action[] {
+  return actions.filter(({ atMs }) => Math.floor(atMs) === Math.floor(ms));
 }
 
 /** Links that are cut or slow, by `linkOf`. */

@@ -12,12 +12,14 @@ import { byId, copy, keepHashOnSkip, set, tell } from "../browser/dom.ts";
 import {
   type Action,
   type ActionKind,
+  actionsAt,
   EVERYONE,
   fromHash,
+  inTurn,
   type Links,
-  lettered,
   linkOf,
   linksAt,
+  linksOf,
   toHash,
   whyNoLink,
 } from "./actions.ts";
@@ -54,10 +56,22 @@ const INTEREST: Readonly<Record<NodeRole, number>> = {
   down: -1,
 };
 
+/** The ids of the buttons that alternate between two actions on a node. */
+type Switch = "power" | "net" | "member";
+
+const LABELS = {
+  kill: "Power off",
+  start: "Power on",
+  cut: "Cut off",
+  join: "Reconnect",
+  remove: "Remove",
+  add: "Add",
+} as const;
+
+type SwitchAction = keyof typeof LABELS;
+
 /** Commands with both a button and a key, by the id of the button. */
-type Commands = Readonly<
-  Record<"play" | "step" | "back" | "write" | "power" | "net" | "member", () => void>
->;
+type Commands = Readonly<Record<"play" | "step" | "back" | "write" | Switch, () => void>>;
 
 class Clusters {
   #seed = 0;
@@ -94,7 +108,10 @@ class Clusters {
           },
         }),
     );
-    this.#playback = new Playback(this.#histories);
+    this.#playback = new Playback(this.#histories, {
+      node: () => this.#inspected(),
+      events: () => this.#currentEvents(),
+    });
     this.#rings = this.#histories.map(
       (history) =>
         new Ring({
@@ -112,7 +129,7 @@ class Clusters {
       byId(`${style}-panel`).append(this.#panels[i]?.element ?? "");
     }
     this.#timeLine = new TimeLine(
-      (ms) => this.#playback.moveTo(ms),
+      (ms) => this.#showMillisecond(ms),
       () => this.#playback.pause(),
     );
     this.#listen();
@@ -126,10 +143,15 @@ class Clusters {
   #open(): void {
     const { seed, actions, atMs } = fromHash(location.hash);
     [this.#seed, this.#actions, this.#chosen] = [seed, actions, 0];
-    this.#playback.moveTo(atMs ?? 0);
+    this.#showMillisecond(atMs ?? 0);
     if (atMs === null && !this.#reducedMotion.matches) this.#playback.play();
     else this.#playback.pause();
     this.#restart();
+  }
+
+  /** Moves to a whole millisecond, as a URL or the slider names it, and past its actions. */
+  #showMillisecond(ms: number): void {
+    this.#playback.moveTo(actionsAt(this.#actions, ms).at(-1)?.atMs ?? Math.floor(ms));
   }
 
   #restart(): void {
@@ -142,11 +164,12 @@ class Clusters {
   }
 
   act(kind: ActionKind, node = 0, peer = 0): void {
-    const atMs = Math.round(this.#playback.ms);
-    // A new action cancels all later ones.
-    const earlier = this.#actions.filter((action) => action.atMs <= atMs);
-    this.#actions = lettered([...earlier, { atMs, kind, node, peer, text: "" }]);
-    this.#playback.moveTo(Math.max(atMs, this.#playback.ms));
+    const { ms } = this.#playback;
+    // A new action cancels all later ones, and never precedes what the reader has seen.
+    const earlier = this.#actions.filter((action) => action.atMs <= ms);
+    const atMs = earlier.at(-1)?.atMs === ms ? ms : Math.ceil(ms);
+    this.#actions = inTurn([...earlier, { atMs, kind, node, peer, text: "" }]);
+    this.#playback.moveTo(this.#actions.at(-1)?.atMs ?? atMs);
     this.#writeAddress();
     this.#restart();
   }
@@ -216,6 +239,29 @@ class Clusters {
     return (latest ?? known)?.voters ?? EVERYONE;
   }
 
+  /** The action of each switch. It undoes one that the reader has just taken, even if that has had no effect yet. */
+  #offers(node: number): Record<Switch, SwitchAction> {
+    const { ms } = this.#playback;
+    const recent = actionsAt(this.#actions, ms).filter(
+      (each) => each.node === node && each.atMs <= ms,
+    );
+    const offer = (off: SwitchAction, on: SwitchAction, isOff: boolean) => {
+      const last = recent.findLast(({ kind }) => kind === off || kind === on);
+      return (last === undefined ? isOff : last.kind === off) ? on : off;
+    };
+    const { cut } = this.#links();
+    return {
+      power: offer("kill", "start", this.#isDown(node)),
+      net: linksOf({ node, peer: 0 }).every((link) => cut.has(link)) ? "join" : "cut",
+      member: offer("remove", "add", !this.#members().includes(node)),
+    };
+  }
+
+  #flip(id: Switch): void {
+    const node = this.#holdFocus();
+    this.act(this.#offers(node)[id], node);
+  }
+
   // ---------------------------------------------------------------------------------------- frames
 
   run(): void {
@@ -224,7 +270,6 @@ class Clusters {
       this.#playback.pass(Math.min(Math.max(now - last, 0), 100), this.#actions);
       last = now;
       for (const history of this.#histories) history.want(this.#playback.ms + AHEAD_MS);
-      if (this.#isStale) this.#refreshEvents();
       this.#draw();
       requestAnimationFrame(frame);
     };
@@ -232,7 +277,7 @@ class Clusters {
   }
 
   #draw(): void {
-    const { ms, pace, shownBeats } = this.#playback;
+    const { ms, pace, isStepping } = this.#playback;
     const [node, inspected] = [this.#focus(), this.#inspected()];
     const [links, members] = [this.#links(), this.#members()];
     for (const [side, ring] of this.#rings.entries()) {
@@ -243,7 +288,7 @@ class Clusters {
         node: inspected,
         seen: this.#playback.seen(side, inspected),
         glowMs: pace * 0.55,
-        stepping: shownBeats !== null,
+        stepping: isStepping,
       });
     }
     const hint =
@@ -257,31 +302,26 @@ class Clusters {
 
   #drawControls(node: number, links: Links, members: readonly number[]): void {
     const { ms, isPlaying } = this.#playback;
-    const isCutOff = EVERYONE.every(
-      (other) => other === node || links.cut.has(linkOf(node, other)),
-    );
+    const story = this.#currentEvents().findLast(({ t }) => t <= ms)?.text ?? "";
     set(byId("play"), "aria-label", isPlaying ? "Pause" : "Play");
     set(byId("play"), "class", isPlaying ? "playing" : "");
-    set(
-      byId("story"),
-      "text",
-      this.#failure || (this.#events.findLast(({ t }) => t <= ms)?.text ?? ""),
-    );
+    set(byId("story"), "text", this.#failure || story);
     set(byId("majority"), "text", missingMajority(this.#moments(), members, links));
     set(byId("who"), "text", `Node ${node}`);
-    set(byId("power"), "text", this.#isDown(node) ? "Power on" : "Power off");
-    set(byId("net"), "text", isCutOff ? "Reconnect" : "Cut off");
-    set(byId("member"), "text", members.includes(node) ? "Remove" : "Add");
+    for (const [id, kind] of Object.entries(this.#offers(node)))
+      set(byId(id), "text", LABELS[kind]);
     set(byId("same"), "text", this.#sameSoFar());
   }
 
-  #refreshEvents(): void {
-    this.#isStale = false;
+  /** Returns the logged events, after bringing them and their marks up to date. */
+  #currentEvents(): readonly LoggedEvent[] {
     const [one, other] = this.#histories;
-    if (one === undefined || other === undefined) return;
+    if (!this.#isStale || one === undefined || other === undefined) return this.#events;
+    this.#isStale = false;
     this.#events = eventLogOf(one.moments(), this.#actions, one.unanswered);
     if (this.#playback.knownMs > 0) this.#sameUntilMs = sameUntilMs(one, other);
     this.#timeLine.mark(this.#events, this.#playback.knownMs);
+    return this.#events;
   }
 
   #sameSoFar(): string {
@@ -333,15 +373,12 @@ class Clusters {
     const playback = this.#playback;
     return {
       play: () => (playback.isPlaying ? playback.pause() : playback.play()),
-      step: () => playback.stepOn(this.#inspected()),
-      back: () => playback.stepBack(this.#inspected()),
+      step: () => playback.stepOn(),
+      back: () => playback.stepBack(),
       write: () => this.act("write"),
-      power: () =>
-        this.act(byId("power").textContent === "Power on" ? "start" : "kill", this.#holdFocus()),
-      net: () =>
-        this.act(byId("net").textContent === "Cut off" ? "cut" : "join", this.#holdFocus()),
-      member: () =>
-        this.act(byId("member").textContent === "Remove" ? "remove" : "add", this.#holdFocus()),
+      power: () => this.#flip("power"),
+      net: () => this.#flip("net"),
+      member: () => this.#flip("member"),
     };
   }
 
@@ -380,7 +417,7 @@ class Clusters {
   /** Copies a link to the current moment. */
   async #share(): Promise<void> {
     // URLs have whole milliseconds, so show exactly what the link will show.
-    this.#playback.moveTo(Math.floor(this.#playback.ms));
+    this.#showMillisecond(this.#playback.ms);
     const { ms: atMs } = this.#playback;
     const obstacle = whyNoLink({ seed: this.#seed, actions: this.#actions, atMs });
     if (obstacle !== undefined) return tell(byId("share"), obstacle);

@@ -1,6 +1,6 @@
 /** Describes the events of a run in sentences, and lists the prepared scenarios that the page offers. */
 
-import { type Action, EVERYONE, type Links, linkOf, linksAt } from "./actions.ts";
+import { type Action, actionsAt, EVERYONE, type Links, linkOf, linksAt } from "./actions.ts";
 import type { Moment, Obstacle, Unanswered } from "./recording.ts";
 
 export interface LoggedEvent {
@@ -44,11 +44,10 @@ export function eventLogOf(
   const events: LoggedEvent[] = [{ t: 0, node: 0, mark: null, text: START }];
   const eventLog = new EventLog(events, actions);
   for (const moment of moments.toSorted((a, b) => a.t - b.t)) eventLog.add(moment);
-  for (const [i, action] of actions.entries()) {
-    // Cuts at the same instant are one event.
-    const next = actions[i + 1];
-    if (next?.atMs === action.atMs && next.kind === action.kind && action.kind !== "write")
-      continue;
+  for (const action of actions) {
+    // Changes to several links in one millisecond are one event.
+    const next = actionsAt(actions, action.atMs).find(({ atMs }) => atMs > action.atMs);
+    if (next?.kind === action.kind && ["cut", "join"].includes(action.kind)) continue;
     const text = partitionChangeOf(action, actions) ?? labelOf(action);
     const advice = addsNodeWithoutPower(action, moments) ? ` ${POWER_FIRST}` : "";
     events.push({ t: action.atMs, node: action.node, mark: "click", text: text + advice });
@@ -169,7 +168,8 @@ function whyStepsDown({ node, term, voters }: Moment, before: Moment): string {
 function partitionChangeOf({ kind, atMs }: Action, actions: readonly Action[]): string | null {
   if (kind !== "cut" && kind !== "join") return null;
   const groups = groupsOf(linksAt(actions, atMs));
-  const before = groupsOf(linksAt(actions, atMs - 1));
+  const earlier = actions.filter((action) => action.atMs < Math.floor(atMs));
+  const before = groupsOf(linksAt(earlier, atMs));
   if (groups.length === before.length) return null;
   if (groups.length === 1) return "The network is whole again.";
   const [alone] = groups.filter((group) => group.length === 1);

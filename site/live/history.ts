@@ -132,7 +132,7 @@ export class History {
   /** The state of a node at `ms`. */
   at(node: number, ms: number): Moment | undefined {
     const all = this.#shown.moments[node] ?? [];
-    return all[countUntil(all, ({ t }) => t, ms) - 1];
+    return all[countWhile(all, ({ t }) => t <= ms) - 1];
   }
 
   /** The messages in flight at `ms`. */
@@ -150,20 +150,20 @@ export class History {
 
 /** The number of messages sent until `ms`. */
 export function sentUntil(flights: readonly Flight[], ms: number): number {
-  return countUntil(flights, ({ sentMs }) => sentMs, ms);
+  return countWhile(flights, ({ sentMs }) => sentMs <= ms);
 }
 
-/** The number of beats until `ms`. */
-export function beatsUntil(beats: readonly Beat[], ms: number): number {
-  return countUntil(beats, ({ t }) => t, ms);
+/** The number of beats before `ms`, and at `ms` up to `lastStep`. */
+export function beatsUntil(beats: readonly Beat[], ms: number, lastStep: number): number {
+  return countWhile(beats, ({ t, step }) => t < ms || (t === ms && step <= lastStep));
 }
 
-/** The number of items until `ms`, in a list sorted by time. */
-function countUntil<T>(all: readonly T[], timeOf: (one: T) => number, ms: number): number {
+/** The number of items that are past, in a list that has those first. */
+function countWhile<T>(all: readonly T[], isPast: (one: T) => boolean): number {
   let [low, high] = [0, all.length];
   while (low < high) {
     const middle = (low + high) >> 1;
-    if (timeOf(all[middle] as T) <= ms) low = middle + 1;
+    if (isPast(all[middle] as T)) low = middle + 1;
     else high = middle;
   }
   return low;

@@ -35,7 +35,7 @@ export function clusters(): string {
 <div class="line plays">
 <button type="button" id="back" aria-label="Step back" title="Step back (←)"><svg viewBox="0 0 20 20" aria-hidden="true"><path d="M14 4v12L6.500 10zM4.500 4h1.600v12H4.500z"/></svg></button>
 <button type="button" id="play" aria-label="Play" title="Play or pause (space)"><svg viewBox="0 0 20 20" aria-hidden="true"><path class="p1" d="M6 3.500v13L16.500 10z"/><path class="p2" d="M5 4h3.500v12H5zM11.500 4H15v12h-3.500z"/></svg></button>
-<button type="button" id="step" aria-label="Next step of the node, on both sides" title="One step of the node, on both sides (→)"><svg viewBox="0 0 20 20" aria-hidden="true"><path d="M6 4v12l7.500-6zM13.900 4h1.600v12h-1.600z"/></svg></button>
+<button type="button" id="step" aria-label="Next step of the node, or next event" title="Next step of the node, or next event (→)"><svg viewBox="0 0 20 20" aria-hidden="true"><path d="M6 4v12l7.500-6zM13.900 4h1.600v12h-1.600z"/></svg></button>
 <div class="track"><div id="marks" aria-hidden="true"></div><input id="time" type="range" min="0" max="3000" step="1" value="0" aria-label="Time"></div>
 <span id="clock"></span>
 <select id="pace" aria-label="Speed"><option value="20">slow</option><option value="60" selected>normal</option><option value="200">fast</option><option value="1000">real time</option></select>

@@ -147,11 +147,12 @@ export class Panel {
     set(note, "text", isDown ? "" : noteOf(key, glow > 0 ? beat : undefined, moment, look.ms));
   }
 
-  #counted(beats: readonly CountedBeat[], { seen, stepping }: PanelLook): string {
+  #counted(beats: readonly CountedBeat[], { ms, seen, stepping }: PanelLook): string {
     const latest = beats[seen - 1];
     const steps = times(latest?.runs ?? 0, "step");
     const step = stepping ? beats.slice(0, seen).findLast(({ ran }) => ran) : undefined;
-    if (step !== undefined) return `${steps}. ${stepInWords(step)}`;
+    if (step?.t === ms) return `${steps}. ${stepInWords(step)}`;
+    if (stepping) return `${steps} so far, and none at this instant`;
     if (this.#history.style === "go") return `${steps} so far, no lock`;
     return `${steps} so far, the lock taken ${times(latest?.locks ?? 0, "time")}`;
   }

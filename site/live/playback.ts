@@ -5,11 +5,14 @@
  * thread (recording.ts). A *step* is one turn of the scheduler, which may cause several beats. Many steps can share an
  * instant of virtual time, so the time alone cannot say how far the reader has stepped.
  *
- * Invariant: `shownBeats` is null unless the reader is stepping.
+ * Invariants:
+ * - `#shownSteps` is null unless the reader is stepping.
+ * - A step forward never moves the clock back, and passes neither a step of the inspected node nor a logged event.
  */
 
 import type { Action } from "./actions.ts";
 import { beatsUntil, type History } from "./history.ts";
+import type { Beat } from "./recording.ts";
 
 /** The factor by which the playback speeds up while only heartbeats are sent. */
 const IDLE_SPEED = 5;
@@ -24,22 +27,39 @@ const AROUND_ACTION_MS = 30;
 const SLOWING_MS = 60;
 const SPEEDING_MS = 500;
 
+/** The most that one step moves the clock. Only a cluster without power is quiet for so long. */
+const LONGEST_STEP_MS = 1_000;
+
+/** What a step stops at. */
+export interface Stops {
+  /** The node that the panels show at the current time. */
+  node(): number;
+  /** The logged events, by time. */
+  events(): readonly { readonly t: number }[];
+}
+
 export class Playback {
   /** The virtual time shown. */
   ms = 0;
   isPlaying = false;
   /** Virtual milliseconds per second of real time. */
   pace = 60;
-  /** For each side, how many beats of the node are shown. */
-  shownBeats: readonly number[] | null = null;
-  /** The node to advance as soon as its next step is computed; 0 if there is none. */
+  /** For each side, the last step shown of this instant. Steps are numbered across all nodes. */
+  #shownSteps: readonly number[] | null = null;
+  /** The number of steps to take as soon as they are computed. */
   #awaited = 0;
   /** The factor on `pace`, from 1 to `IDLE_SPEED`. */
   #speed = 1;
   readonly #histories: readonly History[];
+  readonly #stops: Stops;
 
-  constructor(histories: readonly History[]) {
+  constructor(histories: readonly History[], stops: Stops) {
     this.#histories = histories;
+    this.#stops = stops;
+  }
+
+  get isStepping(): boolean {
+    return this.#shownSteps !== null;
   }
 
   /** The time until which both runs are computed. */
@@ -49,7 +69,7 @@ export class Playback {
 
   moveTo(ms: number): void {
     this.ms = ms;
-    this.shownBeats = null;
+    this.#shownSteps = null;
     this.#awaited = 0;
   }
 
@@ -64,7 +84,7 @@ export class Playback {
 
   /** Advances by `realMs` of real time. */
   pass(realMs: number, actions: readonly Action[]): void {
-    if (this.#awaited > 0) this.stepOn(this.#awaited);
+    this.#takeAwaitedSteps();
     if (!this.isPlaying) return;
     const wanted = this.#isBusy(actions) ? 1 : IDLE_SPEED;
     const easeMs = wanted < this.#speed ? SLOWING_MS : SPEEDING_MS;
@@ -84,36 +104,46 @@ export class Playback {
 
   /** The number of beats of a node shown on one side. */
   seen(side: number, node: number): number {
-    return (
-      this.shownBeats?.[side] ?? beatsUntil(this.#histories[side]?.beatsOf(node) ?? [], this.ms)
+    const beats = this.#histories[side]?.beatsOf(node) ?? [];
+    return beatsUntil(beats, this.ms, this.#shownSteps?.[side] ?? Number.POSITIVE_INFINITY);
+  }
+
+  /** Advances to the next step of the node or the next event, once computed. */
+  stepOn(): void {
+    this.pause();
+    this.#awaited++;
+    this.#takeAwaitedSteps();
+  }
+
+  #takeAwaitedSteps(): void {
+    for (; this.#awaited > 0; this.#awaited--) {
+      const stops = [...this.#nextSteps(), this.#stops.events().find(({ t }) => t > this.ms)];
+      const ms = Math.min(this.ms + LONGEST_STEP_MS, ...stops.flatMap((stop) => stop?.t ?? []));
+      if (ms >= this.knownMs) return;
+      if (ms > this.ms) [this.ms, this.#shownSteps] = [ms, this.#histories.map(() => 0)];
+      // Asked again, since the panels may follow another node at the new time.
+      this.#shownSteps = this.#nextSteps().map((next) =>
+        next?.t === ms ? next.step : Number.POSITIVE_INFINITY,
+      );
+    }
+  }
+
+  /** For each side, the node's first step that is not shown. */
+  #nextSteps(): (Beat | undefined)[] {
+    const node = this.#stops.node();
+    return this.#histories.map((history, side) =>
+      history
+        .beatsOf(node)
+        .slice(this.seen(side, node))
+        .find(({ ran }) => ran),
     );
   }
 
-  /** Advances to the next step of the node, once computed, on each side that has one at that instant. */
-  stepOn(node: number): void {
+  /** Returns to the instant of the node's previous step, or of the previous event. */
+  stepBack(): void {
     this.pause();
-    const beats = this.#histories.map((history) => history.beatsOf(node));
-    const before = this.#histories.map((_, side) => this.seen(side, node));
-    const next = Math.min(
-      ...beats.map((all, side) => all[before[side] ?? 0]?.t ?? Number.POSITIVE_INFINITY),
-    );
-    this.#awaited = next > this.knownMs ? node : 0;
-    if (this.#awaited > 0) return;
-    this.ms = next;
-    this.shownBeats = beats.map((all, side) => {
-      let seen = before[side] ?? 0;
-      const first = all[seen];
-      if (first?.t === next) while (all[seen]?.step === first.step) seen++;
-      return seen;
-    });
-  }
-
-  /** Returns to the instant of the node's previous step. */
-  stepBack(node: number): void {
-    this.pause();
-    const earlier = this.#histories.map(
-      (history) => history.beatsOf(node).findLast(({ t }) => t < this.ms - 0.001)?.t ?? 0,
-    );
-    this.moveTo(Math.max(0, ...earlier));
+    const node = this.#stops.node();
+    const stops = [this.#stops.events(), ...this.#histories.map((each) => each.beatsOf(node))];
+    this.moveTo(Math.max(...stops.map((all) => all.findLast(({ t }) => t < this.ms)?.t ?? 0)));
   }
 }

@@ -100,6 +100,8 @@ class ClusterRun {
   readonly #down: Set<number> = new Set();
   /** Those of them that have shut down because they were removed. */
   readonly #removed: Set<number> = new Set();
+  /** The latest answer to a client that looked for the leader. */
+  #lookup: { readonly ms: number; readonly leader: number | null } | undefined;
 
   constructor(options: RunOptions) {
     this.#options = options;
@@ -111,26 +113,18 @@ class ClusterRun {
     const cluster = this.#newCluster();
     this.#wire(cluster);
     for (const node of EVERYONE) this.#note(followerOf(node));
-    const start = async (): Promise<void> => {
-      await cluster.startAll();
-      for (const node of EVERYONE) this.#watchForRemoval(cluster, node);
-    };
-    spawn(start, []);
-    // A paused page can switch a node off and on at one instant, so one goroutine does that, in order.
-    const switches = actions
-      .filter(({ kind }) => kind === "kill" || kind === "start")
-      .sort((one, other) => one.atMs - other.atMs);
-    const others = actions.filter((action) => !switches.includes(action));
-    for (const sequence of [switches, ...others.map((action) => [action])]) {
+    await cluster.startAll();
+    for (const node of EVERYONE) this.#watchForRemoval(cluster, node);
+    for (const queue of Map.groupBy(actions, queueOf).values()) {
       spawn(async () => {
-        for (const action of sequence) {
-          await pause(Math.max(action.atMs - monotonicNow(), 0));
+        for (const action of queue) {
+          await pauseUntil(action.atMs);
           await this.#act(cluster, action);
         }
       }, []);
     }
     for (let ms = chunkMs; ; ms += chunkMs) {
-      await pause(ms - monotonicNow());
+      await pauseUntil(ms);
       const over = this.#options.give(this.#take());
       if (typeof over === "boolean" ? over : await external(() => over)) return;
     }
@@ -245,7 +239,17 @@ class ClusterRun {
     this.#lose(({ to }) => to === node);
   }
 
-  /** Asks the node to which a write is addressed, or else the current leader, until it answers. */
+  /** All clients of one millisecond get the same answer, so that none overtakes another as an election ends. */
+  #leaderOf(cluster: Cluster): number | null {
+    const ms = Math.floor(monotonicNow());
+    if (this.#lookup?.ms !== ms) this.#lookup = { ms, leader: cluster.leaderNow() };
+    return this.#lookup.leader;
+  }
+
+  /**
+   * Asks the node to which a write is addressed, or else the current leader, until it answers. Attempts are timed from
+   * the action, not from the last failure, so that requests that fail together are repeated in their order.
+   */
   async #ask(
     cluster: Cluster,
     action: Action,
@@ -254,8 +258,10 @@ class ClusterRun {
     const node = action.kind === "write" ? action.node : 0;
     const endMs = monotonicNow() + CLIENT_MS;
     let obstacle: Obstacle = "no leader";
-    while (monotonicNow() < endMs) {
-      const asked = node > 0 ? node : cluster.leaderNow();
+    for (let ms = action.atMs; ms < endMs; ms += RETRY_MS) {
+      if (ms < Math.floor(monotonicNow())) continue;
+      await pauseUntil(ms);
+      const asked = node > 0 ? node : this.#leaderOf(cluster);
       if (asked !== null && cluster.member(asked).life !== null) {
         try {
           await within(ANSWER_MS, (signal) => question(asked, signal));
@@ -266,7 +272,6 @@ class ClusterRun {
           if (node > 0) break;
         }
       }
-      await pause(RETRY_MS);
     }
     const isDown = action.kind !== "remove" && this.#down.has(action.node);
     this.#unanswered.push({ t: monotonicNow(), action, obstacle: isDown ? "no power" : obstacle });
@@ -343,6 +348,17 @@ class ClusterRun {
       this.#landings.push({ id: flight.id, ms: monotonicNow(), arrived: false });
     }
   }
+}
+
+/** Actions that take time and could undo each other share a queue, in which each waits for the one before. */
+function queueOf(action: Action): unknown {
+  const { kind, node } = action;
+  if (kind === "kill" || kind === "start") return `power of node ${node}`;
+  return kind === "remove" || kind === "add" ? "membership" : action;
+}
+
+function pauseUntil(ms: number): Promise<void> {
+  return pause(Math.max(ms - monotonicNow(), 0));
 }
 
 function obstacleOf(error: unknown): Obstacle {

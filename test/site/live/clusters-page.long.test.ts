@@ -27,6 +27,28 @@ async function leader(page: Page, previous = ""): Promise<string> {
   return String(await handle.jsonValue());
 }
 
+/** Opens a paused scene, and waits until both sides show it. */
+async function openPaused(site: Site, hash: string): Promise<Page> {
+  const { page } = await site.open(`clusters.html${hash}`);
+  for (const side of ["go", "threads"])
+    await page.waitForSelector(`#${side}-panel .count:text-matches("^[1-9]")`);
+  return page;
+}
+
+/** Presses Step, and returns what the page shows once that has changed. A step that changes nothing times out. */
+function step(page: Page): Promise<{ ms: number; story: string; panels: string }> {
+  return page.evaluate(async () => {
+    const textOf = (selector: string) =>
+      [...document.querySelectorAll(selector)].map((each) => each.textContent).join("\n");
+    const shown = () => textOf("#clock, #story, .panel h2, .count");
+    const before = shown();
+    document.getElementById("step")?.click();
+    while (shown() === before) await new Promise(requestAnimationFrame);
+    const ms = Number(textOf("#clock").replace(/\D/g, ""));
+    return { ms, story: textOf("#story"), panels: textOf(".panel h2, .count") };
+  });
+}
+
 describe.runIf(hasBrowser)("the clusters page", () => {
   let site: Site;
   beforeAll(async () => {
@@ -85,6 +107,80 @@ describe.runIf(hasBrowser)("the clusters page", () => {
     expect(await shared.page.textContent("#clock")).toBe(await page.textContent("#clock"));
     expect([...faults, ...shared.faults]).toEqual([]);
     await Promise.all([page.close(), shared.page.close()]);
+  });
+
+  it.each([
+    ["an election", "#7/@0", "", 480],
+    ["a failover", "#41/@2000", "k", 2_700],
+    ["a failover, at a node that is cut off", "#7/700c1/700k3/@900", "1", 1_400],
+    ["two leaders", "#41/700w/1000c13/1000c14/1000c15/1000c23/1000c24/1000c25/@1250", "", 1_600],
+  ])("steps forward through every stage of %s", async (_, hash, key, untilMs) => {
+    const page = await openPaused(site, hash);
+    if (key !== "") await page.keyboard.press(key);
+    await page.evaluate(() => new Promise(requestAnimationFrame));
+    const shown = [await step(page)];
+    while ((shown.at(-1)?.ms ?? 0) < untilMs) shown.push(await step(page));
+    const times = shown.map(({ ms }) => ms);
+    expect(times).toEqual(times.toSorted((one, other) => one - other));
+    expect(shown.map(({ story }) => story).join()).toMatch(
+      /has not heard from a leader.*starts an election.*it leads term/,
+    );
+    await page.close();
+  });
+
+  it("shows a new step of the node at each press", async () => {
+    const page = await openPaused(site, "#7/@800");
+    const panels = [];
+    for (let i = 0; i < 20; i++) panels.push((await step(page)).panels);
+    expect(new Set(panels).size).toBe(20);
+    await page.close();
+  });
+
+  it("keeps the order of a paused reader's actions, also in a link", async () => {
+    const page = await openPaused(site, "#7/@800");
+    // All in one task, so that no key waits for the clusters to be computed again.
+    await page.evaluate(() => {
+      for (const key of "www4mm2kk")
+        document.body.dispatchEvent(new KeyboardEvent("keydown", { key, bubbles: true }));
+    });
+    const hash = "#7/800w/800w/800w/800x4/800m4/800k2/800s2";
+    expect(await page.evaluate("location.hash")).toBe(hash);
+    await page.fill("#time", "2500");
+    for (const each of [page, await openPaused(site, `${hash}/@2500`)]) {
+      for (const side of ["go", "threads"])
+        for (const node of [2, 4])
+          await expect
+            .poll(() => each.locator(`#${side}-logs tr`).nth(node).textContent(), {
+              timeout: 20_000,
+            })
+            .toMatch(/a t1b t1c t1(± t1){3}$/);
+      await each.close();
+    }
+  });
+
+  it("shows all actions of the instant that a link names", async () => {
+    const page = await openPaused(site, "#7/800k1/800k2/800k4/@800");
+    await expect.poll(() => page.textContent("#majority")).toContain("2 have power");
+    await page.close();
+  });
+
+  it("does not undo the step that the reader has seen when they act", async () => {
+    const page = await openPaused(site, "#7/@473");
+    while (!(await step(page)).story.includes("node 3: it leads"));
+    await page.click("#power");
+    expect(await page.evaluate("location.hash")).toBe("#7/475k3");
+    await page.close();
+  });
+
+  it("powers a node off at 0 ms", async () => {
+    const page = await openPaused(site, "#7/@0");
+    await page.keyboard.type("3k");
+    await page.selectOption("#pace", "1000");
+    await page.click("#play");
+    expect(await leader(page)).not.toBe("3");
+    for (const side of ["go", "threads"] as const)
+      expect((await nodesOf(page, side))[2]).toContain("has no power");
+    await page.close();
   });
 
   it("starts a story again, and takes keys while the speed menu has the focus", async () => {

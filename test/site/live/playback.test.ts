@@ -53,7 +53,8 @@ function twoSides() {
   });
   const [go, threads] = sides;
   if (go === undefined || threads === undefined) throw new Error("a side is missing");
-  return { go, threads, playback: new Playback([go.history, threads.history]) };
+  const stops = { node: () => NODE, events: () => [] };
+  return { go, threads, playback: new Playback([go.history, threads.history], stops) };
 }
 
 describe("a step forward", () => {
@@ -61,16 +62,16 @@ describe("a step forward", () => {
     const { go, threads, playback } = twoSides();
     go.compute(250, 0, 120);
     threads.compute(250, 0, 80);
-    playback.stepOn(NODE);
+    playback.stepOn();
     expect(playback.ms).toBe(80);
-    playback.stepOn(NODE);
+    playback.stepOn();
     expect(playback.ms).toBe(120);
   });
 
   it("waits until both sides are computed that far", () => {
     const { go, threads, playback } = twoSides();
     go.compute(250, 0);
-    playback.stepOn(NODE);
+    playback.stepOn();
     go.compute(500, 300);
     playback.pass(16, []);
     expect(playback.ms).toBe(0);
@@ -82,10 +83,26 @@ describe("a step forward", () => {
     expect(playback.ms).toBe(280);
   });
 
+  it("counts each press while it waits", () => {
+    const { go, threads, playback } = twoSides();
+    playback.stepOn();
+    playback.stepOn();
+    for (const side of [go, threads]) side.compute(250, 0, 80, 120, 160);
+    playback.pass(16, []);
+    expect(playback.ms).toBe(120);
+  });
+
+  it("moves on although no node has power", () => {
+    const { go, threads, playback } = twoSides();
+    for (const side of [go, threads]) side.compute(1_500, 0);
+    playback.stepOn();
+    expect(playback.ms).toBe(1_000);
+  });
+
   it("is cancelled if the reader jumps to another time", () => {
     const { go, threads, playback } = twoSides();
     for (const side of [go, threads]) side.compute(250, 0);
-    playback.stepOn(NODE);
+    playback.stepOn();
     playback.moveTo(100);
     for (const side of [go, threads]) side.compute(1_500, 300);
     playback.pass(16, []);

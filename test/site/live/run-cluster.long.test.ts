@@ -2,13 +2,23 @@
 
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { type Action, fromHash, NODES, toHash, whyNoLink } from "../../../site/live/actions.ts";
+import {
+  type Action,
+  EVERYONE,
+  fromHash,
+  NODES,
+  toHash,
+  whyNoLink,
+} from "../../../site/live/actions.ts";
 import { eventLogOf, SCENARIOS } from "../../../site/live/event-log.ts";
-import type { Beat, Chunk, Style } from "../../../site/live/recording.ts";
+import { History } from "../../../site/live/history.ts";
+import { Playback } from "../../../site/live/playback.ts";
+import type { Beat, Chunk, Moment, Style } from "../../../site/live/recording.ts";
 import { runCluster } from "../../../site/live/run-cluster.ts";
 import { stepInWords } from "../../../site/live/step-words.ts";
 
 const END_MS = 3_500;
+const STYLES = ["go", "threads"] as const;
 
 async function chunksOf(style: Style, hash: string, untilMs = END_MS): Promise<readonly Chunk[]> {
   const chunks: Chunk[] = [];
@@ -70,13 +80,16 @@ describe("the two clusters", () => {
     ...SCENARIOS.map(({ hash }) => hash),
     "#3/600k1/900k2/1400s1/1500w/2000s2",
     "#12/500l3/800w/1100c2",
+    "#7/0k3/0w/0w/0w",
+    "#7/800w/800w/800x4/800m4/800w",
+    "#7/800w/800w/800w/810k3",
   ])("send the same messages at the same instants: %s", async (hash) => {
     const messages = messagesOf(await chunksOf("go", hash));
     expect(messages.length).toBeGreaterThan(100);
     expect(messagesOf(await chunksOf("threads", hash))).toEqual(messages);
   });
 
-  it.each(["go", "threads"] as const)(
+  it.each(STYLES)(
     "show no power for a node that loses it at the instant of a write: %s",
     async (style) => {
       for (let ms = 500; ms < 1000; ms += 25) {
@@ -87,16 +100,13 @@ describe("the two clusters", () => {
     },
   );
 
-  it.each(["go", "threads"] as const)(
-    "switch a node off and on at one instant in that order: %s",
-    async (style) => {
-      for (let ms = 500; ms < 800; ms += 25) {
-        const chunks = await chunksOf(style, `#11/${ms}w/${ms}k1/${ms}s1`, ms + 100);
-        const own = chunks.flatMap(({ moments }) => moments).filter(({ node }) => node === 1);
-        expect(own.at(-1)?.role, `at ${ms} ms`).toBe("follower");
-      }
-    },
-  );
+  it.each(STYLES)("switch a node off and on at one instant in that order: %s", async (style) => {
+    for (let ms = 500; ms < 800; ms += 25) {
+      const chunks = await chunksOf(style, `#11/${ms}w/${ms}k1/${ms}s1`, ms + 100);
+      const own = chunks.flatMap(({ moments }) => moments).filter(({ node }) => node === 1);
+      expect(own.at(-1)?.role, `at ${ms} ms`).toBe("follower");
+    }
+  });
 
   it("produce the events that the stories announce", async () => {
     const [, dies = "", twoLeaders = "", lost = "", member = "", retried = ""] = SCENARIOS.map(
@@ -111,7 +121,7 @@ describe("the two clusters", () => {
     expect(await storyText(retried)).toMatch(/“a” is on the disks[^]*“a” commits again/);
   });
 
-  it.for(["go", "threads"] as const)("take a removed node back at any time: %s", async (style) => {
+  it.for(STYLES)("take a removed node back at any time: %s", async (style) => {
     // Node 3 leads.
     for (const node of [2, 3])
       for (const ms of [905, 950, 1000, 1050, 1100, 1200, 1300, 1400, 1500, 1600, 6000]) {
@@ -137,6 +147,109 @@ describe("the two clusters", () => {
   it("do not take the 27th write, which is “a” again, for a retry", async () => {
     const story = await storyText(`#7${"/700w".repeat(26)}/900w`);
     expect(story.match(/“a” is on the disks/g)).toHaveLength(2);
+  });
+});
+
+describe("the actions of one instant", () => {
+  const seed = fc.nat(999);
+  /** Also at the start, and while the first election ends. */
+  const instant = fc.oneof(fc.constant(0), fc.nat(700), fc.nat(1_500));
+
+  /** The last state of each node on each side, after the actions `words` at `ms`. */
+  async function endsOf(seed: number, ms: number, words: readonly string[]) {
+    const hash = `#${[seed, ...words.map((word) => ms + word)].join("/")}`;
+    const ends = [];
+    for (const style of STYLES) {
+      const moments = (await chunksOf(style, hash, ms + 5_000)).flatMap((chunk) => chunk.moments);
+      ends.push(EVERYONE.map((id) => moments.findLast(({ node }) => node === id) as Moment));
+    }
+    return ends;
+  }
+
+  it("take effect in their order, on both sides", async () => {
+    const node = fc.integer({ min: 1, max: NODES });
+    const letters = fc.array(fc.constantFrom(..."wwxmkscj".split("")), {
+      minLength: 2,
+      maxLength: 7,
+    });
+    await fc.assert(
+      fc.asyncProperty(seed, instant, node, letters, async (seed, ms, node, all) => {
+        const last = (pair: string) => all.findLast((letter) => pair.includes(letter));
+        const words = all.map((letter) => (letter === "w" ? letter : letter + node));
+        const writes = all.filter((letter) => letter === "w").length;
+        for (const nodes of await endsOf(seed, ms, words)) {
+          const [{ log, commit, voters }] = nodes.toSorted((a, b) => b.commit - a.commit) as [
+            Moment,
+          ];
+          // A retried write may commit twice.
+          const committed = new Set(
+            log.slice(0, commit).flatMap(({ text }) => text.match(/\w/) ?? []),
+          );
+          expect([...committed].join("")).toBe("abcdefg".slice(0, writes));
+          if (last("ks") !== "k" && last("cj") !== "c")
+            expect(voters.includes(node)).toBe(last("xm") !== "x");
+          if (!all.includes("x")) expect(nodes[node - 1]?.role === "down").toBe(last("ks") === "k");
+        }
+      }),
+      { numRuns: 60 },
+    );
+  });
+
+  it("keep their order in the millisecond in which a leader is elected", async () => {
+    // Node 3 leads from 474.197 ms, between the first and the last of these writes.
+    for (const [leader] of await endsOf(7, 474, Array(20).fill("w")))
+      expect(leader?.log.map(({ text }) => text).join("")).toBe("abcdefghijklmnopqrst");
+  });
+
+  it("reach the leader's log in their order, whatever their kind", async () => {
+    for (const [leader] of await endsOf(7, 800, ["w", "x4", "w"]))
+      expect(leader?.log.map(({ text }) => text).join("")).toBe("a±b");
+  });
+});
+
+describe("stepping", () => {
+  async function historyOf(style: Style, hash: string): Promise<History> {
+    const worker = { postMessage: () => {} } as unknown as Worker;
+    const history = new History({ style, worker, nowMs: () => 0, changed() {}, failed() {} });
+    for (const chunk of await chunksOf(style, hash))
+      worker.onmessage?.(new MessageEvent("message", { data: { run: 0, chunk } }));
+    return history;
+  }
+
+  const action = fc
+    .tuple(
+      fc.nat(15),
+      fc.constantFrom(..."kkscjlwxm".split("")),
+      fc.integer({ min: 1, max: NODES }),
+    )
+    .map(([tenths, letter, node]) => `${tenths * 100}${letter}${node}`);
+  const actions = fc.array(action, { maxLength: 6 });
+
+  it("goes forward through every event and every step of the node, whichever node is shown", async () => {
+    await fc.assert(
+      fc.asyncProperty(fc.nat(999), actions, fc.nat(1_500), async (seed, words, fromMs) => {
+        const hash = `#${[seed, ...words].join("/")}`;
+        const sides = [await historyOf("go", hash), await historyOf("threads", hash)] as const;
+        const events = eventLogOf(sides[0].moments(), fromHash(hash).actions, sides[0].unanswered);
+        const node = () => 1 + (Math.floor(playback.ms / (10 + seed)) % NODES);
+        const playback: Playback = new Playback(sides, { node, events: () => events });
+        const runsOf = (id: number) =>
+          sides.map((side, i) => side.beatsOf(id)[playback.seen(i, id) - 1]?.runs ?? 0);
+        playback.moveTo(fromMs);
+        while (playback.ms < 2_400) {
+          const [ms, id, runs] = [playback.ms, node(), runsOf(node())];
+          playback.stepOn();
+          expect(playback.ms).toBeGreaterThanOrEqual(ms);
+          expect(events.filter(({ t }) => t > ms && t < playback.ms)).toEqual([]);
+          if (node() !== id) continue;
+          const taken = Math.max(...runsOf(id).map((count, i) => count - (runs[i] ?? 0)));
+          const isOtherStop =
+            playback.ms > ms + 999 || events.some(({ t }) => t > ms && t === playback.ms);
+          expect(isOtherStop ? [0, 1] : [1]).toContain(taken);
+        }
+      }),
+      { numRuns: 40 },
+    );
   });
 });
 
