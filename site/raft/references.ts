@@ -10,7 +10,8 @@ import { addressOf, idOf, type SourcePage } from "./sources.ts";
 
 const TOP_LEVEL =
   /^(?:export |abstract |async )*(function|class|interface|type|const|let)\*? (\w+)/;
-const MEMBER = /^ {2}(?:readonly |static |abstract |async |get |\*)*(?!constructor)(\w+)\??[(<:]/;
+const MEMBER =
+  /^ {2}(?:readonly |static |abstract |async |get |\*)*(?!constructor)(#?\w+)(?:\??[(<:]| = \()/;
 const IMPORT = /^(?:import|export) (?:type )?\{([^}]*)\} from "(\.[^"]+)"/gm;
 
 /** The line, from 0, of each name that the source declares at its top level or in a class or an interface. */

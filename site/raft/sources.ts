@@ -50,7 +50,8 @@ export function sourcePages(root: string): SourcePage[] {
 
 /** The id of the line of `path` that declares `name`. The files of a pair share a page, and many names. */
 export function idOf(path: string, name: string): string {
-  return path.startsWith(`${THREADS}/`) ? `threads-${name}` : name;
+  const id = name.replace("#", "private-");
+  return path.startsWith(`${THREADS}/`) ? `threads-${id}` : id;
 }
 
 /** The address of a file, or of a name in it, for a page one folder below the root; undefined if the file has no page. */
