@@ -1,4 +1,8 @@
-/** The script of the header's search box. It lists the best results while the reader types; Enter opens the search page. */
+/**
+ * The script of the search box. In the header, it lists the best results while the reader types; Enter opens the search page.
+ *
+ * Invariant: a shortcut never scrolls the page. The style sheet brings the box into view while it has the focus.
+ */
 
 import { html } from "../browser/dom.ts";
 import { itemOf, openIndex, summaryOf } from "./results.ts";
@@ -31,16 +35,12 @@ function suggestIn(form: HTMLFormElement, input: HTMLInputElement): void {
   form.addEventListener("focusout", ({ relatedTarget }) => {
     if (!form.contains(relatedTarget as Node | null)) popup.hidden = true;
   });
-  // A result may be a section of this page.
-  list.addEventListener("click", () => {
-    popup.hidden = true;
-  });
+  // A result may be a section of this page, and Back may show this page as it was left.
+  const close = () => form.querySelector<HTMLElement>(":focus")?.blur();
+  list.addEventListener("click", close);
+  form.addEventListener("submit", close);
   form.addEventListener("keydown", (event) => {
     if (event.isComposing) return;
-    if (event.key === "Escape") {
-      input.focus();
-      popup.hidden = true;
-    }
     if (event.key !== "ArrowDown" && event.key !== "ArrowUp") return;
     event.preventDefault();
     const stops: HTMLElement[] = [input, ...list.querySelectorAll("a")];
@@ -49,8 +49,22 @@ function suggestIn(form: HTMLFormElement, input: HTMLInputElement): void {
   });
 }
 
-/** "/" and Ctrl+K focus the box. They are captured, since typedoc would open its own search, which the site hides. */
-function addShortcuts(input: HTMLInputElement): void {
+/**
+ * "/" and Ctrl+K focus the box, and Escape returns the focus. The first two are captured, since typedoc would open its own
+ * search, which the site hides.
+ */
+function addShortcuts(form: HTMLFormElement, input: HTMLInputElement): void {
+  let origin: HTMLElement | null = null;
+  form.addEventListener("focusin", ({ relatedTarget }) => {
+    if (!form.contains(relatedTarget as Node | null)) origin = relatedTarget as HTMLElement | null;
+  });
+  form.addEventListener("keydown", (event) => {
+    if (event.key !== "Escape" || event.isComposing) return;
+    // The browser would also clear the query.
+    event.preventDefault();
+    (event.target as HTMLElement).blur();
+    origin?.focus({ preventScroll: true });
+  });
   const onKey = (event: KeyboardEvent): void => {
     const { key, ctrlKey, metaKey, altKey } = event;
     const target = event.target as HTMLElement;
@@ -59,14 +73,15 @@ function addShortcuts(input: HTMLInputElement): void {
     if (!isShortcut || altKey || target.isContentEditable) return;
     event.preventDefault();
     event.stopPropagation();
-    input.focus();
+    input.focus({ preventScroll: true });
     input.select();
   };
   addEventListener("keydown", onKey, { capture: true });
 }
 
-const box = document.querySelector<HTMLInputElement>("header.site input");
+const box = document.querySelector<HTMLInputElement>('form[role="search"] input');
 if (box?.form) {
-  suggestIn(box.form, box);
-  addShortcuts(box);
+  // The search page has its box above the results instead.
+  if (box.closest("header") !== null) suggestIn(box.form, box);
+  addShortcuts(box.form, box);
 }

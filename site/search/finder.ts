@@ -69,10 +69,28 @@ function queryOf(text: string): Query {
   return { combineWith: "AND", queries };
 }
 
+/** The name without its Go package or Python module, so that `sync.Mutex` finds `Mutex`. */
+function unqualified(name: string): string {
+  return name.replace(/^(?:[a-z/]+\.)+/, "");
+}
+
+/** True if the entry is that of `name`. The reference adds a kind to some titles, as in "Mutex (class)". */
+function hasTitle({ title }: Entry, name: string): boolean {
+  const bare = (text: string) => text.replace(/ ?\(\w*\)$/, "").toLowerCase();
+  return bare(title) === bare(name);
+}
+
+/** What the query names comes before what only mentions it, however often. */
+function rankOf(entry: Entry, query: string): number {
+  if (entry.names?.some((name) => topicOf(name) === topicOf(query))) return 3;
+  if (entry.area !== "Source" && hasTitle(entry, query)) return 2;
+  return entry.area === "API" && hasTitle(entry, unqualified(query)) ? 1 : 0;
+}
+
 export class Finder {
   readonly #entries: readonly Entry[];
   readonly #index = new MiniSearch({
-    fields: ["title", "keywords", "parent", "text"],
+    fields: ["title", "keywords", "names", "parent", "text"],
     tokenize: wordsOf,
     processTerm: termsOf,
   });
@@ -82,24 +100,26 @@ export class Finder {
     this.#index.addAll(entries.map((entry, id) => ({ ...entry, id })));
   }
 
-  /** Returns the entries that contain every word, best first. Only if there are none does it allow for typos. */
+  /** Returns the entries that the query names or that contain its every word, best first. Only if there are none does it allow for typos. */
   find(query: string): Found[] {
     const exact = this.#search(query, false);
-    return exact.length > 0 ? exact : this.#search(query, 0.25);
+    const seen = new Set(exact.map(({ entry }) => entry));
+    const named = this.#search(unqualified(query), false).filter(
+      ({ entry }) => !seen.has(entry) && rankOf(entry, query) > 0,
+    );
+    const found = [...exact, ...named];
+    if (found.length === 0) return this.#search(query, 0.25);
+    return found.sort((one, other) => rankOf(other.entry, query) - rankOf(one.entry, query));
   }
 
   #search(query: string, fuzzy: number | false): Found[] {
     const entryOf = (id: number): Entry => this.#entries[id] as Entry;
-    // A section that was chosen for the query beats one that merely has its title.
-    const boostOf = ({ title, names = [] }: Entry): number => {
-      if (names.some((name) => topicOf(name) === topicOf(query))) return 16;
-      return keyOf(title) === keyOf(query) ? 4 : 1;
-    };
+    const boostOf = ({ title }: Entry): number => (keyOf(title) === keyOf(query) ? 4 : 1);
     const results = this.#index.search(queryOf(query), {
       processTerm: (word) => word,
       prefix: (word) => word.length > 2,
       fuzzy,
-      boost: { title: 4, keywords: 4, parent: 1.5 },
+      boost: { title: 4, keywords: 4, names: 4, parent: 1.5 },
       boostDocument: (id: number) => weightOf(entryOf(id)) * boostOf(entryOf(id)),
     });
     return results.map(({ id, terms }) => ({ entry: entryOf(id as number), terms }));

@@ -63,9 +63,12 @@ export function itemOf(found: Found, root: string): HTMLElement {
   );
 }
 
+export function resultsIn(count: number): string {
+  return count === 1 ? "1 result" : `${count} results`;
+}
+
 export function summaryOf(count: number, limit: number, query: string, notice: string): string {
   if (count === 0)
     return notice || `Nothing matches “${query}”. Try fewer words, or the name of a function.`;
-  const results = count === 1 ? "1 result" : `${count} results`;
-  return `${notice} ${count > limit ? `The first ${limit} of ` : ""}${results}`.trim();
+  return `${notice} ${count > limit ? `The first ${limit} of ` : ""}${resultsIn(count)}`.trim();
 }

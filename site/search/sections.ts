@@ -1,7 +1,7 @@
 /** Splits the pages of the site at their headings, so that a search result can lead to the right place. */
 
 import { parseHTML } from "linkedom";
-import type { Page } from "../layout/layout.ts";
+import { type Page, siteFooter, siteHeader } from "../layout/layout.ts";
 import type { Area, Entry } from "./entry.ts";
 
 /** Navigation, drawings, and the Go and Python that repeat an example's TypeScript. */
@@ -22,17 +22,40 @@ const KEYWORDS: Readonly<Record<string, string>> = {
 /** Queries whose words occur on too many pages to lead anywhere, by the section that answers them. */
 const NAMES: Readonly<Record<string, readonly string[]>> = {
   "guides/tutorial.html#1-start-a-goroutine": ["go"],
-  "guides/results.html": ["benchmark", "results", "goroutines vs threads", "channels vs locks"],
-  "guides/benchmarks.html": ["benchmark"],
-  "guides/cancellation.html#looping-over-a-channel": ["range", "for range"],
-  "guides/go-to-typescript.html#equivalents": ["range", "for range"],
+  "guides/results.html": ["goroutines vs threads", "channels vs locks"],
+  "guides/cancellation.html#looping-over-a-channel": ["for range"],
+  "guides/go-to-typescript.html#equivalents": ["for range"],
 };
 
-/** Returns the entries of a page, or none if it only lists other pages, or has no text to find. */
+/** The links that every page has. Their texts, such as "Install", are the names by which readers know their targets. */
+const SITE_LINKS = [
+  ...parseHTML(siteHeader("index.html") + siteFooter("index.html")).document.querySelectorAll("a"),
+];
+
+/** Returns the entries of a page. */
 export function entriesOf(page: Page): Entry[] {
-  if (page.kind === "source") return entriesOfSource(page);
+  if (page.kind === "search") return [];
+  return page.kind === "source" ? entriesOfSource(page) : sectionsOf(page).map(withNames);
+}
+
+/** Adds the other words for an entry. A whole page also goes by the last part of its address. */
+function withNames(entry: Entry): Entry {
+  const { href } = entry;
+  const links = SITE_LINKS.filter((link) => link.getAttribute("href") === href);
+  const names = [
+    ...(NAMES[href] ?? []),
+    ...links.map(({ textContent }) => textContent),
+    ...(href.match(/[\w-]+(?=(?:\/index)?\.html$)/) ?? []),
+  ];
+  const keywords = KEYWORDS[href];
+  return { ...entry, ...(keywords && { keywords }), ...(names.length > 0 && { names }) };
+}
+
+function sectionsOf(page: Page): Entry[] {
   const area = areaOf(page);
-  if (area === undefined) return [];
+  // The other pages only list pages, or consist of controls.
+  if (!["guide", "example", "paper"].includes(page.kind))
+    return [{ href: page.file, title: page.title, parent: "", area, text: page.description }];
   const { document } = parseHTML(`<main>${page.body}</main>`);
   for (const element of document.querySelectorAll(NOT_SEARCHED)) element.remove();
   const html = document.querySelector("main")?.innerHTML ?? "";
@@ -40,12 +63,9 @@ export function entriesOf(page: Page): Entry[] {
     const [heading = "", id, title = ""] =
       /^<h[23] id="([^"]+)">(.*?)<\/h[23]>/.exec(section) ?? [];
     const text = textOf(section.slice(heading.length).replace(/<h1.*?<\/h1>/, ""));
-    const entry =
-      id === undefined
-        ? { href: page.file, title: page.title, parent: "", area, text }
-        : { href: `${page.file}#${id}`, title: textOf(title), parent: page.title, area, text };
-    const [keywords, names] = [KEYWORDS[entry.href], NAMES[entry.href]];
-    return { ...entry, ...(keywords && { keywords }), ...(names && { names }) };
+    return id === undefined
+      ? { href: page.file, title: page.title, parent: "", area, text }
+      : { href: `${page.file}#${id}`, title: textOf(title), parent: page.title, area, text };
   });
 }
 
@@ -56,21 +76,26 @@ function entriesOfSource({ file, title, body }: Page): Entry[] {
     ({ textContent }) => /^(?:\/\*\*|\/\/|""")\W*(.*?)(?:\*\/)?$/m.exec(textContent)?.[1] ?? "",
   );
   const area = "Source";
+  let owner = "";
   // The fields of classes and interfaces are too many, and their names too common.
   const declarations = [...document.querySelectorAll(".line[id]")]
-    .filter(({ textContent }) => !/^ +[\w ]+\??:/.test(textContent))
+    .filter(({ textContent }) => !/^ +[\w #]+\??:/.test(textContent))
     .map(({ id, textContent }): Entry => {
-      const [name, text] = [id.replace(/.*-/, ""), textContent.replace(/ ?\{?\s*$/, "").trim()];
-      return { href: `${file}#${id}`, title: name, parent: title, area, text };
+      const name = id.replace("private-", "#").replace(/.*-/, "");
+      const isMember = textContent.startsWith(" ");
+      if (!isMember) owner = name;
+      const parent = isMember ? `${owner} in ${title}` : title;
+      const text = textContent.replace(/ ?\{?\s*$/, "").trim();
+      return { href: `${file}#${id}`, title: name, parent, area, text };
     });
   return [{ href: file, title, parent: "", area, text: openings.join(" ") }, ...declarations];
 }
 
-function areaOf({ file, kind }: Page): Area | undefined {
-  if (file === "paper.html") return "Paper";
+function areaOf({ file, kind }: Page): Area {
+  if (kind === "paper") return "Paper";
   if (file.startsWith("guides/api")) return "API";
-  if (kind === "example") return "Examples";
-  return kind === "guide" ? "Guides" : undefined;
+  const showsPrograms = file.startsWith("examples/") || kind === "playground" || kind === "live";
+  return showsPrograms ? "Examples" : "Guides";
 }
 
 function textOf(html: string): string {

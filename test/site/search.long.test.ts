@@ -57,6 +57,124 @@ describe.runIf(hasBrowser)("the site", { timeout: 120_000 }, () => {
     expect(faults).toEqual([]);
   });
 
+  it("lists a page or an export first when the query is its name", async () => {
+    const { page } = await site.open("search.html", LAPTOP);
+    const links = await page.$$eval(":is(header, footer).site a:not([href^='api/'])", (all) =>
+      all.map((a) => [a.textContent, a.getAttribute("href") ?? ""] as const),
+    );
+    expect(links.length).toBeGreaterThan(10);
+    for (const [query, address] of [
+      // Two pages have this name, and another test expects both.
+      ...links.filter(([text]) => text !== "Benchmarks"),
+      ["clusters", "clusters.html"],
+      ["nats", "guides/nats.html"],
+      ["range", "guides/api.html#range"],
+      ["RWMutex", "guides/api.html#rwmutex-class"],
+      ["sync.Mutex", "guides/api.html#mutex-class"],
+      ["sync.WaitGroup.Add", "guides/api.html#waitgroupadd"],
+      ["time.After()", "guides/api.html#after"],
+      ["threading.Timer", "guides/api-threading.html#timer-class"],
+      ["concurrent.futures.Future", "guides/api-threading.html#future-class"],
+      ["#draw", "raft/node-election-timing.ts.html#private-draw"],
+      ["ElectionTiming.#draw", "raft/node-election-timing.ts.html#private-draw"],
+    ] as const)
+      expect.soft((await search(page, query))[0], query).toBe(address);
+    await page.close();
+  });
+
+  it("says that other areas have results, if the chosen one has none", async () => {
+    const { page } = await site.open("search.html?in=Paper", LAPTOP);
+    expect(await search(page, "errgroup")).toEqual([]);
+    expect(await page.textContent("#summary")).toMatch(/in Paper.*other areas have \d+ results/);
+    await search(page, "zzyzx");
+    expect(await page.textContent("#summary")).toContain("Nothing matches");
+    await page.close();
+  });
+
+  describe.each([LAPTOP, PHONE])("keeps the reader's place in %j", (screen) => {
+    const placeOf = (page: Page) =>
+      page.evaluate(() => ({
+        top: scrollY,
+        isTyping: document.activeElement instanceof HTMLInputElement,
+      }));
+
+    /** After Back, the page may shift by a pixel as its fonts load. */
+    const RESTORED = { top: expect.closeTo(500, -1), isTyping: false };
+
+    /** Scrolls down, presses "/", and checks that the box has come to the reader. */
+    async function startSearch(file: string): Promise<Page> {
+      const { page } = await site.openWithFonts(file, { ...screen, reducedMotion: "reduce" });
+      await page.waitForFunction(() => document.documentElement.scrollHeight > innerHeight + 500);
+      await page.evaluate("document.activeElement.blur(), scrollTo(0, 500)");
+      await page.keyboard.press("/");
+      expect(await placeOf(page)).toEqual({ top: 500, isTyping: true });
+      const isOnTop = await page.$eval("input:focus", (input) => {
+        const { left, top } = input.getBoundingClientRect();
+        return document.elementFromPoint(left + 10, top + 10) === input;
+      });
+      expect(isOnTop).toBe(true);
+      return page;
+    }
+
+    it.each([
+      "guides/tutorial.html",
+      "examples/05-wait-group.html",
+      "raft/owner.ts.html",
+      "api/modules/goroutine-kit.html",
+      "paper.html",
+    ])("after Escape, and after a result and Back: %s", async (file) => {
+      const page = await startSearch(file);
+      await page.keyboard.type("prime sieve");
+      await page.waitForSelector("#suggestions li:first-child a[href*=sieve]");
+      await page.keyboard.press("Escape");
+      expect(await placeOf(page)).toEqual({ top: 500, isTyping: false });
+      for (const key of ["/", "ArrowDown"]) {
+        await page.keyboard.press(key);
+        await page.waitForSelector("#suggestions a");
+      }
+      await page.keyboard.press("Enter");
+      await page.waitForURL(/sieve/);
+      await page.goBack();
+      await expect.poll(() => placeOf(page)).toEqual(RESTORED);
+      await page.close();
+    });
+
+    it("after a click on a link beside the box, and Back", async () => {
+      const page = await startSearch("guides/tutorial.html");
+      await page.click("header.site nav >> text=Paper", { delay: 100 });
+      await page.waitForURL(/paper/);
+      await page.goBack();
+      await expect.poll(() => placeOf(page)).toEqual(RESTORED);
+      await page.close();
+    });
+
+    it("among the results, until the query changes", async () => {
+      const page = await startSearch("search.html?q=channel");
+      await page.keyboard.press("Escape");
+      expect(await placeOf(page)).toEqual({ top: 500, isTyping: false });
+      expect(await page.inputValue("#query")).toBe("channel");
+      await page.keyboard.type("/a/b");
+      expect(await page.inputValue("#query")).toBe("a/b");
+      expect(await placeOf(page)).toEqual({ top: 0, isTyping: true });
+      await page.close();
+    });
+  });
+
+  it("returns the focus to the link that had it, after Escape and after Back", async () => {
+    const { page } = await site.open("search.html?q=channel", LAPTOP);
+    const link = page.locator("#found a").nth(20);
+    const hasFocus = () => link.evaluate((a) => a === document.activeElement);
+    await link.press("/");
+    expect(await hasFocus()).toBe(false);
+    await page.keyboard.press("Escape");
+    expect(await hasFocus()).toBe(true);
+    await page.keyboard.press("Enter");
+    await page.waitForURL((url) => !url.pathname.endsWith("search.html"));
+    await page.goBack();
+    await expect.poll(hasFocus).toBe(true);
+    await page.close();
+  });
+
   it("lists a function's errors under one heading, each with its class", async () => {
     const { page } = await site.open("api/functions/goroutine-kit.close.html", LAPTOP);
     expect(await page.locator(".tsd-tag-throws").count()).toBe(1);
