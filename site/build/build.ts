@@ -41,6 +41,7 @@ import {
   tutorialPrograms,
 } from "../playground/programs.ts";
 import { drawStill } from "../playground/still.ts";
+import { workerScript } from "../playground/worker-script.ts";
 import { raftPages } from "../raft/pages.ts";
 import { INDEX_FILES, indexScript } from "../search/entry.ts";
 import { searchPage } from "../search/page.ts";
@@ -138,7 +139,7 @@ async function exampleRun(example: Example): Promise<ExampleRun | undefined> {
 
 async function playgroundScript(root: string, programs: readonly ReadyProgram[]): Promise<string> {
   return bundle(root, "site/playground/playground.ts", {
-    PLAYGROUND_WORKER: await bundle(root, "site/playground/worker.ts"),
+    PLAYGROUND_WORKER: await workerScript(root),
     PROGRAMS: programs,
   });
 }

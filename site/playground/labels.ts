@@ -34,14 +34,30 @@ const REASONS: Readonly<Record<keyof Search["leftOut"], string>> = {
   late: "had to be skipped, because the time ran out",
 };
 
-/** Says which seeds gave no outcome, and why; empty if all gave one. */
-export function noticeOf(leftOut: Search["leftOut"]): string {
+/** Says what is known of an outcome in Node; empty if nothing is. Node shows a failure with more words and a stack. */
+export function claimOf({ isReal, failed }: Counted, { isNodeCertain }: Search): string {
+  if (!isReal) return "";
+  if (!isNodeCertain) return "possible in Node";
+  return failed ? "how it fails in Node" : "what Node prints";
+}
+
+const MOST_DOUBTS = 2;
+
+/** Says why Node may print something else, and which seeds gave no outcome; empty if there is nothing to say. */
+export function noticeOf({ doubts, leftOut }: Search): string {
   const sentences = Object.entries(REASONS).flatMap(([key, reason]) => {
     const count = leftOut[key as keyof typeof REASONS];
     return count === 0 ? [] : `${seedsIn(count)} ${reason}.`;
   });
-  if (sentences.length === 0) return "";
-  return `${sentences.join(" ")} The program may have other outcomes, which explore() can look for in Node.`;
+  if (sentences.length > 0)
+    sentences.push("The program may have other outcomes, which explore() can look for in Node.");
+  if (doubts.length > 0) {
+    const reasons = doubts.slice(0, MOST_DOUBTS).join(". It also ");
+    sentences.unshift(
+      `This is the output of a simulation, and Node may print something else. The program ${reasons}.`,
+    );
+  }
+  return sentences.join(" ");
 }
 
 export function seedsIn(count: number): string {

@@ -11,7 +11,7 @@ import { orderOf } from "../../src/testing/schedules/schedule.ts";
 import { byId, copy, html, keepHashOnSkip } from "../browser/dom.ts";
 import { forget, recall, remember } from "../browser/storage.ts";
 import { Editor } from "./editor.ts";
-import { labelOf, noticeOf, seedsIn } from "./labels.ts";
+import { claimOf, labelOf, noticeOf, seedsIn } from "./labels.ts";
 import { THREAD_FAILED } from "./print.ts";
 import type { ReadyProgram } from "./programs.ts";
 import type { Recorded } from "./run.ts";
@@ -26,6 +26,9 @@ declare const PROGRAMS: readonly ReadyProgram[];
 
 const SEEDS = 100;
 const TYPING_MS = 350;
+
+/** The state of a history entry whose program the reader has written or run. A reload keeps it, but a link cannot set it. */
+const OWN = "own";
 
 /** The ids of the elements that show the results of a program. */
 const RESULTS = ["outcomes", "output", "timeline"];
@@ -50,14 +53,14 @@ function failedText(text: string): HTMLElement {
 class Playground {
   readonly #editor = new Editor(byId("editor"), {
     typed: () => this.#typed(),
-    run: () => this.#show(this.#seed),
+    run: () => this.#runAgain(),
   });
   #seed = 0;
   /** The id of the program whose lesson is shown; empty if there is none. */
   #lesson = "";
   #recorded: Recorded | null = null;
-  /** The program whose run is shown. */
-  #shownSource = "";
+  /** The program whose run is shown; null if there is none. */
+  #shownSource: string | null = null;
   #stopRun = (): void => {};
   #typing = 0;
   /** Set by the Run button. On a phone, the answer is below the first screen. */
@@ -65,7 +68,7 @@ class Playground {
 
   constructor() {
     byId("start").addEventListener("click", () => {
-      this.#show(this.#seed);
+      this.#runAgain();
       this.#scrollsToAnswer = true;
     });
     byId("next").addEventListener("click", () => this.#show(this.#seed + 1));
@@ -91,6 +94,7 @@ class Playground {
     const code = recall(draftKey()) ?? (shared?.example === "" ? shared.code : undefined);
     if (code !== undefined) {
       this.#load(code, shared?.seed ?? 0, shared?.lesson ?? shared?.example);
+      if (history.state === OWN) return this.#show(this.#seed);
       byId("shared").hidden = false;
       await this.#writeAddress();
       return;
@@ -109,7 +113,7 @@ class Playground {
     const hash = await toHash({ example, code, seed: this.#seed, lesson: this.#lesson });
     if (code !== this.#editor.text) return;
     forget(draftKey());
-    history.replaceState(null, "", hash);
+    history.replaceState(byId("shared").hidden ? OWN : null, "", hash);
     this.#markCurrent(example);
   }
 
@@ -132,7 +136,7 @@ class Playground {
     this.#lesson = lesson === undefined ? "" : origin;
     byId("lesson").innerHTML = lesson ?? "";
     this.#editor.load(code);
-    [this.#seed, this.#recorded] = [seed, null];
+    [this.#seed, this.#recorded, this.#shownSource] = [seed, null, null];
     this.#markCurrent("");
     this.#refuse("");
     for (const id of [...RESULTS, "cut"]) byId(id).replaceChildren();
@@ -156,6 +160,12 @@ class Playground {
     this.#scrollsToAnswer = false;
   }
 
+  /** Shows that the program is running, even if it has not changed. */
+  #runAgain(): void {
+    this.#shownSource = null;
+    this.#show(this.#seed);
+  }
+
   #show(seed: number): void {
     this.#stop();
     this.#seed = seed;
@@ -177,6 +187,7 @@ class Playground {
     if (answer.kind === "alive") return;
     if (answer.kind === "refused") {
       this.#refuse(answer.reason, answer.line);
+      this.#shownSource = null;
       byId("sum").textContent = "Outcomes";
     }
     if (answer.kind === "outcomes") this.#showOutcomes(answer);
@@ -195,31 +206,27 @@ class Playground {
     document.body.classList.toggle("stale", reason !== "");
   }
 
-  #showOutcomes({ outcomes, seeds, leftOut, isNodeCertain }: Search): void {
-    const inNode = isNodeCertain ? "what Node prints" : "possible in Node";
+  #showOutcomes(search: Search): void {
+    const { outcomes, seeds } = search;
     byId("outcomes").ariaBusy = null;
     const count = outcomes.length === 1 ? "one outcome" : `${outcomes.length} outcomes`;
     byId("sum").textContent = seeds === 0 ? "No seed finished" : `${seedsIn(seeds)}, ${count}`;
-    byId("outcomes").replaceChildren(
-      ...outcomes.map((each) => this.#outcome(each, labelOf(each, outcomes), seeds, inNode)),
-    );
+    byId("outcomes").replaceChildren(...outcomes.map((each) => this.#outcome(each, search)));
     const notice = byId("left-out");
-    notice.textContent = noticeOf(leftOut);
+    notice.textContent = noticeOf(search);
     notice.hidden = notice.textContent === "";
   }
 
-  #outcome(
-    { text, failed, seed, count, isReal }: Counted,
-    label: string,
-    seeds: number,
-    inNode: string,
-  ): HTMLElement {
+  #outcome(outcome: Counted, search: Search): HTMLElement {
+    const { text, failed, seed, count } = outcome;
+    const { outcomes, seeds } = search;
+    const claim = claimOf(outcome, search);
     const button = html(
       "button",
       { type: "button", class: failed ? "failed" : "", style: `--part:${(count / seeds) * 100}%` },
       html("b", {}, String(count)),
-      html("code", { title: text }, label),
-      html("small", {}, `${isReal ? `${inNode} · ` : ""}show seed ${seed}`),
+      html("code", { title: text }, labelOf(outcome, outcomes)),
+      html("small", {}, `${claim && `${claim} · `}show seed ${seed}`),
     );
     button.addEventListener("click", () => this.#show(seed));
     return html("li", {}, button);
@@ -257,7 +264,7 @@ class Playground {
     cut.hidden = hasSteps && steps <= MAX_DRAWN;
     cut.textContent = hasSteps
       ? `Showing the first ${MAX_DRAWN} of ${steps} steps.`
-      : "This seed runs on the real scheduler, in the order that Node would use, and records no timeline.";
+      : "This seed runs on the library's real scheduler, which records no timeline.";
     place.replaceChildren(...(hasSteps ? [drawTimeline(recorded, place.clientWidth)] : []));
   }
 }

@@ -78,8 +78,8 @@ export function whyUnplayable(source: string): string | undefined {
   return UNSUPPORTED.find(([code]) => code.test(source))?.[1];
 }
 
-/** Under seed 0, goroutines rarely overlap: one worker takes every job, and nobody waits for a lock. */
-export const EXAMPLE_SEED = 1;
+/** Under many seeds, goroutines rarely overlap: one worker takes every job, and nobody waits for a lock. */
+export const EXAMPLE_SEED = 6;
 
 /** The program of an example for the playground; undefined if it cannot run there. */
 export function playable(example: Example, program: Program): ReadyProgram | undefined {

@@ -4,9 +4,9 @@
  * Invariant: as there, a rejection is unhandled if it has no handler when no goroutine is ready, or when the run ends.
  */
 
+import { messageOf } from "../../src/runtime/errors/error-text.ts";
 import { panic } from "../../src/runtime/goroutines/panic.ts";
 import { isIdle } from "../../src/runtime/scheduler/scheduler.ts";
-import { textOf } from "./print.ts";
 
 /** The reason of each rejected promise that has no handler yet. */
 const reasons: Map<Promise<unknown>, unknown> = new Map();
@@ -31,6 +31,6 @@ export function takeUnhandled(): Error | undefined {
   const [reason] = reasons.values();
   reasons.clear();
   if (reason instanceof Error) return reason;
-  const message = `This error originated either by throwing inside of an async function without a catch block, or by rejecting a promise which was not handled with .catch(). The promise rejected with the reason "${textOf(reason)}".`;
+  const message = `This error originated either by throwing inside of an async function without a catch block, or by rejecting a promise which was not handled with .catch(). The promise rejected with the reason "${messageOf(reason)}".`;
   return Object.assign(new Error(message), { name: "UnhandledPromiseRejection" });
 }

@@ -27,7 +27,7 @@ onmessage = ({ source, data: { code, order }, ports: [port] }) => {
 
 /** The time after which a silent worker counts as stuck. */
 const SILENCE_MS = 5000;
-const STUCK = `The program was stopped after ${SILENCE_MS / 1000} seconds: it probably has a loop without an await, which never lets other goroutines run.`;
+const STUCK = `The program was stopped after ${SILENCE_MS / 1000} seconds: it probably has a loop that never waits, so that no timer and no other goroutine can run. Awaiting a promise that is already settled does not wait, and the clock stands still during such a loop.`;
 
 /** Runs `order` and passes on its answers. The returned function ends the run; no answer follows it. */
 export function runInSandbox(order: WorkerRequest, take: (answer: Answer) => void): () => void {

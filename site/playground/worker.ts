@@ -1,16 +1,22 @@
 /** The worker of the playground: runs one program, first under the given seed, then under many. */
 
 import { beforeImmediates } from "./event-loop.ts"; // first, before the library
+import { standardMembers } from "./globals.ts";
 import { compile, HEADER_LINES, lineOf } from "./program.ts";
 import { failIfUnhandled, watchRejections } from "./rejections.ts";
 import { type Recorded, record } from "./run.ts";
 import { type Search, search } from "./search.ts";
+
+/** Defined by the build: the names of `standardMembers` in Node. */
+declare const NODE_MEMBERS: readonly string[] | undefined;
 
 export interface WorkerRequest {
   readonly source: string;
   readonly seed: number;
   /** The number of seeds to search, as for `explore`. */
   readonly seeds: number;
+  /** The time limit of the search, if not the usual one. */
+  readonly timeoutMs?: number;
 }
 
 export type Answer =
@@ -22,14 +28,14 @@ export type Answer =
 /** The interval at which the worker shows that a long program has not blocked it. */
 const HEARTBEAT_MS = 1000;
 
-async function carryOut({ source, seed, seeds }: WorkerRequest): Promise<void> {
+async function carryOut({ source, seed, seeds, timeoutMs }: WorkerRequest): Promise<void> {
   const tell = (answer: Answer) => self.postMessage(answer);
   tell({ kind: "alive" });
   setInterval(() => tell({ kind: "alive" }), HEARTBEAT_MS);
   try {
     const program = compile(source);
     tell({ kind: "recorded", recorded: await record(program, seed) });
-    tell({ kind: "outcomes", ...(await search(program, seeds)) });
+    tell({ kind: "outcomes", ...(await search(program, seeds, timeoutMs)) });
   } catch (error) {
     tell({ kind: "refused", reason: String(error), line: lineOf(error) ?? syntaxLineOf(error) });
   }
@@ -48,6 +54,12 @@ function syntaxLineOf(error: unknown): number | undefined {
   return line;
 }
 
+// A browser may be ahead of Node. A program that uses a newer method must fail here too.
+if (typeof NODE_MEMBERS !== "undefined") {
+  const members = standardMembers();
+  for (const name of NODE_MEMBERS) members.delete(name);
+  for (const [owner, key] of members.values()) Reflect.deleteProperty(owner, key);
+}
 watchRejections();
 beforeImmediates(failIfUnhandled);
 self.onmessage = ({ data }: MessageEvent<WorkerRequest>) => carryOut(data);

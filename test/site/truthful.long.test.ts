@@ -18,9 +18,6 @@ const PROGRAMS = readExamples().flatMap((example) =>
   }),
 );
 
-/** A browser cannot run these in Node's order, since they must know which thread is calling. */
-const NEEDS_IDENTITY = /new (Condition\(\)|RLock)/;
-
 /** The time in which a cluster settles after the last action of a story. */
 const SETTLING_MS = 2_000;
 
@@ -58,11 +55,12 @@ async function visit<Detail, Seen>(
 
 function readOutcomes(page: Document) {
   const refusal = page.querySelector("#refused")?.textContent;
-  if (refusal) return [{ text: refusal, isNodes: false, failed: true }];
+  if (refusal) return [{ text: refusal, isNodes: false, failed: true, notice: "" }];
   const rows = [...page.querySelectorAll("#outcomes button")].map((button) => ({
     text: `${button.querySelector("code")?.title}\n`,
     isNodes: /Node/.test(button.querySelector("small")?.textContent ?? ""),
     failed: button.classList.contains("failed"),
+    notice: page.querySelector("#left-out")?.textContent ?? "",
   }));
   return rows.length > 0 ? rows : undefined;
 }
@@ -96,8 +94,13 @@ for (const kind of ["chromium", "firefox"] as const) {
         const claims = rows.filter(({ isNodes, failed }) => isNodes || failed);
         const wrong = claims.filter(({ text }) => !isRecorded({ ...program, recorded }, text));
         expect.soft(wrong, id).toEqual([]);
-        const hasLabel = rows.some(({ isNodes }) => isNodes);
-        expect.soft(hasLabel, id).toBe(!NEEDS_IDENTITY.test(program.source));
+        // test/site/playground/in-node.long.test.ts says which programs must have a label.
+        expect
+          .soft(
+            rows.some(({ isNodes, notice }) => isNodes || notice !== ""),
+            id,
+          )
+          .toBe(true);
       }
     });
 

@@ -169,7 +169,7 @@ describe.runIf(hasBrowser)("the playground", () => {
     await type(page, program(""));
     await page.waitForURL(/#code=/);
     await page.reload();
-    await page.waitForSelector("#shared");
+    await outcomes(page, /one outcome$/);
     expect(await page.innerText("#lesson")).toContain("Try it: remove the using line");
     // This step needs worker threads.
     await page.click("#lesson a[rel=next]");
@@ -215,6 +215,40 @@ describe.runIf(hasBrowser)("the playground", () => {
     expect(await outcomes(page, /outcomes?$/)).toEqual(["locked"]);
     expect(await page.innerText("#left-out")).toMatch(/^\d+ seeds could not run here/);
     expect(await page.innerText("#outcomes")).not.toContain("what Node prints");
+  });
+
+  it("withholds its label from a program that uses what it cannot simulate, and says why", async () => {
+    const page = await runIn(site, "console.log(typeof Buffer);");
+    expect(await outcomes(page, /one outcome$/)).toEqual(["undefined"]);
+    expect(await page.innerText("#outcomes")).not.toContain("Node");
+    expect(await page.innerText("#left-out")).toMatch(
+      /Node may print something else.* uses Buffer/,
+    );
+  });
+
+  it.for(["one(); await chan().send(1);", "await Promise.all([one(), chan().send(1)]);"])(
+    "names both waits of one goroutine, also after a top-level await: %s",
+    async (body) => {
+      const page = await runIn(
+        site,
+        `async function one() { await chan().recv(); } await sleep(1);\nmain(async () => { ${body} });`,
+      );
+      await outcomes(page, /one outcome$/);
+      expect(await page.innerText("#output")).toMatch(
+        /deadlock!\n\ngoroutine 1 \[chan receive .*; chan send .*\]: main\n +at line 3\n +at line 4$/,
+      );
+    },
+  );
+
+  it("asks before it runs a link that is opened after the reader's own program", async () => {
+    const page = await runIn(site, "console.log(1);");
+    await outcomes(page, /one outcome$/);
+    await page.goto(
+      new URL(await toHash({ example: "", code: "// other", seed: 0 }), page.url()).href,
+    );
+    await page.waitForSelector("#shared");
+    await page.goBack();
+    expect(await outcomes(page, /one outcome$/)).toEqual(["1"]);
   });
 
   it("lists every outcome that it has found", async () => {
@@ -280,7 +314,8 @@ describe.runIf(hasBrowser)("the playground", () => {
     await page.press(".skip", "Enter");
     expect(await page.evaluate("document.activeElement.id")).toBe("main-content");
     await page.reload();
-    await page.waitForSelector("#shared");
+    await outcomes(page, /one outcome$/);
+    expect(await page.isVisible("#shared"), "the reader's own edit").toBe(false);
     expect(await page.textContent("#code")).toBe("// mine");
     await page.click('.programs a:has-text("Philosophers")');
     await page.waitForSelector('#code:has-text("goroutine-kit")');
@@ -345,9 +380,15 @@ describe.runIf(hasBrowser)("the playground", () => {
     await page.keyboard.press("ArrowUp");
     await page.keyboard.press("Home");
     await page.keyboard.insertText("console.log(new Set([a])); // ");
-    await page.waitForSelector('#output:has-text("Set(1) {1}")');
+    await page.waitForSelector('#output:has-text("Set(1) { 1 }")');
     expect(await page.locator(".cm-lintRange-error").count()).toBe(0);
     await page.close();
+  });
+
+  it("marks a misspelt import", async () => {
+    const page = await runIn(site, 'import { slep } from "goroutine-kit";');
+    await page.waitForSelector(`#refused:has-text("export named 'slep'")`);
+    expect(await page.textContent(".cm-line:has(.cm-lintRange-error)")).toContain("slep");
   });
 
   it("keeps the edits to a linked program that has not been run", async () => {
@@ -414,7 +455,7 @@ describe.runIf(hasBrowser)("the playground", () => {
   it("names the line of every wait in a deadlock of the real scheduler", async () => {
     const { page } = await site.open("playground.html#example=tutorial-3&seed=20000000000");
     await outcomes(page, /one outcome$/);
-    const lines = (await page.textContent("#output"))?.match(/chan receive.*\n +at line \d+/g);
+    const lines = (await page.textContent("#output"))?.match(/chan receive.*\n\s+at line \d+/g);
     expect(lines?.map((text) => Number(/\d+$/.exec(text)?.[0])).sort((a, b) => a - b)).toEqual([
       8, 15,
     ]);
@@ -507,8 +548,16 @@ describe.runIf(hasBrowser)("the playground", () => {
 
   it("stops a program that blocks the event loop, and then runs another", async () => {
     const { page } = await site.open("playground.html");
-    await type(page, `import { main } from "goroutine-kit";\nmain(() => { for (;;); });`);
-    await page.waitForSelector('#refused:has-text("loop without an await")');
+    await type(
+      page,
+      `import { main } from "goroutine-kit";\nmain(async () => { for (;;) await null; });`,
+    );
+    await page.waitForSelector('#refused:has-text("loop that never waits")');
+    await page.click("#start");
+    expect([await page.textContent("#sum"), await page.isVisible("#refused")]).toEqual([
+      "Running…",
+      false,
+    ]);
     await page.click('.programs a:has-text("Philosophers")');
     await page.waitForSelector("#refused", { state: "hidden" });
     expect(await outcomes(page, / 2 outcomes$/)).toContain("all have eaten");

@@ -28,7 +28,7 @@ it.each([
   ["go(async () => { await sleep(5); throw new Error('late'); });", /^Error: late$/],
   ["await (sleep(5)); log(1);", /^1$/],
   ["await sleep(5); throw new Error('late');", /^Error: late$/],
-  ["await chan().recv();", /deadlock!$/],
+  ["await chan().recv();", /unsettled top-level await$/],
   ["await sleep(5); main(function* () { log(1); go(() => sleep(5).then(() => log(2))); });", /^1$/],
   ["await sleep(5); main(() => chan().recv());", /deadlock!$/],
   ["sleep(5).then(() => main(() => chan().recv()));", /deadlock!$/],
@@ -41,6 +41,7 @@ it.each([
 it.each([
   ["log(1);", true],
   ["log(Math.random() < 0.5);", false],
+  ["log(Date.now());", false],
   ["for (;;) await sleep(100);", false],
 ])("knows whether Node always prints the same for %s", async (body, isNodeCertain) => {
   const header = 'import { sleep } from "goroutine-kit"; const { log } = console;';

@@ -71,7 +71,8 @@ main(async () => {
     );
     expect(times.length).toBeGreaterThan(10);
     const places = times.map((time) => Number(time.getAttribute("x")));
-    const gaps = places.slice(1).map((x, i) => x - (places[i] ?? 0));
-    expect(Math.min(...gaps)).toBeGreaterThan(35);
+    // A character is 7 pixels wide.
+    const ends = times.map((time, i) => (places[i] ?? 0) + 7 * time.textContent.length);
+    expect(places.slice(1).filter((x, i) => x <= (ends[i] ?? 0))).toEqual([]);
   });
 });

@@ -1,0 +1,140 @@
+/**
+ * The global names of a program.
+ *
+ * Invariant: the use of any name that is not listed here raises a doubt. So the playground needs no list of the ways in
+ * which a browser differs from Node.
+ */
+
+import { monotonicNow, wallTime } from "../../src/runtime/time/clock.ts";
+import { consoleOf } from "./print.ts";
+import type { Host } from "./process.ts";
+
+/** The program cannot run in the playground. */
+export class ProgramError extends Error {
+  override readonly name = "ProgramError";
+}
+
+/** The names that mean the same in Node, and that reach no clock, no I/O and no garbage collector. */
+const SAME =
+  `undefined NaN Infinity Object Array String Number Boolean BigInt Symbol RegExp JSON Reflect Proxy Promise Iterator
+  Map Set WeakMap WeakSet DisposableStack AsyncDisposableStack DOMException queueMicrotask
+  Error AggregateError EvalError RangeError ReferenceError SuppressedError SyntaxError TypeError URIError
+  ArrayBuffer DataView Int8Array Int16Array Int32Array Uint8Array Uint8ClampedArray Uint16Array Uint32Array
+  Float32Array Float64Array BigInt64Array BigUint64Array
+  parseInt parseFloat isNaN isFinite encodeURI encodeURIComponent decodeURI decodeURIComponent`
+    .split(/\s+/)
+    .filter((name) => name in globalThis);
+
+/** Real-time functions, which would never call back in virtual time, with their replacements. */
+const REAL_TIME: Readonly<Record<string, string>> = {
+  setTimeout: "use sleep(ms) or afterFunc(ms, f) of goroutine-kit",
+  setInterval: "use newTicker(ms) of goroutine-kit",
+  setImmediate: "use Gosched() of goroutine-kit",
+  fetch: "simulate the response: sleep(ms) in a goroutine, then send it",
+  process: "a web page has no process",
+};
+
+const SIMULATED = [
+  "$importMeta",
+  "console",
+  "performance",
+  "Math",
+  "Date",
+  "AbortController",
+  "AbortSignal",
+] as const;
+
+/** The names that the playground knows. */
+export const KNOWN: readonly string[] = [...SAME, ...SIMULATED];
+
+/** The members of the known classes and of their prototypes on this platform, by names such as "Math.abs" and "Map#get". */
+export function standardMembers(): Map<string, readonly [owner: object, key: string]> {
+  const members = new Map<string, readonly [object, string]>();
+  for (const name of [...SAME, "Math", "Date"]) {
+    const global = Object(Reflect.get(globalThis, name));
+    for (const [owner = {}, sign] of [
+      [global, "."],
+      [global.prototype, "#"],
+    ])
+      for (const key of Object.getOwnPropertyNames(owner))
+        members.set(name + sign + key, [owner, key]);
+  }
+  return members;
+}
+
+/** Returns the values of KNOWN. */
+export function knownTo(host: Host): object {
+  return Object.assign(
+    Object.fromEntries(SAME.map((name) => [name, Reflect.get(globalThis, name)])),
+    simulatedBy(host),
+  );
+}
+
+/** Returns the object for a `with` statement around the program, in which it looks up every other name. */
+export function unknownTo(host: Host): object {
+  const has = (_: object, name: string): boolean => {
+    host.doubt(usesUnknown(name));
+    return Object.hasOwn(REAL_TIME, name);
+  };
+  const get = (_: object, name: string | symbol): unknown =>
+    typeof name === "symbol" ? undefined : explained(name);
+  return new Proxy({}, { has, get });
+}
+
+function usesUnknown(name: string): string {
+  return `uses ${name}, which the playground does not know or cannot simulate`;
+}
+
+const wallMs = (): number => Math.floor(wallTime());
+
+const VIRTUAL_DATE = new Proxy(Date, {
+  get: (real, key) => (key === "now" ? wallMs : Reflect.get(real, key)),
+  apply: () => new Date(wallMs()).toString(),
+  construct: (real, args, target) =>
+    Reflect.construct(real, args.length > 0 ? args : [wallMs()], target),
+});
+
+/** A browser has other words. */
+const aborted = (): Error => new DOMException("This operation was aborted", "AbortError");
+
+const NodesAbortController = class AbortController extends globalThis.AbortController {
+  override abort(reason: unknown = aborted()): void {
+    super.abort(reason);
+  }
+};
+
+/** Random numbers from the seed, and clocks and timers in virtual time. A simulation replaces these only in Node. */
+function simulatedBy(host: Host): Record<(typeof SIMULATED)[number], unknown> {
+  const only = (name: string, members: object): object =>
+    new Proxy(members, {
+      get(_, key) {
+        if (typeof key === "string" && !(key in members)) host.doubt(usesUnknown(`${name}.${key}`));
+        return Reflect.get(members, key);
+      },
+    });
+  const signals: Record<PropertyKey, unknown> = {
+    __proto__: null,
+    abort: (reason: unknown = aborted()) => AbortSignal.abort(reason),
+    any: host.signals.any,
+    timeout: host.signals.timeout,
+  };
+  return {
+    $importMeta: only("import.meta", { main: true }),
+    console: only("console", consoleOf(host)),
+    performance: only("performance", { now: monotonicNow }),
+    Math: Object.create(Math, { random: { value: host.random } }),
+    Date: VIRTUAL_DATE,
+    AbortController: NodesAbortController,
+    AbortSignal: new Proxy(AbortSignal, {
+      get: (real, key) => signals[key] ?? Reflect.get(real, key),
+    }),
+  };
+}
+
+/** Returns a fake of a real-time function, which throws an explanation when it is used. */
+function explained(name: string): unknown {
+  const refuse = (): never => {
+    throw new ProgramError(`${name}: not available in virtual time; ${REAL_TIME[name]}`);
+  };
+  return new Proxy(refuse, { get: refuse });
+}
