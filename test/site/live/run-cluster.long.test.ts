@@ -201,6 +201,14 @@ describe("the actions of one instant", () => {
       expect(leader?.log.map(({ text }) => text).join("")).toBe("abcdefghijklmnopqrst");
   });
 
+  it("leave a node as the last change of members does", async () => {
+    for (const node of EVERYONE) {
+      const words = ["x", "x", "x", "m", "x"].map((letter) => letter + node);
+      for (const nodes of await endsOf(282, 0, words))
+        expect(nodes[node % NODES]?.voters).toEqual(EVERYONE.filter((id) => id !== node));
+    }
+  });
+
   it("reach the leader's log in their order, whatever their kind", async () => {
     for (const [leader] of await endsOf(7, 800, ["w", "x4", "w"]))
       expect(leader?.log.map(({ text }) => text).join("")).toBe("a±b");
