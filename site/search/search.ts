@@ -59,6 +59,7 @@ input.value = given.get("q") ?? "";
 area.value = given.get("in") ?? "";
 const place = history.state as Place | null;
 if (place === null) input.focus();
-show()
-  .then(() => place && restore(place))
-  .catch(reportError);
+if (input.value !== "")
+  show()
+    .then(() => place && restore(place))
+    .catch(reportError);
