@@ -43,7 +43,7 @@ export function moduleOf(source: string): Module {
   for (const node of nodesOf(parser.parse(code).topNode).reverse()) {
     const { name, from, to, parent } = node;
     if (name === "ImportMeta") replace(from, to, "$importMeta");
-    if (name === "DynamicImport") doubts.push("uses import()");
+    if (name === "DynamicImport") doubts.push("has a dynamic import, which takes real time");
     if (parent?.name !== "Script") continue;
     if (name === "ImportDeclaration") {
       imports.unshift(importOf(node, code));

@@ -119,7 +119,7 @@ function expectReport({ failure }: Recorded, node: string): void {
     report
       .replace(/(chan|mutex) \d+|, \d+ s\b/g, "$1")
       .match(/^(goroutine|thread) \d+ \[.*|^ +wraps .*/gm);
-  if (!/deadlock!|wraps/.test(failure)) return;
+  if (!/deadlock!|wraps/.test(failure + node)) return;
   expect(parts(failure)).toEqual(parts(node));
   expect(linesIn(node)).toEqual(expect.arrayContaining(linesIn(failure)));
 }
