@@ -4,10 +4,18 @@
  * Invariant: every line keeps its number, and every expression its text, which the engine quotes in its errors.
  */
 
-import { parser } from "@lezer/javascript";
 import { transform } from "sucrase";
+// @ts-expect-error Sucrase keeps the types of its parser in another folder.
+import * as parser from "sucrase/dist/parser/index.js";
+import type { parse } from "sucrase/dist/types/parser/index.js";
 
-type Node = ReturnType<typeof parser.parse>["topNode"];
+interface Token {
+  readonly text: string;
+  readonly start: number;
+  readonly end: number;
+  readonly isType: boolean;
+  readonly scopeDepth: number;
+}
 
 export interface Import {
   readonly from: string;
@@ -39,59 +47,60 @@ export function moduleOf(source: string): Module {
     const lines = code.slice(from, to).replace(/[^\n]/g, "");
     body = body.slice(0, from) + text + lines + body.slice(to);
   };
+  const tokens = tokensOf(code);
   // Backwards, so that the positions of the others stay valid.
-  for (const node of nodesOf(parser.parse(code).topNode).reverse()) {
-    const { name, from, to, parent } = node;
-    if (name === "ImportMeta") replace(from, to, "$importMeta");
-    if (name === "DynamicImport") doubts.push("has a dynamic import, which takes real time");
-    if (parent?.name !== "Script") continue;
-    if (name === "ImportDeclaration") {
-      imports.unshift(importOf(node, code));
-      replace(from, to, ";");
-    }
-    if (name !== "ExportDeclaration") continue;
-    const exported = (node.getChild("default") ?? node.firstChild)?.nextSibling as Node;
-    if (!/^(ExportGroup|Star)$/.test(exported.name)) replace(from, exported.from, ";");
-    else {
-      if (/\w/.test(code.slice(exported.from, to))) doubts.push("has a list of exports");
-      replace(from, to, ";");
-    }
+  for (const [i, { text, start, end, scopeDepth }] of [...tokens.entries()].reverse()) {
+    const [before, next = ""] = [tokens[i - 1]?.text, tokens[i + 1]?.text];
+    if (!/^(import|export)$/.test(text) || before?.endsWith(".") || /^[:`]$/.test(next)) continue;
+    const upTo = (last: RegExp): Token[] =>
+      tokens.slice(i + 1, tokens.findIndex((each, at) => at > i && last.test(each.text)) + 1);
+    if (next === ".") replace(start, tokens[i + 2]?.end ?? end, "$importMeta");
+    else if (next === "(") doubts.push("has a dynamic import, which takes real time");
+    else if (scopeDepth > 0) continue;
+    else if (text === "import") {
+      const clause = upTo(STRING);
+      imports.unshift(importOf(clause, code.slice(0, start).split("\n").length));
+      replace(start, clause.at(-1)?.end ?? end, ";");
+    } else if (next === "{") {
+      const list = upTo(/^}$/);
+      if (list.length > 2) doubts.push("has a list of exports");
+      replace(start, list.at(-1)?.end ?? end, ";");
+    } else replace(start, next === "default" ? (tokens[i + 1]?.end ?? end) : end, ";");
   }
   return { body, imports, doubts };
 }
 
-function nodesOf(top: Node): Node[] {
-  const nodes: Node[] = [];
-  for (const cursor = top.cursor(); cursor.next();) nodes.push(cursor.node);
-  return nodes;
-}
+const STRING = /^["']/;
 
-function importOf(declaration: Node, code: string): Import {
-  const textOf = ({ name, from, to }: Node): string =>
-    name === "String" ? code.slice(from + 1, to - 1) : code.slice(from, to);
-  const locals = [declaration, ...declaration.getChildren("ImportGroup")].flatMap((each) =>
-    each.getChildren("VariableDefinition"),
-  );
-  const names = locals.map((local) => {
-    const { prevSibling, parent } = local;
-    if (prevSibling?.name === "as") return [textOf(prevSibling.prevSibling as Node), textOf(local)];
-    return [parent?.name === "ImportGroup" ? textOf(local) : "default", textOf(local)];
+function tokensOf(source: string): Token[] {
+  const { tokens } = (parser.parse as typeof parse)(source, false, true, false);
+  return tokens.map(({ start, end, isType, scopeDepth }) => {
+    return { text: source.slice(start, end), start, end, isType, scopeDepth };
   });
-  const specifier = declaration.getChild("String");
-  const line = code.slice(0, declaration.from).split("\n").length;
-  return { line, from: specifier ? textOf(specifier) : "", names: names as [string, string][] };
 }
 
-/** The syntax that is more than a type, by the path to its node. */
-const UNERASABLE: readonly (readonly [path: RegExp, what: string])[] = [
-  [/(?<!AmbientDeclaration)\/EnumDeclaration/, "an enum"],
-  [/(?<!AmbientDeclaration)\/NamespaceDeclaration/, "a namespace"],
-  [/ParamList\/(Privacy|readonly)/, "a parameter property"],
-  [/\/PrefixCast/, "a cast in angle brackets"],
+/** `clause` has the tokens after `import`, up to the name of the module. */
+function importOf(clause: readonly Token[], line: number): Import {
+  const words = clause.map(({ text }) => text);
+  const [outside = "", inside = ""] = words.slice(0, -2).join(" ").split(/[{}]/);
+  const namesIn = (list: string, otherwise?: string): Import["names"] =>
+    list
+      .matchAll(/(?:([^\s,]+) as )?([^\s,]+)/g)
+      .map(([, exported, local = ""]) => [exported ?? otherwise ?? local, local] as const)
+      .toArray();
+  const names = [...namesIn(outside, "default"), ...namesIn(inside)];
+  return { from: words.at(-1)?.slice(1, -1) ?? "", line, names };
+}
+
+/** The syntax that is more than a type, as patterns of tokens. Those of types begin with a §. */
+const UNERASABLE: readonly (readonly [tokens: RegExp, what: string])[] = [
+  [/ enum \S+ \{/, "an enum"],
+  [/(?<!declare) §(namespace|module) §\w+ §[{.]/, "a namespace"],
+  [/ [(,] §?(private|protected|public|readonly) [\w$]/, "a parameter property"],
+  [/ ([=(,;]|return) §<( §\S+)+ [^§(]/, "a cast in angle brackets"],
 ];
 
 function unerasable(source: string): string[] {
-  const nodes = nodesOf(parser.configure({ dialect: "ts" }).parse(source).topNode);
-  const paths = nodes.map(({ parent, name }) => `${parent?.name}/${name}`).join("\n");
-  return UNERASABLE.filter(([path]) => path.test(paths)).map(([, what]) => what);
+  const words = tokensOf(source).map(({ text, isType }) => ` ${isType ? "§" : ""}${text}`);
+  return UNERASABLE.filter(([tokens]) => tokens.test(words.join(""))).map(([, what]) => what);
 }

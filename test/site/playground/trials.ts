@@ -118,6 +118,8 @@ export const TRIALS: Readonly<Record<string, readonly string[]>> = {
     "log(Array.from({ length: 30 }, (_, i) => i));",
     "enum Colour { Red } log(Colour.Red);",
     "class A { constructor(readonly a: number) {} } log(new A(1).a);",
+    "namespace Unused { export const a = 1; }",
+    "log(<number>1);",
     "log(1); return;",
     "throw { code: 1 };",
     "main(() => log(1), () => log(2));",
