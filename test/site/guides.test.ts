@@ -25,7 +25,7 @@ it("colours the lines that a patch adds and removes, but not its header", () => 
 });
 
 it("leaves the controls of the live clusters out of the search", () => {
-  const [entry] = entriesOf({ ...clustersPage(), file: "paper.html" });
+  const [entry] = entriesOf({ ...clustersPage(), file: "paper.html", kind: "paper" });
   expect(entry?.text).toContain("five servers");
   expect(entry?.text).not.toContain("Power off");
 });
