@@ -30,7 +30,7 @@ const SPEEDING_MS = 500;
 /** The most that one step moves the clock. Only a cluster without power is quiet for so long. */
 const LONGEST_STEP_MS = 1_000;
 
-/** What a step stops at. */
+/** The points at which a step stops. */
 export interface Stops {
   /** The node that the panels show at the current time. */
   node(): number;

@@ -38,7 +38,7 @@ import { type Output, THREAD_FAILED } from "./print.ts";
 import { lineOf, type Program } from "./program.ts";
 import { Signals } from "./signals.ts";
 
-/** What a running program gets from the playground. */
+/** The services that the playground gives a running program. */
 export interface Host extends Output {
   readonly random: () => number;
   readonly signals: Signals;

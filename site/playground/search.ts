@@ -89,7 +89,7 @@ function textOf({ lines, failure, isFaithful }: Outcome): string | undefined {
   return [...lines, ...(failure === "" ? [] : failure.split("\n", 1))].join("\n");
 }
 
-/** What the runs of a search say about Node. */
+/** The evidence about Node from the runs of a search. */
 class Evidence {
   readonly #doubts = new Set<string>();
   /** The texts of the runs in the real order, and those of their probes. */

@@ -80,7 +80,7 @@ function hasTitle({ title }: Entry, name: string): boolean {
   return bare(title) === bare(name);
 }
 
-/** What the query names comes before what only mentions it, however often. */
+/** An entry that the query names comes before one that only mentions it, however often. */
 function rankOf(entry: Entry, query: string): number {
   if (entry.names?.some((name) => topicOf(name) === topicOf(query))) return 3;
   if (entry.area !== "Source" && hasTitle(entry, query)) return 2;

@@ -34,7 +34,7 @@ form.addEventListener("submit", (event) => {
   byId("found").querySelector("a")?.focus();
 });
 
-/** Where the reader left the page: how far down, and by which result, or -1. */
+/** The place at which the reader left the page: how far down, and by which result, or -1. */
 interface Place {
   readonly top: number;
   readonly result: number;
