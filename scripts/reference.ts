@@ -26,17 +26,17 @@ import { paperOf } from "../site/paper/paper.ts";
 import { markdownFiles } from "../site/report.ts";
 import { reportPaths } from "../site/report-folder.ts";
 import type { Output } from "../src/tools/benchmark/display.ts";
-import type { ResultSet } from "../src/tools/benchmark/results.ts";
 import { runAndExitIfMain, runCommand, type Values } from "../src/tools/cli/command-line.ts";
 import { ROOT } from "../src/tools/root.ts";
 
 const HELP = `usage: npm run reference -- [--only SUITE/ROW,...] [--from FILE,...]
 
 Runs npm start -- --reference, and adds its figures to ${PUBLISHED_RUNS},
-which keeps the runs of the last three releases. A run with every row and
-program also becomes ${REFERENCE_RUN}, which has every sample. Then
-rewrites the figures in the README, the results and the paper. It takes about
-half an hour; use an idle machine.
+which keeps the runs of one release. A run with every row and program also
+becomes ${REFERENCE_RUN}, which has every sample, and drops the
+earlier runs if any version has changed. Then rewrites the figures in the
+README, the results and the paper. It takes about half an hour; use an idle
+machine.
 
   --only  measure only these suites, groups or rows
   --from  add the results.json of such runs instead of measuring, or regenerate
@@ -57,30 +57,29 @@ async function measure(only: string | undefined): Promise<string | undefined> {
 }
 
 async function publish({ from, only }: Values<typeof OPTIONS>, output: Output): Promise<number> {
+  const refuse = (reason: string): number => {
+    output.err(`Nothing was published: ${reason}.\n`);
+    return 1;
+  };
+  // Between releases, a run would carry the version of a release whose code it has not measured.
+  const isUnreleased = /^## Unreleased/m.test(await readFile(join(ROOT, "CHANGELOG.md"), "utf8"));
+  const unreleased = "figures describe a release, but CHANGELOG.md has unreleased changes";
+  if (isUnreleased && from === undefined) return refuse(unreleased);
   const names = only?.split(",").flatMap(rowsCalled);
   const files = from?.split(",") ?? (await measure(names?.join()));
-  if (files === undefined) {
-    output.err("Nothing was published.\n");
-    return 1;
-  }
-  const runs = [files]
-    .flat()
-    .map(readSavedRun)
-    .map(({ file: _file, ...run }): ResultSet => run);
-  let published = readPublished();
+  if (files === undefined) return refuse("the run did not end well");
   const needed = names?.filter((name) => name.includes("/")) ?? rowsIn(REFERENCE);
-  const isNew = ({ startedAt }: ResultSet): boolean => startedAt !== published.startedAt;
-  const objections = new Set(runs.filter(isNew).flatMap((run) => objectionsTo(run, needed)));
-  if (objections.size > 0) {
-    output.err(`Nothing was published: ${[...objections].join("; ")}.\n`);
-    return 1;
-  }
-  // A release begins when the changelog's entries get its version.
-  const isReleasing = !/^## Unreleased/m.test(await readFile(join(ROOT, "CHANGELOG.md"), "utf8"));
-  for (const run of runs) {
-    if (published.history.some(({ startedAt }) => startedAt === run.startedAt))
+  let published = readPublished();
+  for (const { file: _file, ...run } of [files].flat().map(readSavedRun)) {
+    if (published.history.some(({ startedAt }) => startedAt === run.startedAt)) {
       output.out(`The run of ${run.startedAt} is among the published ones already.\n`);
-    published = publishedWith(published, run, only === undefined, isReleasing);
+    } else {
+      const objections = isUnreleased ? [unreleased] : objectionsTo(run, needed);
+      if (objections.length > 0) return refuse(objections.join("; "));
+    }
+    const next = publishedWith(published, run, only === undefined);
+    if (typeof next === "string") return refuse(next);
+    published = next;
     for (const notice of run.notices) output.err(`Warning: ${notice}\n`);
     for (const what of uninstalledIn(run)) output.err(`Warning: ${what} was not installed.\n`);
   }

@@ -1,4 +1,10 @@
-/** Adds a run to the published ones. Invariant: a run leaves only because of its release, never because of its result. */
+/**
+ * Adds a run to the published ones.
+ *
+ * Invariants:
+ * - All published runs have the versions of the reference run: our release, Node and the other programs.
+ * - A run leaves only because of its versions, never because of its result.
+ */
 
 import { caveatsOf } from "../../src/tools/benchmark/judge.ts";
 import { caveatOf } from "../../src/tools/benchmark/raft/metrics.ts";
@@ -7,37 +13,30 @@ import type { ResultSet, RowResult, SuiteResult } from "../../src/tools/benchmar
 import { MIN_ROUNDS } from "../../src/tools/benchmark/rounds.ts";
 import { plainName } from "../../src/tools/benchmark/row.ts";
 import { isExact, publicationOf } from "../report/published-rows.ts";
-import {
-  type Published,
-  type PublishedRun,
-  sortedVersions,
-  UNRELEASED,
-} from "../report/published-runs.ts";
-import { setupOf } from "../report/reference-run.ts";
-
-/** The runs of older releases are only in git's history. */
-const KEPT_RELEASES = 3;
+import type { Published, PublishedRun } from "../report/published-runs.ts";
 
 /**
- * Adds a run to the ranges. If it is newer than the reference run and has all rows and programs, it replaces that run.
- * Otherwise it only lends it the rows that are new, and any newer size of a bundle, which has no range.
- * A notice names the set-up of a new row, if that differs.
+ * Adds a run to the ranges. A complete, newer run replaces the reference run, and also the other runs if it has other versions.
+ * Any other run only lends it the rows that are new, and any newer size of a bundle, which has no range.
+ *
+ * @returns the reason instead, if the run has other versions and cannot replace the published ones.
  */
 export function publishedWith(
   before: Published,
   run: ResultSet,
   hasAllRows: boolean,
-  isReleasing = true,
-): Published {
-  const history = withRun(before.history, run, isReleasing);
+): Published | string {
+  const changed = Object.entries(run.versions)
+    .filter(([name, version]) => (before.versions[name] ?? version) !== version)
+    .map(([name, version]) => `${name} ${version}, not ${before.versions[name]}`);
+  const history = withRun(changed.length > 0 ? [] : before.history, run);
   const isNewer = run.startedAt > before.startedAt;
   if (hasAllRows && isNewer && uninstalledIn(run).length === 0) return { ...run, history };
+  if (changed.length > 0)
+    return `it has ${changed.join(", and ")}; only a newer run with every row and program can change a version`;
   const resized = (id: string): RowResult | undefined =>
     isNewer && isExact(id) ? rowIn(run.suites, id) : undefined;
   const added = rowsById(run).filter(([id]) => publicationOf(id) && !rowIn(before.suites, id));
-  const notes = (setupOf(run) === setupOf(before) ? [] : added).map(
-    ([id]) => `The row \`${id}\` is from another run, of ${setupOf(run)}.`,
-  );
   const isKnown = ({ name }: SuiteResult): boolean => before.suites.some((to) => to.name === name);
   const suites = [...before.suites, ...run.suites.filter((each) => !isKnown(each))].map(
     (suite) => ({
@@ -50,34 +49,19 @@ export function publishedWith(
       ],
     }),
   );
-  const notices = [...before.notices, ...notes];
-  return { ...before, notices, suites: suites.filter(({ rows }) => rows.length > 0), history };
+  return { ...before, suites: suites.filter(({ rows }) => rows.length > 0), history };
 }
 
-/**
- * Returns the history with `run`, unless it is there already, and without the runs of old releases.
- *
- * @param isReleasing is false between releases, when the run's version names a release that lacks its commit. The run then
- *   counts as unreleased, until one of the next release is added.
- */
-export function withRun(
-  history: readonly PublishedRun[],
-  run: ResultSet,
-  isReleasing = true,
-): readonly PublishedRun[] {
+/** Returns the history with `run`, unless it is there already, and without the rows that have no published range. */
+export function withRun(history: readonly PublishedRun[], run: ResultSet): readonly PublishedRun[] {
   const isKnown = history.some(({ startedAt }) => startedAt === run.startedAt);
-  const added = { ...entryOf(run), ...(!isReleasing && { release: UNRELEASED }) };
-  const labelled = history.map((each) =>
-    each.release === UNRELEASED ? { ...each, release: added.release } : each,
-  );
-  const all = (isKnown ? history : [...labelled, added]).flatMap((each) => {
-    const ranged = Object.entries(each.figures).filter(([id]) => publicationOf(id) && !isExact(id));
-    return ranged.length > 0 ? { ...each, figures: Object.fromEntries(ranged) } : [];
-  });
-  const released = all.flatMap(({ release }) => (release === UNRELEASED ? [] : release));
-  const kept = [...sortedVersions(released).slice(-KEPT_RELEASES), UNRELEASED];
-  return all
-    .filter(({ release }) => kept.includes(release))
+  return (isKnown ? history : [...history, entryOf(run)])
+    .flatMap((each) => {
+      const ranged = Object.entries(each.figures).filter(
+        ([id]) => publicationOf(id) && !isExact(id),
+      );
+      return ranged.length > 0 ? { ...each, figures: Object.fromEntries(ranged) } : [];
+    })
     .sort((a, b) => Date.parse(a.startedAt) - Date.parse(b.startedAt));
 }
 

@@ -1,7 +1,7 @@
 /** The generated parts of the README. */
 
 import { LIBRARIES } from "../report/libraries.ts";
-import { commandsFor, type Line } from "../report/published-rows.ts";
+import { type Line } from "../report/published-rows.ts";
 import type { Published } from "../report/published-runs.ts";
 import { ADVICE, ANSWER, NODES, RAFTS_CAPTION, raftsChart } from "./answer.ts";
 import { pairTable, type Sections, withCommands } from "./tables.ts";
@@ -25,11 +25,10 @@ function figures(results: Published): string {
     ({ rival, label, id, pair }): Line => [`${label}, against ${rival}`, id, ...pair],
   );
   const table = pairTable(results, lines, { one: "goroutine-kit", other: "The other" });
-  const ids = LIBRARIES.map(({ id }) => id);
   const note =
     "A speed ratio above 1x means that we are faster, and bold marks a lead of 20% in every run. " +
     "Figures are medians, and brackets give the range of [repeated runs](docs/results.md#how-to-read-the-tables). The command below repeats the table on your machine.";
-  return withCommands(results, `${table}\n\n${note}`, ids, commandsFor(["libraries"]));
+  return withCommands(`${table}\n\n${note}`, ["libraries"]);
 }
 
 export const README_SECTIONS: Sections = { nodes: nodesSideBySide, answer, figures };

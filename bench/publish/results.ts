@@ -12,22 +12,9 @@ import { electionCharts, medianTables } from "../report/figures/elections.ts";
 import { LANGUAGES } from "../report/headlines/sentences.ts";
 import { spreadText } from "../report/medians.ts";
 import { type Line, MAIN_LINES, tableLines } from "../report/published-rows.ts";
-import {
-  entriesOf,
-  figuresOver,
-  type Published,
-  setupsOf,
-  startsOf,
-} from "../report/published-runs.ts";
+import { entriesOf, figuresOver, type Published, setupsOf } from "../report/published-runs.ts";
 import { ANSWER, RAFTS_CAPTION, raftsChart } from "./answer.ts";
-import {
-  type Columns,
-  figureCell,
-  pairTable,
-  rowOfNotice,
-  type Sections,
-  withCommands,
-} from "./tables.ts";
+import { type Columns, figureCell, pairTable, type Sections, withCommands } from "./tables.ts";
 
 const [GOROUTINES, THREADS] = ["csp-event-loop", "threads-event-loop"];
 
@@ -105,7 +92,6 @@ function table(columns: Columns, ...parts: readonly Lines[]): Sections[string] {
   return (results) => {
     const lines = parts.flatMap((part) => part(results));
     return withCommands(
-      results,
       pairTable(results, lines, columns),
       lines.map(([, id]) => id),
     );
@@ -116,7 +102,7 @@ function electionsTable(results: ResultSet): string {
   const blocks = medianTables(rowsOfSuite(results.suites, "elections"))
     .filter(({ rows }) => rows.length > 0)
     .flatMap((each) => [`**${each.title}**`, markdownTable(each), each.note ?? []].flat());
-  return withCommands(results, blocks.join("\n\n"), ["elections"]);
+  return withCommands(blocks.join("\n\n"), ["elections"]);
 }
 
 const DELAYS = tableLines("small-raft", "delays");
@@ -130,7 +116,6 @@ function delaysTable(results: ResultSet): string {
   );
   const head = ["Throughput (wall time)", ...DELAYS.map(({ label = "" }) => label)];
   return withCommands(
-    results,
     markdownTable({ head, rows, holds: "figures" }),
     DELAYS.map(({ id }) => id),
   );
@@ -151,7 +136,7 @@ function largestClusterTable(results: Published): string {
     sizeOf(lock),
   ]);
   const head = ["Nodes in one cluster", "Channels", "Lock"];
-  return withCommands(results, markdownTable({ head, rows, holds: "figures" }), [id]);
+  return withCommands(markdownTable({ head, rows, holds: "figures" }), [id]);
 }
 
 const SMALL = "small-raft/commit-throughput";
@@ -175,10 +160,10 @@ function offered(label: string, id: string): Sections[string] {
   );
 }
 
-function method({ history }: Published): string {
+function method({ history, versions }: Published): string {
   const ids = new Set(history.flatMap(({ figures }) => Object.keys(figures)));
-  const fewest = Math.min(...[...ids].map((id) => startsOf(entriesOf(history, id)).length));
-  return `Each median covers at least ${fewest} runs from the last three releases, on Linux with ${setupsOf(history)}.`;
+  const fewest = Math.min(...[...ids].map((id) => entriesOf(history, id).length));
+  return `Each median covers at least ${fewest} runs of goroutine-kit ${versions["goroutine-kit"]}, on Linux with ${setupsOf(history)}. All runs have [the same versions](#reference-run) of the other programs.`;
 }
 
 const RAFT_SECTIONS: Sections = {
@@ -238,7 +223,7 @@ const LIBRARY_SECTIONS: Sections = {
     const charts = libraryCharts(results).map(
       (chart) => `**${chart.title}**\n\n${imageOf(chart, chart.description)}`,
     );
-    return withCommands(results, charts.join("\n\n"), DRAWN);
+    return withCommands(charts.join("\n\n"), DRAWN);
   },
   parallel: table(LIBRARY, againstEach(tableLines("parallel", "streams"))),
   ports: table(
@@ -294,6 +279,6 @@ function referenceRun(results: ResultSet): string {
     `- Code: goroutine-kit ${versions["goroutine-kit"]}${commit ? ` (commit ${commit.slice(0, 7)})` : ""}, measured on ${startedAt.slice(0, 10)}`,
     `- Hardware: ${cores} cores of ${cpu}, ${digits(memoryBytes / 2 ** 30)} GiB, ${platform} ${arch}`,
     `- Versions: ${measuredVersions(results).join(", ")}`,
-    ...notices.filter((notice) => !rowOfNotice(notice)).map((notice) => `- ${notice}`),
+    ...notices.map((notice) => `- ${notice}`),
   ].join("\n");
 }

@@ -15,8 +15,7 @@ import {
   quantityInWords,
   withQuantity,
 } from "../../src/tools/benchmark/report/words.ts";
-import type { ResultSet, RowResult } from "../../src/tools/benchmark/results.ts";
-import { plainName } from "../../src/tools/benchmark/row.ts";
+import type { RowResult } from "../../src/tools/benchmark/results.ts";
 import { commandsFor, type Line } from "../report/published-rows.ts";
 import { type Published, rangeOf, rangeText } from "../report/published-runs.ts";
 
@@ -38,22 +37,9 @@ export function withSections(page: string, sections: Sections, results: Publishe
   return text;
 }
 
-/** Returns the row that a notice of the reference run is about, if any. */
-export function rowOfNotice(notice: string): string | undefined {
-  return /^The row `([^`@]+)/.exec(notice)?.[1];
-}
-
-/** Puts the notices about these rows below a table, and then the commands. An id may also be a whole suite. */
-export function withCommands(
-  { notices }: ResultSet,
-  table: string,
-  ids: readonly string[],
-  commands: readonly string[] = commandsFor(ids),
-): string {
-  const own = notices.filter((notice) =>
-    ids.some((name) => `${rowOfNotice(notice)}/`.startsWith(`${plainName({ name })}/`)),
-  );
-  return [table, ...own, ["```sh", ...commands, "```"].join("\n")].join("\n\n");
+/** Puts the commands that measure these rows below a table. An id may also be a whole suite. */
+export function withCommands(table: string, ids: readonly string[]): string {
+  return `${table}\n\n${["```sh", ...commandsFor(ids), "```"].join("\n")}`;
 }
 
 /** The headings of a table. */

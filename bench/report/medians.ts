@@ -1,6 +1,6 @@
 /**
  * Gives the published pages typical figures. The reference run supplies the rows with their titles and units, but any one run can be
- * a third faster or slower than the next. So the pages show the median of all kept runs instead.
+ * a third faster or slower than the next. So the pages show the median of all published runs instead.
  */
 
 import type { ProgramResult, RowResult } from "../../src/tools/benchmark/results.ts";

@@ -1,5 +1,5 @@
 /**
- * The published runs, and the ranges of their ratios. A ratio varies more between days, machines and versions of Node
+ * The published runs, and the ranges of their ratios. A ratio varies more between days and machines
  * than between the rounds of one run, so we publish its median and range over several runs, and not the interval of one.
  */
 
@@ -15,16 +15,12 @@ import { processorInWords, readReferenceRun } from "./reference-run.ts";
 
 export const PUBLISHED_RUNS = "site/published-runs.json";
 
-export const UNRELEASED = "unreleased";
-
 /** The factor by which a new measurement may miss a range, and still count as within it. */
 const TOLERANCE = 1.05;
 
-/** Entries with the same start time are the passes of one run, and count as one. */
 export interface PublishedRun {
   readonly startedAt: string;
   readonly commit: string | null;
-  /** The first release that contains the commit, or UNRELEASED. */
   readonly release: string;
   readonly cpu: string;
   readonly cores: number;
@@ -42,27 +38,17 @@ export interface Published extends ResultSet {
   readonly history: readonly PublishedRun[];
 }
 
-/** Returns the start times of the runs among some entries. */
-export function startsOf(entries: readonly PublishedRun[]): readonly string[] {
-  return [...new Set(entries.map(({ startedAt }) => startedAt))];
-}
-
-/** Returns the distinct versions or numbers in rising order. */
-export function sortedVersions(versions: readonly string[]): readonly string[] {
-  return [...new Set(versions)].sort(new Intl.Collator("en", { numeric: true }).compare);
-}
-
-/** Returns the entries that a row's range covers. */
+/** Returns the runs that a row's range covers. */
 export function entriesOf(history: readonly PublishedRun[], id: string): readonly PublishedRun[] {
   return history.filter(({ figures }) => id in figures);
 }
 
 const EITHER = new Intl.ListFormat("en-GB", { type: "disjunction" });
 
-/** For example "Node 24 or 26 and 2 cores of an AMD EPYC or an Intel Xeon". */
+/** For example "Node 26 and 2 cores of an AMD EPYC or an Intel Xeon". */
 export function setupsOf(history: readonly PublishedRun[]): string {
   const anyOf = (textOf: (run: PublishedRun) => string): string =>
-    EITHER.format(sortedVersions(history.map(textOf)));
+    EITHER.format(new Set(history.map(textOf).sort()));
   const nodes = anyOf(({ node }) => node.replace(/\..*/, ""));
   const cores = anyOf((run) => `${run.cores}`);
   return `Node ${nodes} and ${cores} cores of ${anyOf(({ cpu }) => processorInWords(cpu))}`;
@@ -74,17 +60,7 @@ export function readPublished(root: string = ROOT): Published {
 
 /** Returns a program's figure in each run that has one. */
 export function figuresOver({ history }: Published, id: string, name: string): readonly number[] {
-  return perRun(entriesOf(history, id), ({ figures }) => figures[id]?.[name] ?? []);
-}
-
-/** Returns the median of the values of each run that has any. */
-function perRun(
-  entries: readonly PublishedRun[],
-  valuesOf: (entry: PublishedRun) => number | readonly number[],
-): readonly number[] {
-  return [...Map.groupBy(entries, ({ startedAt }) => startedAt).values()]
-    .map((passes) => passes.flatMap(valuesOf))
-    .flatMap((values) => (values.length > 0 ? median(values) : []));
+  return history.flatMap(({ figures }) => figures[id]?.[name] ?? []);
 }
 
 /** `mean` is the median of the runs, `low` and `high` are the extremes that were measured, and `rounds` counts the runs. */
@@ -111,20 +87,17 @@ export function rangeOf(
   const pairs = entriesOf(history, id).filter(({ figures }) =>
     [one, other].every((name) => figures[id]?.[name] !== undefined),
   );
-  const ratiosIn = (entries: readonly PublishedRun[]): readonly number[] =>
-    entries.flatMap(({ figures }) => {
-      const [a, b] = [figures[id]?.[one], figures[id]?.[other]];
-      return a && b ? (row.better === "higher" ? a / b : b / a) : [];
-    });
-  const ratios = ratiosIn(pairs);
+  const ratios = pairs.flatMap(({ figures }) => {
+    const [a, b] = [figures[id]?.[one], figures[id]?.[other]];
+    return a && b ? (row.better === "higher" ? a / b : b / a) : [];
+  });
   if (2 * ratios.length <= pairs.length) return undefined;
   const [least, most] = [Math.min(...ratios), Math.max(...ratios)];
   // With the smallest lead as its mean, a ratio has a winner only if every run has the same one.
   const canWin = ratios.length === pairs.length && !comparison.isWithinFloor;
   const lead = canWin ? Math.min(Math.max(least, 1), most) : 1;
-  const medians = perRun(pairs, (entry) => ratiosIn([entry]));
-  const ends = { low: least, high: most, rounds: medians.length };
-  return { ...ends, mean: median(medians), verdict: verdictOf({ ...ends, mean: lead }, rival) };
+  const ends = { low: least, high: most, rounds: ratios.length };
+  return { ...ends, mean: median(ratios), verdict: verdictOf({ ...ends, mean: lead }, rival) };
 }
 
 /** For example "0.98x (0.89 to 1.04)". Like any ratio, it compares sizes as they are, and times as speeds. */

@@ -13,11 +13,6 @@ export function readReferenceRun(root: string = ROOT): ResultSet {
   return parseResults(readText(join(root, REFERENCE_RUN)), () => ({ caveatOf }));
 }
 
-/** For example "goroutine-kit 0.15.0 on Node 26.10.0, with 2 cores of an Intel Xeon". */
-export function setupOf({ machine, versions }: ResultSet): string {
-  return `goroutine-kit ${versions["goroutine-kit"]} on Node ${versions["Node"]}, with ${machine.cores} cores of ${processorInWords(machine.cpu)}`;
-}
-
 /** For example "an Intel Xeon", without trademarks and the clock rate. */
 export function processorInWords(cpu: string): string {
   return `an ${cpu.replaceAll(/\((R|TM)\)| (Processor|CPU)\b| @.*/g, "")}`;

@@ -5,18 +5,19 @@ import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { REFERENCE } from "../../bench/presets.ts";
 import { historyText, objectionsTo, publishedWith, withRun } from "../../bench/publish/add-run.ts";
-import { README_SECTIONS } from "../../bench/publish/readme.ts";
 import { RESULTS_PAGES } from "../../bench/publish/results.ts";
 import { pairTable } from "../../bench/publish/tables.ts";
 import { LIBRARIES } from "../../bench/report/libraries.ts";
 import { isExact, MAIN_LINES } from "../../bench/report/published-rows.ts";
 import {
   PUBLISHED_RUNS,
+  type Published,
   type PublishedRun,
   rangeOf,
   readPublished,
-  startsOf,
 } from "../../bench/report/published-runs.ts";
+import manifest from "../../package.json" with { type: "json" };
+import type { ResultSet } from "../../src/tools/benchmark/results.ts";
 import { ROOT, readText } from "../../src/tools/root.ts";
 import { type Outcomes, resultsOf } from "../tools/benchmark/results.ts";
 
@@ -47,13 +48,6 @@ describe("a range", async () => {
 
   it("spans all runs, around their median", () => {
     expect(rangeWith("go-1", 2.1, 4, 3)).toMatchObject({ low: 2.1, mean: 3, high: 4, rounds: 3 });
-  });
-
-  it("counts the passes of one run once, but spans them all", () => {
-    const { history, ...rest } = publishedWith("go-1", [1, 2, 3, 5, 6]);
-    const pooled = history.map((run, at) => (at < 3 ? { ...run, startedAt: day(0) } : run));
-    const range = rangeOf({ ...rest, history: pooled }, ROW, "ours-async", "go-1");
-    expect(range).toMatchObject({ low: 1, mean: 5, high: 6, rounds: 3 });
   });
 
   it.each([
@@ -99,74 +93,38 @@ describe("a range", async () => {
 });
 
 describe("adding a run", () => {
-  const runOf = async (at: number, release: string, found: Outcomes) => ({
-    ...(await runOn(at, found)),
-    versions: { "goroutine-kit": release },
+  const added = (...args: Parameters<typeof publishedWith>) => publishedWith(...args) as Published;
+  const VERSIONS = { "goroutine-kit": "1.0.0", Node: "26.1.0", piscina: "5.4.0" };
+  const runOf = async (at: number, ours: number, changed = {}) => ({
+    ...(await runOn(at, { [ROW]: { ours: [ours] } })),
+    versions: { ...VERSIONS, ...changed },
   });
+  const alone = (run: ResultSet) => ({ ...run, history: withRun([], run) });
 
-  it("keeps all runs of the last three releases, whatever their results and their order of arrival", async () => {
-    const releases = ["0.8.0", "0.9.0", "0.9.0", "0.10.0", ...new Array(11).fill("1.0.0")];
-    const runs = await Promise.all(
-      releases.map((release, at) =>
-        runOf(at, release, {
-          [ROW]: { ours: [at === 2 ? 1e6 : 1 + at] },
-          ...(at === 0 && { "channels/spawn": { ours: [7] } }),
-        }),
-      ),
-    );
+  it("keeps all runs with the same versions, whatever their results and their order of arrival", async () => {
+    const results = [1, 2, 1e6, 4, 5];
+    const runs = await Promise.all(results.map((ours, at) => runOf(at, ours)));
+    const orders = fc.shuffledSubarray(runs, { minLength: runs.length });
     await fc.assert(
-      fc.property(fc.shuffledSubarray(runs, { minLength: runs.length }), (arrivals) => {
-        const history = arrivals.reduce<readonly PublishedRun[]>(
-          (all, run) => withRun(all, run),
-          [],
-        );
-        expect(history.map(({ figures }) => figures)).toEqual(
-          [2, 1e6, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15].map((ours) => ({ [ROW]: { ours } })),
-        );
+      fc.property(orders, fc.boolean(), ([first, ...rest], hasAllRows) => {
+        const { history } = rest.reduce((all, run) => added(all, run, hasAllRows), alone(first!));
+        expect(history.map(({ figures }) => figures[ROW]?.["ours"])).toEqual(results);
         expect(JSON.parse(historyText(history))).toEqual(history);
       }),
       { numRuns: 10 },
     );
   });
 
-  it("labels a run between two releases as unreleased, and then with the next", async () => {
-    const found = { [ROW]: { ours: [1] } };
-    const first = withRun([], await runOf(0, "1.0.0", found));
-    const between = withRun(first, await runOf(1, "1.0.0", found), false);
-    const next = withRun(between, await runOf(2, "1.1.0", found));
-    expect([between, next].map((all) => all.map(({ release }) => release))).toEqual([
-      ["1.0.0", "unreleased"],
-      ["1.0.0", "1.1.0", "1.1.0"],
-    ]);
-  });
-
-  it("keeps the passes of one run, which share a start", async () => {
-    const [pass] = withRun([], await runOf(0, "1.0.0", { [ROW]: { ours: [1] } })) as [PublishedRun];
-    const later = await runOf(1, "1.1.0", { [ROW]: { ours: [1] } });
-    expect(withRun([pass, pass, pass], later)).toHaveLength(4);
-  });
-
-  it("names another Node that measured a new row, only beside that row, until a complete run replaces it", async () => {
-    const before = readPublished();
-    const [id, later] = ["channels/select-2", new Date(Date.parse(before.startedAt) + 1)];
-    const suites = before.suites.map((suite) => ({
-      ...suite,
-      rows: suite.rows.filter(({ name }) => `${suite.name}/${name}` !== id),
-    }));
-    const { history: _history, ...reference } = before;
-    const versions = { ...before.versions, Node: "20.1.2" };
-    const run = { ...reference, startedAt: later.toISOString(), versions };
-    const after = publishedWith({ ...before, suites }, run, false);
-    const naming = Object.entries({ "README.md": README_SECTIONS, ...RESULTS_PAGES }).flatMap(
-      ([path, sections]) =>
-        Object.entries(sections)
-          .filter(([, write]) => /`channels\/select-2` is from .* Node 20\.1\.2/.test(write(after)))
-          .map(([name]) => `${path}: ${name}`),
-    );
-    expect(naming).toEqual(["README.md: figures", "docs/results-library.md: channel libraries"]);
-    const alike = { ...run, versions: before.versions };
-    expect(publishedWith({ ...before, suites }, alike, false).notices).toEqual(before.notices);
-    expect(publishedWith(after, run, true).notices).toEqual(reference.notices);
+  it.each(Object.entries(VERSIONS))("never mixes two versions of %s", async (name, version) => {
+    const before = alone(await runOf(1, 1));
+    const [older, newer] = [
+      await runOf(0, 2, { [name]: "99" }),
+      await runOf(2, 2, { [name]: "99" }),
+    ];
+    expect(publishedWith(before, newer, true)).toEqual(alone(newer));
+    const refusal = `it has ${name} 99, not ${version}; only a newer run with every row`;
+    expect(publishedWith(before, newer, false)).toContain(refusal);
+    expect(publishedWith(before, older, true)).toContain(refusal);
   });
 
   it("records its origin, and changes nothing the second time", async () => {
@@ -196,7 +154,7 @@ describe("adding a run", () => {
       "threading/queue": { ours: [4] },
       "a/b": { ours: [5] },
     };
-    const { suites } = publishedWith({ ...first, history: [] }, await runOn(1, found), false);
+    const { suites } = added({ ...first, history: [] }, await runOn(1, found), false);
     expect(suites.map(({ rows }) => rows.map((row) => row.programs[0]?.summary?.mean))).toEqual([
       [1, 3],
       [4],
@@ -207,7 +165,7 @@ describe("adding a run", () => {
     const sized = (at: number) => runOn(at, { "weight/bundle-go": { ours: [10 + at] } });
     const before = { ...(await sized(1)), history: [] };
     const sizesAfter = async (at: number) =>
-      publishedWith(before, await sized(at), false).suites[0]?.rows.map(
+      added(before, await sized(at), false).suites[0]?.rows.map(
         (row) => row.programs[0]?.summary?.mean,
       );
     expect(await sizesAfter(2)).toEqual([expect.closeTo(12)]);
@@ -250,7 +208,7 @@ describe("adding a run", () => {
     async (_, go, hasAllRows, source) => {
       const first = await runOn(0, { [ROW]: { ours: [1], go: [1] } });
       const second = await runOn(1, { [ROW]: { ours: [2], go } });
-      const { history, ...reference } = publishedWith(
+      const { history, ...reference } = added(
         { ...first, history: withRun([], first) },
         second,
         hasAllRows,
@@ -266,10 +224,16 @@ it("the method counts the runs of the row with the fewest, and names every set-u
     ...{ startedAt: day(at), commit: null, ...ORIGIN, ...origin },
     figures: Object.fromEntries(ids.map((id) => [id, {}])),
   });
-  const pass = entry(0, ["a/x", "b/x"], { cpu: "Intel(R) Xeon(R) CPU @ 2GHz" });
-  const history = [pass, pass, entry(1, ["a/x", "b/x"]), entry(2, ["b/x"], { node: "20.3.0" })];
-  expect(RESULTS_PAGES["docs/results.md"]?.["method"]?.({ ...readPublished(), history })).toBe(
-    "Each median covers at least 2 runs from the last three releases, on Linux with Node 20 or 26 and 2 cores of an AMD EPYC or an Intel Xeon.",
+  const first = entry(0, ["a/x", "b/x"], { cpu: "Intel(R) Xeon(R) CPU @ 2GHz" });
+  const history = [first, entry(1, ["a/x", "b/x"]), entry(2, ["b/x"], { cores: 4 })];
+  expect(
+    RESULTS_PAGES["docs/results.md"]?.["method"]?.({
+      ...readPublished(),
+      versions: { "goroutine-kit": "1.0.0" },
+      history,
+    }),
+  ).toContain(
+    "Each median covers at least 2 runs of goroutine-kit 1.0.0, on Linux with Node 26 and 2 or 4 cores of an AMD EPYC or an Intel Xeon.",
   );
 });
 
@@ -282,6 +246,14 @@ describe("the published runs", () => {
     expect(readText(join(ROOT, PUBLISHED_RUNS)) === historyText(published.history)).toBe(true);
   });
 
+  it("are all of this release and one Node, and have different start times", () => {
+    const { history, versions } = published;
+    expect(history.map(({ release, node }) => [release, node])).toEqual(
+      history.map(() => [manifest.version, versions["Node"]]),
+    );
+    expect(new Set(history.map(({ startedAt }) => startedAt)).size).toBe(history.length);
+  });
+
   it("are those that adding a run would keep", () => {
     expect(withRun(published.history, published)).toEqual(published.history);
   });
@@ -291,16 +263,12 @@ describe("the published runs", () => {
       rows.map((row) => `${name}/${row.name}`),
     );
     expect(published.suites.map(({ name }) => name).sort()).toEqual(Object.keys(REFERENCE).sort());
-    expect(ids.filter((id) => !isExact(id) && startsOf(runsOf(id)).length < 3)).toEqual([]);
+    expect(ids.filter((id) => !isExact(id) && runsOf(id).length < 3)).toEqual([]);
   });
 
-  it("are at least five for every timed row of the README, and include Node 26", () => {
+  it("are at least five for every timed row of the README", () => {
     const ids = [...MAIN_LINES.map(([, , id]) => id), ...LIBRARIES.map(({ id }) => id)];
-    for (const id of ids.filter((each) => !isExact(each))) {
-      expect(startsOf(runsOf(id)).length, id).toBeGreaterThanOrEqual(5);
-      const nodes = runsOf(id).map(({ node }) => Number.parseInt(node, 10));
-      expect(nodes, id).toContain(26);
-    }
+    expect(ids.filter((id) => !isExact(id) && runsOf(id).length < 5)).toEqual([]);
   });
 });
 
