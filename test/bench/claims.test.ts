@@ -11,7 +11,7 @@ import { findLimit } from "../../bench/suites/small-raft/scale/search.ts";
 import { rowIn } from "../../src/tools/benchmark/report/comparisons.ts";
 import { RULES } from "../../src/tools/benchmark/verdicts.ts";
 import { ROOT, readText } from "../../src/tools/root.ts";
-import { type Claim, checkClaims, type FigureOf, inEveryRun } from "./claims.ts";
+import { type Claim, checkClaims, eitherLeads, type FigureOf, inEveryRun } from "./claims.ts";
 
 const ANY = Number.POSITIVE_INFINITY;
 const FULL = "raft/commit-throughput";
@@ -42,7 +42,7 @@ const sizeOver = (row: string) => {
 
 // biome-ignore format: one claim on each line
 page("README.md", (over) => [
-  ["Go commits five to eight times as much as Python", [...over("go", "python-queue", SMALL), ...over("go-mutex", "python", SMALL)], 5, 8.5],
+  ["Go commits six to eight times as much as Python", [...over("go", "python-queue", SMALL), ...over("go-mutex", "python", SMALL)], 6, 8],
   ["channels cost at most a quarter of the throughput", [...over("go", "go-mutex", SMALL), ...over("csp", "threads", SMALL), ...over("python-queue", "python", SMALL)], 0.75, 1],
 ]);
 
@@ -50,7 +50,7 @@ page("README.md", (over) => [
 page("docs/results.md", (over, figure) => [
   ["within 10% of each other in every run", [...over("csp", "threads", FULL), ...over("csp-worker-threads", "threads-worker-threads", `${FULL}-workers`), ...over("csp-tcp", "threads-tcp", `${FULL}-deployed`)], 1 / 1.1, 1.1],
   ["a lone client waits a quarter to a third longer", over("csp", "threads", "raft/commit-latency"), 1.2, 1.38],
-  ["which is one or two microseconds", figure("raft/commit-latency", "csp") - figure("raft/commit-latency", "threads"), 0.001, 0.002],
+  ["which is about two microseconds", figure("raft/commit-latency", "csp") - figure("raft/commit-latency", "threads"), 0.0015, 0.0025],
   ["Over TCP and disk that difference is lost in the noise", over("csp-tcp", "threads-tcp", "raft/commit-latency-deployed"), 1 / 1.1, 1.1],
   ["much slower than on one event loop", RAFTS.map((name) => figure(FULL, name) / figure(`${FULL}-workers`, `${name}-worker-threads`)), 1.5, ANY],
   ["stay within about a tenth of each other", over("csp", "threads", ...["4096-clients", "7-nodes", "15-nodes", "51-nodes", "256-clients-delayed", "1-clients-delayed"].map((name) => `raft/throughput-${name}`), ...["few", "128-bytes", "disk", "tuned-gc"].map((name) => `${FULL}-${name}`)), 0.88, 1.12],
@@ -59,27 +59,24 @@ page("docs/results.md", (over, figure) => [
   ["both Rafts slow down", RAFTS.map((name) => figure("raft/throughput-4096-clients", name) / figure(FULL, name)), 0, 0.97],
   ["Up to 500,000 commands per second, the threads have the lower median latency", over("csp", "threads", ...[...LOADS, 500_000].map((rate) => `load/commit-latency@rate=${rate}`)), 1, ANY],
   ["tens of microseconds at most", RAFTS.flatMap((name) => LOADS.map((rate) => figure(`load/commit-latency@rate=${rate}`, name))), 0, 0.1],
-  ["the p99 is about a millisecond or more", RAFTS.flatMap((name) => LOADS.map((rate) => figure(`load/commit-latency-p99@rate=${rate}`, name))), 0.5, ANY],
+  ["The p99 is about a millisecond or more", RAFTS.flatMap((name) => LOADS.map((rate) => figure(`load/commit-latency-p99@rate=${rate}`, name))), 0.5, ANY],
 ]);
 
-it.each([10_000, 50_000])(
-  "“the goroutines usually have the lower p99” at %i commands per second",
-  (rate) => {
-    expect(readText(join(ROOT, "docs/results.md"))).toContain(
-      "Up to 50,000, the goroutines usually have the lower p99",
-    );
-    const row = `load/commit-latency-p99@rate=${rate}`;
-    const ratios = inEveryRun((figure) => figure(row, "csp") / figure(row, "threads"));
-    expect(2 * ratios.filter((ratio) => ratio < 1).length).toBeGreaterThan(ratios.length);
-  },
-);
+it("“At most rates, either Raft can have the lower p99”", () => {
+  expect(readText(join(ROOT, "docs/results.md"))).toContain(
+    "At most rates, either Raft can have the lower p99",
+  );
+  const rows = [...LOADS, 500_000].map((rate) => `load/commit-latency-p99@rate=${rate}`);
+  const open = rows.filter((row) => eitherLeads(row, "csp", "threads"));
+  expect(2 * open.length).toBeGreaterThan(rows.length);
+});
 
 // biome-ignore format: one claim on each line
 page("docs/results-other-rafts.md", (over, figure) => [
-  ["within 30% of each other in every run", over("csp", "etcd-raft", FULL, ...["few", "128-bytes", "tuned-gc"].map((name) => `${FULL}-${name}`), "raft/throughput-1-clients"), 1 / 1.3, 1.3],
-  ["a lone client waits a little longer for ours", over("csp", "etcd-raft", "raft/commit-latency"), 1, 1.25],
+  ["within 20% of each other in every run", over("csp", "etcd-raft", FULL, ...["few", "128-bytes", "tuned-gc"].map((name) => `${FULL}-${name}`), "raft/throughput-1-clients"), 1 / 1.2, 1.2],
+  ["a lone client waits up to 30% longer for ours", over("csp", "etcd-raft", "raft/commit-latency"), 1, 1.3],
   ["ours is about as fast or faster", over("csp", "etcd-raft", "raft/throughput-4096-clients", "raft/throughput-4096-clients-tuned-gc"), 0.95, ANY],
-  ["about 1.7 times as much CPU time", over("etcd-raft", "csp", `${FULL}-128-bytes-plain`), 1.6, 1.8, "median"],
+  ["about 1.8 times as much CPU time", over("etcd-raft", "csp", `${FULL}-128-bytes-plain`), 1.7, 1.9, "median"],
   ["about ten times as much memory", over("csp", "etcd-raft", "raft/peak-memory"), 9, 11, "median"],
   ["about a tenth longer for a write", over("etcd-server", "csp-processes", `${FULL}-processes-1`), 1.05, 1.15, "median"],
   ["etcd takes about two to three times as long", over("csp-processes", "etcd-server", `${FULL}-processes-16`, `${FULL}-processes-256`), 1.7, 3.2],
@@ -89,8 +86,8 @@ page("docs/results-other-rafts.md", (over, figure) => [
 
 // biome-ignore format: one claim on each line
 page("docs/results-languages.md", (over, figure) => [
-  ["Python needs five to eight times as much CPU time", [...over("go", "python-queue", SMALL), ...over("go-mutex", "python", SMALL)], 5, 8.5],
-  ["TypeScript less than twice as much", [...over("go", "csp", SMALL), ...over("go-mutex", "threads", SMALL)], 1, 2],
+  ["Python needs six to eight times as much CPU time", [...over("go", "python-queue", SMALL), ...over("go-mutex", "python", SMALL)], 6, 8],
+  ["TypeScript up to about twice as much", [...over("go", "csp", SMALL), ...over("go-mutex", "threads", SMALL)], 1, 2.1],
   ["most of Go's lead disappears", over("go-mutex", "python", `${SMALL}-delay-1ms`, `${SMALL}-delay-5ms`), 0.9, 2],
   ["no program can exceed 1,600 commits per second", ["go", "go-mutex", "csp", "threads", "python-queue", "python"].map((name) => figure(`${SMALL}-delay-5ms`, name)), 0, 1_600],
   ["It loses most of its speed", over("go-os-threads", "go-mutex", SMALL), 0, 0.5],
@@ -100,8 +97,7 @@ page("docs/results-languages.md", (over, figure) => [
   ["A second core does speed up counting primes", ["go", "free-python", "workers"].flatMap((name) => over(name, `${name}-2`, "cores/computation")), 1.3, 2.2],
   ["The speed seldom quite doubles", ["go", "free-python", "workers"].flatMap((name) => over(name, `${name}-2`, "cores/computation")), 1.5, 2, "median"],
   ["except on a single event loop or under the GIL", ["event-loop", "python"].flatMap((name) => over(name, `${name}-2`, "cores/computation")), 0.8, 1.2],
-  ["Python holds about as many nodes in the channel style", over("python-queue", "go", "scale/one-cluster"), 0.7, ANY],
-  ["but far fewer with a lock", over("python", "go-mutex", "scale/one-cluster"), 0, 0.6],
+  ["with a lock it holds far fewer", ["go-mutex", "threads"].flatMap((name) => over("python", name, "scale/one-cluster")), 0, 0.6],
   ["Go holds several times as many as Python", [...over("go", "python-queue", "scale/many-clusters"), ...over("go-mutex", "python", "scale/many-clusters")], 2.4, 12],
 ]);
 
@@ -115,32 +111,33 @@ it.each([
   );
 });
 
-it("piscina is faster “usually for transferred ones”", () => {
-  expect(readText(join(ROOT, "docs/results-library.md"))).toContain("usually for transferred ones");
-  const row = "everyday/echo-transfer";
-  const ratios = inEveryRun((figure) => figure(row, "ours-worker") / figure(row, "piscina-worker"));
-  expect(2 * ratios.filter((ratio) => ratio > 1).length).toBeGreaterThan(ratios.length);
+it("in one cluster with channels, “Python can hold more or fewer” nodes than Go or TypeScript", () => {
+  expect(readText(join(ROOT, "docs/results-languages.md"))).toContain(
+    "Python can hold more or fewer",
+  );
+  for (const other of ["go", "csp"])
+    expect(eitherLeads("scale/one-cluster", "python-queue", other), other).toBe(true);
 });
 
 // biome-ignore format: one claim on each line
 page("docs/results-library.md", (over, figure) => [
-  ["take 0.6 to 1.2 times as long as Go in ping-pong and in a for-select loop", over("ours-async", "go-1", "channels/ping-pong", "channels/for-select-2", "channels/for-select-15"), 0.6, 1.2],
-  ["about 2 to 3.5 times as long in a buffered stream", over("ours-async", "go-1", "channels/stream-128"), 1.9, 3.5],
+  ["are within 20% of Go in ping-pong and in a for-select loop", over("ours-async", "go-1", "channels/ping-pong", "channels/for-select-2", "channels/for-select-15"), 1 / 1.2, 1.2],
+  ["take nearly three times as long in a buffered stream", over("ours-async", "go-1", "channels/stream-128"), 2.5, 3],
   ["avoid that cost", over("ours-async", "ours-generator", "channels/stream-128"), 1.5, ANY],
   ["less than half of an async goroutine's memory", over("ours-generator", "ours-async", "channels/memory"), 0, 0.5],
-  ["They are no quicker to start", over("ours-generator", "ours-async", "channels/spawn", "channels/spawn-100"), 0.97, ANY],
+  ["They take longer to start", over("ours-generator", "ours-async", "channels/spawn", "channels/spawn-100"), 1.1, ANY],
   ["fastest among the JavaScript libraries", ["ts-chan-unsafe", "thi-ng-csp", "medium"].flatMap((name) => over(name, "ours-async", "channels/select-2")), 1.2, ANY],
   ["Go takes several times as long to start many goroutines", over("go-1", "ours-async", "channels/spawn"), 2.8, 9.5],
   ["Most of that gap closes", over("go-1", "ours-async", "channels/spawn-100").map((each) => (each - 1) / (Number(over("go-1", "ours-async", "channels/spawn")[0]) - 1)), 0, 0.25],
   ["our concurrency limit is faster than p-limit", over("p-limit", "ours", "everyday/limit"), 1.1, ANY],
-  ["`map` and `retry` take up to twice as long", [...over("ours", "p-map", "everyday/map-small", "everyday/map-source"), ...over("ours", "p-retry", "everyday/retry", "everyday/retry-context")], 1.03, 2.1],
-  ["we take several times as long", [...over("ours", "p-map", "everyday/map-signals"), ...over("ours", "p-retry", "everyday/retry-signals")], 2.5, 10],
-  ["adds some microseconds to each call", [(figure("everyday/map-signals", "ours") - figure("everyday/map-signals", "p-map")) / 4, figure("everyday/retry-signals", "ours") - figure("everyday/retry-signals", "p-retry")], 2_000, 10_000, "median"],
-  ["A batch of long jobs takes about as long", over("ours-pool", "piscina-pool", "everyday/jobs-long"), 1 / 1.15, 1.15],
-  ["piscina is faster for short jobs", over("ours-pool", "piscina-pool", "everyday/jobs-short"), 1, ANY],
-  ["occasional calls and copied buffers", [...over("ours-sparse", "piscina-sparse", "everyday/sparse-calls", "everyday/sparse-calls-warm"), ...over("ours-worker", "piscina-worker", "everyday/echo-bytes")], 1.03, ANY],
-  ["for small calls in quick succession, for records and for text", over("piscina-worker", "ours-worker", "everyday/small-calls", "everyday/echo-records", "everyday/echo-text"), 1.2, ANY],
-  ["our lead for ASCII is sometimes small", over("piscina-worker", "ours-worker", "everyday/echo-ascii"), 1.05, ANY],
+  ["`map` and `retry` take about twice as long", [...over("ours", "p-map", "everyday/map-small", "everyday/map-source"), ...over("ours", "p-retry", "everyday/retry", "everyday/retry-context")], 1.7, 2.3],
+  ["`map` takes two to three times as long", over("ours", "p-map", "everyday/map-signals"), 2, 3],
+  ["`retry` less than twice as long", over("ours", "p-retry", "everyday/retry-signals"), 1, 2],
+  ["about one or two microseconds for each call", [(figure("everyday/map-signals", "ours") - figure("everyday/map-signals", "p-map")) / 4, figure("everyday/retry-signals", "ours") - figure("everyday/retry-signals", "p-retry")], 700, 2_300, "median"],
+  ["A batch of jobs takes about as long", over("ours-pool", "piscina-pool", "everyday/jobs-long", "everyday/jobs-short"), 1 / 1.15, 1.15],
+  ["occasional calls and for buffers, whether copied or transferred", [...over("ours-sparse", "piscina-sparse", "everyday/sparse-calls", "everyday/sparse-calls-warm"), ...over("ours-worker", "piscina-worker", "everyday/echo-bytes", "everyday/echo-transfer")], 1.2, ANY],
+  ["much faster for small calls in quick succession and for text that is not all ASCII", over("piscina-worker", "ours-worker", "everyday/small-calls", "everyday/echo-text"), 2, ANY],
+  ["somewhat faster for ASCII and for records", over("piscina-worker", "ours-worker", "everyday/echo-ascii", "everyday/echo-records"), 1.1, 1.6],
   ["shares with a worker takes about as long", over("ours-async", "piscina", "parallel/split-sum"), 1 / 1.15, 1.15],
   ["is faster than p-map over piscina", over("piscina", "ours-async", "parallel/map-context"), 1.2, ANY],
   ["faster than a `MessagePort`", over("message-port", "ours-async", "parallel/stream-128-object"), 1.2, ANY],
@@ -149,6 +146,7 @@ page("docs/results-library.md", (over, figure) => [
   ["but a higher p99", over("csp-worker-threads", "csp-ports", "raft/ports-p99"), 1.03, ANY],
   ["about as fast as our goroutines", over("ours-thread", "ours-async", "threading/queue"), 1 / 1.15, 1.15],
   ["start much faster than Python's", over("python", "ours-thread", "threading/start"), 3, ANY],
+  ["our package is the slowest to load", ["ts-chan", "p-limit", "piscina"].flatMap((name) => over("goroutine-kit", name, "weight/import")), 1.1, ANY],
   ["Our bundles are the largest", ["bundle-select", "bundle-go", "bundle-generators", "bundle-limit", "bundle-map", "download-worker"].map(sizeOver), 1, ANY],
 ]);
 

@@ -31,6 +31,12 @@ export function inEveryRun(of: (figure: FigureOf) => number): number[] {
   return history.map((run) => of(figuresIn(run))).filter((each) => !Number.isNaN(each));
 }
 
+/** Returns whether each program has the larger figure in some run. */
+export function eitherLeads(row: string, one: string, other: string): boolean {
+  const ratios = inEveryRun((figure) => figure(row, one) / figure(row, other));
+  return Math.min(...ratios) < 1 && Math.max(...ratios) > 1;
+}
+
 /** Adds a test for each claim. Some run must have each of its values, so that a misspelt name fails. */
 export function checkClaims(text: string, claimsIn: (figure: FigureOf) => readonly Claim[]): void {
   const byRun = history.map((run) => claimsIn(figuresIn(run)));

@@ -1,13 +1,14 @@
 // Each finding of the paper, beside the condition under which every published run and the sources bear it out.
 // If new data fails a line, rewrite the sentence in site/paper/paper.md and its condition together.
 
+import { expect, it } from "vitest";
 import { medianLimit } from "../../../bench/report/figures/scale.ts";
 import { readReferenceRun } from "../../../bench/report/reference-run.ts";
 import { gatherPageData } from "../../../site/page-data.ts";
 import { filePairs } from "../../../site/paper/code.ts";
 import { Facts, ROWS } from "../../../site/paper/facts.ts";
 import { PAPER_SOURCE } from "../../../site/paper/paper.ts";
-import { checkClaims, type FigureOf } from "../../bench/claims.ts";
+import { checkClaims, eitherLeads, type FigureOf } from "../../bench/claims.ts";
 
 const pageData = await gatherPageData(readReferenceRun());
 const facts = new Facts(pageData);
@@ -50,17 +51,17 @@ checkClaims(pageData.source(PAPER_SOURCE), (figure) => {
   return [
     ["The two are about equally long", ["lines", "tokens"].map((metric) => times(metric, ["full-csp", "full-threads"])), 0.9, 1.1],
     ["the goroutines score somewhat lower on complexity", times("complexity", ["full-csp", "full-threads"]), 0.6, 0.9],
-    ["Go commits five to eight times as much as Python", each("small", LANGUAGES), 5, 8.5],
+    ["Go commits six to eight times as much as Python", each("small", LANGUAGES), 6, 8],
     ["channels cost at most a quarter of the throughput", each("small", STYLES), 0.75, 1],
     ["the style changes the latency in Go more than a move", times("small-latency", GO) / times("small-latency", ["csp", "go"]), MORE, ANY],
-    ["about 100 to 270 times as long to answer a lone client", TS.map((name) => value("deployed-latency", `${name}-tcp`) / value("full-latency", name)), 95, 275],
+    ["about 100 to 200 times as long to answer a lone client", TS.map((name) => value("deployed-latency", `${name}-tcp`) / value("full-latency", name)), 95, 220],
     ["Go is several times as fast as Python in either style", each("small", LANGUAGES), 3, 12],
     ["TypeScript lies between them", each("small", [["go", "csp"], ["csp", "python-queue"], ["go-mutex", "threads"], ["threads", "python"]]), MORE, ANY],
     ["Go is faster at both parts", times("small", ["go-rules", "python-rules"]), 2, ANY],
     ["concurrency accounts for most of Python's extra time", 1 - extra("small", ["go-rules", "python-rules"]) / extra("small", LOCKS), 0.5, 1],
     ["much of Go's lead is gone", times("small", ["go-os-threads", "go-mutex"]), 0, 0.5],
     ["Python recovers only a small part of the gap", (times("small", ["python-asyncio", "python-queue"]) - 1) / (times("small", ["go", "python-queue"]) - 1), -0.1, 0.15],
-    ["the lock is faster in each language", each("small", STYLES), 0.75, LESS],
+    ["the lock is faster in each language", each("small", STYLES), 0.75, 0.99],
     ["Channels add at most a few microseconds to each commit", STYLES.map((pair) => extra("small", pair)), 0, 4_000],
     ["In all three languages it waited longer with channels", each("small-latency", STYLES), MORE, ANY],
     ["grows by far the most in Go", each("small-latency", STYLES.slice(1)).map((ratio) => (ratio - 1) / (times("small-latency", GO) - 1)), 0, 0.5],
@@ -70,9 +71,9 @@ checkClaims(pageData.source(PAPER_SOURCE), (figure) => {
     ["the cost should fade as the batches fill, and it does", gap("full-256") / gap("full-1"), 0, 0.6],
     ["look at the runtime and at batching before", TS.map((name) => value("full-256", name) / value("unbatched", name)), 3, ANY],
     ["the two also stay close [under other conditions]", [times("disk", TS), times("full-1ms", TS), times("51-nodes", TS), times("workers", ["csp-worker-threads", "threads-worker-threads"])], 0.85, 1.15],
-    ["in Python the margin is small", each("small", STYLES.slice(2)), 0.9, 1],
+    ["in TypeScript and Python the margin is small", each("small", STYLES.slice(1)), 0.9, 1],
     ["in the same class as etcd's", [times("full-256", ETCD), times("tuned-gc", ETCD)], 0.6, 1.6],
-    ["within 30% of its throughput", ["full-1", "full-16", "full-256"].map((row) => times(row, ETCD)), 1 / 1.3, 1.3],
+    ["within 10% of its throughput", ["full-1", "full-16", "full-256"].map((row) => times(row, ETCD)), 1 / 1.1, 1.1],
     ["etcd pulls well ahead when clients allocate", times("allocating", ETCD) / times("full-256", ETCD), 0, 0.8],
     ["it needs far less memory", times("memory", ETCD), 3, ANY],
     ["all six programs come close to that limit", STYLES.flat().map((name) => value("small-5ms", name)), 1_200, 1_600],
@@ -87,7 +88,6 @@ checkClaims(pageData.source(PAPER_SOURCE), (figure) => {
     ["the languages come out in the same order", each("clusters", [["go", "csp"], ["csp", "python-queue"], ["go-mutex", "threads"], ["threads", "python"]]), MORE, ANY],
     ["every program keeps more than half of the core busy", STYLES.flat().map((name) => medianLimit(facts.program("clusters", name))?.coreShare ?? 0), 0.5, ANY],
     ["it sends fewer messages per node", messages("go") / messages("go-mutex"), 0, 0.9],
-    ["in the channel style either can lead", times("nodes", ["go", "python-queue"]), 1 / 1.5, 1.5],
     ["the difference between them is lost in the noise", times("deployed-latency", ["csp-tcp", "threads-tcp"]), 0.93, 1.07],
     ["their throughputs stay within a tenth", times("deployed", ["csp-tcp", "threads-tcp"]), 1 / 1.1, 1.1],
     ["in the lock style Go holds more nodes than Python", times("nodes", LOCKS), MORE, ANY],
@@ -102,4 +102,9 @@ checkClaims(pageData.source(PAPER_SOURCE), (figure) => {
     ["starts eight threads", matches("src/raft/threads/node.ts", /^ +this\.#startThread\(.*,$/gm), 8, 8],
     ["seven conditions", matches("src/raft/threads/monitor.ts", /new Condition/g), 7, 7],
   ];
+});
+
+it("“in the channel style either can lead”", () => {
+  expect(pageData.source(PAPER_SOURCE)).toContain("in the channel style either can lead");
+  expect(eitherLeads(ROWS["nodes"] ?? "", "go", "python-queue")).toBe(true);
 });
