@@ -4,6 +4,7 @@
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import type { Trial } from "../../bench/report/figures/scale.ts";
+import { readPublished } from "../../bench/report/published-runs.ts";
 import { readReferenceRun } from "../../bench/report/reference-run.ts";
 import { JITTER, LIMIT_MS } from "../../bench/suites/elections/conditions.ts";
 import { JSON_COMMAND_BYTES } from "../../bench/suites/raft/json-commands.ts";
@@ -149,6 +150,16 @@ page("docs/results-library.md", (over, figure) => [
   ["our package is the slowest to load", ["ts-chan", "p-limit", "piscina"].flatMap((name) => over("goroutine-kit", name, "weight/import")), 1.1, ANY],
   ["Our bundles are the largest", ["bundle-select", "bundle-go", "bundle-generators", "bundle-limit", "bundle-map", "download-worker"].map(sizeOver), 1, ANY],
 ]);
+
+it("the runs were made “within a day, and its speed varied by a factor of two”", () => {
+  expect(readText(join(ROOT, "docs/results.md"))).toContain(
+    "within a day, and its speed varied by a factor of two",
+  );
+  const starts = readPublished().history.map(({ startedAt }) => Date.parse(startedAt));
+  expect(Math.max(...starts) - Math.min(...starts)).toBeLessThan(24 * 3_600_000);
+  const times = inEveryRun((figure) => figure("everyday/map-small", "p-map"));
+  expect(Math.round(Math.max(...times) / Math.min(...times))).toBe(2);
+});
 
 /** Returns the number in the reference run's description of a row. */
 const settingOf = (id: string, pattern: RegExp) => {
