@@ -1,5 +1,6 @@
 // Async generator functions on workers. The same generator on this thread is the oracle.
 
+import { subscribe, unsubscribe } from "node:diagnostics_channel";
 import { Readable, Writable } from "node:stream";
 import { pipeline } from "node:stream/promises";
 import { threadId } from "node:worker_threads";
@@ -299,6 +300,20 @@ describe("a generator works with", () => {
     const state = new AtomicInt32();
     for await (const n of map(count(state), (value) => value, { limit: 2 })) if (n === 3) break;
     await expect.poll(() => state.load(), PATIENT).toBe(-1);
+  });
+
+  it("a shutdown right after a pipeline that has left it in the middle of a read", async () => {
+    const [[ctx, cancel], log] = [withCancel(background()), sharedChan<string>(2)];
+    const dropped = Promise.withResolvers<unknown>();
+    subscribe("goroutine-kit:suppressed", dropped.resolve);
+    onTestFinished(() => void unsubscribe("goroutine-kit:suppressed", dropped.resolve));
+    const values = collect(map(stall("computes", log, background()), (n) => n, { limit: 2 }, ctx));
+    await log.recv();
+    cancel();
+    await expect(values).rejects.toBe(Canceled);
+    await shutdown();
+    expect(await dropped.promise).toEqual({ error: new ShutdownError("stall") });
+    expect(process.exitCode).toBeUndefined();
   });
 
   it("fake timers, which also decide its deadline", async () => {
