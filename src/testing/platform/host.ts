@@ -62,14 +62,16 @@ export function watchResources(
   called?: (id: number) => void,
 ): () => void {
   if (!isNode) return () => {};
-  const hook = asyncHooks?.createHook({
-    init(id, type, _, resource) {
-      // A simulation makes several of these for each step, and they are no work.
-      if (type !== "TickObject" && type !== "Microtask") created(id, type, resource);
-    },
-    ...(called && { before: called }),
-    trackPromises: false,
-  });
+  const hook = attempt(() =>
+    asyncHooks?.createHook({
+      init(id, type, _, resource) {
+        // A simulation makes several of these for each step, and they are no work.
+        if (type !== "TickObject" && type !== "Microtask") created(id, type, resource);
+      },
+      ...(called && { before: called }),
+      trackPromises: false,
+    }),
+  );
   hook?.enable();
   return () => void hook?.disable();
 }

@@ -5,7 +5,7 @@
  * Invariant: the preloads of `--import` and `--require` run before it, as on any other Worker.
  */
 
-import { attempt } from "../../runtime/platform/host.ts";
+import { attempt, environment } from "../../runtime/platform/host.ts";
 import { START_DATA } from "../../runtime/platform/threads.ts";
 import { builtIn, isNode, node, WORKER_THREADS_SOURCE } from "./node.ts";
 
@@ -44,7 +44,7 @@ export function sourceOf(url: URL): string {
 }
 
 function hasFlag(pattern: RegExp): boolean {
-  return isNode && pattern.test(` ${node?.execArgv.join(" ")} ${node?.env["NODE_OPTIONS"]}`);
+  return isNode && pattern.test(` ${node?.execArgv.join(" ")} ${environment("NODE_OPTIONS")}`);
 }
 
 /**
