@@ -1,8 +1,9 @@
 // The recipes for RxJS in docs/adapters.md, as they are printed.
 
-import { readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
+import { transformSync } from "esbuild";
 import * as fc from "fast-check";
 import {
   concat,
@@ -28,18 +29,22 @@ import {
   withCancel,
 } from "../../src/index.ts";
 import { allBlocked, simulate } from "../../src/testing/index.ts";
-import { programFolder, root } from "./programs.ts";
+import { compiledRoot } from "../compiled.ts";
+import { root } from "./programs.ts";
 import { snippetsOf } from "./snippets.ts";
 
-const folder = programFolder();
+// Here the recipes find both packages without a link, which Wine cannot create.
+const folder = mkdtempSync(join(compiledRoot, "docs-"));
 afterAll(() => rmSync(folder, { recursive: true }));
 
 /** Imports the function `name`, without the rest of its program. */
 async function recipe<F>(name: string): Promise<F> {
   const snippets = snippetsOf(readFileSync(join(root, "docs/adapters.md"), "utf8"));
   const source = snippets.find((each) => each.source.includes(`function ${name}`))?.source ?? "";
-  writeFileSync(join(folder, `${name}.ts`), `${source.split(/^}$/m)[0]}}\nexport default ${name};`);
-  return (await import(pathToFileURL(join(folder, `${name}.ts`)).href)).default;
+  const file = join(folder, `${name}.js`);
+  const module = `${source.split(/^}$/m)[0]}}\nexport default ${name};`;
+  writeFileSync(file, transformSync(module, { loader: "ts" }).code);
+  return (await import(pathToFileURL(file).href)).default;
 }
 
 const toObservable =
