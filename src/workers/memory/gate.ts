@@ -70,6 +70,16 @@ export function withinGate<T>(act: () => T): T {
 }
 
 /**
+ * Returns a registry whose callback runs inside the gate, or not at all once that is closed: the parent then frees what the thread
+ * has left. V8 runs pending callbacks even after a termination, which is used up by then, so one that halted would never end.
+ */
+export function gatedRegistry<T>(cleanUp: (held: T) => void): FinalizationRegistry<T> {
+  return new FinalizationRegistry((held: T) => {
+    if (own === null || (Atomics.load(own, 0) & CLOSED) === 0) withinGate(() => cleanUp(held));
+  });
+}
+
+/**
  * Keeps the thread inside until `releaseGate`. This is for the time that it has a waiter in hand, which begins and ends in
  * different functions. The calls do not nest, so an exception between them is put right by the next operation.
  */

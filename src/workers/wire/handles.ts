@@ -29,7 +29,7 @@
 
 import { KindError } from "../errors.ts";
 import type { RecordAddress } from "../memory/addresses.ts";
-import { withinGate } from "../memory/gate.ts";
+import { gatedRegistry, withinGate } from "../memory/gate.ts";
 import type { SharedHeap } from "../memory/heap.ts";
 import {
   HANDLES_PART_WORDS,
@@ -117,7 +117,7 @@ export class Handles implements SharedObjects {
 
   constructor(agent: Joined) {
     this.#agent = agent;
-    this.#registry = new FinalizationRegistry((ref) => withinGate(() => this.#collected(ref)));
+    this.#registry = gatedRegistry((ref) => this.#collected(ref));
   }
 
   /**

@@ -14,7 +14,7 @@
 import { isMainThread } from "../../../runtime/platform/threads.ts";
 import { sched } from "../../../runtime/running.ts";
 import { type Cancel, signalOf } from "../../../runtime/waits/cancel.ts";
-import { KeepAlive, packThrown } from "../../../workers/index.ts";
+import { gatedRegistry, KeepAlive, packThrown } from "../../../workers/index.ts";
 import { SimulatedWorldError } from "../errors.ts";
 import { sharedChan } from "../shared/chan.ts";
 import type { SharedChan } from "../shared/chan-handle.ts";
@@ -128,7 +128,7 @@ class RemoteGenerator implements AsyncIterator<unknown, unknown, unknown> {
   constructor(start: (link: Link) => Promise<unknown>, signal?: { readonly aborted: boolean }) {
     [this.#link, this.#ended] = open(start);
     this.#signal = signal;
-    dropped ??= new FinalizationRegistry(hangUp);
+    dropped ??= gatedRegistry(hangUp);
     dropped.register(this, this.#link);
   }
 
