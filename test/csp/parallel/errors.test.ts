@@ -77,6 +77,14 @@ describe.each<[string, (error: Error) => Promise<unknown>]>([
     const abort = await cross(new AbortError("hopeless"));
     await expect(retry(() => Promise.reject(abort))).rejects.toThrow("hopeless");
   });
+
+  it("ends a retry although the program has changed its message and its code", async () => {
+    const abort = await cross(Object.assign(new AbortError("declined"), { code: "E_CARD" }));
+    Object.assign(abort as Error, { message: "order 7" });
+    let calls = 0;
+    await expect(retry(() => (calls++, Promise.reject(abort)))).rejects.toThrow("declined");
+    expect(calls).toBe(1);
+  });
 });
 
 it("a thrown error describes a cause that cannot be copied", async () => {
