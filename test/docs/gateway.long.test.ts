@@ -96,8 +96,8 @@ it("lets a tenant's third request wait, but not another tenant's", async () => {
   expect(await stop()).toEqual(CLEAN);
 });
 
-it("serves others while a client does not read, and cuts that one off", async () => {
-  const { ask, begin, stop } = await start();
+/** Lets one client fall too far behind, while another reads the whole answer. */
+async function stallClient({ ask, begin }: Awaited<ReturnType<typeof start>>) {
   const [slow, upstream] = await Promise.all([ask("why"), begin()]);
   const fast = (await ask("why", "other"))[Symbol.asyncIterator]();
   let [sent, received] = [4, 0];
@@ -108,9 +108,24 @@ it("serves others while a client does not read, and cuts that one off", async ()
   }
   upstream.end();
   expect((await fast.next()).done).toBe(true);
-  await expect(text(slow)).rejects.toThrow("aborted");
-  expect(await stop()).toEqual(CLEAN);
+  return slow;
+}
+
+it("serves others while a client does not read, and cuts that one off", async () => {
+  const gateway = await start();
+  await expect(text(await stallClient(gateway))).rejects.toThrow("aborted");
+  expect(await gateway.stop()).toEqual(CLEAN);
 });
+
+it.each(["destroy", "resetAndDestroy"] as const)(
+  "stays silent and exits with 0 if a stalled client leaves by %s",
+  async (leave) => {
+    const gateway = await start();
+    const slow = await stallClient(gateway);
+    slow.on("error", () => {}).socket[leave]();
+    expect(await gateway.stop()).toEqual(CLEAN);
+  },
+);
 
 it("does not pass off a failed answer as complete", async () => {
   const { ask, begin, arrivals, stop } = await start();

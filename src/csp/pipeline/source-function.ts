@@ -56,6 +56,7 @@ export class SourceOpener<T> implements Input {
   }
 
   close(reasons: readonly unknown[], errors: StreamErrors): Iterable<Parked> {
+    this.#reader?.errors?.readBy(errors);
     const closing = this.#reader?.close(reasons, errors) ?? CLOSED;
     this.#cancel?.();
     this.#opening?.then(

@@ -1,5 +1,7 @@
-// No stage waits for a generator in the middle of a read, but a cleanup that then fails is reported. That fails a simulation.
+// No stage waits for a generator in the middle of a read, but a cleanup that then fails is printed. It fails neither the
+// process nor a simulation.
 
+import { inspect } from "node:util";
 import { describe, expect, it } from "vitest";
 import {
   batch,
@@ -15,6 +17,7 @@ import {
 import { background, type Context, errorIs, now, sleep, withCancel } from "../../../src/index.ts";
 import { simulate } from "../../../src/testing/index.ts";
 import { runModule } from "../../conformance/process.ts";
+import { printedDuring } from "./printed.ts";
 
 type Stage = (source: Source<number>, ctx: Context) => AsyncIterable<unknown>;
 const same = (n: number) => n;
@@ -39,7 +42,7 @@ interface Plan {
   readonly cleanupFails: boolean;
 }
 
-/** Returns the error of the simulation, or "none". */
+/** Returns what the simulation prints. */
 function outcomeOf(stage: Stage, { leave, read, cleanupFails }: Plan): Promise<string> {
   const program = async () => {
     const [[ctx, cancel], began] = [withCancel(background()), now()];
@@ -58,16 +61,14 @@ function outcomeOf(stage: Stage, { leave, read, cleanupFails }: Plan): Promise<s
         cancel();
       }
     } catch (error) {
-      if (!errorIs(error, ctx.err())) throw error;
+      // A source that the cancellation ends at once may be in time to fail the loop.
+      if (!errorIs(error, ctx.err())) process.stderr.write(inspect(error));
     }
     expect(now() - began, "the loop does not wait for the read").toBeLessThan(50);
     if (leave === "break, then cancel") cancel();
     await sleep(200);
   };
-  return simulate(1, program).then(
-    () => "none",
-    (error: Error) => `${error.message} ${String(error.cause)} ${JSON.stringify(error)}`,
-  );
+  return printedDuring(() => simulate(1, program));
 }
 
 describe.each(Object.entries(stages))("%s", (name, stage) => {
@@ -76,27 +77,44 @@ describe.each(Object.entries(stages))("%s", (name, stage) => {
     { leave: "cancel", read: "returns" },
     { leave: "cancel", read: "is cancelled" },
     { leave: "break, then cancel", read: "is cancelled" },
-  ])("reports a failed cleanup, and nothing else: $leave, and the read $read", async (plan) => {
-    expect(await outcomeOf(stage, { ...plan, cleanupFails: true })).toMatch(/commit|Suppressed/);
-    expect(await outcomeOf(stage, { ...plan, cleanupFails: false })).toBe("none");
+  ])("prints a failed cleanup, and nothing else: $leave, and the read $read", async (plan) => {
+    expect(await outcomeOf(stage, { ...plan, cleanupFails: true })).toMatch(/commit/);
+    expect(await outcomeOf(stage, { ...plan, cleanupFails: false })).toBe("");
   });
 
-  it("reports a failed read only if the source was cancelled", async () => {
+  it("prints a failed read only if the source was cancelled", async () => {
     const plan = { read: "fails", cleanupFails: false } as const;
     const failed = /the read has failed/;
     expect(await outcomeOf(stage, { ...plan, leave: "cancel" })).toMatch(failed);
     expect(await outcomeOf(stage, { ...plan, leave: "break" })).toMatch(
-      name.includes("function") ? failed : /^none$/,
+      name.includes("function") ? failed : /^$/,
     );
+  });
+
+  it("prints a failed cleanup after a later stage has failed", async () => {
+    async function* rows() {
+      using _ = { [Symbol.dispose]: () => JSON.parse("commit") };
+      yield 1;
+      yield sleep(100).then(() => 2);
+    }
+    const fail = () => sleep(20).then(() => Promise.reject(new Error("disk full")));
+    const printed = await printedDuring(() =>
+      simulate(1, async () => {
+        const saved = map(stage(rows(), background()), fail, { limit: 1 });
+        await expect(saved).rejects.toThrow("disk full");
+        await sleep(200);
+      }),
+    );
+    expect(printed).toMatch(/after the stream had ended.*commit/s);
   });
 
   it("does not wait for a read that never ends", async () => {
     const plan = { leave: "break", read: "never ends", cleanupFails: true } as const;
-    expect(await outcomeOf(stage, plan)).toBe("none");
+    expect(await outcomeOf(stage, plan)).toBe("");
   });
 });
 
-it("outside a simulation, it is printed at once and sets the exit status", async () => {
+it("outside a simulation, it is printed at once and leaves the exit status alone", async () => {
   const { status, stdout, stderr } = await runModule(`
     import { sleep } from "goroutine-kit";
     import { map } from "goroutine-kit/pipeline";
@@ -107,6 +125,6 @@ it("outside a simulation, it is printed at once and sets the exit status", async
     await sleep(1);
     console.error("later");
     console.log("went on");`);
-  expect([status, stdout]).toEqual([1, "went on\n"]);
+  expect([status, stdout]).toEqual([0, "went on\n"]);
   expect(stderr).toMatch(/after the stream had ended:\nError: commit failed.*later\n$/s);
 });
