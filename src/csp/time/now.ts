@@ -14,6 +14,7 @@
 import { warnOfArgument } from "../../runtime/errors/options.ts";
 import { warnOnce } from "../../runtime/errors/warnings.ts";
 import { isTimeReal, skewMs, wallTime } from "../../runtime/time/clock.ts";
+import { untilDate } from "../../runtime/time/date-timer.ts";
 import { type Time, timeToMs } from "../../runtime/time/temporal.ts";
 
 /** A step of `now`, after a sleep of the machine or a correction of its clock. */
@@ -48,8 +49,8 @@ export function currentTime(): number {
 }
 
 /**
- * Returns the milliseconds since the Unix epoch, with a fraction. It normally agrees with `Date.now()`, but it never goes
- * backwards. To measure a duration, use `since`: `now() - start` also counts the time that the machine was suspended, and
+ * Returns the milliseconds since the Unix epoch, with a fraction, so round it for Temporal. It normally agrees with
+ * `Date.now()`, but never goes backwards. To measure a duration, use `since`: `now() - start` also counts suspends and
  * forward adjustments of the system clock.
  *
  * If the system clock is set back, `now()` stays ahead of `Date.now()`. `withDeadline(ctx, now() + ms)` and
@@ -62,11 +63,11 @@ export function now(): number {
 }
 
 /**
- * Returns the milliseconds that have elapsed since `timeMs`, which is an earlier result of `now`. It is monotonic: it ignores
- * changes of the system clock, and the time that the machine was suspended.
+ * Returns the milliseconds since `timeMs`. A number must be an earlier result of `now`, and its age ignores suspends and changes
+ * of the system clock. A `Date` or a Temporal value counts by the system clock, so pass a timestamp as `new Date(ms)`.
  */
 export function since(timeMs: Time): number {
-  if (typeof timeMs !== "number") timeMs = checkTime("since", timeMs);
+  if (typeof timeMs !== "number") return 0 - untilDate(checkTime("since", timeMs));
   let elapsedMs = currentTime() - timeMs;
   if (jumpedMs === 0 || !isTimeReal()) return elapsedMs;
   for (let at = jumps.length - 1; at >= 0; at--) {
@@ -77,9 +78,9 @@ export function since(timeMs: Time): number {
   return elapsedMs;
 }
 
-/** Returns the milliseconds until `timeMs`, a deadline or a time as returned by `now`; negative if it has passed. */
+/** Returns the milliseconds until `timeMs`, which is `-since(timeMs)` for a `Date` or a Temporal value; negative if it has passed. */
 export function until(timeMs: Time): number {
-  if (typeof timeMs !== "number") timeMs = checkTime("until", timeMs);
+  if (typeof timeMs !== "number") return untilDate(checkTime("until", timeMs));
   const leftMs = timeMs - currentTime();
   warnIfAhead();
   return leftMs;

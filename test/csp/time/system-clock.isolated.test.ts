@@ -1,8 +1,9 @@
 // `now`, `since` and `until` when the machine sleeps or its clock is set.
 
+import { runInNewContext } from "node:vm";
 import * as fc from "fast-check";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
-import { now, since, until } from "../../../src/csp/time/index.ts";
+import { now, since, type Time, until } from "../../../src/csp/time/index.ts";
 import { after, background, withDeadline, withTimeout } from "../../../src/index.ts";
 
 const HOUR_MS = 3_600_000;
@@ -49,6 +50,30 @@ it("whatever the clock does, now() goes neither back nor behind it, and since() 
       }
     }),
   );
+});
+
+it.each<[string, (ms: number) => Time]>([
+  ["a Date", (ms) => new Date(ms)],
+  ["a Date of another realm", (ms) => runInNewContext(`new Date(${ms})`)],
+  ["an Instant", (ms) => Temporal.Instant.fromEpochMilliseconds(ms)],
+  [
+    "a ZonedDateTime",
+    (ms) => Temporal.Instant.fromEpochMilliseconds(ms).toZonedDateTimeISO("Asia/Tokyo"),
+  ],
+])("whatever the clock does, since and until measure %s by it", async (_name, timeAt) => {
+  const hour = fc.integer({ min: -5, max: 5 });
+  await fc.assert(
+    fc.property(hour, fc.array(hour), (offset, jumps) => {
+      const ms = Date.now() + offset * HOUR_MS;
+      for (const jump of jumps) {
+        shiftMs += jump * HOUR_MS;
+        now();
+        expect(Math.abs(since(timeAt(ms)) - (Date.now() - ms))).toBeLessThan(SLACK_MS);
+        expect(Math.abs(until(timeAt(ms)) - (ms - Date.now()))).toBeLessThan(SLACK_MS);
+      }
+    }),
+  );
+  expect(warnings).toEqual([]);
 });
 
 it("a date that a test has faked leaves no trace once it is put back", () => {
