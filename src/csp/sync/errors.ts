@@ -61,7 +61,7 @@ export class NotALockerError extends TypeError {
   override readonly name = "NotALockerError";
   constructor(caller: string, value: unknown, expected = "a Mutex, an RWMutex") {
     const locks = caller === "rLock" ? "an RWMutex" : `${expected} or the result of its rLocker()`;
-    super(mustBe(`${caller}: the lock`, locks, value));
+    super(mustBe(`${caller}: the lock`, locks, value, hintForKeyed(value)));
   }
 }
 
@@ -91,8 +91,12 @@ export class NotOnceError extends TypeError {
 export class NotASemaphoreError extends TypeError {
   override readonly name = "NotASemaphoreError";
   constructor(value: unknown) {
-    super(mustBe("acquire: the first argument", "a Semaphore", value));
+    super(mustBe("acquire: the first argument", "a Semaphore", value, hintForKeyed(value)));
   }
+}
+
+function hintForKeyed(value: unknown): string | undefined {
+  return "forKey" in Object(value) ? "pass its forKey(key) to withLock or acquire" : undefined;
 }
 
 /** `goInGroup` was given something other than an errgroup.Group, or `doContext` other than a singleflight.Group. */

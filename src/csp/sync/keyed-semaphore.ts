@@ -6,9 +6,9 @@
  */
 
 import { printAs } from "../../runtime/diagnostics/printing.ts";
-import { requireInteger } from "../../runtime/errors/arguments.ts";
+import { mustBe, requireInteger } from "../../runtime/errors/arguments.ts";
 import { describe, setting } from "../../runtime/errors/describe.ts";
-import { warnOfAnyExtra } from "../../runtime/errors/options.ts";
+import { isKeyOfIteration, warnOfAnyExtra } from "../../runtime/errors/options.ts";
 import { rejected } from "../../runtime/scheduler/scheduler.ts";
 import type { WaitQueue } from "../../runtime/scheduler/waiter.ts";
 import type { Cancel } from "../../runtime/waits/cancel.ts";
@@ -21,6 +21,8 @@ import { Semaphore } from "./semaphore.ts";
 /**
  * Limits each key by itself, such as a host, a tenant or an account. The waiters of a key are served in order, so a size of 1
  * keeps each key's work in order. Keys are compared as in a Map, and one that nobody holds takes no memory.
+ *
+ * Its methods throw a TypeError for an array as a key, or for a weight. docs/pipelines.md shows how to lock two keys.
  *
  * @example
  * ```ts
@@ -57,11 +59,17 @@ export class KeyedSemaphore<K> {
    * @param cancel ends the wait: the promise rejects with its reason, and nothing is held.
    */
   acquire(key: K, cancel?: Cancel): Promise<Permit> {
+    try {
+      check("acquire", key, arguments);
+    } catch (error) {
+      return rejected(error);
+    }
     return this.#semaphoreOf(key).acquire(1, cancel);
   }
 
   /** Takes a permit of `key` if that is possible without waiting. Returns whether it succeeded. */
   tryAcquire(key: K): boolean {
+    check("tryAcquire", key, arguments);
     return this.#semaphoreOf(key).tryAcquire();
   }
 
@@ -71,6 +79,7 @@ export class KeyedSemaphore<K> {
    * @throws {ReleasedMoreThanHeldError} if none is held.
    */
   release(key: K): void {
+    check("release", key, arguments);
     const semaphore = this.#byKey.get(key);
     if (semaphore === undefined) throw new ReleasedMoreThanHeldError();
     semaphore.release();
@@ -78,11 +87,13 @@ export class KeyedSemaphore<K> {
 
   /** Returns the number of permits of `key` that are held. */
   held(key: K): number {
+    checkKey("held", key);
     return this.#byKey.get(key)?.held ?? 0;
   }
 
   /** Returns the number of callers that wait for `key`. To shed load, test it before you acquire. */
   waiting(key: K): number {
+    checkKey("waiting", key);
     return this.#byKey.get(key)?.waiting ?? 0;
   }
 
@@ -91,6 +102,7 @@ export class KeyedSemaphore<K> {
    * also ask for a priority, or for a weight from 1 to `size`.
    */
   forKey(key: K): Acquirable {
+    check("forKey", key, arguments);
     return new Key(this.size, () => this.#semaphoreOf(key));
   }
 
@@ -100,6 +112,25 @@ export class KeyedSemaphore<K> {
     if (semaphore === undefined)
       this.#byKey.set(key, (semaphore = new SemaphoreOfKey(this.size, key, this.#byKey)));
     return semaphore;
+  }
+}
+
+/** An array would be compared by its identity, so `[from, to]` would lock nothing. */
+function checkKey(method: string, key: unknown): void {
+  if (!Array.isArray(key)) return;
+  const hint = "acquire each key in sorted order, or join the parts of one key into a string";
+  throw new TypeError(mustBe(`KeyedSemaphore.${method}: key`, "a single key", key, hint));
+}
+
+/** Checks the key, and that the later `args` ask for no weight but 1, as a number or as the options of `withLock`. */
+function check(method: string, key: unknown, args: IArguments): void {
+  checkKey(method, key);
+  for (let at = 1; at < args.length; at++) {
+    const weight: unknown = args[at]?.weight ?? args[at];
+    if (typeof weight === "number" && weight !== 1 && !isKeyOfIteration(args, at))
+      throw new TypeError(
+        `KeyedSemaphore.${method} takes no weight, but got ${weight}; write withLock(sem.forKey(key), fn, { weight })`,
+      );
   }
 }
 

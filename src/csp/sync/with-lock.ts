@@ -57,7 +57,8 @@ interface LockOrSemaphore {
 }
 
 /**
- * Calls `fn` while it holds a lock, and returns its result: `await withLock(mutex, () => save(state), ctx)`.
+ * Calls `fn` while it holds a lock, and returns its result: `await withLock(mutex, () => save(state), ctx)`. Even if the lock
+ * is free, `fn` starts asynchronously.
  *
  * @example
  * ```ts

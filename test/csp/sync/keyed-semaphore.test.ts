@@ -104,6 +104,53 @@ it("keeps nothing for a key that was only asked about, or refused", async () => 
   expect(keysIn(keyed)).toBe(0);
 });
 
+it.each(["acquire", "tryAcquire", "release", "held", "waiting", "forKey"] as const)(
+  "%s refuses an array as a key",
+  async (method) => {
+    const keyed = new KeyedSemaphore<string[]>(1);
+    const call = () => keyed[method](["ann", "bo"]);
+    const error = new TypeError(
+      `KeyedSemaphore.${method}: key must be a single key, but got an array; acquire each key in sorted order, or join the parts of one key into a string`,
+    );
+    if (method === "acquire") await expect(call()).rejects.toThrow(error);
+    else expect(call).toThrow(error);
+    expect(keysIn(keyed)).toBe(0);
+  },
+);
+
+it.each(["acquire", "tryAcquire", "release", "forKey"] as const)(
+  "%s refuses a weight that it would ignore, and changes nothing",
+  async (method) => {
+    const keyed = new KeyedSemaphore<string>(4);
+    await keyed.acquire("a");
+    const ctx = background();
+    for (const rest of [[3], [0], [3, ctx], [ctx, 3], [undefined, 3], [{ ...ctx, weight: 3 }]])
+      await expect(async () => Reflect.apply(keyed[method], keyed, ["a", ...rest])).rejects.toThrow(
+        new RegExp(`^KeyedSemaphore.${method} takes no weight, but got [03]; .*forKey`),
+      );
+    expect(keyed.held("a")).toBe(1);
+  },
+);
+
+it("takes neither an index nor a weight of 1 for a mistake", () => {
+  const keyed = new KeyedSemaphore<number>(2);
+  expect([5, 6, 7].map(keyed.tryAcquire, keyed)).toEqual([true, true, true]);
+  new Set([5, 6]).forEach(keyed.release, keyed);
+  Reflect.apply(keyed.release, keyed, [7, 1]);
+  expect(keysIn(keyed)).toBe(0);
+});
+
+it.each<[string, (keyed: never) => unknown]>([
+  ["withLock", (keyed) => withLock(keyed, () => {})],
+  ["gen.withLock", (keyed) => gen.withLock(keyed, () => {})],
+  ["gen.acquire", (keyed) => gen.acquire(keyed, "a" as never)],
+  ["gen.lock", (keyed) => gen.lock(keyed)],
+])("%s of the whole KeyedSemaphore names forKey", async (_name, use) => {
+  await expect(async () => use(new KeyedSemaphore(1) as never)).rejects.toThrow(
+    "pass its forKey(key) to withLock or acquire",
+  );
+});
+
 it.each([0, 1.5, Infinity, undefined])("refuses the size %s", (size) => {
   expect(() => new KeyedSemaphore(size as number)).toThrow(
     `KeyedSemaphore: size must be a positive integer, but got ${size}`,
