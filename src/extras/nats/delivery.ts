@@ -9,8 +9,11 @@
  */
 
 import { headers, type Msg, type MsgHdrs } from "@nats-io/transport-node";
-import { warnOfTypes } from "../../runtime/errors/argument-kinds.ts";
-import type { Cancel } from "../../runtime/waits/cancel.ts";
+import { mustBe } from "../../runtime/errors/arguments.ts";
+import { warnOfArgument } from "../../runtime/errors/options.ts";
+import { type Duration, durationToMs } from "../../runtime/time/temporal.ts";
+import { type Cancel, signalOf } from "../../runtime/waits/cancel.ts";
+import { nanos } from "./options.ts";
 import type { Refunds } from "./refunds.ts";
 import { isFull } from "./refusals.ts";
 import { awaitUntil } from "./waiting.ts";
@@ -29,6 +32,8 @@ export interface ReceiverLink {
 const ACK = new TextEncoder().encode("+ACK");
 const NAK = "-NAK";
 const IN_PROGRESS = "+WPI";
+/** About 30 years. A larger delay is probably a date, and a much larger one overflows on the server. */
+const MAX_DELAY_MS = 1e12;
 
 /** The headers of a value that was stored again: its first sequence number, and the attempts that it had used. */
 const sequenceHeader = "Goroutine-Kit-Sequence";
@@ -45,7 +50,7 @@ export type StoreAgain = (
 /**
  * A delivered value. It belongs to this receiver until one of its methods settles it. Only the first of these calls
  * has an effect. `using job = ...` returns the value to the queue at the end of the block unless it was settled
- * before, so a handler that throws loses nothing.
+ * before, so a handler that throws loses nothing. A call whose argument is refused does not settle it.
  */
 export class Delivery<T> implements Disposable {
   /** The number of deliveries of the value: 1 the first time. */
@@ -93,16 +98,18 @@ export class Delivery<T> implements Disposable {
    * @param cancel ends the wait with its reason; the value may or may not have been removed.
    */
   async doubleAck(cancel?: Cancel): Promise<void> {
+    if (cancel !== undefined) signalOf(cancel); // throws if it is neither a context nor a signal
     if (this.#settle()) await this.#receiver.request(this.#message.reply ?? "", ACK, cancel);
   }
 
-  /** Returns the value to the queue. It is delivered again at once, or after `delayMs` milliseconds. */
-  nack(delayMs = 0): void {
-    // As the handler of a rejection, it may get any error.
-    if (Object(delayMs).constructor === Object) warnOfTypes("nack", "number", { delayMs });
-    if (!this.#settle()) return;
-    const delay = delayMs > 0 ? ` ${JSON.stringify({ delay: Math.round(delayMs * 1e6) })}` : "";
-    this.#message.respond(NAK + delay);
+  /**
+   * Returns the value to the queue. It is delivered again at once, or after `delayMs` milliseconds.
+   *
+   * @throws {RangeError} if the delay is over 10^12 ms, which is about 30 years.
+   */
+  nack(delayMs: Duration = 0): void {
+    const answer = nakAfter(durationToMs("nack: delayMs", delayMs));
+    if (this.#settle()) this.#message.respond(answer);
   }
 
   /**
@@ -186,6 +193,16 @@ export class Delivery<T> implements Disposable {
     this.#receiver.release(this);
     return true;
   }
+}
+
+function nakAfter(delayMs: number): string {
+  // As the handler of a rejection, `nack` may get any error, which means no delay.
+  if (Object(delayMs).constructor === Object || Number.isNaN(delayMs))
+    warnOfArgument("nack: delayMs", "a number", delayMs);
+  const ms = Number(delayMs);
+  if (ms > MAX_DELAY_MS)
+    throw new RangeError(mustBe("nack: delayMs", `at most ${MAX_DELAY_MS}`, delayMs));
+  return ms > 0 ? `${NAK} ${JSON.stringify({ delay: Math.round(nanos(ms)) })}` : NAK;
 }
 
 /** Returns the number in a header; 0 if there is none. */
