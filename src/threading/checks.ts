@@ -8,7 +8,7 @@ import {
   warnOfCancel,
 } from "../runtime/errors/argument-kinds.ts";
 import { requireInteger } from "../runtime/errors/arguments.ts";
-import type { Known } from "../runtime/errors/options.ts";
+import { type Known, temporalTagOf } from "../runtime/errors/options.ts";
 import { ValueError } from "./errors.ts";
 
 /** Throws a ValueError unless `value` is an integer within the limits. `tooSmall` is Python's message. */
@@ -51,6 +51,7 @@ export function checkShutdown<T>(
     type === "boolean" ||
     type === "number" ||
     type === "function" ||
+    temporalTagOf(options) ||
     options?.constructor === Object
   )
     requireOptions(caller, options, known);

@@ -24,6 +24,7 @@ const allowedIn: Readonly<Record<string, Allowed>> = {
     "src/runtime/errors/argument-kinds.ts": "all",
     "src/runtime/errors/arguments.ts": "all",
     "src/runtime/time/clock.ts": ["monotonicNow", "skewMs", "wallTime"],
+    "src/runtime/time/temporal.ts": "all",
     "src/runtime/errors/describe.ts": "all",
     "src/runtime/goroutines/unreported-errors.ts": ["Failure", "noteFailure", "noteHandled"],
     "src/runtime/fifo.ts": "all",

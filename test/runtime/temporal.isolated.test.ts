@@ -1,4 +1,5 @@
-// Every argument that is a duration or a point in time takes Temporal's values, and acts as it does with the number.
+// Every argument that is a duration or a point in time takes Temporal's values, and acts as it does with the number. One in
+// place of options is refused. The tables are checked against the API reports, so a new argument or option needs a row.
 
 import { afterAll, describe, expect, expectTypeOf, it } from "vitest";
 import { shutdown } from "../../src/csp/parallel/index.ts";
@@ -8,7 +9,9 @@ import * as kit from "../../src/index.ts";
 import { simulate } from "../../src/testing/index.ts";
 import * as py from "../../src/threading/index.ts";
 import * as os from "../../src/threading/os/index.ts";
+import { declarationsWith } from "../api/reported-inputs.ts";
 import { hang } from "../csp/parallel/fork-join-functions.ts";
+import { checkedDurations, optionsArguments, simulatedDurations } from "./temporal-arguments.ts";
 
 const { background, chan, now } = kit;
 type Wait = (duration: kit.Duration) => unknown;
@@ -41,6 +44,7 @@ async function holding(condition: py.Condition | os.SharedCondition, wait: () =>
 
 /** Each waits for its duration, and may then throw. */
 const local: Record<string, Wait> = {
+  ...simulatedDurations,
   sleep: (d) => kit.sleep(d),
   "gen.sleep": (d, group = new kit.errgroup.Group()) =>
     group
@@ -62,33 +66,38 @@ const local: Record<string, Wait> = {
   idleTimeout: (d) => idleTimeout(chan(), d).then(),
   throttle: (d) => twoOf(throttle(channelOf(1, 2), d)),
   debounce: (d) => twoOf(debounce(channelOf(1), d), 1),
-  firstDelayMs: (d) => retry(fail, { attempts: 2, firstDelayMs: d, maxDelayMs: Infinity }),
-  maxDelayMs: (d) => retry(fail, { attempts: 2, firstDelayMs: 1e12, maxDelayMs: d }),
-  delayMs: (d) => retry(fail, { attempts: 2, delayMs: () => d }),
-  attemptTimeoutMs: (d) => retry((_, ctx) => ctx.done().recv(), { attemptTimeoutMs: d }),
-  "threading.sleep": (d) => py.sleep(d),
-  "threading.Timer": (d, timer = new py.Timer(d, () => {})) => (timer.start(), timer.join()),
-  "Thread.join": (d, thread = new py.Thread({ target: () => new py.Event().wait() })) => (
+  "RetryOptions.firstDelayMs": (d) =>
+    retry(fail, { attempts: 2, firstDelayMs: d, maxDelayMs: Infinity }),
+  "RetryOptions.maxDelayMs": (d) => retry(fail, { attempts: 2, firstDelayMs: 1e12, maxDelayMs: d }),
+  "RetryOptions.delayMs": (d) => retry(fail, { attempts: 2, delayMs: () => d }),
+  "RetryOptions.attemptTimeoutMs": (d) =>
+    retry((_, ctx) => ctx.done().recv(), { attemptTimeoutMs: d }),
+  "py.sleep": (d) => py.sleep(d),
+  "py.Timer": (d, timer = new py.Timer(d, () => {})) => (timer.start(), timer.join()),
+  "py.Timer.intervalMs": (intervalMs) =>
+    Object.assign(new py.Timer(1, () => {}), { intervalMs }).run(),
+  "py.Thread.join": (d, thread = new py.Thread({ target: () => new py.Event().wait() })) => (
     thread.start(), thread.join(d)
   ),
-  Lock: (d, lock = new py.Lock()) => whileHeld(lock, () => lock.acquire(d)),
-  RLock: (d, lock = new py.RLock()) => whileHeld(lock, () => lock.acquire(d)),
-  withLock: (d, lock = new py.Lock()) => whileHeld(lock, () => py.withLock(lock, () => {}, d)),
-  "Condition.acquire": (d, c = new py.Condition()) => whileHeld(c, () => c.acquire(d)),
-  "Condition.wait": (d, c = new py.Condition()) => holding(c, () => c.wait(d)),
-  "Condition.waitFor": (d, c = new py.Condition()) => holding(c, () => c.waitFor(() => false, d)),
-  Semaphore: (d) => new py.Semaphore(0).acquire(d),
-  Event: (d) => new py.Event().wait(d),
-  Barrier: (d) => new py.Barrier(2, undefined, d).wait(),
-  "Barrier.wait": (d) => new py.Barrier(2).wait(d),
-  "Queue.get": (d) => new py.Queue().get(d),
-  "Queue.put": (d, queue = new py.Queue(1)) => queue.put(1).then(() => queue.put(2, d)),
-  SimpleQueue: (d) => new py.SimpleQueue().get(d),
-  "Future.result": (d) => never().result(d),
-  "Future.exception": (d) => never().exception(d),
-  wait: (timeoutMs) => py.wait([never()], { timeoutMs }),
-  asCompleted: (timeoutMs) => twoOf(py.asCompleted([never()], { timeoutMs })),
-  "Executor.map": (timeoutMs) =>
+  "py.Lock.acquire": (d, lock = new py.Lock()) => whileHeld(lock, () => lock.acquire(d)),
+  "py.RLock.acquire": (d, lock = new py.RLock()) => whileHeld(lock, () => lock.acquire(d)),
+  "py.withLock": (d, lock = new py.Lock()) => whileHeld(lock, () => py.withLock(lock, () => {}, d)),
+  "py.Condition.acquire": (d, c = new py.Condition()) => whileHeld(c, () => c.acquire(d)),
+  "py.Condition.wait": (d, c = new py.Condition()) => holding(c, () => c.wait(d)),
+  "py.Condition.waitFor": (d, c = new py.Condition()) =>
+    holding(c, () => c.waitFor(() => false, d)),
+  "py.Semaphore.acquire": (d) => new py.Semaphore(0).acquire(d),
+  "py.Event.wait": (d) => new py.Event().wait(d),
+  "py.Barrier": (d) => new py.Barrier(2, undefined, d).wait(),
+  "py.Barrier.wait": (d) => new py.Barrier(2).wait(d),
+  "py.Queue.get": (d) => new py.Queue().get(d),
+  "py.Queue.put": (d, queue = new py.Queue(1)) => queue.put(1).then(() => queue.put(2, d)),
+  "py.SimpleQueue.get": (d) => new py.SimpleQueue().get(d),
+  "py.Future.result": (d) => never().result(d),
+  "py.Future.exception": (d) => never().exception(d),
+  "py.WaitOptions.timeoutMs": (timeoutMs) => py.wait([never()], { timeoutMs }),
+  "py.asCompleted.timeoutMs": (timeoutMs) => twoOf(py.asCompleted([never()], { timeoutMs })),
+  "py.MapOptions.timeoutMs": (timeoutMs) =>
     twoOf(
       new py.ThreadPoolExecutor().map((_id: number) => new py.Event().wait(), [1], { timeoutMs }),
     ),
@@ -104,8 +113,8 @@ const hanging = () => {
 
 /** These wait in real time. */
 const shared: Record<string, Wait> = {
-  "SharedLock.acquire": (d) => takenLock().acquire(d),
-  "SharedLock.acquireSync": (d) => takenLock().acquireSync(d),
+  "SharedLockable.acquire": (d) => takenLock().acquire(d),
+  "SharedLockable.acquireSync": (d) => takenLock().acquireSync(d),
   "SharedSemaphore.acquire": (d) => new os.SharedSemaphore(0).acquire(d),
   "SharedSemaphore.acquireSync": (d) => new os.SharedSemaphore(0).acquireSync(d),
   "SharedEvent.wait": (d) => new os.SharedEvent().wait(d),
@@ -146,7 +155,35 @@ const simulated = (wait: Wait, duration: kit.Duration) =>
 const MONTH = Temporal.Duration.from({ months: 1 });
 const NO_FIXED_LENGTH = /must not have months, which have no fixed length, but got P1M; use days$/;
 
+/** These are named like durations, but a program passes none to them. */
+const others = {
+  "are times": "since until",
+  "come from the package": `DiskOptions.onSync Exploration.elapsedMs NodeClock.lastsMs NodeStatus.sinceAnswerMs
+    Reservation.delayMs Run.elapsedMs py.withLock.acquire`,
+  "are set by the package":
+    "FuncTimer Ticker Timer RaftOptions.electionTimeoutMs Receiver.electionTimeoutMs",
+  "are abstract, or only mention one": "py.Lockable.acquire NodeOptions.limits",
+};
+
 describe("a duration", () => {
+  it("has a row, wherever the API takes one", () => {
+    // A SharedSemaphore inherits its methods.
+    const rows = Object.keys({ ...local, ...shared, ...checkedDurations }).filter(
+      (name) => !name.startsWith("SharedSemaphore"),
+    );
+    const listed = [...rows, ...Object.values(others).join(" ").split(/\s+/)];
+    expect(declarationsWith(/\wMs\b|: Duration\b/).sort()).toEqual(listed.sort());
+  });
+
+  it.each(Object.entries(checkedDurations))("of %s", async (name, use) => {
+    const withNumber = await outcomeOf(use, -90_000);
+    expect(withNumber).toContain("-90000");
+    expect(await outcomeOf(use, Temporal.Duration.from("-PT1M30S"))).toBe(withNumber);
+    const refusal = await outcomeOf(use, MONTH);
+    expect(refusal).toMatch(NO_FIXED_LENGTH);
+    expect(refusal).toContain(name.split(".")[1]);
+  });
+
   it.each(Object.entries(local))("of %s", async (_name, wait) => {
     const withNumber = await simulated(wait, 90_000);
     expect(withNumber.ms).toBeGreaterThan(0);
@@ -177,6 +214,45 @@ describe("a duration", () => {
   ])("is not %s", async (value, message) => {
     await expect(kit.sleep(value as number)).rejects.toThrow(message);
   });
+});
+
+describe("in place of options", () => {
+  it.each([5, Temporal.Duration.from("PT5S")])("OsThread misses its target in %o", (value) => {
+    expect(() => new os.OsThread(value as never)).toThrow("the target option is missing");
+  });
+
+  it("every such argument has a row", () => {
+    const passedByThePackage = [
+      "ClusterOptions.makeNode",
+      "FlightRecorder",
+      "KvServerOptions.makeNode",
+      "StartWorker",
+    ];
+    const pattern = /\b(options|limits|faults)\??:|[(,] ?\w+\??: \w*(Options|Settings|Limits)/;
+    expect(declarationsWith(pattern).sort()).toEqual(
+      [...Object.keys(optionsArguments), "OsThread", ...passedByThePackage].sort(),
+    );
+  });
+
+  it.each(Object.entries(optionsArguments))(
+    "%s refuses a duration or a time, as it does a number",
+    async (_name, call) => {
+      const errorFor = (value: unknown) =>
+        Promise.try(call, value as never).then(
+          () => "none",
+          (error: unknown) => error,
+        );
+      const withNumber = await errorFor(5);
+      expect(String(withNumber)).toMatch(/a number has no effect|but got 5/);
+      for (const value of [Temporal.Duration.from("PT5S"), Temporal.Now.instant()]) {
+        const error = await errorFor(value);
+        expect(error).toBeInstanceOf((withNumber as Error).constructor);
+        expect(String(error)).toMatch(
+          /a Temporal\.\w+ has no effect|but got an object of class (Duration|Instant)/,
+        );
+      }
+    },
+  );
 });
 
 describe("a point in time", () => {

@@ -13,6 +13,7 @@ export type { Receiver, ReceiverOptions } from "./receiver.ts";
 
 export type { Received, RecvChan } from "../../csp/chan-types.ts";
 export type { Context } from "../../csp/context/context.ts";
+export type { Duration } from "../../runtime/time/temporal.ts";
 export type { Cancel } from "../../runtime/waits/cancel.ts";
 export type { ChannelIterator } from "../../runtime/waits/iterators.ts";
 export type { Issue } from "./codec.ts";

@@ -8,6 +8,7 @@ import {
 } from "../../runtime/errors/argument-kinds.ts";
 import { requireInteger } from "../../runtime/errors/arguments.ts";
 import { warnOfArgument } from "../../runtime/errors/options.ts";
+import { type Duration, type InMs, optionsInMs } from "../../runtime/time/temporal.ts";
 import { type NodeId, OptionError, withDefaults } from "../rules/index.ts";
 import type { TornTail } from "./recovery.ts";
 
@@ -33,7 +34,7 @@ export interface DiskOptions {
    * the last write of a sealed log is corrupted, that is reported as damage. In an unsealed log it cannot be told from
    * a write that was torn by a crash.
    */
-  readonly sealAfterMs?: number | undefined;
+  readonly sealAfterMs?: Duration | undefined;
   /** Called after each sync with its duration in milliseconds. */
   readonly onSync?: ((tookMs: number) => void) | undefined;
   /** Called by `load` if the end of the log looked like a write torn by a crash, and was removed. */
@@ -52,7 +53,7 @@ const knownOptions = {
   ...defaults,
 } satisfies Record<keyof DiskOptions, unknown>;
 
-export type CheckedDiskOptions = DiskOptions & typeof defaults;
+export type CheckedDiskOptions = InMs<DiskOptions> & typeof defaults;
 
 /**
  * Returns the options with defaults filled in.
@@ -61,7 +62,7 @@ export type CheckedDiskOptions = DiskOptions & typeof defaults;
  */
 export function checkDiskOptions(options: DiskOptions): CheckedDiskOptions {
   requireOptions("DiskStorage", options, knownOptions);
-  const checked: CheckedDiskOptions = withDefaults(defaults, options);
+  const checked: CheckedDiskOptions = withDefaults(defaults, optionsInMs("DiskStorage", options));
   for (const name of Object.keys(defaults) as (keyof typeof defaults)[])
     requireInteger(`DiskStorage: ${name}`, checked[name], 1, MOST_BYTES, OptionError);
   const { node, founders, onSync, onTornTail } = checked;

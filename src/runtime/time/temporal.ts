@@ -8,6 +8,7 @@
  */
 
 import { mustBe } from "../errors/arguments.ts";
+import { temporalTagOf } from "../errors/options.ts";
 
 /** A number of milliseconds, or a `Temporal.Duration` without months or years. A day counts as 24 hours. */
 export type Duration = number | { readonly [Symbol.toStringTag]: "Temporal.Duration" };
@@ -16,10 +17,11 @@ export type Duration = number | { readonly [Symbol.toStringTag]: "Temporal.Durat
 export type Time =
   number | Date | { readonly [Symbol.toStringTag]: "Temporal.Instant" | "Temporal.ZonedDateTime" };
 
-/** Returns the name of a Temporal value's class; undefined for any other value. */
-function temporalClassOf(value: unknown): string | undefined {
-  return /^\[object Temporal\.(\w+)/.exec(Object.prototype.toString.call(value))?.[1];
-}
+/** The options `T`, with a number in place of each duration. */
+export type InMs<T> = { [Name in keyof T]: Ms<T[Name]> };
+type Ms<T> = T extends readonly [Duration, Duration]
+  ? readonly [number, number]
+  : Exclude<T, Exclude<Duration, number>>;
 
 /**
  * Returns a duration in milliseconds.
@@ -28,14 +30,26 @@ function temporalClassOf(value: unknown): string | undefined {
  * @throws {RangeError} if it has months or years.
  * @throws {TypeError} if it is another kind of Temporal value.
  */
-export function durationToMs(subject: string, duration: Duration): number {
+export function durationToMs(subject: string, duration: Duration): number;
+export function durationToMs(subject: string, duration?: Duration): number | undefined;
+export function durationToMs(subject: string, duration?: Duration): number | undefined {
   return typeof duration === "object" ? fromTemporal(subject, duration) : duration;
 }
 
+/** Converts each option whose name ends in "Ms": a duration, or a range of two. If all are numbers, it returns `options` itself. */
+export function optionsInMs<T>(caller: string, options: T): InMs<T> {
+  for (const [name, value] of Object.entries(options ?? {})) {
+    if (!name.endsWith("Ms") || typeof value !== "object") continue;
+    const toMs = (each: unknown) => fromTemporal(`${caller}: ${name}`, each);
+    options = { ...options, [name]: Array.isArray(value) ? value.map(toMs) : toMs(value) };
+  }
+  return options as InMs<T>;
+}
+
 function fromTemporal(subject: string, value: unknown): number {
-  const kind = temporalClassOf(value);
+  const kind = temporalTagOf(value);
   if (kind === undefined) return value as number;
-  if (kind !== "Duration")
+  if (kind !== "Temporal.Duration")
     throw new TypeError(mustBe(subject, "milliseconds or a Temporal.Duration", value));
   const duration = value as Temporal.Duration;
   const unit = duration.years === 0 ? "months" : "years";
@@ -55,9 +69,9 @@ function fromTemporal(subject: string, value: unknown): number {
 export function timeToMs(subject: string, time: Time): number {
   if (typeof time !== "object") return time;
   if (time instanceof Date) return time.getTime();
-  const kind = temporalClassOf(time);
+  const kind = temporalTagOf(time);
   if (kind === undefined) return time as unknown as number;
-  if (kind === "Instant" || kind === "ZonedDateTime")
+  if (kind === "Temporal.Instant" || kind === "Temporal.ZonedDateTime")
     return (time as Temporal.Instant).epochMilliseconds;
   const expected = "a point in time, such as a Temporal.Instant or a ZonedDateTime";
   throw new TypeError(mustBe(subject, expected, time));

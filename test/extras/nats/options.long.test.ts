@@ -32,3 +32,25 @@ it.runIf(natsServer !== null)("only unknown options cause a warning", async () =
     'NatsLeases.acquire: the option "ttl"',
   ]);
 });
+
+it.runIf(natsServer !== null)(
+  "the server gets durations as numbers, and accepts the longest delay",
+  async () => {
+    await using server = await Server.start();
+    const connection = await server.connect();
+    const minute = Temporal.Duration.from("PT1M");
+    const queue = await NatsQueue.open(connection, "jobs", { ackWaitMs: minute });
+    await expect(NatsQueue.open(connection, "jobs", { ackWaitMs: 1000 })).rejects.toThrow(
+      "ackWaitMs is 60000",
+    );
+    for (const value of ["never", "soon"]) await queue.send(value);
+    await using receiver = await queue.receiver();
+    (await receiver.channel.recv())?.nack(1e12);
+    (await receiver.channel.recv())?.nack(Temporal.Duration.from("PT0.1S"));
+    using job = await receiver.channel.recv();
+    expect([job?.value, job?.attempt]).toEqual(["soon", 2]);
+    const leases = await NatsLeases.open(connection);
+    await using _ = await leases.acquire("a", undefined, { ttlMs: minute });
+    expect(await leases.tryAcquire("a")).toBeUndefined();
+  },
+);
