@@ -39,9 +39,11 @@ const chunked = (...headers: string[]) =>
   head("PUT /kv/b", "transfer-encoding: chunked", ...headers);
 const foreign = "origin: http://other";
 
-/** Resolves to the statuses of all responses once the node has closed the connection. */
+/** Resolves to the statuses of all responses once the node has closed the connection. No cache may keep any of them. */
 async function statusesOf(socket: Socket): Promise<number[]> {
   const text = Buffer.concat(await socket.toArray()).toString();
+  for (const [each] of text.matchAll(/HTTP\/1\.1 [2-5].*?\r\n\r\n/gs))
+    expect(each).toContain("\r\ncache-control: no-store\r\n");
   return [...text.matchAll(/HTTP\/1\.1 (\d+)/g)].map(([, status]) => Number(status));
 }
 

@@ -26,7 +26,9 @@ beforeAll(() => startCluster(STABLE_MS));
 afterAll(() => cluster.stopAll());
 
 async function startCluster(electionTimeoutMs: number): Promise<void> {
-  cluster = await ServerCluster.start(newNode, 3, { electionTimeoutMs });
+  cluster = await ServerCluster.start(newNode, 3, {
+    electionTimeoutMs: Temporal.Duration.from({ milliseconds: electionTimeoutMs }),
+  });
   await findLeader();
   for (const { transport } of cluster.servers.values())
     while (transport.peers().some(({ connected }) => !connected)) await new Promise(setImmediate);
@@ -55,6 +57,7 @@ function url(path: string, server: KvServer = leader): string {
 
 async function request(path: string, init: RequestInit = {}, server: KvServer = leader) {
   const response = await fetch(url(path, server), init);
+  expect(response.headers.get("cache-control")).toBe("no-store");
   const text = await response.text();
   const isJson = response.headers.get("content-type") === "application/json";
   return {
@@ -119,6 +122,33 @@ describe("keys", () => {
     expect(await request("/kv?limit=0")).toMatchObject({ status: 400 });
     expect(await request("/kv?limit=many")).toMatchObject({ status: 400 });
   });
+});
+
+it.each([
+  "/",
+  "/kv",
+  "/kv/absent",
+  "/kv/cached",
+  "/watch",
+  "/status",
+  "/health",
+  "/ready",
+  "/metrics",
+  "/backup",
+  "/nothing",
+])("no cache may keep an answer for %s", async (path) => {
+  await put("/kv/cached", "1");
+  for (const server of [leader, follower])
+    for (const init of [
+      {},
+      { method: "HEAD" },
+      { method: "POST" },
+      { headers: { "if-none-match": "*" } },
+    ]) {
+      const response = await fetch(url(path, server), init);
+      await response.body?.cancel();
+      expect(response.headers.get("cache-control")).toBe("no-store");
+    }
 });
 
 describe("conditions", () => {

@@ -6,6 +6,7 @@
  *   limited.
  * - A refusal reaches a client that is still sending. The rest of its request is discarded before the connection
  *   closes, since closing it with unread data would reset it.
+ * - No cache may keep a response. It would be stale, and another cluster at this address could reuse its tag.
  * - A client that closes only its own side of the connection still gets its responses.
  * - Changes of a watch are sent only as fast as the client reads them. The watch ends when the client
  *   closes its side, which looks the same as if it had left.
@@ -167,6 +168,7 @@ export class HttpServer {
 
   #handle(request: IncomingMessage, response: ServerResponse): void {
     const { socket } = request;
+    response.setHeader("cache-control", "no-store");
     if (this.#closed !== null) response.setHeader("connection", "close");
     const serve = (awaitEarlier: AwaitEarlier) =>
       this.#serve(request, response, awaitEarlier).catch((error: unknown) => {
@@ -236,7 +238,7 @@ export class HttpServer {
       `the request is not valid HTTP: ${message}`,
     ];
     const body = errorResponse(status, error, text).body as string;
-    const head = `HTTP/1.1 ${status} ${STATUS_CODES[status]}\r\ncontent-type: application/json\r\ncontent-length: ${Buffer.byteLength(body)}\r\nconnection: close`;
+    const head = `HTTP/1.1 ${status} ${STATUS_CODES[status]}\r\ncache-control: no-store\r\ncontent-type: application/json\r\ncontent-length: ${Buffer.byteLength(body)}\r\nconnection: close`;
     const [requests, response] = [this.#pipelineOf(socket), `${head}\r\n\r\n${body}`];
     const refused =
       status === 408 ? requests.refuseLate(response, this.#requestMs) : requests.refuse(response);

@@ -111,8 +111,7 @@ async function get(
   if (failed === "If-Match") return unmetResponse(key, version);
   const etag = etagOf(version);
   if (failed === "If-None-Match") return { status: 304, headers: { etag }, body: "" };
-  // Caches must not store it, because another cluster at this address could have another value under the same tag.
-  const headers = { "content-type": "application/octet-stream", "cache-control": "no-store", etag };
+  const headers = { "content-type": "application/octet-stream", etag };
   return { status: 200, headers, body: value };
 }
 

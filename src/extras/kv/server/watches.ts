@@ -164,7 +164,6 @@ export class Watches {
 
 export const eventStreamHeaders = {
   "content-type": "text/event-stream",
-  "cache-control": "no-store",
   // By default, nginx holds a response back until its buffer is full.
   "x-accel-buffering": "no",
 } as const;
