@@ -242,6 +242,11 @@ export async function startServer(
   user: "client" | "node",
   refused: (remote: string, reason: string) => void,
 ): Promise<Address> {
+  // Node's own `listen` would throw from a callback, where nothing can catch the error.
+  if (process.permission?.has("net") === false) {
+    const text = `cannot listen at ${describeAddress({ host, port })}, since Node was started with --permission; add --allow-net`;
+    throw Object.assign(new Error(text), { code: "ERR_ACCESS_DENIED" });
+  }
   const files = descriptors();
   server.on("connection", (socket: Socket) => {
     const reason = files.refusalFor(user);
