@@ -41,16 +41,18 @@ export interface SimulatedDisk {
 export class WholeWriteDisk implements SimulatedDisk {
   readonly watched: MemoryDisk = new MemoryDisk();
   readonly #corrupt: ((disk: MemoryDisk) => void) | null;
+  readonly #isVolatile: boolean;
   #storage: MemoryStorage | null = null;
 
-  constructor(corrupt: ((disk: MemoryDisk) => void) | null = null) {
+  constructor(corrupt: ((disk: MemoryDisk) => void) | null = null, isVolatile = false) {
+    this.#isVolatile = isVolatile;
     this.#corrupt = corrupt;
   }
 
   open(delays: DiskDelays): Storage {
     const corrupt = this.#corrupt;
     if (this.#storage !== null) corrupt?.(this.watched);
-    this.#storage = new SlowMemoryStorage(this.watched, delays);
+    this.#storage = new SlowMemoryStorage(this.watched, delays, this.#isVolatile);
     return this.#storage;
   }
 
@@ -59,7 +61,7 @@ export class WholeWriteDisk implements SimulatedDisk {
   }
 
   copy(): SimulatedDisk {
-    const copy = new WholeWriteDisk(this.#corrupt);
+    const copy = new WholeWriteDisk(this.#corrupt, this.#isVolatile);
     const { hardState, entries } = this.watched.recovered();
     copy.watched.snapshot = this.watched.snapshot;
     copy.watched.write({ number: 0, hardState, chunks: [], entries });
@@ -69,10 +71,16 @@ export class WholeWriteDisk implements SimulatedDisk {
 
 class SlowMemoryStorage extends MemoryStorage {
   readonly #read: DiskDelays["read"];
+  readonly #isVolatile: boolean;
 
-  constructor(disk: MemoryDisk, { sync, read }: DiskDelays) {
+  constructor(disk: MemoryDisk, { sync, read }: DiskDelays, isVolatile: boolean) {
     super(disk, sync);
     this.#read = read;
+    this.#isVolatile = isVolatile;
+  }
+
+  override get isVolatile(): boolean {
+    return this.#isVolatile;
   }
 
   override async readSnapshot(): Promise<StoredSnapshot | null> {

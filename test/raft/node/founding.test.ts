@@ -25,6 +25,20 @@ const command = encodeCommand({ kind: "set", key: "x", value: "1" });
 const lossy = { ...reliableNetwork, dropRate: 0.2, minDelayMs: 1, maxDelayMs: 5 };
 const inMemory = (disk = new MemoryDisk()) => new MemoryStorage(disk);
 class OwnStorage extends MemoryStorage {}
+/** Returns a wrapper that has only the methods of a MemoryStorage, and `more`. */
+function wrapper(more: (inner: Storage) => Partial<Storage> = () => ({})): Storage {
+  const inner: Storage = inMemory();
+  return {
+    load: (owner) => inner.load(owner),
+    write: (writes) => inner.write(writes),
+    saveSnapshot: (description, state) => inner.saveSnapshot(description, state),
+    readSnapshot: () => inner.readSnapshot(),
+    readChunk: (offset, maxBytes) => inner.readChunk(offset, maxBytes),
+    purge: (index) => inner.purge(index),
+    close: () => inner.close(),
+    ...more(inner),
+  };
+}
 const addVoter = (node: number) => [{ kind: "addVoter", node }] as const;
 
 describe.each(bothRafts)("a new cluster in %s", (_name, makeNode) => {
@@ -54,6 +68,7 @@ describe.each(bothRafts)("a new cluster in %s", (_name, makeNode) => {
   it.each([
     ["a DiskStorage", () => new DiskStorage(new FaultyDirectory())],
     ["a subclass of MemoryStorage", () => new OwnStorage(new MemoryDisk())],
+    ["a wrapper that does not forward isVolatile", () => wrapper()],
   ])("waits for its last founder with %s, and every node names it", (_what, storage) =>
     simulate(1, async () => {
       const start = starter();
@@ -67,6 +82,17 @@ describe.each(bothRafts)("a new cluster in %s", (_name, makeNode) => {
       for (const node of nodes) await node.stop();
     }),
   );
+
+  it("is founded by a majority whose wrappers forward isVolatile", () =>
+    simulate(1, async () => {
+      const start = starter();
+      const storage = () => wrapper(({ isVolatile }) => ({ isVolatile }));
+      const nodes = await Promise.all(
+        [1, 2].map((id) => start(id, configurationOf([1, 2, 3]), storage())),
+      );
+      expect(await nodes[0]?.add("a")).toBe("a");
+      for (const node of nodes) await node.stop();
+    }));
 
   it("is founded as soon on disk as in memory", async () => {
     const foundedMs = async (seed: number, isDurable: boolean) =>
