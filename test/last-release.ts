@@ -7,8 +7,8 @@ import { pathToFileURL } from "node:url";
 import { buildSync } from "esbuild";
 import { compiledRoot } from "./compiled.ts";
 
-/** The commit of 0.18.0. */
-const LAST_RELEASE = "16dd6200";
+/** The commit of 0.19.0. */
+const LAST_RELEASE = "fadacbb2";
 
 /** Calls `use` with a temporary folder that has the release's `src`. */
 export async function withLastRelease<T>(use: (folder: string) => Promise<T>): Promise<T> {

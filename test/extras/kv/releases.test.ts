@@ -91,6 +91,8 @@ const withBackups = [
   "d3ef2937/restored-data",
   "16dd6200/data",
   "16dd6200/restored-data",
+  "fadacbb2/data",
+  "fadacbb2/restored-data",
 ];
 
 it.each(["6f71040/data", "6f71040/marked-data", ...withBackups])(

@@ -3,6 +3,7 @@
 // The first three are from one cluster of three. `with-announcement` is that of node 2, which has started with `noConfiguration`, and
 // `marked-as-damaged` is a copy of it that the leader has caught. `with-origin` is that of node 3, which has a snapshot.
 // `marked-as-stray` is that of a lone founder, which another cluster has claimed after its first command.
+// `marked-as-dated-stray` is the same, as 0.19.0 writes it.
 
 import { cpSync } from "node:fs";
 import { join } from "node:path";
@@ -48,9 +49,15 @@ it("a directory that is marked as damaged can be read, but no node starts with i
   expect(() => start(recovered)).toThrow("restart it with an empty directory");
 });
 
-it("a stray's directory has a founding name and can be read, but no node starts with it", async () => {
-  const recovered = await load("marked-as-stray");
-  expect(announcementAt(recovered.entries, 0)?.origin).toBe("1+48e3f667");
-  expect(recovered.entries).toHaveLength(2);
-  expect(() => start(recovered)).toThrow("has founded a second cluster");
-});
+it.each([
+  ["marked-as-stray", "1+48e3f667"],
+  ["marked-as-dated-stray", "1+myoc6s73.51f8"],
+])(
+  "the directory %s has a founding name and can be read, but no node starts with it",
+  async (name, origin) => {
+    const recovered = await load(name);
+    expect(announcementAt(recovered.entries, 0)?.origin).toBe(origin);
+    expect(recovered.entries).toHaveLength(2);
+    expect(() => start(recovered)).toThrow("has founded a second cluster");
+  },
+);
