@@ -12,6 +12,7 @@ import { randomBelow } from "../../runtime/scheduler/random.ts";
 import { DAMAGED } from "../rules/durability.ts";
 import { currentConfiguration, isVoter, type NodeId, type Raft } from "../rules/index.ts";
 import { inForce } from "../rules/membership/configuration.ts";
+import { isQuorum } from "../rules/stalls.ts";
 import type { Cluster } from "./cluster.ts";
 import { checkStaysStopped, failsSafely, WIPE_MS, withReliableNetwork } from "./disk-faults.ts";
 import { pick } from "./draws.ts";
@@ -39,8 +40,11 @@ export async function wipeMany(cluster: Cluster): Promise<void> {
     await withReliableNetwork(cluster, () => meet(cluster, twin, ids));
 
   for (const id of ids) await failsSafely(twin.crash(id));
-  for (const stray of straysOf(cluster, twin))
+  const strays = straysOf(cluster, twin);
+  for (const stray of strays)
     if (stray.disk.watched.hardState.votedFor === DAMAGED) {
+      if (!hasMajorityWithout(cluster, strays))
+        fail(`node ${stray.id} was stopped by a cluster that has lost its majority`);
       cluster.tally.strays++;
       await checkStaysStopped(twin, stray, "with the log of a second cluster");
     }
@@ -86,6 +90,14 @@ function straysOf(cluster: Cluster, twin: Cluster): readonly Member[] {
   return strays;
 }
 
+/** Reports whether any node of the first cluster knows a majority that has no stray in it. */
+function hasMajorityWithout(cluster: Cluster, strays: readonly Member[]): boolean {
+  const isLeft = (node: NodeId) => !strays.some(({ id }) => id === node);
+  return cluster.members.some(
+    ({ id, raft }) => isLeft(id) && raft !== null && isQuorum(raft, isLeft),
+  );
+}
+
 /** Lets the two clusters meet. Neither may take entries from the other, and only the strays may stop. */
 async function meet(cluster: Cluster, twin: Cluster, wiped: readonly NodeId[]): Promise<void> {
   const strays = straysOf(cluster, twin);
@@ -128,13 +140,11 @@ function isGrown({ life }: Member): boolean {
   return life?.raft != null && inForce(life.raft.history).index > 0;
 }
 
-/** Reports whether a node of the first cluster sends its heartbeats or requests for votes to `id` as to a voter. */
+/** Reports whether a node leads the first cluster, and counts `id` as a voter. */
 function claims(member: Member, id: NodeId): boolean {
   if (!isGrown(member)) return false;
   const raft = member.raft as Raft;
-  return (
-    (raft.role === "leader" || raft.leader === null) && isVoter(currentConfiguration(raft), id)
-  );
+  return raft.role === "leader" && isVoter(currentConfiguration(raft), id);
 }
 
 /** A disk that has entries of the cluster may have acknowledged them, so the old one would be an old copy. */

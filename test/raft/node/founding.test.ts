@@ -17,6 +17,7 @@ import {
   type Storage,
 } from "../../../src/raft/storage/index.ts";
 import { MemoryNetwork, reliableNetwork } from "../../../src/raft/transport/index.ts";
+import { forgetWarnings } from "../../../src/runtime/errors/warnings.ts";
 import { explore, randomBelow, simulate } from "../../../src/testing/index.ts";
 import { collectWarnings } from "../../runtime/warnings.ts";
 import { bothRafts } from "../both-rafts.ts";
@@ -43,7 +44,7 @@ const addVoter = (node: number) => [{ kind: "addVoter", node }] as const;
 
 describe.each(bothRafts)("a new cluster in %s", (_name, makeNode) => {
   /** Returns a function that starts nodes on one network. Their state is the text of all commands. */
-  function starter(network = new MemoryNetwork()) {
+  function starter(network = new MemoryNetwork(), electionTimeoutMs = 100) {
     return async (id: number, bootstrap: Configuration, storage: Storage) => {
       let text = "";
       const node = makeNode({
@@ -56,7 +57,7 @@ describe.each(bothRafts)("a new cluster in %s", (_name, makeNode) => {
           capture: () => () => new Uint8Array(),
           restore() {},
         },
-        electionTimeoutMs: 100,
+        electionTimeoutMs,
         heartbeatMs: 10,
         forwardProposals: true,
       });
@@ -229,31 +230,58 @@ describe.each(bothRafts)("a new cluster in %s", (_name, makeNode) => {
     expect(warnings).toEqual(Array(2).fill(expect.stringContaining("node 1 is the only founder")));
   });
 
-  it.each([[[2, 3]], [[2]]])(
-    "stops for good if it is a stray, once the survivors %j reach it",
-    async (ids) => {
-      await explore(5, async () => {
-        collectWarnings();
-        const start = starter();
-        const disks = await grownDisks(start);
-        const strayDisk = new MemoryDisk();
-        const stray = await start(1, configurationOf([1]), inMemory(strayDisk));
-        await stray.add("X");
-        // It even tries to give the survivors its log.
-        const recruiting = stray.changeMembership(addVoter(2)).catch(() => {});
-        const survivor = (id: number) => start(id, noConfiguration, inMemory(disks[id - 1]));
-        const nodes = await Promise.all(ids.map(survivor));
-        const why = "node 1 has founded a second cluster";
-        await expect(stray.ended()).rejects.toThrow(why);
-        await recruiting;
-        await expect(start(1, noConfiguration, inMemory(strayDisk))).rejects.toThrow(why);
-        if (ids.length === 1) nodes.push(await survivor(3));
-        nodes.push(await start(1, noConfiguration, inMemory()));
-        expect(await nodes.at(-1)?.add("b")).toBe("ab");
-        for (const node of nodes) await node.stop();
-      });
-    },
-  );
+  it("stops for good if it is a stray, once a majority of the first cluster reaches it", () =>
+    explore(5, async () => {
+      collectWarnings();
+      const start = starter();
+      const disks = await grownDisks(start);
+      const strayDisk = new MemoryDisk();
+      const stray = await start(1, configurationOf([1]), inMemory(strayDisk));
+      await stray.add("X");
+      const survivor = (id: number) => start(id, noConfiguration, inMemory(disks[id - 1]));
+      const nodes = [await survivor(2)];
+      await sleep(2000);
+      expect(await stray.add("Y")).toBe("XY");
+      // It even tries to give the survivors its log.
+      const recruiting = stray.changeMembership(addVoter(2)).catch(() => {});
+      nodes.push(await survivor(3));
+      const why = "node 1 has founded a second cluster";
+      await expect(stray.ended()).rejects.toThrow(why);
+      await recruiting;
+      await expect(start(1, noConfiguration, inMemory(strayDisk))).rejects.toThrow(why);
+      nodes.push(await start(1, noConfiguration, inMemory()));
+      expect(await nodes.at(-1)?.add("b")).toBe("ab");
+      for (const node of nodes) await node.stop();
+    }));
+
+  it("is not stopped by a leftover leader that is in office, but has lost its majority", () =>
+    explore(5, async () => {
+      collectWarnings();
+      const network = new MemoryNetwork();
+      // Its timeout is so long that it notices nothing, as if it had been paused.
+      const startOld = starter(network, 5000);
+      const disks = await grownDisks(startOld);
+      const old = await Promise.all(
+        disks.map((disk, at) => startOld(at + 1, noConfiguration, inMemory(disk))),
+      );
+      await old[0]?.add("b");
+      await sleep(100);
+      const { leader } = (await old[0]?.status()) ?? expect.unreachable();
+      const others = old.filter(({ id }) => id !== leader);
+      for (const node of others) await node.stop();
+      const ids = others.map(({ id }) => id);
+      network.partition([leader ?? 0], ids);
+      const nodes = await Promise.all(
+        ids.map((id) => starter(network)(id, configurationOf(ids), inMemory())),
+      );
+      await nodes[0]?.add("X");
+      network.heal();
+      await sleep(1000);
+      expect(await old[(leader ?? 0) - 1]?.status()).toMatchObject({ role: "leader" });
+      await sleep(30_000);
+      expect(await nodes[1]?.add("Y")).toBe("XY");
+      for (const node of [...nodes, ...old]) await node.stop();
+    }));
 
   it("never marks the first founding, although the second one has grown", () =>
     explore(3, async () => {
@@ -282,6 +310,7 @@ describe.each(bothRafts)("a new cluster in %s", (_name, makeNode) => {
     }));
 
   it("never brings down the survivor if a wiped pair founds it in memory", async () => {
+    forgetWarnings();
     const warnings = collectWarnings();
     await simulate(1, async () => {
       const [start, disk] = [starter(), new MemoryDisk()];

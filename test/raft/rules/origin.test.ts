@@ -15,13 +15,16 @@ import {
   type Message,
   persisted,
   type Raft,
+  REFUSED_TERM,
   receive,
 } from "../../../src/raft/rules/index.ts";
+import { helloOf } from "../../../src/raft/transport/handshake.ts";
 import { valueOfMessage } from "../../../src/raft/transport/message-frames.ts";
 import { messageOf } from "../../../src/raft/transport/message-reader.ts";
 import {
   appendFrom,
   bytes,
+  command,
   drain,
   drainUnwritten,
   heartbeatFrom,
@@ -61,6 +64,19 @@ function follows(raft: Raft, message: Message): boolean {
   return raft.leader === message.from;
 }
 
+/** The snapshot that a restore writes, and one that 0.17.0 has taken. */
+const ofRestore = {
+  index: 7,
+  term: 1,
+  configuration: configurationOf([1, 2, 3]),
+  configurationIndex: 7,
+};
+const nameless = { ...ofRestore, index: 1, configurationIndex: 0 };
+
+/** Returns node 1 of a restored cluster after a restart, with a name from term 2 and then these entries. */
+const restored = (origin: string, ...more: Entry[]) =>
+  startNode({ snapshot: ofRestore, entries: [announced(origin, 8, 2), ...more] });
+
 const snapshot = {
   index: 9,
   term: 5,
@@ -86,7 +102,11 @@ const requests: Message[] = [
 ];
 
 describe.each(requests)("a $kind of another origin", (request) => {
-  const foreign = { ...request, origin: "1+b", toVoter: true };
+  const foreign = {
+    ...request,
+    origin: "1+b",
+    ...(request.kind === "heartbeat" && { confirmedRound: 0 }),
+  };
 
   it("changes nothing, and gets no reply", () => {
     const raft = grown("1+a");
@@ -101,37 +121,47 @@ describe.each(requests)("a $kind of another origin", (request) => {
   });
 });
 
-it("leaders and candidates name their origin, and claim their voters once the members have changed", () => {
+it("leaders and candidates name their origin, and leaders claim their voters once the members have changed", () => {
   const raft = startNode({ voters: [1, 2], learners: [3] });
   raft.wallTime = () => 36 ** 2;
   const origin = "1+100.03e8";
   expect(makeLeader(raft).messages).toMatchObject([{ origin }, { origin }]);
   const claims = (leader: Raft) => {
     heartbeatTimeout(leader, startMs);
-    const heartbeats = drain(leader).messages.filter(({ kind }) => kind === "heartbeat");
-    return heartbeats.map(({ toVoter }) => toVoter);
+    const heartbeats = drain(leader).messages.filter((each) => each.kind === "heartbeat");
+    return heartbeats.map((each) => each.confirmedRound);
   };
   const leader = makeSettledLeader(startNode({ voters: [1, 2], learners: [3] }));
-  expect(claims(leader)).toEqual([false, false]);
+  expect(claims(leader)).toEqual([undefined, undefined]);
   changeSimply(leader, [{ kind: "addLearner", node: 4 }], startMs);
-  expect(claims(leader)).toEqual([true, false, false]);
+  expect(claims(leader)).toEqual([0, undefined, undefined]);
+  const { term, round } = leader;
+  receive(leader, { kind: "heartbeatReply", from: 2, to: 1, term, round, sentMs: 0 }, startMs);
+  expect([claims(leader)[0], claims(leader)[0]]).toEqual([round, round]);
+  expect(claims(makeSettledLeader(restored("b")))).toEqual([undefined, undefined]);
   for (const preVote of [true, false]) {
     const follower = grown("1+a", { options: { preVote } });
     electionTimeout(follower, startMs);
-    expect(drain(follower).messages[0]).toMatchObject({ origin: "1+a", toVoter: true });
+    expect(drain(follower).messages[0]).toMatchObject({ origin: "1+a" });
   }
 });
 
-const nameless = { ...snapshot, index: 1, term: 1, configurationIndex: 0 };
+it("the claims of 0.19.0, which any node of a cluster makes, are not read", () => {
+  const sent = [...(valueOfMessage(heartbeat(2, "1+b")) as unknown[]), true];
+  expect(messageOf(sent, 2, { maxEntries: 9, maxBytes: 9 })).toEqual(heartbeat(2, "1+b"));
+  const hello = ["goroutine-kit raft", 1, "name", "node", 2, 1, null, null, "id", "1+b"];
+  expect(helloOf(hello, "name", null)).not.toHaveProperty("claim");
+});
 
 it.each<[string, InitialState, string]>([
   ["was made by 0.18.0 at the founding", { entries: [announced("b")] }, "b"],
-  ["is the first in a whole log", { entries: [noop(1, 1), announced("b", 2, 2)] }, "b"],
-  ["has replaced another", { entries: [announced("1+a"), announced("b", 2, 2)] }, "b?"],
-  ["follows a snapshot of 0.17.0", { snapshot: nameless, entries: [announced("b", 2, 2)] }, "b?"],
-  ["is in a snapshot", { snapshot: { ...nameless, origin: "b" }, term: 1 }, "b"],
-  ["is a founding name", { snapshot: nameless, entries: [announced("1+a", 2, 2)] }, "1+a"],
-])("requests show whether a name may be a new one if it %s", (_what, initial, shown) => {
+  ["has replaced another", { entries: [announced("1+a"), announced("b", 2, 2)] }, "b"],
+  ["is in a snapshot", { snapshot: { ...ofRestore, origin: "b" }, term: 1 }, "b"],
+  ["is new to a log of 0.17.0", { terms: [1] }, "000003e8"],
+  ["is new to a snapshot of 0.17.0", { snapshot: nameless, term: 1 }, "000003e8"],
+  ["is new after a restore", { snapshot: ofRestore, term: 1 }, "2+.000003e8"],
+  ["was made after a restore", { snapshot: ofRestore, entries: [announced("2+.a", 8, 2)] }, "2+.a"],
+])("a leader's requests show a name that %s", (_what, initial, shown) => {
   const raft = startNode(initial);
   const messages = makeLeader(raft).messages;
   heartbeatTimeout(raft, startMs);
@@ -160,9 +190,12 @@ describe("a node", () => {
     ],
     [
       "a renaming that was never committed",
-      startNode({ entries: [announced("1+a"), change([1, 2, 3]), announced("b", 3, 2)] }),
+      startNode({ snapshot: nameless, entries: [announced("b", 2, 2)] }),
       heartbeat(2, "1+a"),
     ],
+    ["a failed first term after a restore", restored("2+.a"), heartbeat(2, "3+.b")],
+    ["such a term, if the leader runs 0.19.0", restored("2+.a"), heartbeat(2, "b?")],
+    ["such a term of 0.19.0", restored("a"), heartbeat(2, "3+.b")],
     ["a rollback of the leader, which names no origin", grown("1+a"), heartbeat(4)],
     [
       "its own rollback, which has dropped its origin",
@@ -196,10 +229,24 @@ describe("a node", () => {
       startNode({ voters: [2], learners: [1], entries: [announced("1+a"), noop(2, 1)] }),
       heartbeat(2, "2+b"),
     ],
+    ["another restore of the same term", restored("2+.a"), heartbeat(2, "2+.b")],
+    [
+      "another restore, once it has a command",
+      restored("2+.a", command(9, 2)),
+      heartbeat(2, "3+.b"),
+    ],
+    ["another restore that 0.19.0 leads", restored("2+.a", command(9, 2)), heartbeat(2, "b?")],
+    [
+      "another restore, if 0.19.0 has named its own",
+      restored("a", command(9, 2)),
+      heartbeat(2, "2+.b"),
+    ],
+    ["a heartbeat that its transport has refused", named("a"), heartbeat(2, "b", {}, REFUSED_TERM)],
     ["any rival, as a lone founder", named("a", { voters: [1], votedFor: 1 }), heartbeat(2)],
   ])("ignores %s", (_what, raft, message) => {
     expect(follows(raft, message)).toBe(false);
     expect(raft.votedFor).not.toBe(DAMAGED);
+    expect(drain(raft).messages).toEqual([]);
   });
 
   it("follows a leader that is making it the only voter, although it has voted for itself", () => {
@@ -211,6 +258,13 @@ describe("a node", () => {
     const raft = named("1+a", { isVolatile: true });
     receive(raft, appendFrom(2, 1, 2, { entries: [noop(1, 2)], commit: 1 }), startMs);
     expect(raft.origin).toBeNull();
+  });
+
+  it("gives up the name of another restore, although the logs match after it", () => {
+    const raft = restored("2+.a", announced("2+.a", 9, 4));
+    const append = appendFrom(2, 1, 5, { prevIndex: 9, prevTerm: 4, entries: [command(10, 4)] });
+    receive(raft, { ...append, origin: "3+.b" }, startMs);
+    expect([raft.origin, drain(raft).messages]).toMatchObject([null, [{ kind: "appendRejected" }]]);
   });
 
   it("puts no origin into a snapshot that ends before its announcement", () => {
@@ -234,11 +288,25 @@ describe("a node", () => {
 });
 
 describe("a node that another origin claims as a voter", () => {
-  const claim = (from = 4, origin = "1+9") => heartbeat(from, origin, { toVoter: true });
+  /** Returns heartbeats, each with its round and the last one that a majority has answered. */
+  const rounds = (pairs: [number, number?][], from = 4, origin = "1+9") =>
+    pairs.map(([round, confirmedRound]) => heartbeat(from, origin, { round, confirmedRound }));
+  const claim = (from?: number, origin?: string) =>
+    rounds(
+      [
+        [5, 4],
+        [7, 6],
+      ],
+      from,
+      origin,
+    );
+  const receiveAll = (raft: Raft, messages: readonly Message[]) => {
+    for (const message of messages) receive(raft, message, startMs);
+  };
 
   it("takes no further part, stores its mark, and only then fails", () => {
     const raft = makeSettledLeader(named("1+a", { voters: [1] }));
-    receive(raft, claim(), startMs);
+    receiveAll(raft, claim());
     receive(raft, heartbeat(2, raft.origin ?? ""), startMs);
     electionTimeout(raft, startMs + 1000);
     const hardState = { term: STRAY_TERM, votedFor: DAMAGED };
@@ -255,15 +323,33 @@ describe("a node that another origin claims as a voter", () => {
     expect(() => named("1+a", hardState)).toThrow(why);
   });
 
-  it.each<[string, Raft, Message]>([
+  it.each<[string, Raft, Message[]]>([
     ["has founded beside a cluster of 0.18.0", makeSettledLeader(startNode()), claim(4, "b")],
     ["has founded after the sender's cluster", named("1+a"), claim()],
-  ])("is marked if it %s", (_what, raft, message) => {
-    receive(raft, message, startMs);
+  ])("is marked if it %s", (_what, raft, messages) => {
+    receiveAll(raft, messages);
     expect(raft.isStray).toBe(true);
   });
 
-  it.each<[string, Raft, Message]>([
+  it.each<[string, Raft, Message[]]>([
+    ["is claimed only once", named("1+a"), rounds([[5, 4]])],
+    [
+      "is claimed by a leader that reads old answers after a pause",
+      named("1+a"),
+      rounds([
+        [5, 4],
+        [6, 5],
+        [7, 5],
+      ]),
+    ],
+    ["is claimed once after a heartbeat without a round", named("1+a"), rounds([[0], [5, 4]])],
+    [
+      "is claimed by two leaders, once each",
+      named("1+a"),
+      [...rounds([[2, 1]], 5), ...rounds([[9, 8]])],
+    ],
+    ["is claimed by a restored cluster", makeSettledLeader(startNode()), claim(4, "2+.b")],
+    ["was restored itself", restored("2+.a", command(9, 2)), claim()],
     ["counts the sender as a voter too", grown("1+a"), claim(2)],
     ["has joined its cluster", grown("1+a", { voters: [] }), claim()],
     ["has founded before the sender's cluster", named("1+a"), claim(4, "1+b")],
@@ -281,8 +367,8 @@ describe("a node that another origin claims as a voter", () => {
       makeSettledLeader(grown("a")),
       claim(),
     ],
-  ])("keeps running if it %s", (_what, raft, message) => {
-    receive(raft, message, startMs);
+  ])("keeps running if it %s", (_what, raft, messages) => {
+    receiveAll(raft, messages);
     expect([raft.isStray, drain(raft).writes]).toEqual([false, []]);
   });
 });

@@ -80,7 +80,7 @@ describe("figure 13: a leader that sends a snapshot", () => {
           from: 1,
           to: 2,
           term: raft.term,
-          origin: `${raft.origin}?`,
+          origin: raft.origin,
           ...piece(0, "sta"),
         },
       ],

@@ -16,7 +16,7 @@ import { LimitError, RangeOfStateError } from "../errors.ts";
 import type { ReadReply, ReadRequest } from "../messages.ts";
 import { currentConfiguration, observeTime, type Raft, send, type WaitingRead } from "../raft.ts";
 import { hasCommittedInTerm } from "../replication/commit.ts";
-import { sendHeartbeats } from "../replication/heartbeat.ts";
+import { lastConfirmedRound, sendHeartbeats } from "../replication/heartbeat.ts";
 import type { Progress } from "../replication/progress.ts";
 import { notLeader } from "./not-leader.ts";
 
@@ -103,10 +103,7 @@ export function startReadRound(raft: Raft): void {
 /** Marks the reads as ready whose round a majority has answered. */
 export function confirmReads(raft: Raft): void {
   if (raft.readRounds.length === 0) return;
-  const { id } = raft.options;
-  const confirmed = raft.decisions.confirmedRound(currentConfiguration(raft), (node) =>
-    node === id ? raft.round : (raft.progress.get(node)?.answeredRound ?? 0),
-  );
+  const confirmed = lastConfirmedRound(raft);
   let next = raft.readRounds[0];
   while (next !== undefined && next.round <= confirmed) {
     for (const read of next.reads) ready(raft, read, next.readIndex);

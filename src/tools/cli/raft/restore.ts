@@ -57,7 +57,7 @@ export function restore(
     const file = createReadStream(required("backup", values.backup), { highWaterMark: 4 << 20 });
     const store = new KvStore();
     const { nonce, version } = await decodeBackup(file, (state) => store.restoreFrom(state));
-    // The same for all nodes in the new cluster, and different from any other cluster's.
+    // The same for all nodes in the new cluster, and so for another restore of this file. The origin tells those apart.
     const clusterId = createHash("sha256")
       .update(`${nonce} ${nodes.join()}`)
       .digest("hex")
@@ -78,6 +78,7 @@ export function restore(
       await storage.write([
         { number: 1, hardState: { term, votedFor: null }, chunks: [], entries: [] },
       ]);
+      // By this description, the first leader knows that it founds a cluster (raft/rules/membership/origin.ts).
       await storage.saveSnapshot(
         { index, term, configuration, configurationIndex: index },
         store.capture()(),
