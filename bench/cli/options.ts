@@ -19,6 +19,7 @@ import { type OwnFile, ownRafts } from "../suites/small-raft/own-file.ts";
 import { installedLanguages, smallRafts } from "../suites/small-raft/suite.ts";
 import { SUITES, suiteNamed } from "../suites.ts";
 import { commitOf, withCommit } from "./baseline.ts";
+import { asGuard } from "./guard.ts";
 import { fromCaller, inputFile, SCRIPT } from "./input-files.ts";
 import { withProfiles } from "./profile.ts";
 import {
@@ -93,6 +94,7 @@ export async function sessionOf(target: Target | undefined, values: Options): Pr
   };
   if (only === undefined && isPlain(suite, values)) session = withDeployments(session, runLength);
   if (commit !== undefined) session = withCommit(session, against as string, commit);
+  if (commit !== undefined && suite.isGuard) session = asGuard(session, only === undefined);
   if (saved !== undefined) session = withSavedRun(session, saved, settings);
   return values.profile ? withProfiles(session, runLength, values.out ?? REPORT) : session;
 }

@@ -20,6 +20,13 @@ describe("--only", () => {
     expect(select(list)).toEqual(selected);
   });
 
+  it("selects every row with all, and only rows that exist by default", () => {
+    const named = (only?: string) =>
+      selectRows(operationsSuite, { runLength: "brief", only }).map(({ name }) => name);
+    expect(named("all")).toEqual(operationsSuite.plan("full", "all").map(({ name }) => name));
+    expect(named().toSorted()).toEqual(operationsSuite.defaultRows?.("brief")?.toSorted());
+  });
+
   it("refuses the start of a name", () => {
     expect(() => select("await/ping")).toThrow('--only: unknown name "await/ping";');
   });

@@ -19,6 +19,8 @@ export function everydayRows(
   return names.map((name) => {
     const program: Program = async (size) =>
       ((programSet ??= (await load()).programSet)[name] as Program)(size);
-    return [`${group}/${name}`, summing(program, sizeFor(WORKLOADS[name].size, "brief"))];
+    const { size } = WORKLOADS[name];
+    const row = summing(program, sizeFor(size, "brief"), sizeFor(size, "quick"));
+    return [`${group}/${name}`, { ...row, addsUpCores: true }];
   });
 }

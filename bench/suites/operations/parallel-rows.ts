@@ -12,10 +12,14 @@ function rowsOf(group: string, programs: ProgramSet): [string, Row][] {
     const workload = WORKLOADS[name];
     const program = programs[name];
     if ("cannot" in program) return [];
-    const size = workload.size.kind === "fixed" ? workload.size.brief : SIZE;
+    // A call takes so much longer than a send that fewer of them fill a slice.
+    const usual = workload.isOfCalls ? workload.size.quick : SIZE;
+    const size = workload.size.kind === "fixed" ? workload.size.brief : usual;
     const operations = workload.unit === "ns" ? size : null;
     const expected = workload.expected(size);
-    const row = timed(program, { size, operations, expected, clockMs: () => performance.now() });
+    const quick = { size: workload.size.quick, expected: workload.expected(workload.size.quick) };
+    const clockMs = (): number => performance.now();
+    const row = timed(program, { size, operations, expected, quick, clockMs });
     return [[`parallel/${group}/${name}`, { ...row, repeats: name !== "start" }]];
   });
 }

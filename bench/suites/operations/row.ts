@@ -15,8 +15,13 @@ export interface Row {
   readonly unit: "ns" | "ms" | "B";
   /** False for what a process can measure only once, such as its first call. It then gets no warm-up. */
   readonly repeats: boolean;
-  /** Returns the cost of an operation. A row that repeats runs for at least `durationMs`. */
-  measure(durationMs: number): Promise<number>;
+  /** Set if its figure is the processor time of all its threads. */
+  readonly addsUpCores?: true;
+  /**
+   * Returns the cost of an operation. A row that repeats runs for at least `durationMs`. In a quick run, only the answer
+   * counts, so a row may do less work.
+   */
+  measure(durationMs: number, isQuick?: boolean): Promise<number>;
 }
 
 export type Rows = ReadonlyMap<string, Row>;
@@ -29,6 +34,8 @@ interface Job {
   /** The number of operations in a run; null to measure the whole run, in milliseconds. */
   readonly operations: number | null;
   readonly expected: number;
+  /** The smaller job of a quick run, if the usual one takes long. */
+  readonly quick?: Pick<Job, "size" | "expected">;
   /** The clock, in milliseconds. Default: processor time. */
   readonly clockMs?: () => number;
 }
@@ -37,21 +44,29 @@ function check(answer: number, expected: number): void {
   if (answer !== expected) throw new Error(`the answer is ${answer} instead of ${expected}`);
 }
 
+/**
+ * Returns a function that gives the milliseconds for which this process has run since this call. By wall time alone, a
+ * busy machine would cut a warm-up short.
+ */
+export function stopwatch(): () => number {
+  const [wallMs, usedMs] = [performance.now(), processorMs()];
+  return () => Math.min(performance.now() - wallMs, processorMs() - usedMs);
+}
+
 /** The time of an operation. */
-export function timed(
-  program: Program,
-  { size, operations, expected, clockMs = processorMs }: Job,
-): Row {
+export function timed(program: Program, job: Job): Row {
+  const { operations, quick = job, clockMs = processorMs } = job;
   return {
     unit: operations === null ? "ms" : "ns",
     repeats: true,
-    async measure(durationMs) {
-      const [beganMs, beforeMs] = [performance.now(), clockMs()];
+    async measure(durationMs, isQuick) {
+      const { size, expected } = isQuick ? quick : job;
+      const [ranMs, beforeMs] = [stopwatch(), clockMs()];
       let runs = 0;
       do {
         check(await program(size), expected);
         runs++;
-      } while (performance.now() - beganMs < durationMs);
+      } while (ranMs() < durationMs);
       const runMs = (clockMs() - beforeMs) / runs;
       return operations === null ? runMs : (runMs * 1e6) / operations;
     },
@@ -59,8 +74,9 @@ export function timed(
 }
 
 /** The time of an operation, for a program that adds up the numbers below its size. */
-export function summing(program: Program, size: number = SIZE): Row {
-  return timed(program, { size, operations: size, expected: sumBelow(size) });
+export function summing(program: Program, size: number = SIZE, quickSize: number = size): Row {
+  const quick = { size: quickSize, expected: sumBelow(quickSize) };
+  return timed(program, { size, operations: size, expected: sumBelow(size), quick });
 }
 
 /** A row that is measured once, with `count` parked goroutines or threads. */

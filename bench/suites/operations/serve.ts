@@ -1,27 +1,34 @@
 /** The measured process of the operations suite. It warms up, measures its row in slices, and prints the mean. */
 
 import { nextSlice, printResult, warmUp } from "../../../src/tools/benchmark/processes/slice.ts";
-import type { Row, Rows } from "./row.ts";
+import { type Row, type Rows, stopwatch } from "./row.ts";
 
-const WARM_UP_PART_MS = 200;
+/** A warm-up has at least three parts. Each worker thread compiles its own copy of the code, which takes longer. */
+const WARM_UP_PART_MS = { alone: 150, workers: 400 };
 const BATCH_MS = 10;
+/** A row with longer batches gets fewer. Processes differ more than batches do, so the time is better spent on rounds. */
 const BATCHES = 30;
 
-async function measure(row: Row, repeats: boolean): Promise<number> {
-  if (repeats) await warmUp(() => row.measure(WARM_UP_PART_MS));
-  const batches = repeats ? BATCHES : 1;
-  let sum = 0;
-  for (let i = 0; i < batches; i++) {
+async function measure(row: Row, isQuick: boolean, partMs: number): Promise<number> {
+  if (isQuick || !row.repeats) {
     await nextSlice();
-    sum += await row.measure(repeats ? BATCH_MS : 0);
+    return row.measure(0, isQuick);
+  }
+  await warmUp(() => row.measure(partMs));
+  let [sum, batches] = [0, 0];
+  for (let spentMs = 0; batches < BATCHES && spentMs < BATCHES * BATCH_MS; batches++) {
+    await nextSlice();
+    const ranMs = stopwatch();
+    sum += await row.measure(BATCH_MS);
+    spentMs += ranMs();
   }
   return sum / batches;
 }
 
-/** Measures the row that the command line names, and exits. After the name, "once" asks for a single run. */
+/** Measures the row that the command line names, and exits. After the name, "quick" asks for a single run. */
 export async function serve(rows: Rows): Promise<never> {
-  const [name = "", once] = process.argv.slice(2);
-  const row = rows.get(name) as Row;
-  await printResult({ value: await measure(row, row.repeats && once === undefined) });
+  const [name = "", quick] = process.argv.slice(2);
+  const partMs = WARM_UP_PART_MS[name.startsWith("parallel/") ? "workers" : "alone"];
+  await printResult({ value: await measure(rows.get(name) as Row, quick !== undefined, partMs) });
   process.exit(0);
 }

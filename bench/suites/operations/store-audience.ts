@@ -5,7 +5,7 @@
 
 import { setTimeout as pause } from "node:timers/promises";
 import { KvClient } from "goroutine-kit/raft/kv";
-import { check, keyOf, type Load, startServer } from "./store-node.ts";
+import { check, keyOf, type Load, scaled, startServer } from "./store-node.ts";
 
 export interface Instruction {
   readonly maintenance: keyof typeof MAINTENANCE;
@@ -22,8 +22,8 @@ const times = <T>(count: number, make: (at: number) => Promise<T>): Promise<T[]>
 
 async function ask({ http }: Instruction, path: string, init: RequestInit = {}): Promise<Response> {
   const response = await fetch(`http://127.0.0.1:${http}${path}`, init);
-  check(`the status of ${path}`, response.status, 200);
-  return response;
+  if (response.status === 200) return response;
+  throw new Error(`${path} answers ${response.status}: ${await response.text()}`);
 }
 
 /** Reads a body, and throws unless it has at least `least` bytes. If it is endless, stops there. */
@@ -46,22 +46,25 @@ const MAINTENANCE = {
 
   /** 500 full pages at once, over HTTP. */
   lists: (instruction: Instruction) =>
-    times(500, async () => read(await ask(instruction, "/kv?limit=1000"), 96_000)),
+    times(scaled(500, instruction.load), async () =>
+      read(await ask(instruction, "/kv?limit=1000"), 96_000),
+    ),
 
   /** 2,000 at once, by one client. */
   gets: ({ load }: Instruction, client: KvClient) =>
-    times(2_000, async (at) => {
+    times(scaled(2_000, load), async (at) => {
       const entry = await client.get(keyOf(at % load.count));
       check("the size of a value", entry?.value.length, load.bytes);
     }),
 
   /** One change for 500 watches over HTTP and 1,000 of a client. */
   async watches(instruction: Instruction, client: KvClient) {
-    const streams = await times(500, () => ask(instruction, "/watch?key=news"));
-    const watches = await times(1_000, () => client.openWatch({ key: "news" }));
-    const version = await client.set("news", "x".repeat(instruction.load.bytes));
+    const { load } = instruction;
+    const streams = await times(scaled(500, load), () => ask(instruction, "/watch?key=news"));
+    const watches = await times(scaled(1_000, load), () => client.openWatch({ key: "news" }));
+    const version = await client.set("news", "x".repeat(load.bytes));
     await Promise.all([
-      ...streams.map((stream) => read(stream, instruction.load.bytes + 50)),
+      ...streams.map((stream) => read(stream, load.bytes + 50)),
       ...watches.map(async (watch) =>
         check("the version of a change", (await watch.next()).value.version, version),
       ),

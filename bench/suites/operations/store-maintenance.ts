@@ -11,7 +11,7 @@ import { setTimeout as pause } from "node:timers/promises";
 import type { KvServer } from "goroutine-kit/raft/kv";
 import { encodeCommand } from "../../../src/extras/kv/store/commands.ts";
 import type { Instruction } from "./store-audience.ts";
-import { check, keyOf, type Load, startServer } from "./store-node.ts";
+import { check, keyOf, type Load, scaled, startServer } from "./store-node.ts";
 
 /** Both nearly fill the default quota. */
 export const FULL_LOADS = {
@@ -68,18 +68,28 @@ async function fill({ node, store }: KvServer, { count, bytes }: Load): Promise<
   check("the number of keys", store.size, count);
 }
 
+const SNAPSHOT_ENTRIES = 100_000;
+
 /** Deletes an absent key until a snapshot of the whole store has been saved. */
-async function snapshot({ node }: KvServer): Promise<void> {
+async function snapshot({ node }: KvServer, load: Load): Promise<void> {
   const { lastIndex } = await node.status();
   const operation = { kind: "delete", key: "absent", condition: null } as const;
   const command = encodeCommand({ kind: "change", session: null, operation });
-  for (let round = 0; round < 100; round++)
+  for (let entries = 0; entries < scaled(SNAPSHOT_ENTRIES, load); entries += 1_000)
     await Promise.all(Array.from({ length: 1_000 }, () => node.propose(command)));
   while ((await node.status()).snapshotIndex < lastIndex) await pause(10);
 }
 
-async function startLeader(folder: string): Promise<KvServer> {
-  const server = await startServer(folder, { http: { host: "127.0.0.1", port: 0 } });
+async function startLeader(
+  folder: string,
+  load: Load,
+  membership: "founder" | "joiner",
+): Promise<KvServer> {
+  const server = await startServer(join(folder, "1"), {
+    membership,
+    http: { host: "127.0.0.1", port: 0 },
+    snapshotEveryEntries: scaled(SNAPSHOT_ENTRIES, load),
+  });
   while ((await server.node.status()).role !== "leader") await pause(10);
   await server.node.read(() => null);
   return server;
@@ -102,12 +112,15 @@ export async function* measureMaintenance(
     if (failure !== "") throw new Error(String(failure));
   };
   await answer();
-  let server = await startLeader(join(folder, "1"));
+  let server = await startLeader(folder, load, "founder");
   try {
     await server.service.foundCluster();
+    // A sole founder refuses new members until it is restarted as a joiner.
+    await server.stop();
+    server = await startLeader(folder, load, "joiner");
     preload(server, load);
     yield await timeMaintenance("writes", () => fill(server, load));
-    yield await timeMaintenance("snapshot", () => snapshot(server));
+    yield await timeMaintenance("snapshot", () => snapshot(server, load));
     for (const maintenance of ["backups", "lists", "gets", "watches", "new member"] as const)
       yield await timeMaintenance(maintenance, () => {
         const [node, http] = [server.transport.address.port, server.httpAddress?.port ?? 0];
@@ -117,7 +130,7 @@ export async function* measureMaintenance(
       });
     await server.stop();
     yield await timeMaintenance("restart", async () => {
-      server = await startLeader(join(folder, "1"));
+      server = await startLeader(folder, load, "joiner");
       check("the number of keys", server.store.size, load.count + 1);
     });
   } finally {

@@ -2,8 +2,11 @@
 
 import type { KvServer, KvServerOptions } from "goroutine-kit/raft/kv";
 
-/** The number of values, and the size of each. */
-export type Load = { readonly count: number; readonly bytes: number };
+/** The number of values, and the size of each. A quick run divides the numbers of requests by `divisor`. */
+export type Load = { readonly count: number; readonly bytes: number; readonly divisor?: number };
+
+/** Returns the number of requests that a load makes of the usual `count`. */
+export const scaled = (count: number, { divisor = 1 }: Load): number => Math.ceil(count / divisor);
 
 /** Returns a key of 10 bytes. Consecutive ones are far apart. */
 export const keyOf = (number: number): string =>

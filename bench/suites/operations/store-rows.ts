@@ -67,23 +67,30 @@ async function processorMs(work: () => Promise<void>): Promise<number> {
   return (user + system) / 1_000;
 }
 
-function inFolder(measure: (folder: string) => Promise<number>): Row {
+/** Returns the load of a quick run, in which a list still has a full page. */
+function quick({ count, bytes }: Load, divisor = 20): Load {
+  return { count: Math.ceil(count / divisor), bytes, divisor };
+}
+
+function inFolder(full: Load, measure: (folder: string, load: Load) => Promise<number>): Row {
   return {
     unit: "ms",
     repeats: false,
-    async measure() {
+    async measure(_durationMs, isQuick) {
       await using folder = await mkdtempDisposable(join(tmpdir(), "goroutine-kit-store-"));
-      return await measure(folder.path);
+      return await measure(folder.path, isQuick ? quick(full) : full);
     },
   };
 }
 
-const filling = (load: Load): Row =>
-  inFolder((folder) => withNode(folder, load, (node) => processorMs(() => fill(node, load))));
+const filling = (full: Load): Row =>
+  inFolder(full, (folder, load) =>
+    withNode(folder, load, (node) => processorMs(() => fill(node, load))),
+  );
 
 /** From the start of a filled node to its first read. */
-const restarting = (load: Load): Row =>
-  inFolder(async (folder) => {
+const restarting = (full: Load): Row =>
+  inFolder(full, async (folder, load) => {
     await withNode(folder, load, (node) => fill(node, load));
     return processorMs(() =>
       withNode(folder, load, async ({ server, client }) => {
@@ -94,8 +101,8 @@ const restarting = (load: Load): Row =>
   });
 
 /** Watches that reconnect to a node with a long history, and then receive one change of 16 KiB. */
-const watching = (load: Load, watches: number): Row =>
-  inFolder((folder) =>
+const watching = (full: Load, watches: number): Row =>
+  inFolder(full, (folder, load) =>
     withNode(folder, load, async (node) => {
       const { server, client } = node;
       await fill(node, load);
@@ -115,8 +122,8 @@ const watching = (load: Load, watches: number): Row =>
  * The longest delay during any maintenance operation. scripts/raft-chores.ts prints that of each, also at the full
  * size.
  */
-const delaying = (load: Load): Row =>
-  inFolder(async (folder) => {
+const delaying = (full: Load): Row =>
+  inFolder(full, async (folder, load) => {
     // trees.ts puts it beside the measured program.
     const audience = join(dirname(process.argv[1] ?? ""), "store-audience.mjs");
     let longestMs = 0;

@@ -49,6 +49,7 @@ export async function buildTree(tree: Tree, signal: AbortSignal): Promise<void> 
     bundle(PROGRAMS.threading, serving("THREADING_ROWS", "threading-rows.ts")),
     bundle(PROGRAMS.parallel, { ...parallel, plugins: [bodiesApart] }),
     bundle("store-audience.mjs", from("store-audience.ts")),
+    bundle("import.mjs", from("import.ts")),
     ...BODIES.map((body) => bundle(fileOf(body), from(`../${body}`))),
   ]);
 }

@@ -1,6 +1,9 @@
 /** The rows of the operations suite that do not reuse a program of another suite. */
 
+import { execFile } from "node:child_process";
+import { dirname, join } from "node:path";
 import { setImmediate } from "node:timers/promises";
+import { promisify } from "node:util";
 import {
   background,
   chan,
@@ -17,7 +20,7 @@ import {
 import type { Program } from "../../harness/program.ts";
 import { sumBelow } from "../../harness/size.ts";
 import { same, sumOf } from "../everyday/program-set.ts";
-import { type Rows, SIZE, summing, timed } from "./row.ts";
+import { type Row, type Rows, SIZE, summing, timed } from "./row.ts";
 
 /** Imports a module at its first use, so that the other rows also run with a commit that lacks it. */
 function lazy<Module>(load: () => Promise<Module>): () => Promise<Module> {
@@ -101,6 +104,17 @@ const seeds: Program = async (size) => {
   return Math.min(right, size); // an exploration may add runs of its own
 };
 
+/** A process can import the package only once, so each batch starts another. */
+const importing: Row = {
+  unit: "ms",
+  repeats: true,
+  async measure() {
+    // trees.ts puts it beside the measured program.
+    const program = join(dirname(process.argv[1] ?? ""), "import.mjs");
+    return Number((await promisify(execFile)(process.execPath, [program])).stdout);
+  },
+};
+
 export const USES: Rows = new Map([
   ["select-context", summing(selectUnderContext)],
   ["context", summing(contexts)],
@@ -111,4 +125,5 @@ export const USES: Rows = new Map([
     summing(async () => sumOf((await pMap()).pMapIterable(numbers, same, { concurrency: 8 }))),
   ],
   ["explore", timed(seeds, { size: 100, operations: 100, expected: 100 })],
+  ["import", importing],
 ]);

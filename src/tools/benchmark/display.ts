@@ -94,7 +94,10 @@ export class Display implements Listener {
     for (const line of failures) err(`${line}\n`);
     if (this.#options.json) out(toJson(results));
     if (interrupted.aborted) return STATUS_INTERRUPTED;
-    return failures.length === 0 ? 0 : 1;
+    const hasLost = results.suites
+      .flatMap(({ rows }) => rows.flatMap((row) => row.comparisons))
+      .some(({ isGuard, verdict }) => isGuard && verdict === "worse");
+    return failures.length > 0 || hasLost ? 1 : 0;
   }
 
   /** Replaces the progress line, if the output is a terminal. */

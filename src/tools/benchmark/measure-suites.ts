@@ -23,7 +23,7 @@ import {
   sources,
   machine as thisMachine,
 } from "./results.ts";
-import { MIN_ROUNDS, measureRow, type Outcomes, type Rounds, shareMs } from "./rounds.ts";
+import { joined, MIN_ROUNDS, measureRow, type Outcomes, type Rounds, shareMs } from "./rounds.ts";
 import {
   type Cost,
   type MeasureRound,
@@ -46,6 +46,11 @@ export interface SuitesRequest {
   readonly signal: AbortSignal;
   /** The time that a brief run plans for. Without one, every row gets many rounds. */
   readonly budgetMs?: number;
+  /**
+   * The rounds that each pass over the rows adds. The first pass measures every row in full. Each later one divides the
+   * rest of the budget among the rows that are still undecided. By default, there is one pass.
+   */
+  readonly passes?: readonly number[];
   /** The time at which the run is stopped, even within the first rounds of a row. Default: never. */
   readonly limitMs?: number | undefined;
   /** The number of rounds that may run at once. Default: one on each core, up to four. */
@@ -94,10 +99,13 @@ export function costOf({ cost = UNPLANNED, sameAs }: RowPlan, rows: readonly Row
  * get as many as the row's cost allows.
  */
 export function roundsFor(
-  { runLength, isThorough, rounds: asked, budgetMs }: SuitesRequest,
+  { runLength, isThorough, rounds: asked, budgetMs, passes }: SuitesRequest,
   suite: Suite,
   { cost = UNPLANNED, rounds = 4 }: RowPlan,
+  pass = 0,
 ): Rounds {
+  const added = passes?.[pass];
+  if (added !== undefined) return { least: pass === 0 ? added : 0, all: added, most: added };
   const fixed = asked ?? (runLength === "quick" ? 1 : suite.rounds);
   if (fixed !== undefined) return { least: fixed, all: fixed, most: fixed };
   if (runLength === "full" || isThorough)
@@ -135,6 +143,7 @@ export async function measureSuites(
   );
   const variables = speedVariables(versions);
   const rows = suites.flatMap((suite) => suite.rows);
+  const isGuard = rows.some(({ pairs }) => pairs.some((pair) => pair.isGuard));
   const repeats = pauses.filter(Boolean).length;
   const repeated = repeats === 1 ? "one round was" : `${repeats} rounds were`;
   const notices = [
@@ -157,7 +166,7 @@ export async function measureSuites(
     ended: signal.aborted ? "early" : "complete",
     startedAt: startedAt.toISOString(),
     lastedMs: Date.now() - startedAt.getTime(),
-    rule: ruleOf(baseline === undefined ? "library" : "baseline"),
+    rule: ruleOf(isGuard ? "guard" : baseline === undefined ? "library" : "baseline"),
     ...(baseline !== undefined && { baseline }),
     notices: runLength === "quick" ? [] : notices,
     headlines: request.headlinesOf?.({ suites, machine }) ?? [],
@@ -185,18 +194,26 @@ async function measureAll(
   listener: Listener,
   clock: () => number,
 ): Promise<{ suites: SuiteResult[]; stopped: RowResult | undefined; pauses: boolean[] }> {
-  const { runLength, signal, budgetMs } = request;
+  const { runLength, signal, budgetMs, passes } = request;
   const startedMs = clock();
   const allRows = plan.flatMap(({ rows }) => rows);
   const costs = plan.flatMap(({ rows }) => rows.map((row) => costOf(row, rows)));
   const pauses: boolean[] = [];
-  const outcomesOf = (suite: Suite, row: RowPlan, measure: MeasureRound): Promise<Outcomes> => {
+  /** Returns the time for a row, which is the first of the `left` that remain in its pass. */
+  const timeFor = (row: RowPlan, left: number): number => {
+    if (runLength !== "brief" || budgetMs === undefined) return Number.POSITIVE_INFINITY;
+    const elapsedMs = clock() - startedMs;
+    return passes
+      ? (budgetMs - elapsedMs) / left
+      : shareMs(budgetMs, elapsedMs, costs, allRows.indexOf(row));
+  };
+  const outcomesOf = (
+    row: RowPlan,
+    rounds: Rounds,
+    timeMs: number,
+    measure: MeasureRound,
+  ): Promise<Outcomes> => {
     const index = allRows.indexOf(row);
-    const rounds = roundsFor(request, suite, row);
-    const timeMs =
-      runLength === "brief" && budgetMs !== undefined
-        ? shareMs(budgetMs, clock() - startedMs, costs, index)
-        : Number.POSITIVE_INFINITY;
     const onRound = (round: number): void =>
       listener.round?.({ title: row.title, round, row: index + 1, rows: allRows.length });
     const lanes = request.lanes ?? LANES;
@@ -217,16 +234,26 @@ async function measureAll(
     const measure =
       request.machine.cores > 1 || runLength === "quick" ? planned : onOneCoreOnly(planned);
     const found = new Map<string, Outcomes>();
-    const compared: RowResult[] = [];
-    for (const row of rows) {
-      const reused = row.sameAs && found.get(row.sameAs.name);
-      const outcomes = reused ?? (await outcomesOf(suite, row, measure));
-      found.set(row.name, outcomes);
-      const judged = judge(rowWith(row, outcomes), runLength === "quick" ? [] : row.pairs, suite);
-      const result = await profiled(suite, row, judged, signal);
-      if (signal.aborted) stopped ??= result;
-      compared.push(result);
-      listener.row?.(result);
+    const compared = new Map<RowPlan, RowResult>();
+    for (let pass = 0; compared.size < rows.length; pass++) {
+      const due = rows.filter((row) => !compared.has(row));
+      for (const [i, row] of due.entries()) {
+        const [rounds, timeMs] = [
+          roundsFor(request, suite, row, pass),
+          timeFor(row, due.length - i),
+        ];
+        const before = found.get(row.name) ?? new Map();
+        const reused = row.sameAs && found.get(row.sameAs.name);
+        const outcomes = reused ?? joined([before, await outcomesOf(row, rounds, timeMs, measure)]);
+        found.set(row.name, outcomes);
+        const judged = judge(rowWith(row, outcomes), runLength === "quick" ? [] : row.pairs, suite);
+        const isUndecided = judged.comparisons.some(({ verdict }) => verdict === "noisy");
+        if (isUndecided && !signal.aborted && passes?.[pass + 1] !== undefined) continue;
+        const result = await profiled(suite, row, judged, signal);
+        if (signal.aborted) stopped ??= result;
+        compared.set(row, result);
+        listener.row?.(result);
+      }
     }
     await suite.close?.();
     const { name, title, setting, fixed, sideBySide } = suite;
@@ -236,7 +263,7 @@ async function measureAll(
       ...(setting && { setting }),
       ...(fixed && { fixed }),
       ...(sideBySide && { sideBySide }),
-      rows: compared,
+      rows: rows.map((row) => compared.get(row) as RowResult),
     });
   }
   return { suites, stopped, pauses };

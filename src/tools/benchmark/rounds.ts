@@ -5,7 +5,7 @@
  *
  * Invariants:
  * - Time decides the number of rounds, and their results never do. Stopping as soon as a winner appears would
- *   invalidate the confidence intervals.
+ *   invalidate the confidence intervals. Only between the few passes of a guard is a row judged (measure-suites.ts).
  * - The samples of a pair come from the same rounds.
  * - An interrupted row keeps its finished rounds.
  * - A program that is unsupported, not installed or failed is not measured again.
@@ -137,7 +137,7 @@ function rotated<T>(all: readonly T[], by: number): readonly T[] {
 }
 
 /** Joins the outcomes of rounds, in their order. */
-function joined(rounds: readonly Outcomes[]): Outcomes {
+export function joined(rounds: readonly Outcomes[]): Outcomes {
   const all = new Map<string, Outcome>();
   for (const [name, now] of rounds.flatMap((round) => [...round]))
     all.set(name, outcomesJoined(all.get(name), now));

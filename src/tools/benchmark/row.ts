@@ -131,6 +131,8 @@ export interface Pair {
   readonly isClose?: true;
   /** Set if the other is an earlier version of the first, from the same rounds or from a saved run. */
   readonly baseline?: "interleaved" | "saved";
+  /** Set if the question is only whether the first has lost against that version. A loss then fails the run. */
+  readonly isGuard?: true;
   /** The ratio of an old run whose interval is wider than its samples give, as when it pools several runs. */
   readonly widened?: Ratio;
 }

@@ -2,8 +2,8 @@
  * The statistics of the benchmarks: the typical figure of one program's samples, and the ratio of two programs.
  *
  * The ratio is taken within each round, where both ran under the same conditions. The result is the geometric mean of
- * these ratios, with Student's 95 % interval on their logarithms. The interval holds because the number of rounds never
- * depends on their results (rounds.ts).
+ * these ratios, with Student's 95 % interval on their logarithms. The interval holds only if the number of rounds does
+ * not depend on their results (rounds.ts).
  */
 
 /** Returns the quantile of a sample, with linear interpolation between neighbours. */

@@ -58,6 +58,8 @@ export interface Suite extends Presentation {
   readonly file?: string;
   /** Reports whether `--against` measures a second version of a program. Default: if it is ours. */
   readonly hasBaseline?: (program: ProgramPlan) => boolean;
+  /** Set if `--against COMMIT` looks only for losses, as bench/cli/guard.ts describes. */
+  readonly isGuard?: true;
   /** Reports whether `--profile` covers a row, whose programs must then honour `profileTo`, as `nodeStart` does. */
   readonly canProfile?: (row: RowPlan, rows: readonly RowPlan[]) => boolean;
   /** Runs after the rounds of a row, with its measured programs. Returns their profiles by name. */

@@ -209,6 +209,7 @@ describe("verdictOf", () => {
       better: "worse",
       worse: "better",
       same: "same",
+      held: "held",
       close: "close",
       noisy: "noisy",
     };

@@ -46,6 +46,7 @@ export function floorOf(programs: readonly (MeasuredProgram | undefined)[]): num
 }
 
 export function rivalIn(row: Row, pair: Pair): Rival {
+  if (pair.isGuard) return "guard";
   const [one, other] = programsOf(row, pair);
   return pair.baseline ? "baseline" : one?.side === other?.side ? "peer" : "library";
 }

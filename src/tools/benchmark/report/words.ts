@@ -18,6 +18,7 @@ const TOO_WIDE = "(interval too wide)";
 /** The names of the verdicts that have no winner. */
 export const NO_WINNER = {
   same: "no difference",
+  held: "no loss",
   close: "close",
   noisy: "undecided",
   floor: "within floor",
@@ -32,7 +33,7 @@ export function comparisonInWords(
 ): string {
   const name = shortTitle(other);
   const shown = shownRatio(row, ratio);
-  const preposition = { same: "from", close: "to", noisy: "against" };
+  const preposition = { same: "from", held: "against", close: "to", noisy: "against" };
   return verdict === "better" || verdict === "worse"
     ? `${formatOf(shown)(shown.mean)}x the ${isSpeed(row.unit) ? "speed" : "size"} of ${name} ${intervalOf(shown)}`
     : `${NO_WINNER[verdict]} ${preposition[verdict]} ${name}, ${ratioText(shown)}`;
