@@ -34,6 +34,7 @@ interface Root {
     getBuiltinModule(name: string): { readonly parentPort: Port | null };
     on(event: string, listener: (status: number) => void): void;
     listenerCount(event: string): number;
+    removeAllListeners(event: string): void;
   };
 }
 
@@ -67,6 +68,8 @@ export function serve(load: () => Promise<unknown>): void {
     root[Symbol.for("goroutine-kit/loaded")] = loaded;
     loaded.catch((error: unknown) => {
       setTimeout(() => {
+        // A logger must not keep alive a worker that cannot serve.
+        if (threads !== undefined) root.process.removeAllListeners("uncaughtException");
         throw error;
       });
     });

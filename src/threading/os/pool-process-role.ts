@@ -11,12 +11,12 @@ import {
   CallServer,
   currentAgent,
   endThread,
-  KeepAlive,
   type Place,
   type PortableFunction,
   type Runner,
   role,
   type Start,
+  stayUntilClosed,
 } from "../../workers/index.ts";
 import { selectIdents } from "../idents.ts";
 import { findAtStart } from "./portable.ts";
@@ -31,16 +31,20 @@ export const startPoolProcess: Start<CallChannels> = role(
   import.meta.url,
   (channels) => {
     selectIdents(currentAgent().thread.threadNumber);
-    new KeepAlive().set(true); // the thread, until there are no more calls
-    new CallServer(currentAgent(), channels, new SerialRunner()).serve(channels);
+    new SerialRunner(channels).server.serve(channels);
   },
 );
 
 class SerialRunner implements Runner {
-  readonly closed = endThread;
+  readonly server: CallServer;
+  readonly closed = stayUntilClosed((outgoing) => this.server.post(outgoing));
   #hasReturned = false;
   #lastFind: Promise<unknown> = Promise.resolve();
   #lastRun: Promise<void> = Promise.resolve();
+
+  constructor(channels: CallChannels) {
+    this.server = new CallServer(currentAgent(), channels, this);
+  }
 
   // One at a time, so that a call cannot overtake an initializer whose module takes longer to import.
   find(place: Place): Promise<PortableFunction> {

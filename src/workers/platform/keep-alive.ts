@@ -9,7 +9,6 @@
 
 import { realTimer } from "../../runtime/platform/host.ts";
 import { macrotask } from "../../runtime/platform/tasks.ts";
-import { isMainThread } from "../../runtime/platform/threads.ts";
 import { node } from "./node.ts";
 
 // Fake timers keep nothing alive, and other threads run in real time.
@@ -87,14 +86,6 @@ function countIteration(): void {
 }
 
 const LONGEST_INTERVAL_MS = 0x7fff_ffff;
-
-/** True if this thread gets an event when its event loop runs empty, before it ends. Deno's workers do not. */
-export const hasEmptyLoopEvent: boolean = isMainThread || !("Deno" in globalThis);
-
-/** Calls `listener` each time the event loop of this thread runs empty, before the thread would end. */
-export function onLoopEmpty(listener: () => void): void {
-  node?.on("beforeExit", listener);
-}
 
 /** Calls `alarm` after `ms` milliseconds if the event loop is still alive then. */
 export function laterIfAlive(ms: number, alarm: () => void): void {

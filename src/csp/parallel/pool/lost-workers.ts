@@ -37,6 +37,7 @@ export function reportEnd(worker: PoolWorker, end: HostEnd, wasExpected: boolean
   // that module.
   const wasPreparing = loading !== 0 || seen === 0;
   if (onError !== undefined) Promise.resolve(death()).then(onError).catch(throwUncaught);
+  else if (worker.isFlushing) writeReport(String(death(" (while it flushed)")));
   else if (end.error !== undefined && !wasPreparing)
     throwUncaught(death(` (${UNREPORTED_ADVICE})`));
   else if (!wasExpected && (worker.hasLiveGoroutines || (end.error !== undefined && seen !== 0)))
