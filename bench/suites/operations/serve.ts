@@ -1,4 +1,4 @@
-/** The measured process of the operations suite. It warms up, measures its row in slices, and prints the mean. */
+/** The measured process of the operations suite. It warms up, measures its row in slices, and prints its cost. */
 
 import { nextSlice, printResult, warmUp } from "../../../src/tools/benchmark/processes/slice.ts";
 import { type Row, type Rows, stopwatch } from "./row.ts";
@@ -15,14 +15,17 @@ async function measure(row: Row, isQuick: boolean, partMs: number): Promise<numb
     return row.measure(0, isQuick);
   }
   await warmUp(() => row.measure(partMs));
-  let [sum, batches] = [0, 0];
-  for (let spentMs = 0; batches < BATCHES && spentMs < BATCHES * BATCH_MS; batches++) {
+  // The total time over the total work. A mean of the batches would give too much weight to one that has stalled.
+  let [spentMs, work] = [0, 0];
+  for (let batches = 0; batches < BATCHES && spentMs < BATCHES * BATCH_MS; batches++) {
     await nextSlice();
     const ranMs = stopwatch();
-    sum += await row.measure(BATCH_MS);
-    spentMs += ranMs();
+    const cost = await row.measure(BATCH_MS);
+    const batchMs = ranMs();
+    spentMs += batchMs;
+    work += batchMs / cost;
   }
-  return sum / batches;
+  return spentMs / work;
 }
 
 /** Measures the row that the command line names, and exits. After the name, "quick" asks for a single run. */
