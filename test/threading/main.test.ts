@@ -137,8 +137,8 @@ describe("a program ends", () => {
     const lines = stderr.split("\n");
     expect(lines[0]).toBe("fatal error: all threads are asleep - deadlock!");
     expect(lines).toContain("thread 0 [Thread.join on <Thread(one, started 1)>]: MainThread");
-    expect(lines).toContain("thread 1 [Lock.acquire on <locked Lock>]: one");
-    expect(lines).toContain("thread 2 [Lock.acquire on <locked Lock>]: two");
+    expect(lines).toContain("thread 1 [Lock.acquire on lock 2]: one");
+    expect(lines).toContain("thread 2 [Lock.acquire on lock 1]: two");
   });
 
   it("with status 2 if a remaining thread waits forever", () => {
@@ -149,7 +149,7 @@ describe("a program ends", () => {
     `);
     expect(status).toBe(2);
     expect(stderr).toContain("]: left");
-    expect(stderr).toContain("Event.wait on <Event: unset>");
+    expect(stderr).toContain("Event.wait on event 1");
   });
 });
 

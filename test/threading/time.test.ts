@@ -60,7 +60,7 @@ describe("a deadlock report", () => {
 
   it.each([
     [
-      "Lock.acquire on <locked Lock>",
+      "Lock.acquire on lock N",
       async () => {
         const lock = new Lock();
         await lock.acquire();
@@ -68,7 +68,7 @@ describe("a deadlock report", () => {
       },
     ],
     [
-      "RLock.acquire on <locked RLock owner=waiting count=1>",
+      "RLock.acquire on rlock N (owner waiting)",
       async () => {
         const lock = new RLock();
         const owner = started(() => lock.acquire());
@@ -77,20 +77,20 @@ describe("a deadlock report", () => {
       },
     ],
     [
-      "Condition.wait on <Condition(<unlocked Lock>, 1)>",
+      "Condition.wait on condition N (lock N)",
       async () => {
         const condition = new Condition(new Lock());
         await condition.acquire();
         await condition.wait();
       },
     ],
-    ["Semaphore.acquire on <Semaphore: value=0>", () => new Semaphore(0).acquire()],
-    ["Event.wait on <Event: unset>", () => new Event().wait()],
-    ["Barrier.wait on <Barrier: waiters=1/2>", () => new Barrier(2).wait()],
-    ["Queue.get on <Queue: qsize=0>", () => new Queue().get()],
-    ["SimpleQueue.get on <SimpleQueue: qsize=0>", () => new SimpleQueue().get()],
+    ["Semaphore.acquire on semaphore N (value 0)", () => new Semaphore(0).acquire()],
+    ["Event.wait on event N", () => new Event().wait()],
+    ["Barrier.wait on barrier N (1 of 2 waiting)", () => new Barrier(2).wait()],
+    ["Queue.get on queue N (qsize 0)", () => new Queue().get()],
+    ["SimpleQueue.get on queue N (qsize 0)", () => new SimpleQueue().get()],
     [
-      "Queue.put on <Queue: qsize=1 of 1>",
+      "Queue.put on queue N (qsize 1 of 1)",
       async () => {
         const queue = new Queue<number>(1);
         await queue.put(1);
@@ -104,6 +104,7 @@ describe("a deadlock report", () => {
       await wait();
     }).catch((reason: unknown) => reason);
     expect(error).toBeInstanceOf(DeadlockError);
-    expect(String(error)).toContain(text);
+    const numbered = /(?<=(?:lock|condition|semaphore|event|barrier|queue) )\d+/g;
+    expect(String(error).replace(numbered, "N")).toContain(text);
   });
 });

@@ -9,6 +9,7 @@
  */
 
 import { BRAND, type Brand, thisCopy } from "../../runtime/copies.ts";
+import { locks } from "../../runtime/scheduler/observer.ts";
 import { asyncWaiter, park, ready, rejected } from "../../runtime/scheduler/scheduler.ts";
 import { nextWaitedOnId } from "../../runtime/scheduler/wait-registry.ts";
 import {
@@ -111,6 +112,7 @@ export class Cond implements WaitedOn {
 
   #park(w: Waiter, cancel: Cancel | undefined): void {
     this.L.unlock();
+    locks.watch?.requested(w);
     if (cancel === undefined) park(w, this.#waiters);
     else this.#parkCancellable(w, signalOf(cancel));
   }

@@ -11,6 +11,7 @@
  */
 
 import { BRAND, type Brand, nameForCopies, thisCopy } from "../../runtime/copies.ts";
+import { locks } from "../../runtime/scheduler/observer.ts";
 import {
   park,
   parkAsync,
@@ -40,6 +41,7 @@ export abstract class Locker implements WaitedOn {
     g.value = new Guard(this);
     if (this.tryLock()) return true;
     park(g, this.waiters);
+    locks.watch?.requested(g);
     return false;
   });
 
@@ -67,8 +69,12 @@ export abstract class Locker implements WaitedOn {
     const refused = cancel !== undefined && rejectionIfAborted(cancel);
     if (refused) return refused;
     if (this.tryLock()) return proceed() ? Guard.resolved(this) : postponedPromise(new Guard(this));
-    if (cancel === undefined) return parkAsync(this.waiters, VALUE, new Guard(this));
-    return parkCancellable(this.waiters, VALUE, new Guard(this), cancel, () => this.abandoned());
+    const granted: Promise<Guard> =
+      cancel === undefined
+        ? parkAsync(this.waiters, VALUE, new Guard(this))
+        : parkCancellable(this.waiters, VALUE, new Guard(this), cancel, () => this.abandoned());
+    locks.watch?.requested(this.waiters.last as Waiter);
+    return granted;
   }
 
   get [BRAND](): Brand {
@@ -87,8 +93,20 @@ export abstract class Locker implements WaitedOn {
 
   /** Locks on behalf of `w`, which is not parked: wakes it, or parks it until it has the lock. */
   [RELOCKING](w: Waiter): void {
-    if (this.tryLock()) ready(w);
-    else park(w, this.waiters);
+    if (!this.tryLock()) return park(w, this.waiters);
+    locks.watch?.takenFor(this.whole, w);
+    ready(w);
+  }
+
+  /** The lock whose holders this one shares. */
+  protected get whole(): Locker {
+    return this;
+  }
+
+  /** Wakes `w`, which now holds the lock. */
+  protected handTo(w: Waiter): void {
+    locks.watch?.taken(this, w);
+    ready(w);
   }
 
   /** Called after a wait was cancelled, since that may unblock others. */

@@ -7,7 +7,7 @@
  */
 
 import { printAs } from "../../runtime/diagnostics/printing.ts";
-import { ready } from "../../runtime/scheduler/scheduler.ts";
+import { locks } from "../../runtime/scheduler/observer.ts";
 import { nextWaitedOnId } from "../../runtime/scheduler/wait-registry.ts";
 import { type Waiter } from "../../runtime/scheduler/waiter.ts";
 import { firstUncancelled } from "../../runtime/waits/cancel.ts";
@@ -38,6 +38,7 @@ export class Mutex extends Locker {
   tryLock(): boolean {
     if (this.#locked) return false;
     this.#locked = true;
+    locks.watch?.taken(this);
     return true;
   }
 
@@ -49,8 +50,9 @@ export class Mutex extends Locker {
    */
   unlock(): void {
     if (!this.#locked) throw new UnlockOfUnlockedMutexError();
+    locks.watch?.released(this);
     if (firstUncancelled(this.waiters) === null) this.#locked = false;
-    else ready(this.waiters.shift() as Waiter);
+    else this.handTo(this.waiters.shift() as Waiter);
   }
 
   describe(): string {

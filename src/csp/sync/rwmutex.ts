@@ -12,9 +12,9 @@
 
 import { printAs } from "../../runtime/diagnostics/printing.ts";
 import { describeAs } from "../../runtime/errors/describe.ts";
-import { ready } from "../../runtime/scheduler/scheduler.ts";
+import { locks } from "../../runtime/scheduler/observer.ts";
 import { nextWaitedOnId } from "../../runtime/scheduler/wait-registry.ts";
-import { type Waiter } from "../../runtime/scheduler/waiter.ts";
+import { type Waiter, type WaitQueue } from "../../runtime/scheduler/waiter.ts";
 import { type Cancel, firstUncancelled } from "../../runtime/waits/cancel.ts";
 import { afterCancelBatch } from "../../runtime/waits/cancel-batch.ts";
 import type { Operation } from "../../runtime/waits/operation.ts";
@@ -40,7 +40,7 @@ import { LOCKING, READ_LOCKING } from "./operations.ts";
  */
 export class RWMutex extends Locker {
   readonly #id = nextWaitedOnId();
-  readonly #readSide: ReadSide = new ReadSide(this);
+  readonly #readSide: ReadSide = new ReadSide(this, this.waiters);
   #writing = false;
   #readers = 0;
 
@@ -59,6 +59,7 @@ export class RWMutex extends Locker {
   tryLock(): boolean {
     if (this.#writing || this.#readers > 0) return false;
     this.#writing = true;
+    locks.watch?.taken(this);
     return true;
   }
 
@@ -71,6 +72,7 @@ export class RWMutex extends Locker {
   unlock(): void {
     if (!this.#writing) throw new UnlockOfUnlockedRWMutexError();
     this.#writing = false;
+    locks.watch?.released(this);
     this.#admitReaders();
     if (this.#readers === 0) this.#admitWriter();
   }
@@ -79,6 +81,7 @@ export class RWMutex extends Locker {
   tryRLock(): boolean {
     if (this.#blocksReaders()) return false;
     this.#readers++;
+    locks.watch?.taken(this);
     return true;
   }
 
@@ -103,6 +106,7 @@ export class RWMutex extends Locker {
   rUnlock(): void {
     if (this.#readers === 0) throw new RUnlockOfUnlockedRWMutexError();
     this.#readers--;
+    locks.watch?.released(this);
     if (this.#readers === 0) this.#admitWriter();
   }
 
@@ -119,6 +123,11 @@ export class RWMutex extends Locker {
     return `rwmutex ${this.#id} (${this.#writing ? "writing" : `${this.#readers} reading`})`;
   }
 
+  /** @internal */
+  get isWriting(): boolean {
+    return this.#writing;
+  }
+
   #blocksReaders(): boolean {
     return this.#writing || !this.waiters.empty;
   }
@@ -127,13 +136,13 @@ export class RWMutex extends Locker {
   #admitWriter(): void {
     if (firstUncancelled(this.waiters) === null) return;
     this.#writing = true;
-    ready(this.waiters.shift() as Waiter);
+    this.handTo(this.waiters.shift() as Waiter);
   }
 
   #admitReaders(): void {
     this.#readSide.drain((reader) => {
       this.#readers++;
-      ready(reader);
+      this.handTo(reader);
     });
   }
 
@@ -148,15 +157,25 @@ export class RWMutex extends Locker {
 /** The read side of an RWMutex as a Locker. Waiting readers are in its queue. */
 class ReadSide extends Locker {
   readonly #rw: RWMutex;
+  readonly #writers: WaitQueue;
 
   static {
     describeAs(this, "the result of rLocker()");
     printAs(this, (side) => `RLocker { waiting: ${side.waiting} }`);
   }
 
-  constructor(rw: RWMutex) {
+  constructor(rw: RWMutex, writers: WaitQueue) {
     super("sync.RWMutex.RLock");
     this.#rw = rw;
+    this.#writers = writers;
+  }
+
+  protected override get whole(): Locker {
+    return this.#rw;
+  }
+
+  blocker(): object {
+    return (!this.#rw.isWriting && this.#writers.first) || this.#rw;
   }
 
   get waiting(): number {

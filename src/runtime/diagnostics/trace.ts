@@ -8,17 +8,18 @@ import { asyncLocal } from "../platform/async-context.ts";
 import { environment } from "../platform/host.ts";
 import type { AnyGoroutine } from "../running.ts";
 import { followGoroutines, sched } from "../running.ts";
-import { addObserver, type Wait } from "../scheduler/observer.ts";
+import { addObserver, locks, type Wait } from "../scheduler/observer.ts";
 import type { Waiter } from "../scheduler/waiter.ts";
+import { recordHolders } from "./holders.ts";
 
 let waitStacks: WeakMap<Waiter, string> | null = null;
 
 /**
  * Starts recording, for goroutine dumps and deadlock reports, where each goroutine is started and where it
- * waits, and which async goroutine each wait belongs to. Set the environment variable `GOROUTINE_KIT_TRACE=1`
+ * waits, which async goroutine each wait belongs to, and who holds each lock. Set the environment variable `GOROUTINE_KIT_TRACE=1`
  * to trace from the start of the program.
  *
- * Tracing captures a stack at every wait, which makes a channel round trip many times slower. `stacks` finds most
+ * Tracing captures a stack at every wait and lock, which makes a channel round trip many times slower. `stacks` finds most
  * waits without it.
  */
 export function trace(): void {
@@ -26,6 +27,8 @@ export function trace(): void {
   const stacks = new WeakMap<Waiter, string>();
   waitStacks = stacks;
   recordStarts();
+  locks.watch = null; // a simulation's recording would end
+  recordHolders(Number.POSITIVE_INFINITY);
   followGoroutines(sched.ambient ?? asyncLocal<AnyGoroutine>() ?? null);
   addObserver({ parked: (wait) => void stacks.set((wait as Wait).waiter, callerStack()) });
 }

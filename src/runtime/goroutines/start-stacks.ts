@@ -32,6 +32,17 @@ export function callerStack(): string {
   return (callers.length > 0 ? callers : frames).join("\n");
 }
 
+/** Returns the file, line and column at which the program was when it made `error`; undefined in a bundle. */
+export function placeOf(error: Error): string | undefined {
+  const own = packageFolder();
+  if (own === null) return undefined;
+  const frames = (error.stack ?? "").split("\n").slice(1);
+  const frame = frames.find((each) => !each.includes(own) && !isVirtualFrame(each));
+  return /^(?: +at (?:async )?(?:[^(\\/]* \()?|[^@\s]*@)(?!node:)(.+:\d+:\d+)\)?$/.exec(
+    frame ?? "",
+  )?.[1];
+}
+
 let startStacks: WeakMap<AnyGoroutine, string> | null = null;
 
 /** Starts recording where goroutines are started. */

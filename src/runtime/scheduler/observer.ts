@@ -211,6 +211,19 @@ export const observed: { watch: Watch | null } = { watch: null };
 /** Called when a cancel function ends its context. A simulation sets it, to find the line that has cancelled. */
 export const cancellations: { watch: (() => void) | null } = { watch: null };
 
+/** Follows the holders of locks for reports (diagnostics/holders.ts). Each method is called on the caller's stack. */
+export interface LockWatch {
+  /** The caller has parked `w`, which will then get a lock. */
+  requested(w: Waiter): void;
+  /** The lock was taken by the caller, or handed over to `by`. */
+  taken(lock: object, by?: Waiter): void;
+  /** The lock that the caller has just taken is for `by`. */
+  takenFor(lock: object, by: Waiter): void;
+  released(lock: object): void;
+}
+
+export const locks: { watch: LockWatch | null } = { watch: null };
+
 const EVENTS: readonly (keyof Observer)[] = [
   "started",
   "ended",

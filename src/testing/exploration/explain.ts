@@ -9,6 +9,7 @@
 
 import { textOf } from "../../runtime/errors/error-text.ts";
 import {
+  DeadlockError,
   LeakError,
   NotRepeatableError,
   SimulationError,
@@ -109,14 +110,15 @@ export async function explainSchedule(
   return { report: renumber(report), text: renumber(text) };
 }
 
-/** Returns the error of a failed run. A leak or a cancellation is replayed first, to record its lines. */
+/** Returns the error of a failed run. A leak, a deadlock or a cancellation is replayed first, to record its lines. */
 export async function causeOf(
   strategy: Strategy,
   error: unknown,
   fn: Program<unknown>,
   options: Options,
 ): Promise<unknown> {
-  if (!(error instanceof LeakError || hasCancellation(error))) return error;
+  const hasWaits = error instanceof LeakError || error instanceof DeadlockError;
+  if (!(hasWaits || hasCancellation(error))) return error;
   const again = await attempt({ ...strategy, ...ALL_LINES }, fn, { ...options, transcript: null });
   return "error" in again && kindOf(again) === kindOf({ error }) ? again.error : error;
 }
