@@ -10,9 +10,6 @@ export interface Output {
   doubt(reason: string): void;
 }
 
-/** The start of the line above an error that has ended a thread. */
-export const THREAD_FAILED = "Exception in thread ";
-
 /** Returns a console with the methods of Node's. Its timers measure virtual time. */
 export function consoleOf(output: Output): object {
   let indent = "";

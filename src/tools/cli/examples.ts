@@ -1,9 +1,10 @@
 /**
  * `examples`: lists the paired examples, or runs one and prints its programs side by side, step by step, with their
  * output. Exit status: 0, done; 1, a program cannot be built, does not end, or prints something other than its recorded
- * output; 2, invalid command line.
+ * output, or an explored run fails; 2, invalid command line.
  */
 
+import { join } from "node:path";
 import { ROOT } from "../root.ts";
 import {
   jsonText,
@@ -42,6 +43,7 @@ import type { Terminal } from "./terminal.ts";
 const HELP = `usage: goroutine-kit examples [--json] [WORD]
        goroutine-kit examples [--source | --output] [--lang LANG,...]
                               [--json] EXAMPLE
+       goroutine-kit examples --explore [--lang LANG,...] EXAMPLE
 
 Lists the paired examples, or those that match a word. Given the number or name
 of an example, runs it and prints the goroutines beside the threads, step by
@@ -51,12 +53,14 @@ long example, it prints only the steps in which the styles differ. With fewer
 than 119 columns, code that is too wide goes one below the other. In a pipe, the
 output comes first, and COLUMNS sets the width.
 
-  --lang    show these programs side by side instead:
-${LANGUAGES.map((each) => `              ${each.name.padEnd(7)} ${titleWithStyle(each)}`).join("\n")}
-  --source  print the whole sources, and run nothing
-  --output  print only the title and the output
-  --json    print JSON
-  --help    print this text
+  --lang     show these programs side by side instead:
+${LANGUAGES.map((each) => `               ${each.name.padEnd(7)} ${titleWithStyle(each)}`).join("\n")}
+  --source   print the whole sources, and run nothing
+  --output   print only the title and the output
+  --explore  run the TypeScript programs under many schedules, and list their
+             outcomes, as the command explore does
+  --json     print JSON
+  --help     print this text
 `;
 
 /** The output of the command. */
@@ -70,7 +74,7 @@ const TYPED = IS_SOURCE ? "npm run examples --" : "npx goroutine-kit examples";
 const command = {
   name: "examples",
   help: HELP,
-  options: { json: "boolean", source: "boolean", output: "boolean", lang: "string" },
+  options: { json: "boolean", source: "boolean", output: "boolean", explore: "boolean", lang: "string" },
   positionals: true,
 } as const;
 
@@ -80,6 +84,7 @@ export function examples(args: readonly string[], output: Output): Promise<numbe
     const warn: Warn = (message) => output.err(`examples: warning: ${message}\n`);
     const all = readExamples(ROOT, warn);
     const request = requestOf(values, positionals, all);
+    if (request.kind === "show" && values.explore) return exploreBoth(request, output);
     if (request.kind === "show") return show(request, output, warn);
     const listed = request.examples;
     const render = listed === all ? renderOverview : renderList;
@@ -104,7 +109,7 @@ type Request =
   Show | { readonly kind: "list"; readonly examples: readonly Example[]; readonly json: boolean };
 
 function requestOf(
-  { json, source, output, lang }: Values<typeof command.options>,
+  { json, source, output, explore, lang }: Values<typeof command.options>,
   [wanted, ...more]: readonly string[],
   all: readonly Example[],
 ): Request {
@@ -114,9 +119,12 @@ function requestOf(
     throw new UsageError(
       "--source and --output cannot be combined; leave out both to see everything",
     );
+  if (explore && (source || output || json))
+    throw new UsageError("--explore cannot be combined with --source, --output or --json");
   if (wanted === undefined) {
-    const useless = source ? "--source" : output ? "--output" : lang !== undefined ? "--lang" : "";
-    if (useless !== "") throw new UsageError(`${useless} needs an example`);
+    const given = { source, output, explore, lang: lang !== undefined };
+    const [useless] = Object.entries(given).find(([, isGiven]) => isGiven) ?? [];
+    if (useless !== undefined) throw new UsageError(`--${useless} needs an example`);
     return { kind: "list", examples: all, json };
   }
   const exact = findExample(all, wanted);
@@ -144,7 +152,7 @@ function requestOf(
   return {
     kind: "show",
     example,
-    next: all[example.number],
+    next: all[all.indexOf(example) + 1],
     languages: lang === undefined ? undefined : languagesOf(lang),
     part: source ? "source" : output ? "output" : "all",
     json,
@@ -161,6 +169,22 @@ function languagesOf(list: string): LanguageName[] {
   const unknown = wanted.find((name) => !known.some((one) => one === name));
   if (unknown !== undefined) throw unknownChoice("--lang", unknown, known);
   return known.filter((name) => wanted.includes(name));
+}
+
+async function exploreBoth({ example, languages }: Show, output: Output): Promise<number> {
+  const styles = languages ?? ["ts", "threads"];
+  const other = styles.find((name) => name !== "ts" && name !== "threads");
+  if (other !== undefined)
+    throw new UsageError(`--explore runs only TypeScript, so --lang must be ts or threads, but got ${other}`);
+  const [{ exploreAndReport }, { USUAL }] = await Promise.all([import("./explore.ts"), import("../explorer/explore.ts")]);
+  let status = 0;
+  const programs = example.programs.filter(({ language }) => styles.includes(language.name));
+  for (const [at, { file }] of programs.entries()) {
+    if (at > 0) output.out("\n");
+    const path = join(ROOT, "examples", example.folder, file);
+    if (!(await exploreAndReport(output, { ...USUAL, path }))) status = 1;
+  }
+  return status;
 }
 
 async function show(request: Show, output: Output, warn: Warn): Promise<number> {

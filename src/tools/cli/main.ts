@@ -31,6 +31,11 @@ const COMMANDS: readonly Command[] = [
     run: async (args, terminal) => (await import("./examples.ts")).examples(args, terminal),
   },
   {
+    name: "explore",
+    summary: "run a program under many schedules, and list its outcomes",
+    run: async (args, terminal) => (await import("./explore.ts")).explore(args, terminal),
+  },
+  {
     name: "raft serve",
     summary: "run one node of a replicated key-value store",
     run: async (args, terminal) =>
