@@ -1,3 +1,3 @@
 module goroutine-kit/examples
 
-go 1.19
+go 1.25

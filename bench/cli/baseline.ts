@@ -24,6 +24,7 @@ import {
   hasOwnVersion,
   hasPath,
   missingDependencies,
+  pathIn,
   SMALL_RAFT,
 } from "../harness/tree.ts";
 import { inputFile } from "./input-files.ts";
@@ -94,9 +95,10 @@ export function withCommit(session: Session, ref: string, commit: string): Sessi
   const warnings = hasOwn ? [] : uncompared(session.suite, commit);
   const notices = (): readonly string[] => [...(session.suite.notices?.() ?? []), ...warnings];
   const isSame = !hasOwn && warnings.length === 0 && !["src", ...sources].some(isEdited);
-  const hint = isEdited(SMALL_RAFT)
-    ? ` The suite small-raft measures your edit in ${SMALL_RAFT}.`
-    : "";
+  const hint =
+    pathIn(commit, SMALL_RAFT) === SMALL_RAFT && isEdited(SMALL_RAFT)
+      ? ` The suite small-raft measures your edit in ${SMALL_RAFT}.`
+      : "";
   // The version's name becomes a column heading, so it must be short.
   const version = ref.length <= 12 ? ref : hash;
   return {

@@ -16,10 +16,16 @@ import { git } from "../../src/tools/benchmark/results.ts";
 import type { Tree } from "../../src/tools/benchmark/row.ts";
 import { ROOT } from "../../src/tools/root.ts";
 
-export const SMALL_RAFT = "examples/27-raft";
+export const SMALL_RAFT = "examples/10-raft";
+
+/** Returns the name that a path has in a commit; undefined if the commit lacks it. Up to 0.19.0, the small Raft had another number. */
+export function pathIn(commit: string, path: string): string | undefined {
+  const names = path === SMALL_RAFT ? [path, "examples/27-raft"] : [path];
+  return names.find((name) => git("cat-file", "-e", `${commit}:./${name}`) !== undefined);
+}
 
 export function hasPath(commit: string, path: string): boolean {
-  return git("cat-file", "-e", `${commit}:./${path}`) !== undefined;
+  return pathIn(commit, path) !== undefined;
 }
 
 /** Returns the files within these paths that differ between a commit and the working tree, except for documentation. */
@@ -51,12 +57,15 @@ export function copySources({ folder, commit }: Tree, paths: readonly string[]):
       cpSync(join(ROOT, path), join(folder, path), { recursive: true, dereference: true });
     return;
   }
-  const input = execFileSync(
-    "git",
-    ["archive", commit, ...paths.filter((path) => hasPath(commit, path))],
-    { cwd: ROOT, maxBuffer: 1 << 30 },
-  );
+  const names = new Map(paths.map((path) => [path, pathIn(commit, path)]));
+  const found = [...names.values()].filter((name) => name !== undefined);
+  const input = execFileSync("git", ["archive", commit, ...found], {
+    cwd: ROOT,
+    maxBuffer: 1 << 30,
+  });
   execFileSync("tar", ["-xf", "-"], { cwd: folder, input });
+  for (const [path, name = path] of names)
+    if (name !== path) cpSync(join(folder, name), join(folder, path), { recursive: true });
 }
 
 /** Builds the package as it is published, with the tree's own build script. */

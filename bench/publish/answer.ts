@@ -23,7 +23,7 @@ export const ADVICE =
  * `this.#` and the threads' `daemon` option.
  */
 export const NODES = {
-  "examples/27-raft/raft.ts": `// One goroutine owns the node's state.
+  "examples/10-raft/raft.ts": `// One goroutine owns the node's state.
 for (;;) {
   const event = await select({
     message: recv(inbox),
@@ -35,7 +35,7 @@ for (;;) {
   if (event.case === "timeout") onTimeout();
   if (event.case === "stop") break;
 }`,
-  "examples/27-raft/raft.threads.ts": `// Threads share the state under a lock.
+  "examples/10-raft/raft.threads.ts": `// Threads share the state under a lock.
 threads = [
   new Thread({ target: () => receive() }),
   new Thread({ target: () => keepTime() }),

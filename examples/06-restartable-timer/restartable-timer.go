@@ -24,10 +24,6 @@ func main() {
 		select {
 		case timeout := <-heartbeats:
 			fmt.Println("heartbeat")
-			// Before Go 1.23, a timer that has already fired leaves a value in its channel.
-			if !timer.Stop() {
-				<-timer.C
-			}
 			timer.Reset(timeout)
 		case <-timer.C:
 			fmt.Println("the leader is silent: election")

@@ -37,12 +37,12 @@ func work(part int, counts chan<- int) {
 
 func main() {
 	counts := make(chan int)
-	for part := 0; part < parts; part++ {
+	for part := range parts {
 		go work(part, counts)
 	}
 
 	total := 0
-	for i := 0; i < parts; i++ {
+	for range parts {
 		total += <-counts
 	}
 	fmt.Printf("%d primes below %d\n", total, limit)

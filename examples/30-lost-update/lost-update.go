@@ -52,7 +52,7 @@ func work(s *shared) {
 	s.ready.Done()
 	s.ready.Wait()
 	for _, add := range []func(*shared){addUnprotected, addWithLock, addAtomically, askOwner} {
-		for i := 0; i < rounds; i++ {
+		for range rounds {
 			add(s)
 		}
 	}
@@ -62,12 +62,10 @@ func main() {
 	s := &shared{amounts: make(chan int, 1024)}
 	s.ready.Add(workerCount)
 	var workers sync.WaitGroup
-	for i := 0; i < workerCount; i++ {
-		workers.Add(1)
-		go func() {
-			defer workers.Done()
+	for range workerCount {
+		workers.Go(func() {
 			work(s)
-		}()
+		})
 	}
 	owned := own(s)
 	workers.Wait()

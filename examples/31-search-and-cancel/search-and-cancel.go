@@ -46,7 +46,7 @@ func work(ctx context.Context, starts <-chan int, results chan<- result) {
 
 func main() {
 	starts := make(chan int, ranges)
-	for i := 0; i < ranges; i++ {
+	for i := range ranges {
 		starts <- i * rangeSize
 	}
 	close(starts)
@@ -54,12 +54,12 @@ func main() {
 	ctx, cancel := context.WithCancel(context.Background())
 	defer cancel()
 	results := make(chan result)
-	for i := 0; i < workers; i++ {
+	for range workers {
 		go work(ctx, starts, results)
 	}
 
 	tried := 0
-	for i := 0; i < workers; i++ {
+	for range workers {
 		r := <-results
 		tried += r.tried
 		if r.pin != notFound {

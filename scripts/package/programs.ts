@@ -41,7 +41,7 @@ const COMMANDS: readonly (readonly [args: string, status: number, says: string])
   ["examples 2 --output --lang ts", 0, "a = 4, b = 2"],
   ["raft serve --help", 0, "--peers"],
   ["simulate --seeds 1", 0, "1"],
-  ["simulate ../node_modules/goroutine-kit/examples/27-raft/raft.threads.ts --seeds 3", 0, "PASS"],
+  ["simulate ../node_modules/goroutine-kit/examples/10-raft/raft.threads.ts --seeds 3", 0, "PASS"],
   ["compare --quick", 0, "All 6 programs"],
   ["compile", 2, "unknown command compile"],
 ];

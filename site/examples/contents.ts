@@ -61,7 +61,7 @@ ${chapters.join("\n\n")}
 |---|---|
 | run an example, and print both styles side by side | \`npm run examples -- election\` |
 | choose the columns, from \`ts\`, \`threads\`, \`go\` and \`py\` | \`npm run examples -- election --lang ts,go\` |
-| compare the length and complexity of its programs | \`npm run metrics -- examples/27-raft\` |
+| compare the length and complexity of its programs | \`npm run metrics -- examples/10-raft\` |
 | search by keyword | \`npm run examples -- philosophers\` |
 
 The *full Rafts*, which [the benchmark](../docs/benchmarks.md) measures, are different and much larger programs than the small Raft here.

@@ -89,7 +89,7 @@ ${inSections(rows)
 <section class="notes">${hasNotes ? '<h2 id="notes">Notes on the four programs</h2>' : ""}
 ${[...(paper ? [`Paper: [${paper}](${PAPER_URL})`] : []), ...others].map(remarkOf).join("\n")}
 <p class="remark">To run all four: <code>npm run examples -- ${example.name}</code></p>${playgroundRemarkOf(example)}</section>
-${runOf(run)}
+${exerciseOf(example)}${runOf(run)}
 ${pager("Examples", neighbourOf(previous), neighbourOf(next))}`,
   };
 }
@@ -121,6 +121,18 @@ ${choice("single", Object.fromEntries(singles), listing?.language.style === "thr
 
 function remarkOf(note: string): string {
   return `<p class="remark">${inline(note)}</p>`;
+}
+
+function exerciseOf({ exercise, name }: Example): string {
+  if (exercise === undefined) return "";
+  const { task, diff, answer, endings } = exercise;
+  const block = (text: string) =>
+    `<pre tabindex="0"><code>${escapeHtml(text.trimEnd())}</code></pre>`;
+  return `<section class="notes"><h2 id="exercise">Exercise</h2>
+${remarkOf(task)}${block(diff)}
+${remarkOf(`To check your prediction, make the edit in the playground, or in a clone and run \`npm run examples -- ${name} --explore\`.`)}
+<details><summary>Answer</summary>${remarkOf(answer)}${block(endings)}</details></section>
+`;
 }
 
 function contentsOf(sections: readonly string[]): string {

@@ -1,6 +1,7 @@
 /** Generates the code, the output and the link to our paper in the README of an example, for readers of a clone or a git host. */
 
 import {
+  EXERCISE_SECTION,
   type Example,
   GENERATED_SECTION,
   type LanguageName,
@@ -42,7 +43,11 @@ export function exampleReadme(
     fenced("sh", `npm run examples -- ${example.name}`),
     "<!-- end of generated -->",
   ].join("\n\n");
-  const text = readme.replace(/^Our paper discusses .*\n/m, "").trimEnd();
+  const [exercise = ""] = EXERCISE_SECTION.exec(readme) ?? [];
+  const text = readme
+    .replace(EXERCISE_SECTION, "")
+    .replace(/^Our paper discusses .*\n/m, "")
+    .trimEnd();
   const parts = GENERATED_SECTION.test(text)
     ? [text.replace(GENERATED_SECTION, () => section)]
     : [text, section];
@@ -50,7 +55,7 @@ export function exampleReadme(
     parts.push(
       `Our paper discusses this example in [${citation.title}](../../docs/paper.md#${citation.anchor}).`,
     );
-  return `${parts.join("\n\n")}\n`;
+  return `${[...parts, exercise].join("\n\n").trimEnd()}\n`;
 }
 
 function isTypeScript({ file }: Program): boolean {

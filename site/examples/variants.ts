@@ -9,7 +9,7 @@ import { readText } from "../../src/tools/root.ts";
 import { sourceColumns } from "../layout/columns.ts";
 import { inline, type Page } from "../layout/layout.ts";
 
-const FOLDER = "examples/27-raft";
+const FOLDER = "examples/10-raft";
 
 interface Variant {
   /** The path of the page within the site. */
@@ -53,7 +53,7 @@ export function variantPages(root: string): Page[] {
       title,
       description: lead.replaceAll("`", ""),
       kind: "source",
-      body: `<p class="chapter"><a href="index.html">Learn by example</a> · <a href="27-raft.html">Small Raft</a></p>
+      body: `<p class="chapter"><a href="index.html">Learn by example</a> · <a href="10-raft.html">Small Raft</a></p>
 <h1>${title}</h1>
 <p>${inline(lead)}</p>
 ${sourceColumns(columns)}`,

@@ -90,7 +90,7 @@ function comparison(results: Published): string {
 <div>
 <h2 id="faster">Which is faster?</h2>
 <p><b>${escapeHtml(ANSWER)}</b> ${inline(ADVICE)}</p>
-<p><a href="guides/results.html">These results</a> are for <a href="raft/index.html">our two full Rafts</a>, whose threads are async functions too. The code above is abridged from <a href="examples/27-raft.html">a smaller pair</a>. To measure every row of the chart on your own machine, run this in a clone of the repository:</p>
+<p><a href="guides/results.html">These results</a> are for <a href="raft/index.html">our two full Rafts</a>, whose threads are async functions too. The code above is abridged from <a href="examples/10-raft.html">a smaller pair</a>. To measure every row of the chart on your own machine, run this in a clone of the repository:</p>
 <pre tabindex="0"><code>npm install &amp;&amp; npm run bench</code></pre>
 </div>
 <div>${narrowSvg}<p class="caption">${inline(RAFTS_CAPTION)}</p></div>

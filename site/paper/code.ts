@@ -41,7 +41,7 @@ function totalsFor(pageData: PageData, program: string): Totals | undefined {
     return filePairs(pageData).find(({ label }) => label === STATE_FILES)?.go;
   if (program.startsWith("full-")) return fullRaft(pageData, program.replace("full-", ""))?.totals;
   return pageData.comparisons
-    .filter(({ title }) => title.includes("27-raft"))
+    .filter(({ title }) => title.includes("10-raft"))
     .flatMap(({ rows }) => rows)
     .find(({ files }) => files.some(({ path }) => basename(path) === SMALL_RAFTS[program]))?.totals;
 }

@@ -67,7 +67,9 @@ class Evidence {
     return outcome;
   }
 
-  judge(listed: readonly explorer.Counted[]): Pick<Search, "outcomes" | "doubts" | "isNodeCertain"> {
+  judge(
+    listed: readonly explorer.Counted[],
+  ): Pick<Search, "outcomes" | "doubts" | "isNodeCertain"> {
     const doubts = [...this.#doubts];
     if (this.#fastestMs > this.#slackMs)
       doubts.push("computes for a while, which takes no time on the playground's clock");

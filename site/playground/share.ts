@@ -1,5 +1,5 @@
 /**
- * The URL of the playground: `#example=18-philosophers` for a built-in program, `#code=...` for the reader's own in
+ * The URL of the playground: `#example=philosophers` for a built-in program, `#code=...` for the reader's own in
  * compressed form, both optionally with `&seed=7`. An edited program of the tutorial keeps its step in `&lesson=tutorial-4`.
  */
 

@@ -214,7 +214,7 @@ it("does not take benny's announcements for the output of a program", async () =
 });
 
 describe("a reader's own Raft", () => {
-  const example = (language: string): string => readText(`examples/27-raft/raft.${language}`);
+  const example = (language: string): string => readText(`examples/10-raft/raft.${language}`);
   const measure = (files: Record<string, string>) =>
     run("--quick --only throughput --csv -", [
       join(folderWith(files), Object.keys(files)[0] ?? ""),
@@ -375,7 +375,7 @@ function commitThatBreaks(path: string): string {
 
 it.skipIf(git("rev-parse", "HEAD") === undefined).each([
   ["raft", "src/raft/csp/index.ts"],
-  ["small-raft --lang typescript", "examples/27-raft/raft.ts"],
+  ["small-raft --lang typescript", "examples/10-raft/raft.ts"],
 ])(
   "%s runs the code of a commit beside that of the working tree",
   { timeout: 300_000 },

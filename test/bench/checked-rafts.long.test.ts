@@ -19,7 +19,7 @@ const PROGRAMS = [
 ];
 
 const sourceOf = (file: string, edits: Edits = {}): string =>
-  edited(readText(join(ROOT, "examples/27-raft", file)), edits);
+  edited(readText(join(ROOT, "examples/10-raft", file)), edits);
 
 function measure(words: readonly string[], signal: AbortSignal) {
   const args = [...words, "--quick", "--csv", "-", "--out", folderWith({})];

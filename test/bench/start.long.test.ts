@@ -81,7 +81,7 @@ describe("a quick run", () => {
     const pages = [
       ...readFileSync(join(out, "paper.html"), "utf8").matchAll(/<a href="((?!https:|#).+?)"/g),
     ];
-    expect(pages.map(([, target]) => target)).toContain("examples/27-raft.html");
+    expect(pages.map(([, target]) => target)).toContain("examples/10-raft.html");
     for (const [, target = ""] of pages) {
       const html = readFileSync(join(out, target), "utf8");
       const isOnPage = (href: string) => href[0] === "#" && html.includes(` id="${href.slice(1)}"`);

@@ -16,7 +16,7 @@ import { MUTEX, pyImport } from "../tools/checker/variants.ts";
 import { parseCsv } from "./synthetic-run.ts";
 
 const sourceOf = (file: string, edits: Edits): string =>
-  edited(readText(join(ROOT, "examples/27-raft", file)), edits);
+  edited(readText(join(ROOT, "examples/10-raft", file)), edits);
 
 async function measure(files: Record<string, string>, signal: AbortSignal, ...options: string[]) {
   const folder = folderWith(files);

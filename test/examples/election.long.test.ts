@@ -8,7 +8,7 @@ import { expectElection } from "./stories.ts";
 
 const FILES = ["election.ts", "election.threads.ts"];
 
-const sourceOf = (file: string): string => readText(`${ROOT}/examples/07-election/${file}`);
+const sourceOf = (file: string): string => readText(`${ROOT}/examples/09-election/${file}`);
 
 function edited(source: string, from: RegExp, to: string): string {
   expect(source).toMatch(from);

@@ -1,5 +1,6 @@
 // The Go and Python programs of every example print their recorded output.
 
-import { testRecordedOutput } from "./recorded-output.ts";
+import { preferCurrentGo, testRecordedOutput } from "./recorded-output.ts";
 
+preferCurrentGo();
 testRecordedOutput("go", "py");

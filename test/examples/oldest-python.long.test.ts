@@ -9,7 +9,7 @@ const oldestPython = process.env["PYTHON_OLDEST"] ?? "";
 it.skipIf(oldestPython === "")(
   "catches a future's timeout on the oldest Python, where it is not the built-in TimeoutError",
   () => {
-    const path = `${ROOT}/examples/13-timeout-and-cancellation/timeout-and-cancellation`;
+    const path = `${ROOT}/examples/16-timeout-and-cancellation/timeout-and-cancellation`;
     const { stdout } = runSync(oldestPython, [`${path}.py`], {
       timeout: 20_000,
     });

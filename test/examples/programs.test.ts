@@ -17,23 +17,19 @@ const examples = readExamples();
 
 testRecordedOutput("ts", "threads");
 
-it("the exploration of the first example finds the outcomes that Go can print", async () => {
-  await using runner = await Runner.open(ROOT, fromCompiled, examples, ["ts"]);
-  const example = examples[0] as Example;
-  const [ts, go] = example.programs as [Program, Program];
-  const recorded = readText(`${ROOT}/examples/${example.folder}/outcomes.out`);
-  expect(await runner.run(example, { ...ts, file: "outcomes.ts" })).toMatchObject({
-    text: recorded,
-  });
-  const found = recorded.replace(/ \(seed \d+\)/g, "").split(/^/m);
-  expect([...found, "a = 1, b = 2\n"].map((text) => isRecorded(go, text))).toEqual([
-    true,
-    true,
-    false,
-  ]);
-});
-
 describe("the examples", () => {
+  it("are numbered without gaps, as their folders are", () => {
+    const numbers = examples.map((_, at) => at + 1);
+    expect(examples.map(({ number }) => number)).toEqual(numbers);
+    expect(examples.map(({ folder }) => Number(folder.slice(0, 2)))).toEqual(numbers);
+  });
+
+  it("have an exercise in the first chapter and among the classic problems", () => {
+    const taught = examples.filter(({ chapter }) => /^(Kiederle|Classic)/.test(chapter));
+    expect(examples.filter(({ exercise }) => exercise !== undefined)).toEqual(taught);
+    expect(taught).toHaveLength(16);
+  });
+
   it("open with a chapter of all those that mirror the student's paper", () => {
     const path = chaptersOf(examples)[0]?.examples ?? [];
     expect(path).toEqual(examples.filter(({ paper }) => paper !== undefined));

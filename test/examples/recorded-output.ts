@@ -1,6 +1,6 @@
 // Tests that the programs of every example print their recorded output.
 
-import { join } from "node:path";
+import { delimiter, dirname, join } from "node:path";
 import { afterAll, beforeAll, describe, it } from "vitest";
 import {
   isRecorded,
@@ -16,6 +16,12 @@ export const fromCompiled: TypeScriptStart = ({ folder }, { file }) => [
   process.execPath,
   compiledFile(join(ROOT, "examples", folder, file)),
 ];
+
+/** Puts the Go that GO_CURRENT names first on the PATH, for the rest of the file. */
+export function preferCurrentGo(): void {
+  const { GO_CURRENT, PATH } = process.env;
+  if (GO_CURRENT) process.env["PATH"] = `${dirname(GO_CURRENT)}${delimiter}${PATH}`;
+}
 
 /** Declares a test for each program in these languages. It is skipped if its language is not installed. */
 export function testRecordedOutput(...languages: LanguageName[]): void {

@@ -7,6 +7,7 @@ import { type Example, readExamples } from "../../src/tools/cli/examples/catalog
 import { fromBuild, Runner } from "../../src/tools/cli/examples/runner.ts";
 import { ROOT } from "../../src/tools/root.ts";
 import { compiledRoot } from "../compiled.ts";
+import { preferCurrentGo } from "./recorded-output.ts";
 
 const example = readExamples().find(({ name }) => name === "search-and-cancel") as Example;
 const folder = join("examples", example.folder);
@@ -26,6 +27,7 @@ beforeAll(async () => {
       : join(copy, folder, file);
     writeFileSync(path, readFileSync(path, "utf8").replace("= 50_000", `= ${1e13}`));
   }
+  preferCurrentGo();
   runner = await Runner.open(copy, fromBuild(copy), [example], ["go"]);
 }, 120_000);
 

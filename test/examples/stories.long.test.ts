@@ -1,6 +1,6 @@
 // The clusters report what really happened, and read their nodes' state without a data race.
 
-import { execFile, spawnSync } from "node:child_process";
+import { execFile } from "node:child_process";
 import { promisify } from "node:util";
 import { transform } from "esbuild";
 import { expect, it } from "vitest";
@@ -8,6 +8,7 @@ import { compile } from "../../site/playground/program.ts";
 import { run } from "../../site/playground/run.ts";
 import { findPython } from "../../src/tools/python.ts";
 import { ROOT, readText } from "../../src/tools/root.ts";
+import { useGo } from "../tools/checker/programs.ts";
 import { edited } from "./raft/edits.ts";
 import { expectElection, expectRaft } from "./stories.ts";
 
@@ -15,15 +16,11 @@ const execute = (command: string, ...args: string[]) =>
   promisify(execFile)(command, args, { cwd: `${ROOT}/examples` });
 
 it.for([
-  ["07-election/election.go", expectElection],
-  ["27-raft/raft.go", expectRaft],
-  ["27-raft/variants/raft_mutex.go", expectRaft],
-] as const)("%s has no data race", async ([file, expectStory], { skip }) => {
-  const cgo = spawnSync("go", ["env", "CGO_ENABLED"], { encoding: "utf8" });
-  skip(
-    cgo.stdout?.trim() !== "1",
-    "Go or the C compiler that its race detector needs is not installed",
-  );
+  ["09-election/election.go", expectElection],
+  ["10-raft/raft.go", expectRaft],
+  ["10-raft/variants/raft_mutex.go", expectRaft],
+] as const)("%s has no data race", async ([file, expectStory], context) => {
+  useGo(context, "current", true);
   const { stdout, stderr } = await execute("go", "run", "-race", file);
   expect(stderr).not.toContain("DATA RACE");
   expectStory(stdout);
@@ -31,7 +28,7 @@ it.for([
 
 it("raft_queue.py tells the same story", async ({ skip }) => {
   const python = (await findPython()) ?? skip("Python is not installed");
-  const { stdout, stderr } = await execute(python, "-B", "27-raft/variants/raft_queue.py");
+  const { stdout, stderr } = await execute(python, "-B", "10-raft/variants/raft_queue.py");
   expect(stderr).toBe("");
   expectRaft(stdout);
 });
@@ -39,7 +36,7 @@ it("raft_queue.py tells the same story", async ({ skip }) => {
 it.each(["raft.ts", "raft.threads.ts"])(
   "%s names the real leaders, although slow messages cause elections and retries",
   async (file) => {
-    const source = edited(readText(`${ROOT}/examples/27-raft/${file}`), {
+    const source = edited(readText(`${ROOT}/examples/10-raft/${file}`), {
       "const ELECTION": 'import { afterFunc } from "goroutine-kit";\nconst ELECTION',
       "=> this.deliver(message)":
         "=> afterFunc(300 * Math.random(), () => void this.deliver(message))",

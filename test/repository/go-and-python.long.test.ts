@@ -43,7 +43,7 @@ it("mypy finds nothing in the new Python, apart from tests", (context) => {
 /** These folders hold parts of programs. Each function joins them to the example Raft, and returns the joined folder. */
 const JOINED: Readonly<Record<string, (folder: string) => Promise<string>>> = {
   async "src/tools/checker/go"(folder) {
-    const example = join(root, "examples/27-raft/raft.go");
+    const example = join(root, "examples/10-raft/raft.go");
     await (await prepare(example, folder, new AbortController().signal)).inRealTime();
     return join(folder, "real");
   },

@@ -67,10 +67,10 @@ describe("the README of an example", () => {
     readText(join(ROOT, "examples", folder, "README.md"));
 
   it.each([
-    ["04-lock", "mutex.lock()", "lock.acquire()"],
+    ["05-lock", "mutex.lock()", "lock.acquire()"],
     ["06-restartable-timer", "timer.reset(", "await silent.wait()"],
-    ["26-replicated-status", "console.log(", "console.log("],
-    ["28-request-votes", "waitForMajority", "waitForMajority"],
+    ["07-replicated-status", "console.log(", "console.log("],
+    ["08-request-votes", "waitForMajority", "waitForMajority"],
     ["30-lost-update", "addUnprotected", "addUnprotected"],
   ])("opens with both TypeScript programs of %s", (folder, goroutines, threads) => {
     const [first, second] = listingsIn(readmeOf(folder));
@@ -92,11 +92,11 @@ describe("the README of an example", () => {
 
   it("abridges only a long output", () => {
     expect(readmeOf("03-server-thread")).toContain("1\nThread finished\n(and 30 more lines)\n");
-    expect(readmeOf("18-dining-philosophers-deadlock")).not.toContain("more lines");
+    expect(readmeOf("25-dining-philosophers-deadlock")).not.toContain("more lines");
   });
 
   it("shows the same parts of the small Raft in every language", () => {
-    for (const code of listingsIn(readText(join(ROOT, "examples/27-raft/README.md"))))
+    for (const code of listingsIn(readText(join(ROOT, "examples/10-raft/README.md"))))
       expect(code).toMatch(/\b(run|receive)\(.*\bpropose\(/s);
   });
 
@@ -120,7 +120,7 @@ describe("the README of an example", () => {
     expect(example.notes.join()).not.toMatch(/```|<!--|## /);
   });
 
-  it.each(["07-election", "27-raft"])("shows the select loop of %s once", (folder) => {
+  it.each(["09-election", "10-raft"])("shows the select loop of %s once", (folder) => {
     const readme = readText(join(ROOT, "examples", folder, "README.md"));
     expect(readme.match(/message: recv\(this\.#inbox\)/g)).toHaveLength(1);
   });
@@ -190,7 +190,7 @@ it("the site has all six small Rafts in full, and the example links to them", ()
     return [...document.querySelectorAll("pre")].map(({ textContent }) => `${textContent}\n`);
   });
   const files = ["raft.go", "variants/raft_mutex.go", "variants/raft_queue.py", "raft.py"];
-  expect(listings).toEqual(files.map((file) => readText(join(ROOT, "examples/27-raft", file))));
+  expect(listings).toEqual(files.map((file) => readText(join(ROOT, "examples/10-raft", file))));
 });
 
 it("a README follows the paper when a section gets a new title", () => {

@@ -85,7 +85,7 @@ describe("a link", () => {
     ["src/raft/README.md", "rules/unlinked.ts#rule", "../raft/rules-unlinked.ts.html#rule"],
     ["src/raft/README.md", "../../docs/one.md#two", "../guides/one.html#two"],
     ["docs/one.md", "../src/raft/README.md", "../raft/index.html"],
-    ["docs/one.md", "../examples/27-raft/raft.go", "../examples/27-raft.html"],
+    ["docs/one.md", "../examples/10-raft/raft.go", "../examples/10-raft.html"],
     ["docs/one.md", "../bench/README.md", "../guides/benchmark-method.html"],
     ["docs/one.md", "extras/store.md#limits", "../guides/store.html#limits"],
     ["docs/extras/store.md", "../one.md", "../guides/one.html"],

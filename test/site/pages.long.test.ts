@@ -96,7 +96,7 @@ describe.runIf(hasBrowser)("the site", () => {
     ],
     ["guides/index.html", "main li b, main li span"],
     ["guides/tutorial.html", "main > p, main h2, main pre"],
-    ["examples/04-lock.html", ".lead, .step > pre.ts:not(.none), .prints .ts, .timeline .name"],
+    ["examples/05-lock.html", ".lead, .step > pre.ts:not(.none), .prints .ts, .timeline .name"],
     ["raft/owner.ts.html", ".columns .go > pre, .columns .go h2 a, .files a"],
     ["clusters.html#7/@900", "#go-panel .key, .inside > .key, #go-logs .committed, #story"],
     ["paper.html#7/@900", "main > p, .listing pre, #go-panel .key, .inside > .key"],
@@ -159,7 +159,7 @@ describe.runIf(hasBrowser)("the site", () => {
   });
 
   it("keeps the equal lines of the two Go Rafts level, and marks the others", async () => {
-    const { page } = await site.openWithFonts("examples/27-raft-go.html");
+    const { page } = await site.openWithFonts("examples/10-raft-go.html");
     const unmarked = (side: string) =>
       page.$$eval(`.columns .${side} code:not(.differs) .line`, (lines) =>
         lines.map((line) => `${line.getBoundingClientRect().top} ${line.textContent}`),
@@ -180,7 +180,7 @@ describe.runIf(hasBrowser)("the site", () => {
   }, 120_000);
 
   it("shows Go beside Python, and all four programs with whole words on a laptop and a monitor", async () => {
-    const { page } = await site.open("examples/27-raft.html", {
+    const { page } = await site.open("examples/10-raft.html", {
       viewport: { width: 1366, height: 768 },
     });
     await page.click("text=Go and Python");
@@ -189,7 +189,7 @@ describe.runIf(hasBrowser)("the site", () => {
       "Python threads",
     ]);
     // These have the longest lines.
-    for (const file of ["examples/25-crawler.html", "examples/27-raft.html"]) {
+    for (const file of ["examples/22-crawler.html", "examples/10-raft.html"]) {
       await page.goto(site.address + file);
       await page.click("[for=view-all]");
       await page.$$eval("details", (all) => {
@@ -204,7 +204,7 @@ describe.runIf(hasBrowser)("the site", () => {
   }, 120_000);
 
   it("opens the small Raft on goroutines beside threads, whose headings stay in view", async () => {
-    const { page } = await site.open("examples/27-raft.html#election", SCREENS[0]);
+    const { page } = await site.open("examples/10-raft.html#election", SCREENS[0]);
     const headings = page.locator(".heads h2:visible");
     expect(await headings.allTextContents()).toEqual([
       "TypeScript goroutines",
@@ -216,7 +216,7 @@ describe.runIf(hasBrowser)("the site", () => {
   });
 
   it("folds the sections in which the small Rafts agree, until a link leads to one", async () => {
-    const { page } = await site.open("examples/27-raft.html#election", SCREENS[0]);
+    const { page } = await site.open("examples/10-raft.html#election", SCREENS[0]);
     const unfolded = () => page.locator("details[open] h3").allTextContents();
     expect(await unfolded()).toEqual(["Where the styles differ", "Election"]);
     await page.click(".sections >> text=Replication");
@@ -326,7 +326,7 @@ describe.runIf(hasBrowser)("the site", () => {
       "index.html",
       "guides/index.html",
       "guides/tutorial.html",
-      "examples/04-lock.html",
+      "examples/05-lock.html",
     ]) {
       const { page } = await site.openWithFonts(file, SCREENS[0]);
       lefts.add((await page.locator("header.site nav a").last().boundingBox())?.x);

@@ -18,8 +18,8 @@ import { createFolder } from "../temporary-folder.ts";
 const root = createFolder({
   "examples/01-goroutine/goroutine.go": "package main\n\nfunc rewritten() {}\n",
   "examples/02-operation-done/operation-done.go": "package main\n\nfunc rewritten() {}\n",
-  "examples/07-election/README.md": "my notes",
-  "examples/27-raft/raft.ts": "class Unfinished {{",
+  "examples/09-election/README.md": "my notes",
+  "examples/10-raft/raft.ts": "class Unfinished {{",
   "examples/99-mine/mine.ts": "console.log(1);\n",
   "examples/chapters.json": "[{",
 });
@@ -27,16 +27,16 @@ afterAll(() => rmSync(root, { recursive: true }));
 for (const folder of [
   "01-goroutine",
   "02-operation-done",
-  "07-election",
-  "26-replicated-status",
-  "27-raft",
-  "28-request-votes",
+  "09-election",
+  "07-replicated-status",
+  "10-raft",
+  "08-request-votes",
 ])
   cpSync(join(ROOT, "examples", folder), join(root, "examples", folder), {
     recursive: true,
     force: false,
   });
-rmSync(join(root, "examples/07-election/election.py"));
+rmSync(join(root, "examples/09-election/election.py"));
 
 const warnings: string[] = [];
 const files = await reportFiles(
@@ -48,8 +48,8 @@ it.each([
   /operation-done\.go no longer contains .* whole file/,
   /goroutine\.go has no .* shown whole/,
   /raft\.ts:1:\d+: invalid/,
-  /07-election: README\.md needs a heading/,
-  /07-election: has no election\.py/,
+  /09-election: README\.md needs a heading/,
+  /09-election: has no election\.py/,
   /99-mine: has no /,
   /chapters\.json: is not a list/,
 ])("warns: %s", (warning) => {
@@ -60,7 +60,7 @@ it("shows an edited file whole", () => {
   expect(files.get("paper.md")).toContain("package main\n\nfunc rewritten() {}");
   expect(files.get("paper.md")).not.toMatch(/NaN|Infinity/);
   expect(files.get("examples/01-goroutine.html")).toContain("rewritten");
-  expect(files.get("examples/27-raft.html")).toContain("Unfinished");
+  expect(files.get("examples/10-raft.html")).toContain("Unfinished");
 });
 
 it("lists an unfinished example with the program that it has", () => {

@@ -38,8 +38,8 @@ describe.runIf(hasBrowser)("the site", { timeout: 120_000 }, () => {
     const { page, faults } = await site.open("search.html", LAPTOP);
     for (const [query, address] of [
       ["program hangs", "guides/observing.html#my-program-hangs"],
-      ["prime sieve", "examples/21-prime-sieve.html"],
-      ["philosofers deadlock", "examples/18-dining-philosophers-deadlock.html"],
+      ["prime sieve", "examples/28-prime-sieve.html"],
+      ["philosofers deadlock", "examples/25-dining-philosophers-deadlock.html"],
       ["Kiederle conclusions", "paper.html#kiederles-conclusions-partly-hold"],
       ["ThreadPoolExecutor", "guides/api-threading.html#threadpoolexecutor-class"],
       ["Queue.taskDone", "guides/api-threading.html#queuetaskdone"],
@@ -118,7 +118,7 @@ describe.runIf(hasBrowser)("the site", { timeout: 120_000 }, () => {
 
     it.each([
       "guides/tutorial.html",
-      "examples/05-wait-group.html",
+      "examples/04-wait-group.html",
       "raft/owner.ts.html",
       "api/modules/goroutine-kit.html",
       "paper.html",
@@ -228,7 +228,7 @@ describe.runIf(hasBrowser)("the site", { timeout: 120_000 }, () => {
       await page.waitForSelector("#suggestions li:first-child a[href*=sieve]");
       await page.keyboard.press("ArrowDown");
       await page.keyboard.press("Enter");
-      await page.waitForURL(`${site.address}examples/21-prime-sieve.html`);
+      await page.waitForURL(`${site.address}examples/28-prime-sieve.html`);
       expect(faults).toEqual([]);
       await page.close();
     },

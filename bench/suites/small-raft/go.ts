@@ -25,7 +25,7 @@ export async function buildGoDriver(
   folder: string,
   {
     driver,
-    program = join(ROOT, "examples", "27-raft", "raft.go"),
+    program = join(ROOT, "examples", "10-raft", "raft.go"),
     flags = [],
     workspace = "off",
     signal,

@@ -16,7 +16,7 @@ from types import ModuleType
 from typing import NoReturn
 
 ROOT = Path(__file__).resolve().parents[3]
-sys.path[:0] = [str(ROOT / path) for path in ("examples/27-raft", "examples/27-raft/variants", "bench/harness")]
+sys.path[:0] = [str(ROOT / path) for path in ("examples/10-raft", "examples/10-raft/variants", "bench/harness")]
 from clients import Clients
 from raft import Message
 

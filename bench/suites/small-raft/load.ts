@@ -1,5 +1,5 @@
 /**
- * The load driver for the TypeScript programs of examples/27-raft. load.go and load.py do the same work; README.md
+ * The load driver for the TypeScript programs of examples/10-raft. load.go and load.py do the same work; README.md
  * has the options and the method.
  */
 

@@ -1,5 +1,5 @@
 /**
- * The TypeScript programs of examples/27-raft as modules. Like every example, they call `main`, which ends the
+ * The TypeScript programs of examples/10-raft as modules. Like every example, they call `main`, which ends the
  * process. Here they are compiled as they are, and linked to a `main` that does nothing.
  */
 
@@ -7,7 +7,7 @@ import { readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { join } from "node:path";
 import { compileFunction } from "node:vm";
-import type { Cluster as Example } from "../../../examples/27-raft/raft.ts";
+import type { Cluster as Example } from "../../../examples/10-raft/raft.ts";
 import * as kit from "../../../src/index.ts";
 import { ROOT } from "../../../src/tools/root.ts";
 
@@ -19,7 +19,7 @@ export type ClusterClass = typeof Example;
 
 /** Reads a program. A compiled copy of this file must be told the `root` of the clone. */
 export function sourceOf(style: Style, root: string = ROOT): string {
-  return readFileSync(join(root, "examples", "27-raft", FILES[style]), "utf8");
+  return readFileSync(join(root, "examples", "10-raft", FILES[style]), "utf8");
 }
 
 export function compileCluster(source: string, threading: object | undefined): ClusterClass {

@@ -1,5 +1,5 @@
 /**
- * The named rows of the small Raft. The main programs are the six in examples/27-raft: three languages, each
+ * The named rows of the small Raft. The main programs are the six in examples/10-raft: three languages, each
  * in the channel style and the lock style. Two more run Go and Python on each other's kind of thread, to separate the
  * cost of the threads from that of the language. Another two run the Raft rules alone, and one row gives Go and
  * Python a second core.

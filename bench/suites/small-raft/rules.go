@@ -1,6 +1,6 @@
 //go:build ignore
 
-// The driver for the rules of examples/27-raft/variants/raft_mutex.go alone: one loop hands each message to its node,
+// The driver for the rules of examples/10-raft/variants/raft_mutex.go alone: one loop hands each message to its node,
 // with no goroutines, locks or timers. rules.py does the same in Python.
 package main
 

@@ -1,4 +1,4 @@
-"""The driver for the rules of examples/27-raft/raft.py alone: one loop hands each message to its node, with no threads,
+"""The driver for the rules of examples/10-raft/raft.py alone: one loop hands each message to its node, with no threads,
 locks or timers. rules.go does the same in Go."""
 
 import json
@@ -9,7 +9,7 @@ from pathlib import Path
 from time import monotonic, perf_counter
 
 ROOT = Path(__file__).resolve().parents[3]
-sys.path[:0] = [str(ROOT / path) for path in ("examples/27-raft", "bench/harness")]
+sys.path[:0] = [str(ROOT / path) for path in ("examples/10-raft", "bench/harness")]
 import clients
 import raft
 

@@ -74,7 +74,13 @@ const TYPED = IS_SOURCE ? "npm run examples --" : "npx goroutine-kit examples";
 const command = {
   name: "examples",
   help: HELP,
-  options: { json: "boolean", source: "boolean", output: "boolean", explore: "boolean", lang: "string" },
+  options: {
+    json: "boolean",
+    source: "boolean",
+    output: "boolean",
+    explore: "boolean",
+    lang: "string",
+  },
   positionals: true,
 } as const;
 
@@ -175,8 +181,13 @@ async function exploreBoth({ example, languages }: Show, output: Output): Promis
   const styles = languages ?? ["ts", "threads"];
   const other = styles.find((name) => name !== "ts" && name !== "threads");
   if (other !== undefined)
-    throw new UsageError(`--explore runs only TypeScript, so --lang must be ts or threads, but got ${other}`);
-  const [{ exploreAndReport }, { USUAL }] = await Promise.all([import("./explore.ts"), import("../explorer/explore.ts")]);
+    throw new UsageError(
+      `--explore runs only TypeScript, so --lang must be ts or threads, but got ${other}`,
+    );
+  const [{ exploreAndReport }, { USUAL }] = await Promise.all([
+    import("./explore.ts"),
+    import("../explorer/explore.ts"),
+  ]);
   let status = 0;
   const programs = example.programs.filter(({ language }) => styles.includes(language.name));
   for (const [at, { file }] of programs.entries()) {

@@ -149,7 +149,7 @@ function play(idiom: Style): Player {
     );
 }
 
-const EXAMPLE = join(ROOT, "examples", "27-raft");
+const EXAMPLE = join(ROOT, "examples", "10-raft");
 
 function run(command: () => Promise<readonly string[]>, PROGRAM = ""): Player {
   let built: Promise<readonly string[]> | undefined;

@@ -32,7 +32,7 @@ it("matches method for method within an idiom", () => {
 });
 
 it("has the same rules in both Go programs, word for word", () => {
-  const mutex = readText(join(ROOT, "examples/27-raft/variants/raft_mutex.go"));
+  const mutex = readText(join(ROOT, "examples/10-raft/variants/raft_mutex.go"));
   const rulesOf = (source: string) => source.slice(source.indexOf("func (n *node) onTimeout"));
   expect(rulesOf(go)).toContain("func (n *node) advanceCommit");
   expect(rulesOf(mutex)).toBe(rulesOf(go));

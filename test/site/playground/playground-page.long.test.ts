@@ -92,7 +92,7 @@ describe.runIf(hasBrowser)("the playground", () => {
   });
 
   it("shows the whole first line of a deadlock on a phone", async () => {
-    const { page } = await site.open("playground.html#example=18-dining-philosophers-deadlock", {
+    const { page } = await site.open("playground.html#example=25-dining-philosophers-deadlock", {
       viewport: { width: 390, height: 664 },
     });
     await outcomes(page, /one outcome$/);
@@ -444,7 +444,7 @@ describe.runIf(hasBrowser)("the playground", () => {
 
   it("replays a program with a Condition under a seed that a browser can follow", async () => {
     const { page } = await site.open(
-      "playground.html#example=17-readers-and-writers.threads&seed=20000000002",
+      "playground.html#example=24-readers-and-writers.threads&seed=20000000002",
     );
     await outcomes(page, /one outcome$/);
     expect(await page.textContent("#output")).not.toMatch(/deadlock|Exception/);
@@ -515,7 +515,7 @@ describe.runIf(hasBrowser)("the playground", () => {
   it.for(["ts", "threads"])(
     "opens the small Raft (%s) from its page, also as a file",
     async (name) => {
-      const { page } = await site.open(pathToFileURL(`${site.folder}/examples/27-raft.html`).href);
+      const { page } = await site.open(pathToFileURL(`${site.folder}/examples/10-raft.html`).href);
       await page.click("[for=view-typescript]");
       await page.click(`.intros .${name} a`);
       const labels = await outcomes(page, /^\d+ seeds/);

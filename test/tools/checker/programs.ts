@@ -12,9 +12,9 @@ import { ROOT, readText } from "../../../src/tools/root.ts";
 import { type Edits, edited } from "../../examples/raft/edits.ts";
 import { folderWith } from "../../temporary-folder.ts";
 
-/** Returns the path of an edited copy of a file in examples/27-raft. */
+/** Returns the path of an edited copy of a file in examples/10-raft. */
 export function copyOf(file: string, edits: Edits = {}): string {
-  const source = edited(readText(join(ROOT, "examples/27-raft", file)), edits);
+  const source = edited(readText(join(ROOT, "examples/10-raft", file)), edits);
   return join(folderWith({ [basename(file)]: source }), basename(file));
 }
 

@@ -1,4 +1,4 @@
-// Correct Rafts in many designs, and deadlocked ones, as edits to the files in examples/27-raft.
+// Correct Rafts in many designs, and deadlocked ones, as edits to the files in examples/10-raft.
 // test/examples/raft/edits.ts has the variations of the rules themselves, which are the same in every language.
 
 import type { Edits } from "../../examples/raft/edits.ts";

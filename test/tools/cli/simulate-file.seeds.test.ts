@@ -17,7 +17,7 @@ import { runCaptured } from "../../run-captured.ts";
 import { folderWith } from "../../temporary-folder.ts";
 
 const ROOT = join(import.meta.dirname, "../../..");
-const EXAMPLE = join(ROOT, "examples/27-raft/raft.threads.ts");
+const EXAMPLE = join(ROOT, "examples/10-raft/raft.threads.ts");
 const CAMPAIGN = "this.#disk.term++;";
 
 function copy(edits: Edits): string {

@@ -12,7 +12,7 @@ from importlib import import_module
 from pathlib import Path
 from time import monotonic, sleep
 
-EXAMPLE = Path(__file__).resolve().parents[4] / "examples/27-raft"
+EXAMPLE = Path(__file__).resolve().parents[4] / "examples/10-raft"
 sys.path[:0] = [str(EXAMPLE), str(EXAMPLE / "variants")]
 from raft import HEARTBEAT, NO_OP, AppendEntries, Cluster, Message, Node, RequestVote
 

@@ -96,7 +96,7 @@ export type Example = keyof typeof SYNTAXES;
 
 /** Returns an example as a program that stands alone, and refers to no other file. */
 export function standaloneSource(example: Example): string {
-  const read = (file: Example) => readText(join(ROOT, "examples", "27-raft", file));
+  const read = (file: Example) => readText(join(ROOT, "examples", "10-raft", file));
   if (example === "variants/raft_queue.py") return mergeQueueRaft(read("raft.py"), read(example));
   return read(example)
     .replace("The small Raft in Go, in Python's idiom.", "A Raft in Go, in the lock style.")

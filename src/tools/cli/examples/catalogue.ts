@@ -6,7 +6,7 @@
  * - An example is a folder `NN-name` with a README.md, the four sources `name` + extension, and their output:
  *   `<source>.out` if a source has its own, otherwise `name.out`. A line `(or)` separates the outcomes of a race,
  *   and a whole number followed by ` (varies)` stands for any whole number, as all do above a line `(the numbers vary)`.
- * - `chapters.json` lists them in reading order; those not in the list come last.
+ * - The digits are the example's number, and give the reading order. `chapters.json` has the title and the first number of each chapter.
  */
 
 import { existsSync, readdirSync, readFileSync } from "node:fs";
@@ -47,11 +47,20 @@ export interface Program {
   readonly recorded: string;
 }
 
+/** An edit of a program, whose result the reader predicts and then explores. The texts are in Markdown. */
+export interface Exercise {
+  readonly task: string;
+  /** Lines that begin with "-", "+" or a space. */
+  readonly diff: string;
+  readonly answer: string;
+  /** The last lines of each outcome, with a line `(or)` between two. `(stopped)` stands for runs that never end. */
+  readonly endings: string;
+}
+
 export interface Example {
-  /** Its place in the reading order, from 1. */
   readonly number: number;
   readonly name: string;
-  /** The name of the folder: two digits and the name. The digits need not be its number. */
+  /** The name of the folder: the number in two digits, and the name. */
   readonly folder: string;
   readonly title: string;
   /** The title of its chapter; empty if there are no chapters. */
@@ -62,6 +71,7 @@ export interface Example {
   readonly paper: string | undefined;
   /** Further notes in Markdown, one paragraph each. The first says how the styles differ. Links are relative to the folder. */
   readonly notes: readonly string[];
+  readonly exercise: Exercise | undefined;
   /** In the order of LANGUAGES. */
   readonly programs: readonly Program[];
 }
@@ -90,14 +100,12 @@ export function readExamples(root: string = ROOT, warn?: Warn): Example[] {
     .map(({ name }) => name)
     .sort();
   const chapters = readChapters(home, complain);
-  const placed = chapters.flatMap((chapter) => chapter.examples);
-  const others = folders.filter((folder) => !placed.includes(folder));
-  const last = { title: chapters.length === 0 ? "" : "More", examples: others };
-  return [...chapters, last]
-    .flatMap(({ title, examples }) =>
-      examples.flatMap((folder) => readExample(home, folder, title, complain) ?? []),
-    )
-    .map((example, i) => ({ number: i + 1, ...example }));
+  return folders.flatMap((folder) => {
+    const number = Number.parseInt(folder, 10);
+    const chapter = chapters.findLast(({ first }) => first <= number)?.title ?? "";
+    const example = readExample(home, folder, chapter, complain);
+    return example === undefined ? [] : { number, ...example };
+  });
 }
 
 /** Groups examples by chapter, in their order. */
@@ -110,7 +118,7 @@ export function chaptersOf(examples: readonly Example[]): { title: string; examp
 
 interface Chapter {
   readonly title: string;
-  readonly examples: readonly string[];
+  readonly first: number;
 }
 
 function readChapters(home: string, complain: Complain): readonly Chapter[] {
@@ -118,7 +126,7 @@ function readChapters(home: string, complain: Complain): readonly Chapter[] {
   if (!existsSync(file)) return [];
   try {
     const chapters = JSON.parse(readFileSync(file, "utf8")) as readonly Chapter[];
-    return chapters.map(({ title, examples }) => ({ title, examples: examples.map(String) }));
+    return chapters.map(({ title, first }) => ({ title, first }));
   } catch (error) {
     complain("chapters.json", `is not a list of chapters: ${(error as Error).message}`);
     return [];
@@ -152,7 +160,7 @@ function readExample(
   const description = readReadme(readme ?? "");
   if (description === undefined && readme !== undefined)
     complain(folder, "README.md needs a heading and a sentence that says what the example shows");
-  const untitled = { title: name, shows: "", paper: undefined, notes: [] };
+  const untitled = { title: name, shows: "", paper: undefined, notes: [], exercise: undefined };
   return { name, folder, chapter, ...(description ?? untitled), programs };
 }
 
@@ -172,15 +180,20 @@ function patternOf(outcome: string): RegExp {
 /** The part of a README that repeats the example's code and output. */
 export const GENERATED_SECTION: RegExp = /<!-- generated.*?<!-- end of generated -->/s;
 
-type Description = Pick<Example, "title" | "shows" | "paper" | "notes">;
+type Description = Pick<Example, "title" | "shows" | "paper" | "notes" | "exercise">;
+
+/** The last section of a README, if it has an exercise. */
+export const EXERCISE_SECTION: RegExp =
+  /^## Exercise\n\n(?<task>.*?)\n\n```diff\n(?<diff>.*?)```\n\n<details>\n<summary>Answer<\/summary>\n\n(?<answer>.*?)\n\n```text\n(?<endings>.*?)```\n\n<\/details>\n?/ms;
 
 /**
  * Parses a README: a heading, what the example shows, `Paper: section` if it belongs to one, and any number
- * of notes. Its generated section, subheadings and tables serve only readers of the folder.
+ * of notes, and perhaps an exercise. Its generated section, subheadings and tables serve only readers of the folder.
  */
 function readReadme(text: string): Description | undefined {
   const [heading = "", shows, ...rest] = text
     .replace(GENERATED_SECTION, "")
+    .replace(EXERCISE_SECTION, "")
     .trim()
     .split(/\n{2,}/)
     .filter((paragraph) => !/^(\||## )/.test(paragraph))
@@ -193,6 +206,7 @@ function readReadme(text: string): Description | undefined {
     shows: withoutLinks(shows),
     paper: paper && withoutLinks(paper),
     notes: rest.filter((paragraph) => !isPaper(paragraph)),
+    exercise: EXERCISE_SECTION.exec(text)?.groups as Exercise | undefined,
   };
 }
 
@@ -213,7 +227,9 @@ export function findExample(examples: readonly Example[], wanted: string): Examp
   const folder = basename(wanted);
   return examples.find(
     (example) =>
-      String(example.number) === wanted || example.name === folder || example.folder === folder,
+      (/^\d+$/.test(wanted) && example.number === Number(wanted)) ||
+      example.name === folder ||
+      example.folder === folder,
   );
 }
 

@@ -127,8 +127,21 @@ export function renderExample(example: Example, view: View, screen: Screen): str
     isExcerpt ? wrapped(EXCERPT_HINT) : "",
     view.isChosen ? "" : wrapped(langHintOf(example)),
     ...(screen.isTerminal ? outputs : []),
+    ...renderExercise(example, screen),
     renderNext(view.next, screen),
   ]);
+}
+
+function renderExercise(
+  { exercise, name, folder }: Example,
+  { width, paint, command }: Screen,
+): string[] {
+  if (exercise === undefined) return [];
+  return [
+    `${paint.label("== Exercise")}\n${wrapText(exercise.task.replaceAll("\n", " "), width)}`,
+    exercise.diff,
+    `${wrapText(`To check your prediction, run this. examples/${folder}/README.md has the answer.`, width)}\n${MARGIN}${command} ${name} --explore`,
+  ];
 }
 
 function renderNext(next: Example | undefined, { width, command }: Screen): string {

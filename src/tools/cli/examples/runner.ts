@@ -69,14 +69,20 @@ export class Runner implements AsyncDisposable {
   readonly #root: string;
   readonly #typescript: TypeScriptStart;
   readonly #binaries: string;
-  readonly #hasGo: boolean;
+  /** The Go that is missing, if any. */
+  readonly #missingGo: string | undefined;
   #python: Promise<string | undefined> | undefined;
 
-  private constructor(root: string, typescript: TypeScriptStart, binaries: string, hasGo: boolean) {
+  private constructor(
+    root: string,
+    typescript: TypeScriptStart,
+    binaries: string,
+    missingGo: string | undefined,
+  ) {
     this.#root = root;
     this.#typescript = typescript;
     this.#binaries = binaries;
-    this.#hasGo = hasGo;
+    this.#missingGo = missingGo;
   }
 
   /**
@@ -95,8 +101,9 @@ export class Runner implements AsyncDisposable {
     const binaries = await mkdtemp(join(tmpdir(), "goroutine-kit-examples-"));
     const wantsGo = languages.includes("go");
     try {
-      const hasGo = wantsGo && (await buildGo(root, examples, binaries, onBuild));
-      return new Runner(root, typescript, binaries, hasGo);
+      const missingGo = wantsGo ? await missingGoOf() : "Go";
+      if (missingGo === undefined) await buildGo(root, examples, binaries, onBuild);
+      return new Runner(root, typescript, binaries, missingGo);
     } catch (error) {
       await rm(binaries, { recursive: true, force: true });
       throw error;
@@ -112,7 +119,8 @@ export class Runner implements AsyncDisposable {
     const { language, file } = program;
     const command = await this.#commandOf(example, program);
     const ending = command && (await execute(command, this.#root));
-    if (ending === undefined) return { kind: "not installed", what: language.title };
+    const what = (language.name === "go" && this.#missingGo) || language.title;
+    if (ending === undefined) return { kind: "not installed", what };
     if (ending.late) throw new ProgramTimeoutError(file, LIMIT_MS, ending.stdout + ending.stderr);
     return { kind: "ended", text: terminalText(language.name, ending) };
   }
@@ -124,7 +132,7 @@ export class Runner implements AsyncDisposable {
       case "threads":
         return this.#typescript(example, program);
       case "go":
-        return this.#hasGo ? [join(this.#binaries, executable(example.folder))] : undefined;
+        return this.#missingGo ? undefined : [join(this.#binaries, executable(example.folder))];
       case "py": {
         this.#python ??= findPython();
         const python = await this.#python;
@@ -148,17 +156,26 @@ export class Runner implements AsyncDisposable {
 const onWindows = process.platform === "win32";
 const executable = (name: string): string => (onWindows ? `${name}.exe` : name);
 
-/** Builds the Go programs of `examples` into a folder. Returns false if Go is not installed. */
+/** The examples use `WaitGroup.Go`. */
+const LEAST_GO = 25;
+
+/** Returns the Go that must be installed first; undefined if the installed one will do. */
+async function missingGoOf(): Promise<string | undefined> {
+  const signal = AbortSignal.timeout(LIMIT_MS);
+  const version = await runGo(["version"], { signal }).catch(() => "");
+  if (!version.startsWith("go version")) return "Go";
+  return Number(/go1\.(\d+)/.exec(version)?.[1]) < LEAST_GO
+    ? `Go 1.${LEAST_GO} or later`
+    : undefined;
+}
+
+/** Builds the Go programs of `examples` into a folder. */
 async function buildGo(
   root: string,
   examples: readonly Example[],
   into: string,
   onBuild?: () => void,
-): Promise<boolean> {
-  const version = await runGo(["version"], { signal: AbortSignal.timeout(LIMIT_MS) }).catch(
-    () => "",
-  );
-  if (!version.startsWith("go version")) return false;
+): Promise<void> {
   const packages = examples.map(({ folder }) => `./${folder}`);
   // Without -buildvcs=false Go runs git in the folder, which need not be a repository.
   const args = ["build", "-buildvcs=false", "-o", `${into}/`, ...packages];
@@ -167,7 +184,6 @@ async function buildGo(
   const overdue = setTimeout(() => limit.abort(), BUILD_LIMIT_MS);
   try {
     await runGo(args, { cwd: join(root, "examples"), signal: limit.signal });
-    return true;
   } catch (error) {
     const { stderr, message } = error as Error & { readonly stderr?: string };
     throw new GoBuildError(

@@ -26,7 +26,7 @@ const FULL_RAFTS = {
 
 export type RaftName = keyof typeof FULL_RAFTS;
 
-const SUBJECT = `Testing the library's full Raft (goroutine-kit/raft), not the small Raft in examples/27-raft.
+const SUBJECT = `Testing the library's full Raft (goroutine-kit/raft), not the small Raft in examples/10-raft.
 To check that one or your own copy of it: ${COMMAND} FILE
 
 `;

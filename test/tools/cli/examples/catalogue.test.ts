@@ -123,14 +123,14 @@ describe("a recorded output", () => {
 });
 
 describe("an example", () => {
-  it.each(["2", "operation-done", "02-operation-done", "examples/02-operation-done/"])(
+  it.each(["2", "02", "operation-done", "02-operation-done", "examples/02-operation-done/"])(
     "is found by %s",
     (wanted) => {
       expect(findExample(readExamples(), wanted)?.folder).toBe("02-operation-done");
     },
   );
 
-  it.each(["", "0", "08", "99", "operation", "2.0"])("is not found by %j", (wanted) => {
+  it.each(["", "0", "99", "operation", "2.0"])("is not found by %j", (wanted) => {
     expect(findExample(readExamples(), wanted)).toBeUndefined();
   });
 });

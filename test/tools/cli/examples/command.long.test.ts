@@ -258,7 +258,7 @@ describe("examples", () => {
 
   it("gives the path of each file that a note links to", async () => {
     const { out } = await runIn(1000, "raft", "--source", "--lang", "go");
-    expect(out).toContain("Go with a mutex (examples/27-raft/variants/raft_mutex.go)");
+    expect(out).toContain("Go with a mutex (examples/10-raft/variants/raft_mutex.go)");
   });
 
   it("shows the output of the others if one program does not end", async () => {
@@ -312,7 +312,7 @@ describe("examples", () => {
   });
 
   it("prints the first note of the README above the programs, and the others below", async () => {
-    const { out } = await run("18-dining-philosophers-deadlock", "--source", "--lang", "py");
+    const { out } = await run("25-dining-philosophers-deadlock", "--source", "--lang", "py");
     expect(out.split("\n\n")[1]).toMatch(/^Both styles deadlock /);
     expect(out.trimEnd().split("\n\n").at(-2)).toMatch(/^The outputs differ on purpose\. /);
   });
@@ -366,6 +366,17 @@ describe("examples, in its own process", () => {
     expect(JSON.parse(stdout)).toMatchObject({
       programs: [{ notInstalled: "Go" }, { notInstalled: "Python" }],
     });
+  });
+
+  it("says that an older Go will not do, and shows the recorded output", () => {
+    const path = folderWith({});
+    const go = '#!/bin/sh\n[ "$1" = version ] && echo go version go1.24.9 linux/amd64\n';
+    writeFileSync(join(path, "go"), go, { mode: 0o755 });
+    const { status, stdout } = runProgram(path, "2", "--lang", "go", "--output");
+    expect(status).toBe(0);
+    expect(stdout).toContain(
+      `(Go 1.25 or later is not installed, so this is the recorded output.)\n${outputOf02}`,
+    );
   });
 
   it("shows the output of the others if Go does not compile", () => {
