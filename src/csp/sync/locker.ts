@@ -98,12 +98,12 @@ export abstract class Locker implements WaitedOn {
     ready(w);
   }
 
-  /** The lock whose holders this one shares. */
+  /** The lock whose holders this one shares. @internal */
   protected get whole(): Locker {
     return this;
   }
 
-  /** Wakes `w`, which now holds the lock. */
+  /** Wakes `w`, which now holds the lock. @internal */
   protected handTo(w: Waiter): void {
     locks.watch?.taken(this, w);
     ready(w);
