@@ -8,11 +8,11 @@
  */
 
 import { orderOf } from "../../src/testing/schedules/schedule.ts";
+import { THREAD_FAILED } from "../../src/tools/explorer/ending.ts";
 import { byId, copy, html, keepHashOnSkip } from "../browser/dom.ts";
 import { forget, recall, remember } from "../browser/storage.ts";
 import { Editor } from "./editor.ts";
 import { claimOf, labelOf, noticeOf, seedsIn } from "./labels.ts";
-import { THREAD_FAILED } from "./print.ts";
 import type { ReadyProgram } from "./programs.ts";
 import type { Recorded } from "./run.ts";
 import { runInSandbox } from "./sandbox.ts";

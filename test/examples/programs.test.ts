@@ -1,17 +1,9 @@
 // Both TypeScript programs of every example print their recorded output.
 
 import { describe, expect, it } from "vitest";
-import {
-  chaptersOf,
-  type Example,
-  isRecorded,
-  type Program,
-  readExamples,
-} from "../../src/tools/cli/examples/catalogue.ts";
+import { chaptersOf, readExamples } from "../../src/tools/cli/examples/catalogue.ts";
 import { listingOf } from "../../src/tools/cli/examples/paper-path.ts";
-import { Runner } from "../../src/tools/cli/examples/runner.ts";
-import { ROOT, readText } from "../../src/tools/root.ts";
-import { fromCompiled, testRecordedOutput } from "./recorded-output.ts";
+import { testRecordedOutput } from "./recorded-output.ts";
 
 const examples = readExamples();
 

@@ -12,7 +12,7 @@ import { ROOT } from "../../src/tools/root.ts";
 import { compiledFile } from "../compiled.ts";
 import { STORIES } from "./stories.ts";
 
-export const fromCompiled: TypeScriptStart = ({ folder }, { file }) => [
+const fromCompiled: TypeScriptStart = ({ folder }, { file }) => [
   process.execPath,
   compiledFile(join(ROOT, "examples", folder, file)),
 ];
