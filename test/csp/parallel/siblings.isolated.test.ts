@@ -82,3 +82,25 @@ it("a server's stream keeps a bounded number of contexts on both threads, whatev
   expect(here.filter((ctx) => ctx.deref() !== undefined).length).toBeLessThan(200);
   stop();
 });
+
+it.each(["before", "after"])(
+  "a call that listens %s it has sent its context does not keep its siblings alive",
+  async (when) => {
+    const [server, stop] = withCancel(background());
+    const all: WeakRef<Context>[] = [];
+    async function job(_id: number, ctx: Context) {
+      all.push(new WeakRef(ctx));
+      if (when === "after") await deadlineOf(ctx);
+      ctx.signal.throwIfAborted();
+      await deadlineOf(ctx);
+      return ctx;
+    }
+    const kept: Context[] = [];
+    let taken = 0;
+    for await (const ctx of map(numbers(640), job, { limit: 4 }, server))
+      if (taken++ % 32 === 0) kept.push(ctx);
+    await collectGarbage();
+    expect(all.filter((ctx) => ctx.deref() !== undefined).length).toBeLessThan(2 * kept.length);
+    stop();
+  },
+);

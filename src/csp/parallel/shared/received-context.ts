@@ -48,7 +48,7 @@ export class ReceivedContext extends CancelContext {
   }
 
   /** The handle of the whole, if its shared end is a part. This reference keeps that from being freed. */
-  get whole(): Whole | undefined {
+  get wholeHandle(): Whole | undefined {
     return this.#whole;
   }
 
