@@ -3,7 +3,7 @@
  * pending `next`, so a stream that delivers no data would never be released.
  *
  * Invariant: `return` releases the stream at once, and a pending `next` then ends without an error. If a Node
- * stream fails while it is destroyed, that error is published as suppressed.
+ * stream fails while it is destroyed, or a Web stream had failed unread, that error is published as suppressed.
  */
 
 import { isDueToCancel } from "../errors/cancel-errors.ts";
@@ -37,9 +37,16 @@ function webIterator<T>(stream: ReadableStream<T>): AsyncIterator<T> {
       }
     },
     async return(reason: unknown) {
+      const { closed } = reader;
       const cancelled = reader.cancel(reason);
       reader.releaseLock();
-      await cancelled;
+      // A stream that has already failed rejects its cancellation with that old error.
+      await cancelled.catch((error: unknown) =>
+        closed.then(
+          () => cancelled,
+          () => suppress(error),
+        ),
+      );
       return END;
     },
   };
