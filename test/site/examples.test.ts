@@ -52,7 +52,7 @@ it("reads the same example and steps from a CRLF checkout", () => {
         [join(folder, name), readText(join(ROOT, folder, name)).replaceAll("\n", "\r\n")] as const,
     );
   const root = folderWith(Object.fromEntries(files));
-  expect(readExamples(root)).toEqual([{ ...example, number: 1, chapter: "" }]);
+  expect(readExamples(root)).toEqual([{ ...example, chapter: "" }]);
   expect(stepsOf(root, example)).toEqual(stepsOf(ROOT, example));
 });
 

@@ -103,14 +103,14 @@ export abstract class Locker implements WaitedOn {
     return this;
   }
 
-  /** Wakes `w`, which now holds the lock. @internal */
-  protected handTo(w: Waiter): void {
-    locks.watch?.taken(this, w);
-    ready(w);
-  }
-
   /** Called after a wait was cancelled, since that may unblock others. */
   protected abandoned(): void {}
+}
+
+/** Wakes `w`, which now holds `lock`. */
+export function handOver(lock: Locker, w: Waiter): void {
+  locks.watch?.taken(lock, w);
+  ready(w);
 }
 
 /** Reports whether `value` is a Locker, made by this copy of the package or another. */

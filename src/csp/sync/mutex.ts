@@ -12,7 +12,7 @@ import { nextWaitedOnId } from "../../runtime/scheduler/wait-registry.ts";
 import { type Waiter } from "../../runtime/scheduler/waiter.ts";
 import { firstUncancelled } from "../../runtime/waits/cancel.ts";
 import { UnlockOfUnlockedMutexError } from "./errors.ts";
-import { Locker } from "./locker.ts";
+import { handOver, Locker } from "./locker.ts";
 
 /**
  * A mutual exclusion lock. It is fair: goroutines get it in the order in which they asked for it.
@@ -52,7 +52,7 @@ export class Mutex extends Locker {
     if (!this.#locked) throw new UnlockOfUnlockedMutexError();
     locks.watch?.released(this);
     if (firstUncancelled(this.waiters) === null) this.#locked = false;
-    else this.handTo(this.waiters.shift() as Waiter);
+    else handOver(this, this.waiters.shift() as Waiter);
   }
 
   describe(): string {

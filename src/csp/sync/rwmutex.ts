@@ -20,7 +20,7 @@ import { afterCancelBatch } from "../../runtime/waits/cancel-batch.ts";
 import type { Operation } from "../../runtime/waits/operation.ts";
 import { RUnlockOfUnlockedRWMutexError, UnlockOfUnlockedRWMutexError } from "./errors.ts";
 import type { Guard } from "./guard.ts";
-import { Locker } from "./locker.ts";
+import { handOver, Locker } from "./locker.ts";
 import { LOCKING, READ_LOCKING } from "./operations.ts";
 
 /**
@@ -136,13 +136,13 @@ export class RWMutex extends Locker {
   #admitWriter(): void {
     if (firstUncancelled(this.waiters) === null) return;
     this.#writing = true;
-    this.handTo(this.waiters.shift() as Waiter);
+    handOver(this, this.waiters.shift() as Waiter);
   }
 
   #admitReaders(): void {
     this.#readSide.drain((reader) => {
       this.#readers++;
-      this.handTo(reader);
+      handOver(this, reader);
     });
   }
 

@@ -1,7 +1,8 @@
 /**
  * Records who holds each lock and where it was taken, while tracing and in a simulation, and finds cycles of waits for locks.
  *
- * Invariant: a holder is named only if that is certain. A lock that was taken before the recording began has none.
+ * Invariant: the holder of a lock is whoever has taken it, since a program may pass a held lock on unseen. A lock that was taken
+ * before the recording began has none.
  */
 
 import { currentCall } from "../goroutines/concurrent-calls.ts";
@@ -59,8 +60,10 @@ class Holders implements LockWatch {
     const actor = currentActor();
     const own = holds.findLastIndex((hold) => actor !== null && hold.actor === actor);
     holds.splice(own, 1);
-    // Any goroutine may unlock for a reader, and then nobody knows for which.
-    if (own < 0) holds.fill(UNKNOWN);
+    // Nobody knows which of its holds a reader has given up, or for which reader another goroutine has unlocked.
+    for (const [at, hold] of holds.entries())
+      if (own < 0) holds[at] = UNKNOWN;
+      else if (hold.actor === actor) holds[at] = { actor, error: undefined };
   }
 }
 
