@@ -11,14 +11,17 @@ export class EndlessLoopError extends Error {
 }
 
 /** Returns the function that a program calls in each iteration of a loop, for one run. */
-export function newLoopGuard(): () => true {
+export function newLoopGuard(
+  maxIterations: number = MAX_ITERATIONS,
+  maxSteps: number = MAX_STEPS,
+): () => true {
   const simulation = current();
   let [instantMs, firstStep, iterations] = [0, 0, 0];
   return () => {
     if (simulation === null) return true;
     const { elapsedMs, steps } = simulation;
     if (elapsedMs !== instantMs) [instantMs, firstStep, iterations] = [elapsedMs, steps, 0];
-    if (++iterations <= MAX_ITERATIONS && steps - firstStep <= MAX_STEPS) return true;
+    if (++iterations <= maxIterations && steps - firstStep <= maxSteps) return true;
     throw new EndlessLoopError(
       "A loop keeps running without ever waiting for a message or a timer.",
     );
