@@ -16,7 +16,7 @@ import type { Session } from "../../src/tools/cli/compare/session.ts";
 const PASSES = [4, 4, 4, 8, 12, 32];
 
 /** The time for each selected row, on average. It includes the two builds. */
-const ROW_MS = 21_000;
+const ROW_MS = 31_000;
 /** The least time for a selection, so that a few rows can use all their passes. */
 const LEAST_MS = 180_000;
 /** On a machine that is too slow for the first pass, the default selection is stopped at this time. */

@@ -119,12 +119,16 @@ describe("the time", () => {
     ]);
   });
 
-  it("is about six minutes for the default rows, and is shared if none can be decided", async () => {
+  it("is about nine minutes for the default rows, and is shared if none can be decided", async () => {
     const { rows: usual, time } = await sessionOf("operations", { against: "HEAD" });
     expect(time?.limitMs).toBeLessThan(600_000);
     const guard = guardOf(copies(usual.length, { cost: 1.05, noise: 0.5 }));
-    const rounds = (await rowsOf(guard)).map(roundsOf);
-    expect(guard.clock() / 60_000).toBeCloseTo(6, 0);
+    const rows = await rowsOf(guard);
+    // A row that lies on the limit may get a verdict by chance.
+    const undecided = withVerdict(rows, "noisy");
+    const rounds = rows.filter(({ name }) => undecided.includes(name)).map(roundsOf);
+    expect(rounds.length).toBeGreaterThanOrEqual(usual.length - 2);
+    expect(guard.clock() / 60_000).toBeCloseTo(9, 0);
     expect(Math.max(...rounds) - Math.min(...rounds)).toBeLessThanOrEqual(2);
   });
 
