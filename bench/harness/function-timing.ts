@@ -1,14 +1,17 @@
 /**
  * Times a reader's function, whose speed is unknown and whose calls may include set-up.
  *
- * A function that returns a function has only prepared its call, and neither clock counts that. Other set-up is timed, but
- * `fixedShares` finds it, since its time stays the same at another size.
+ * A function that returns a function has only prepared its call. Neither clock counts that, or the collection of its garbage.
+ * Other set-up is timed, but `fixedShares` finds it, since its time stays the same at another size.
  */
 
 import { inspect } from "node:util";
+import { getHeapStatistics } from "node:v8";
 import {
   batchOf,
   type Clocks,
+  collector,
+  type Measurement,
   measureSpeed,
   type PhaseLengths,
   type RunOnce,
@@ -19,6 +22,13 @@ import { oneEach, SIZE_STEP } from "./size.ts";
 /** `measureSpeed` may need over twenty runs before its first slice, and the parent waits for only 30 seconds. */
 const SLOW_RUN_NS = 500e6;
 const MAX_SET_UP_NS = 1e9;
+/** The garbage of a smaller set-up costs a call next to nothing, while a collection would slow its warm-up. */
+const COLLECTED_BYTES = 100_000;
+
+function usedBytes(): number {
+  const { used_heap_size, external_memory } = getHeapStatistics();
+  return used_heap_size + external_memory;
+}
 
 /** Without `hasExpected`, only the other functions check an answer, so it must not be undefined. */
 export function runnerOf(
@@ -32,29 +42,36 @@ export function runnerOf(
     const got = inspect(answer, { depth: 0, maxArrayLength: 3, breakLength: Infinity });
     throw new TypeError(`the answer must be a number or a string, but got ${got}`);
   };
+  let collect: (() => void) | undefined;
   return async (size) => {
-    const start = clock();
+    const [bytes, start] = [usedBytes(), clock()];
     const result = await program(size);
     const elapsedNs = clock() - start;
     if (typeof result !== "function") return { answer: checked(result), elapsedNs };
+    if (Math.abs(usedBytes() - bytes) > COLLECTED_BYTES) (collect ??= collector())();
     const [cpuStart, timedStart] = [processorClock(), clock()];
     const answer: unknown = await result();
     const [end, cpuEnd] = [clock(), processorClock()];
-    const [setUpNs, processorNs] = [elapsedNs, cpuEnd - cpuStart];
+    const [setUpNs, processorNs] = [timedStart - start, cpuEnd - cpuStart];
     return { answer: checked(answer), elapsedNs: end - timedStart, processorNs, setUpNs };
   };
 }
 
+interface Timing extends Pick<Measurement, "size" | "value" | "processorValue"> {
+  /** The answers at the first size and at the measured one. */
+  readonly answers: readonly (readonly [size: number, answer: number])[];
+}
+
 /**
  * With `given` 0, finds a size. Without `phases`, runs the function once. A slow function gets one run to warm up, and one
- * that is measured. `answers` has that of the first size and of the measured one.
+ * that is measured.
  */
 export async function measureFunction(
   run: RunOnce,
   given: number,
   phases: PhaseLengths | undefined,
   clocks: Clocks,
-) {
+): Promise<Timing> {
   const size = given || SIZE_STEP;
   const first = await run(size);
   const answers = [[size, first.answer] as const];
@@ -71,15 +88,17 @@ export async function measureFunction(
     // Otherwise the first run was slow only because it had to load or start something.
     if (isSlow(second)) return { size, value: second.elapsedNs / size, processorValue, answers };
   }
-  const limited: RunOnce = async (size) => {
-    const ran = await run(size);
-    if ((ran.setUpNs ?? 0) < MAX_SET_UP_NS || isSlow(ran)) return ran;
+  // The first set-up may have had to load something.
+  const { setUpNs = 0 } = (first.setUpNs ?? 0) < MAX_SET_UP_NS ? first : await run(size);
+  if (setUpNs >= MAX_SET_UP_NS) {
+    const smaller = Math.ceil((size * MAX_SET_UP_NS) / STEP / setUpNs);
+    if (!given) return measureFunction(run, smaller, phases, clocks);
     throw new RangeError(
-      `the set-up before each call must take less than 1 s, but took ${(Number(ran.setUpNs) / 1e9).toFixed(1)} s at size ${size}; prepare only once what the calls can share, and let the timed function perform \`size\` operations`,
+      `the set-up before each call must take less than 1 s, but took ${(setUpNs / 1e9).toFixed(1)} s at size ${size}; prepare only once what the calls can share`,
     );
-  };
+  }
   const workload = { size: { kind: given ? "fixed" : "calibrated" }, operations: oneEach } as const;
-  const measured = await measureSpeed(limited, workload, size, phases, clocks);
+  const measured = await measureSpeed(run, workload, size, phases, clocks);
   const { value, processorValue = value } = measured;
   answers.push([measured.size, measured.answer]);
   return { size: measured.size, value, processorValue, answers };

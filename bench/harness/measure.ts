@@ -224,11 +224,17 @@ const TRIES = 3;
 /** No program can really perform this many operations in a run that is too short to time. */
 const IMPOSSIBLE_SIZE = 1e9;
 
-/** Increases the size, at most tenfold per step, until the fastest of several runs is long enough. */
+/** A larger size may add this much to an untimed set-up. */
+const MAX_ADDED_SET_UP_NS = 200e6;
+
+/** Increases the size, at most tenfold per step, until the fastest of several runs is long enough or its set-up too long. */
 async function calibrate(run: RunOnce, firstSize: number, runNs: number): Promise<number> {
-  let size = firstSize;
-  for (;;) {
-    let { elapsedNs } = await run(size);
+  let [size, smaller] = [firstSize, firstSize];
+  for (let firstSetUpNs: number | undefined; ;) {
+    let { elapsedNs, setUpNs = 0 } = await run(size);
+    firstSetUpNs ??= setUpNs;
+    if (setUpNs > firstSetUpNs + MAX_ADDED_SET_UP_NS) return smaller;
+    smaller = size;
     for (let tries = 0; tries < TRIES && elapsedNs >= runNs / 2; tries++) {
       elapsedNs = Math.min(elapsedNs, (await run(size)).elapsedNs);
     }

@@ -1,6 +1,7 @@
 // Set-up is not timed if a function declares it, and costs a function its verdict if it does not. Only the functions
 // advance the clocks.
 
+import { setImmediate as nextTurn } from "node:timers/promises";
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { presentFunctions } from "../../bench/harness/function-report.ts";
@@ -71,10 +72,42 @@ describe("a function that returns a function", () => {
     },
   );
 
-  it("is refused before a set-up that grows alone fills the memory", async () => {
+  it("gets a size whose set-up fits the limit, however that grows", async () => {
+    const perItem = fc.integer({ min: 0, max: 80 }).map((tenths) => 10 ** (tenths / 10));
+    await fc.assert(
+      fc.asyncProperty(fc.integer({ min: 0, max: 500e6 }), perItem, async (fixedNs, itemNs) => {
+        const setUpAt = (size: number) => fixedNs + itemNs * size;
+        const { size, value } = await measured(
+          (size, { compute }) => (compute(setUpAt(size)), () => compute(20 * size)),
+        );
+        expect(value).toBeCloseTo(20);
+        expect(setUpAt(size)).toBeLessThan(1e9);
+      }),
+    );
+  });
+
+  it("is refused if its set-up is too long at any size", async () => {
     await expect(
-      measured((size, { compute }) => (compute(100 * size), () => compute(50))),
-    ).rejects.toThrow(/must take less than 1 s, but took 8.0 s at size 80000000/);
+      measured((size, { compute }) => (compute(2e9), () => compute(size))),
+    ).rejects.toThrow(/must take less than 1 s, but took 2.0 s/);
+  });
+
+  it.each([
+    [100_000, true],
+    [10, false],
+  ])("that allocates %i objects: its garbage is collected first: %s", async (length, collects) => {
+    const run = runnerOf(
+      async () => {
+        const garbage = new WeakRef(Array.from({ length }, () => ({})));
+        await nextTurn(); // A WeakRef keeps its target until the turn ends.
+        return () => `${garbage.deref() === undefined}`;
+      },
+      machine().clocks,
+      false,
+    );
+    const answers = [];
+    for (let i = 0; i < 5; i++) answers.push((await run(1)).answer);
+    expect(answers.every((answer) => `${answer}` === "true")).toBe(collects);
   });
 
   it("may have a long set-up if its call is long too", async () => {
