@@ -13,7 +13,7 @@ import { runDocument, writeRunPage } from "../../bench/report/run-page.ts";
 import { findBrowser } from "../../scripts/browser.ts";
 import { Findings } from "../../src/tools/benchmark/report/findings.ts";
 import { resultInWords } from "../../src/tools/benchmark/report/result.ts";
-import { workOf } from "../../src/tools/benchmark/work.ts";
+import { MESSAGES, workOf } from "../../src/tools/benchmark/work.ts";
 import {
   costing,
   GOROUTINES,
@@ -65,6 +65,19 @@ describe("the first sentence", () => {
   ])("sums up %j", async (options, sentence) => {
     const { findings } = await syntheticRun(await raft(options), winsWithThree);
     expect(resultInWords(findings)).toBe(sentence);
+  });
+
+  it.each([
+    [1, "there is no winner between goroutines and threads in 2 of 3 settings"],
+    [0.5, "goroutines ran faster than threads in 2 of 3 settings"],
+  ])("sets apart a setting with different work, at a cost of %d", async (cost, words) => {
+    const invent: Invent = (row, program, ...rest) => {
+      const outcome = costing({ [GOROUTINES]: [cost] })(row, program, ...rest);
+      const differs = row.parameters?.["nodes"] === 7 && program.name === GOROUTINES;
+      return differs ? { ...outcome, work: [workOf(MESSAGES, 1_000)] } : outcome;
+    };
+    const { findings } = await syntheticRun(await raft({ nodes: "3,5,7" }), invent);
+    expect(resultInWords(findings)).toContain(`${words}, and 1 could not be compared.`);
   });
 
   it.each([

@@ -128,10 +128,14 @@ function tallyInWords(rows: readonly RowResult[], { one, other, comparisons }: T
     rows.length === 2
       ? ["either setting", "both"]
       : [`any of the ${rows.length} settings`, `all ${rows.length}`];
-  if (first === undefined) return `there is no winner between ${one} and ${other} in ${any}`;
+  const compared = comparisons.filter(({ ratio }) => ratio).length;
+  const lacking =
+    compared < rows.length ? `, and ${rows.length - compared} could not be compared` : "";
+  const where = lacking ? `${compared} of ${rows.length} settings${lacking}` : any;
+  if (first === undefined) return `there is no winner between ${one} and ${other} in ${where}`;
   const share = first.count === rows.length ? all : `${first.count} of ${rows.length}`;
   const rest = second ? `, and ${second.word} in ${second.count}` : "";
-  return `${one} ${words.verb} ${first.word} than ${other} in ${share} settings${rest}`;
+  return `${one} ${words.verb} ${first.word} than ${other} in ${share} settings${rest}${lacking}`;
 }
 
 /**
