@@ -1,10 +1,10 @@
 /**
- * The weight of the package beside other libraries: the time to import it, the time of the first call to a worker, and the
+ * The weight of the package beside other libraries: the time to import it, the time of the first call to a worker and of a whole tool, and the
  * size of a bundle.
  *
  * Invariants:
  * - The programs run in an empty project, on the package as its build script publishes it.
- * - Each time is taken inside a new process, so Node's own start is not included.
+ * - Each time is taken inside a new process, so Node's own start is not included, except in that of a whole tool.
  * - A call or a bundle that gives a wrong answer is an error, not a sample.
  */
 
@@ -74,6 +74,25 @@ export function firstCall(imports: string, call: string, task: string): Sample {
   const checked = `if ((await ${call}) !== 2) throw new Error("wrong answer");`;
   return (project) =>
     numberFrom(project, { "call.mjs": imports + timed(checked), "task.mjs": task });
+}
+
+/**
+ * The CPU time of a whole process that hashes a small file `jobs` times on two workers, including Node's start and V8's warm-up.
+ * `run` is an expression for the hashes of `paths`. The module `hash.mjs` ends with `task`, which can call `digest`.
+ */
+export function wholeTool(jobs: number, imports: string, run: string, task: string): Sample {
+  const tool = `import { digest } from "./hash.mjs";
+    ${imports}
+    const paths = Array(${jobs}).fill(import.meta.filename);
+    const hashes = await ${run};
+    if (hashes.length !== ${jobs} || new Set([digest(paths[0]), ...hashes]).size !== 1) throw new Error("wrong answer");
+    const { user, system } = process.cpuUsage();
+    process.stdout.write(String((user + system) / 1000), () => process.exit());`;
+  const module = `import { hash } from "node:crypto";
+    import { readFileSync } from "node:fs";
+    export const digest = (path) => hash("sha256", readFileSync(path));
+    ${task}`;
+  return (project) => numberFrom(project, { "tool.mjs": tool, "hash.mjs": module });
 }
 
 const MINIFIED = {

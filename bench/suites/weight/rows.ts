@@ -1,13 +1,24 @@
 /** The rows of the weight suite, each with the source of its programs. */
 
 import type { Publication, RowRecord } from "../../harness/record.ts";
-import { bundleOf, downloadOf, firstCall, loading, OURS, type Sample } from "./programs.ts";
+import { count } from "../../harness/size.ts";
+import {
+  bundleOf,
+  downloadOf,
+  firstCall,
+  loading,
+  OURS,
+  type Sample,
+  wholeTool,
+} from "./programs.ts";
 
 export interface WeightRow extends RowRecord {
   readonly name: string;
   readonly title: string;
-  /** Milliseconds of wall time, or gzipped bytes, which are the same in every sample. Less is better. */
+  /** Milliseconds, or gzipped bytes, which are the same in every sample. Less is better. */
   readonly unit: "ms" | "bytes";
+  /** Set if its time is CPU time. */
+  readonly clock?: "processor";
   /** The size of ours above which `npm run test:package` fails. */
   readonly maxBytes?: number;
   /** By package, ours first. */
@@ -15,6 +26,37 @@ export interface WeightRow extends RowRecord {
 }
 
 const IN_COSTS: Publication = { rounds: 4, tables: { costs: {} } };
+
+/** The tool of the guide to worker threads, without chunks, beside p-map over a piscina that has no signals. */
+function tool(name: string, jobs: number): WeightRow {
+  return {
+    name,
+    title: `whole tool that hashes ${count(jobs)} small files on 2 workers`,
+    unit: "ms",
+    clock: "processor",
+    programs: {
+      [OURS]: wholeTool(
+        jobs,
+        `import { GOMAXPROCS } from "goroutine-kit/parallel";
+        import { map } from "goroutine-kit/pipeline";
+        import { job } from "./hash.mjs";
+        GOMAXPROCS(2);`,
+        "map(paths, (path, ctx) => job(path, ctx), { limit: 32 })",
+        `import { parallel } from "goroutine-kit/parallel";
+        export const job = parallel(import.meta.url, function job(path, ctx) { return ctx.err() ?? digest(path); });`,
+      ),
+      piscina: wholeTool(
+        jobs,
+        `import pMap from "p-map";
+        import { Piscina } from "piscina";
+        const filename = new URL("hash.mjs", import.meta.url).href;
+        const pool = new Piscina({ filename, minThreads: 2, maxThreads: 2, concurrentTasksPerWorker: 16 });`,
+        "pMap(paths, (path) => pool.run(path), { concurrency: 32 })",
+        "export default digest;",
+      ),
+    },
+  };
+}
 
 export const WEIGHT_ROWS: readonly WeightRow[] = [
   {
@@ -51,6 +93,8 @@ export const WEIGHT_ROWS: readonly WeightRow[] = [
       ),
     },
   },
+  tool("tool", 40_000),
+  tool("short-tool", 4_000),
   {
     name: "bundle-select",
     title: "bundle of channels and select",
