@@ -16,7 +16,7 @@ import {
 import { README_SECTIONS } from "../bench/publish/readme.ts";
 import { RESULTS_PAGES, resultCharts } from "../bench/publish/results.ts";
 import { withSections } from "../bench/publish/tables.ts";
-import { withMedians } from "../bench/report/medians.ts";
+import { withMeans } from "../bench/report/means.ts";
 import { rowsCalled } from "../bench/report/published-rows.ts";
 import { PUBLISHED_RUNS, type Published, readPublished } from "../bench/report/published-runs.ts";
 import { REFERENCE_RUN, recordsOnLines } from "../bench/report/reference-run.ts";
@@ -90,7 +90,7 @@ async function publish({ from, only }: Values<typeof OPTIONS>, output: Output): 
 
 async function writePages(published: Published): Promise<void> {
   const { history, ...reference } = withoutPaths(published);
-  const results = withMedians(published);
+  const results = withMeans(published);
   await writeFile(join(ROOT, PUBLISHED_RUNS), historyText(history));
   await writeFile(join(ROOT, REFERENCE_RUN), recordsOnLines(reference));
   for (const [path, sections] of Object.entries({ ...RESULTS_PAGES, "README.md": README_SECTIONS }))

@@ -10,7 +10,7 @@ import type { Chart } from "../report/charts/draw.ts";
 import { sweepChart } from "../report/charts/sweep.ts";
 import { electionCharts, medianTables } from "../report/figures/elections.ts";
 import { LANGUAGES } from "../report/headlines/sentences.ts";
-import { spreadText } from "../report/medians.ts";
+import { spreadText } from "../report/means.ts";
 import { type Line, MAIN_LINES, tableLines } from "../report/published-rows.ts";
 import { entriesOf, figuresOver, type Published, setupsOf } from "../report/published-runs.ts";
 import { ANSWER, RAFTS_CAPTION, raftsChart } from "./answer.ts";
@@ -163,7 +163,7 @@ function offered(label: string, id: string): Sections[string] {
 function method({ history, versions }: Published): string {
   const ids = new Set(history.flatMap(({ figures }) => Object.keys(figures)));
   const fewest = Math.min(...[...ids].map((id) => entriesOf(history, id).length));
-  return `Each median covers at least ${fewest} runs of goroutine-kit ${versions["goroutine-kit"]}, on Linux with ${setupsOf(history)}. All runs have [the same versions](#reference-run) of the other programs.`;
+  return `Each mean covers at least ${fewest} runs of goroutine-kit ${versions["goroutine-kit"]}, on Linux with ${setupsOf(history)}. All runs have [the same versions](#reference-run) of the other programs.`;
 }
 
 const RAFT_SECTIONS: Sections = {

@@ -50,7 +50,7 @@ export interface Columns {
   readonly other: string;
 }
 
-/** Returns a table of figures, with the median and the range of their ratio. A winner's figure is in bold. */
+/** Returns a table of figures, with the mean and the range of their ratio. A winner's figure is in bold. */
 export function pairTable(results: Published, lines: readonly Line[], columns: Columns): string {
   const { label = "Benchmark", one, other } = columns;
   const rows = lines.map(([, id]) => rowIn(results.suites, id));

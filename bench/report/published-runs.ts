@@ -1,13 +1,13 @@
 /**
  * The published runs, and the ranges of their ratios. A ratio varies more between days and machines
- * than between the rounds of one run, so we publish its median and range over several runs, and not the interval of one.
+ * than between the rounds of one run, so we publish its geometric mean and range over several runs, and not the interval of one.
  */
 
 import { join } from "node:path";
 import { comparisonBetween, rivalIn, rowIn } from "../../src/tools/benchmark/report/comparisons.ts";
 import { shownRatio, times } from "../../src/tools/benchmark/report/words.ts";
 import type { ResultSet, RowResult } from "../../src/tools/benchmark/results.ts";
-import { median, type Ratio } from "../../src/tools/benchmark/statistics.ts";
+import { type Ratio, typical } from "../../src/tools/benchmark/statistics.ts";
 import { type Verdict, verdictOf } from "../../src/tools/benchmark/verdicts.ts";
 import { ROOT, readText } from "../../src/tools/root.ts";
 import { isExact } from "./published-rows.ts";
@@ -58,12 +58,14 @@ export function readPublished(root: string = ROOT): Published {
   return { ...readReferenceRun(root), history: JSON.parse(readText(join(root, PUBLISHED_RUNS))) };
 }
 
-/** Returns a program's figure in each run that has one. */
+/** Returns a program's figure in each run that has one. Like a ratio, it omits a run that lacks a rival's, unless most do. */
 export function figuresOver({ history }: Published, id: string, name: string): readonly number[] {
-  return history.flatMap(({ figures }) => figures[id]?.[name] ?? []);
+  const runs = entriesOf(history, id).map(({ figures }) => figures[id] ?? {});
+  const whole = runs.filter((figures) => !Object.values(figures).includes(null));
+  return (2 * whole.length > runs.length ? whole : runs).flatMap((figures) => figures[name] ?? []);
 }
 
-/** `mean` is the median of the runs, `low` and `high` are the extremes that were measured, and `rounds` counts the runs. */
+/** `mean` is the geometric mean of the runs, `low` and `high` are the extremes that were measured, and `rounds` counts the runs. */
 export interface Range extends Ratio {
   /** "noisy" means that the runs disagree. */
   readonly verdict: Verdict;
@@ -97,7 +99,7 @@ export function rangeOf(
   const canWin = ratios.length === pairs.length && !comparison.isWithinFloor;
   const lead = canWin ? Math.min(Math.max(least, 1), most) : 1;
   const ends = { low: least, high: most, rounds: ratios.length };
-  return { ...ends, mean: median(ratios), verdict: verdictOf({ ...ends, mean: lead }, rival) };
+  return { ...ends, mean: typical(ratios), verdict: verdictOf({ ...ends, mean: lead }, rival) };
 }
 
 /** For example "0.98x (0.89 to 1.04)". Like any ratio, it compares sizes as they are, and times as speeds. */

@@ -127,7 +127,7 @@ function suiteBlocks(findings: Findings, level: 2 | 3): readonly [Block, ...Bloc
       ...(hasOneRatioChart ? ratioChart(findings, metrics, "ratios") : []),
       ...withLink(
         findings,
-        `${DOTS} A ring is the median of the published runs.`,
+        `${DOTS} A ring is the mean of the published runs.`,
         withQuantityBelow(
           ratiosChart(
             "ratios",

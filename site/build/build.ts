@@ -11,7 +11,7 @@ import { copyFile, cp, mkdir, writeFile } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
 import { resultCharts } from "../../bench/publish/results.ts";
 import { chartsOf } from "../../bench/report/document/document.ts";
-import { withMedians } from "../../bench/report/medians.ts";
+import { withMeans } from "../../bench/report/means.ts";
 import { readPublished } from "../../bench/report/published-runs.ts";
 import { fonts } from "../../bench/report/style.ts";
 import { type Example, readExamples } from "../../src/tools/cli/examples/catalogue.ts";
@@ -61,7 +61,7 @@ const SCRIPTS = {
 
 /** Builds the site of the repository at `root` into `folder`, and returns its pages. */
 export async function buildSite(root: string, folder: string): Promise<readonly Page[]> {
-  const results = withMedians(readPublished(root));
+  const results = withMeans(readPublished(root));
   const pageData = await gatherPageData(results);
   const { source } = pageData;
   const programs = starters(source);

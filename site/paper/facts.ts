@@ -39,8 +39,6 @@ export const ROWS: Readonly<Record<string, string>> = {
   nodes: "scale/one-cluster",
 };
 
-type Result = readonly [row: string, programName: string];
-
 export class Facts {
   readonly pageData: PageData;
 
@@ -89,12 +87,12 @@ export class Facts {
       : comparisonBetween(this.row(row), first, second)?.ratio;
   }
 
-  /** The ends and the median of the published range of `times`, or else its one value. */
-  spread(row: string, one: string, other: string): readonly number[] {
+  /** The ends of the published range of `times`, or else its one value. */
+  ends(row: string, one: string, other: string): readonly number[] {
     const ratio = this.ratio(row, one, other);
     if (ratio === undefined || !("verdict" in ratio)) return [this.times(row, one, other)];
-    const { low, mean, high } = this.row(row)?.better === "higher" ? ratio : inverseOf(ratio);
-    return [low, mean, high];
+    const { low, high } = this.row(row)?.better === "higher" ? ratio : inverseOf(ratio);
+    return [low, high];
   }
 
   /** The first value divided by the second. It agrees with `ratio`, which may rest on more rounds than the values. */
@@ -104,15 +102,15 @@ export class Facts {
     return this.row(row)?.better === "higher" ? ratio.mean : 1 / ratio.mean;
   }
 
-  /** Applies `combine` to two results, in each published run that has both, or in a reader's own. */
-  paired(one: Result, other: Result, combine: (a: number, b: number) => number): readonly number[] {
+  /** The first program's time for a commit minus the second's, in each published run that has both, or in a reader's own. */
+  extraNs(row: string, one: string, other: string): readonly number[] {
     const { results } = this.pageData;
-    if (!("history" in results)) return [combine(this.value(...one), this.value(...other))];
+    if (!("history" in results)) return [this.costNs(row, one) - this.costNs(row, other)];
     return results.history.flatMap(({ figures }) => {
       const [a, b] = [one, other].map(
-        ([row, name]) => figures[ROWS[row] ?? ""]?.[this.program(row, name)?.name ?? ""],
+        (name) => figures[ROWS[row] ?? ""]?.[this.program(row, name)?.name ?? ""],
       );
-      return a && b ? combine(a, b) : [];
+      return a && b ? 1e9 / a - 1e9 / b : [];
     });
   }
 

@@ -1,7 +1,7 @@
 /** The paper as a document: as it is published, and with a reader's own run beside the published one. */
 
 import { type Document, escaped, notice } from "../../bench/report/document/document.ts";
-import { withMedians } from "../../bench/report/medians.ts";
+import { withMeans } from "../../bench/report/means.ts";
 import { readPublished } from "../../bench/report/published-runs.ts";
 import type { ResultSet } from "../../src/tools/benchmark/results.ts";
 import type { PageData } from "../page-data.ts";
@@ -25,7 +25,7 @@ export function paperOf(pageData: PageData): Document {
 /** The paper that `npm start` writes. The results in `pageData` are the reader's. */
 export function paperWithOwnRun(pageData: PageData): Document {
   const { results } = pageData;
-  const reference = withMedians(readPublished());
+  const reference = withMeans(readPublished());
   // The figures of a quick run must not be compared with anything.
   const comparable = results.runLength === "quick" ? { ...results, suites: [] } : results;
   const { title, blocks } = textOf({

@@ -3,7 +3,7 @@
 import { ANSWER } from "../../bench/publish/answer.ts";
 import { escaped } from "../../bench/report/document/document.ts";
 import { whole } from "../../bench/report/figures/scale.ts";
-import { spreadText } from "../../bench/report/medians.ts";
+import { spreadText } from "../../bench/report/means.ts";
 import { rangeText } from "../../bench/report/published-runs.ts";
 import { amount, figureOf, ratioText } from "../../src/tools/benchmark/report/words.ts";
 import { verdictOf } from "../../src/tools/benchmark/verdicts.ts";
@@ -29,18 +29,15 @@ const FORMATS: Readonly<Record<string, Format>> = {
     const text = ratioText(ratio).replace(/\(.*\)/, unbroken);
     return verdictOf(ratio) === "noisy" ? `${text}, undecided` : text;
   },
-  times: (facts, row, one, other) => spreadOf(facts.spread(row, one, other), twoDigits),
+  times: (facts, row, one, other) =>
+    spreadOf(facts.ends(row, one, other), twoDigits, facts.times(row, one, other)),
   percent: (facts, row, one, other) => shown(facts.times(row, one, other), percent),
-  gain: (facts, row, otherRow, program) =>
-    spreadOf(
-      facts.paired([row, program], [otherRow, program], (a, b) => a / b),
-      twoDigits,
-    ),
   cost: (facts, row, program) => shown(facts.costNs(row, program), duration),
   extra: (facts, row, one, other) =>
     spreadOf(
-      facts.paired([row, one], [row, other], (a, b) => 1e9 / a - 1e9 / b),
+      facts.extraNs(row, one, other),
       duration,
+      facts.costNs(row, one) - facts.costNs(row, other),
     ),
   limit: (facts, row, program) => spreadOf(facts.values(row, program), twoDigits),
   finding: (_facts) => ANSWER,
@@ -91,9 +88,10 @@ function shown(value: number, format: (value: number) => string): string | undef
 function spreadOf(
   values: readonly number[],
   format: (value: number) => string,
+  middle?: number,
 ): string | undefined {
   return values.length > 0 && values.every(Number.isFinite)
-    ? spreadText(values, format).replace(/\(.*\)/, unbroken)
+    ? spreadText(values, format, middle).replace(/\(.*\)/, unbroken)
     : undefined;
 }
 

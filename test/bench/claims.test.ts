@@ -1,4 +1,4 @@
-// The hand-written sentences of the results, each with the bounds that every published run, or their median, must keep.
+// The hand-written sentences of the results, each with the bounds that every published run, or their mean, must keep.
 // If a new run fails a line, rewrite the sentence and its bounds together. Never drop the run.
 
 import { join } from "node:path";
@@ -55,7 +55,7 @@ page("docs/results.md", (over, figure) => [
   ["Over TCP and disk that difference is lost in the noise", over("csp-tcp", "threads-tcp", "raft/commit-latency-deployed"), 1 / 1.1, 1.1],
   ["much slower than on one event loop", RAFTS.map((name) => figure(FULL, name) / figure(`${FULL}-workers`, `${name}-worker-threads`)), 1.5, ANY],
   ["stay within about a tenth of each other", over("csp", "threads", ...["4096-clients", "7-nodes", "15-nodes", "51-nodes", "256-clients-delayed", "1-clients-delayed"].map((name) => `raft/throughput-${name}`), ...["few", "128-bytes", "disk", "tuned-gc"].map((name) => `${FULL}-${name}`)), 0.88, 1.12],
-  ["about a quarter longer", over("threads", "csp", `${FULL}-unbatched`), 1.2, 1.32, "median"],
+  ["about a quarter longer", over("threads", "csp", `${FULL}-unbatched`), 1.2, 1.32, "mean"],
   ["costs both Rafts most of their throughput", RAFTS.flatMap((name) => [`${FULL}-unbatched`, `${FULL}-disk`, "raft/throughput-256-clients-delayed"].map((row) => figure(row, name) / figure(FULL, name))), 0, 0.5],
   ["both Rafts slow down", RAFTS.map((name) => figure("raft/throughput-4096-clients", name) / figure(FULL, name)), 0, 0.97],
   ["Up to 500,000 commands per second, the threads have the lower median latency", over("csp", "threads", ...[...LOADS, 500_000].map((rate) => `load/commit-latency@rate=${rate}`)), 1, ANY],
@@ -74,12 +74,13 @@ it("“At most rates, either Raft can have the lower p99”", () => {
 
 // biome-ignore format: one claim on each line
 page("docs/results-other-rafts.md", (over, figure) => [
-  ["within 20% of each other in every run", over("csp", "etcd-raft", FULL, ...["few", "128-bytes", "tuned-gc"].map((name) => `${FULL}-${name}`), "raft/throughput-1-clients"), 1 / 1.2, 1.2],
+  ["within 10% of each other in every run", over("csp", "etcd-raft", FULL, ...["few", "128-bytes"].map((name) => `${FULL}-${name}`), "raft/throughput-1-clients"), 1 / 1.1, 1.1],
+  ["etcd's leads by up to 20%", over("etcd-raft", "csp", `${FULL}-tuned-gc`), 1, 1.2],
   ["a lone client waits up to 30% longer for ours", over("csp", "etcd-raft", "raft/commit-latency"), 1, 1.3],
   ["ours is about as fast or faster", over("csp", "etcd-raft", "raft/throughput-4096-clients", "raft/throughput-4096-clients-tuned-gc"), 0.95, ANY],
-  ["about 1.8 times as much CPU time", over("etcd-raft", "csp", `${FULL}-128-bytes-plain`), 1.7, 1.9, "median"],
-  ["about ten times as much memory", over("csp", "etcd-raft", "raft/peak-memory"), 9, 11, "median"],
-  ["about a tenth longer for a write", over("etcd-server", "csp-processes", `${FULL}-processes-1`), 1.05, 1.15, "median"],
+  ["about 1.8 times as much CPU time", over("etcd-raft", "csp", `${FULL}-128-bytes-plain`), 1.7, 1.9, "mean"],
+  ["about ten times as much memory", over("csp", "etcd-raft", "raft/peak-memory"), 9, 11, "mean"],
+  ["about a tenth longer for a write", over("etcd-server", "csp-processes", `${FULL}-processes-1`), 1.05, 1.15, "mean"],
   ["etcd takes about two to three times as long", over("csp-processes", "etcd-server", `${FULL}-processes-16`, `${FULL}-processes-256`), 1.7, 3.2],
   ["our downtime is close to the published one", Object.entries({ "150-175": 141, "150-200": 147, "150-300": 171 }).map(([timeout, ms]) => figure(`elections/downtime@timeout=${timeout}`, "no-pre-vote") / ms), 0.95, 1.05],
   ["vary by only 5 ms or less", Object.entries({ "150-151": 1_199, "150-155": 287 }).map(([timeout, ms]) => figure(`elections/downtime@timeout=${timeout}`, "no-pre-vote") / ms), 2, ANY],
@@ -96,7 +97,7 @@ page("docs/results-languages.md", (over, figure) => [
   ["does little for the small Raft in Go", over("go-2", "go", "small-raft/two-cores"), 0.9, 1.2],
   ["slows it down in Python", over("python-2", "python", "small-raft/two-cores"), 0, 0.97],
   ["A second core does speed up counting primes", ["go", "free-python", "workers"].flatMap((name) => over(name, `${name}-2`, "cores/computation")), 1.3, 2.2],
-  ["The speed seldom quite doubles", ["go", "free-python", "workers"].flatMap((name) => over(name, `${name}-2`, "cores/computation")), 1.5, 2, "median"],
+  ["The speed seldom quite doubles", ["go", "free-python", "workers"].flatMap((name) => over(name, `${name}-2`, "cores/computation")), 1.5, 2, "mean"],
   ["except on a single event loop or under the GIL", ["event-loop", "python"].flatMap((name) => over(name, `${name}-2`, "cores/computation")), 0.8, 1.2],
   ["with a lock it holds far fewer", ["go-mutex", "threads"].flatMap((name) => over("python", name, "scale/one-cluster")), 0, 0.6],
   ["Go holds several times as many as Python", [...over("go", "python-queue", "scale/many-clusters"), ...over("go-mutex", "python", "scale/many-clusters")], 2.4, 12],
@@ -130,11 +131,12 @@ page("docs/results-library.md", (over, figure) => [
   ["fastest among the JavaScript libraries", ["ts-chan-unsafe", "thi-ng-csp", "medium"].flatMap((name) => over(name, "ours-async", "channels/select-2")), 1.2, ANY],
   ["Go takes several times as long to start many goroutines", over("go-1", "ours-async", "channels/spawn"), 2.8, 9.5],
   ["Most of that gap closes", over("go-1", "ours-async", "channels/spawn-100").map((each) => (each - 1) / (Number(over("go-1", "ours-async", "channels/spawn")[0]) - 1)), 0, 0.25],
-  ["our concurrency limit is faster than p-limit", over("p-limit", "ours", "everyday/limit"), 1.1, ANY],
+  ["is ahead of p-limit", over("p-limit", "ours", "everyday/limit"), 1.1, ANY],
+  ["by too little to be a winner", Math.min(...inEveryRun((figure) => figure("everyday/limit", "p-limit") / figure("everyday/limit", "ours"))), 1, 1.195],
   ["`map` and `retry` take about twice as long", [...over("ours", "p-map", "everyday/map-small", "everyday/map-source"), ...over("ours", "p-retry", "everyday/retry", "everyday/retry-context")], 1.7, 2.3],
   ["`map` takes two to three times as long", over("ours", "p-map", "everyday/map-signals"), 2, 3],
   ["`retry` less than twice as long", over("ours", "p-retry", "everyday/retry-signals"), 1, 2],
-  ["about one or two microseconds for each call", [(figure("everyday/map-signals", "ours") - figure("everyday/map-signals", "p-map")) / 4, figure("everyday/retry-signals", "ours") - figure("everyday/retry-signals", "p-retry")], 700, 2_300, "median"],
+  ["about one or two microseconds for each call", [(figure("everyday/map-signals", "ours") - figure("everyday/map-signals", "p-map")) / 4, figure("everyday/retry-signals", "ours") - figure("everyday/retry-signals", "p-retry")], 700, 2_300, "mean"],
   ["A batch of jobs takes about as long", over("ours-pool", "piscina-pool", "everyday/jobs-long", "everyday/jobs-short"), 1 / 1.15, 1.15],
   ["occasional calls and for buffers, whether copied or transferred", [...over("ours-sparse", "piscina-sparse", "everyday/sparse-calls", "everyday/sparse-calls-warm"), ...over("ours-worker", "piscina-worker", "everyday/echo-bytes", "everyday/echo-transfer")], 1.2, ANY],
   ["much faster for small calls in quick succession and for text that is not all ASCII", over("piscina-worker", "ours-worker", "everyday/small-calls", "everyday/echo-text"), 2, ANY],

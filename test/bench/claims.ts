@@ -1,8 +1,8 @@
-// Checks a sentence of the published prose against every published run, or against their median.
+// Checks a sentence of the published prose against every published run, or against their mean.
 
 import { expect, it } from "vitest";
 import { entriesOf, type PublishedRun, readPublished } from "../../bench/report/published-runs.ts";
-import { median } from "../../src/tools/benchmark/statistics.ts";
+import { typical } from "../../src/tools/benchmark/statistics.ts";
 
 /** The words on the page, the values that they speak of, and the bounds within which the words are true. */
 export type Claim = readonly [
@@ -10,7 +10,7 @@ export type Claim = readonly [
   values: number | number[],
   min: number,
   max: number,
-  of?: "median",
+  of?: "mean",
 ];
 
 /** Returns a program's figure in one run, or NaN if that run has none. */
@@ -49,7 +49,7 @@ export function checkClaims(text: string, claimsIn: (figure: FigureOf) => readon
           .filter((each) => !Number.isNaN(each));
         expect(found.length, `runs with value ${nth}`).toBeGreaterThan(0);
         expect(
-          (of === "median" ? [median(found)] : found).filter((each) => each < min || each > max),
+          (of === "mean" ? [typical(found)] : found).filter((each) => each < min || each > max),
           `value ${nth} outside ${min} to ${max}`,
         ).toEqual([]);
       }

@@ -6,7 +6,7 @@ import { START } from "../../bench/presets.ts";
 import { languagesInWords } from "../../bench/report/headlines/sentences.ts";
 import { stylesCaption, stylesTable } from "../../bench/report/headlines/small-raft.ts";
 import { headlinesOf } from "../../bench/report/headlines.ts";
-import { withMedians } from "../../bench/report/medians.ts";
+import { withMeans } from "../../bench/report/means.ts";
 import { readPublished } from "../../bench/report/published-runs.ts";
 import { renderDecided, renderSummary } from "../../src/tools/benchmark/report/summary.ts";
 import type { ResultSet } from "../../src/tools/benchmark/results.ts";
@@ -73,7 +73,7 @@ describe("the headlines", () => {
       );
       expect(headlines).toEqual([
         expect.stringContaining(
-          `Published, not measured here: ${languagesInWords(withMedians(readPublished()))}`,
+          `Published, not measured here: ${languagesInWords(withMeans(readPublished()))}`,
         ),
         `For your own figure, install Go 1.19 or later: ${advice}`,
         "With 16 clients, channels run at 0.50x the speed of a lock in TypeScript.",

@@ -9,10 +9,8 @@ it("prints one line for each row of the README's table, and needs no other langu
   const session = await sessionOf("libraries", {});
   const costs = costing({
     "ts-chan-unsafe": [3],
-    "p-limit": [1.1],
     "p-map": [0.5],
-    "piscina-worker": [2],
-    piscina: [2],
+    "piscina-worker": [1.1],
     "ts-chan": [0.25],
   });
   const { screen, findings } = await syntheticRun(session, costs);
@@ -22,30 +20,27 @@ it("prints one line for each row of the README's table, and needs no other langu
   expect(screen.match(/^ \w.*/gm)?.map((line) => line.split(" ").at(-1))).toEqual([
     "faster",
     "faster",
+    "slower",
     "close",
-    "slower",
-    "slower",
-    "faster",
-    "faster",
     "larger",
   ]);
   expect(screen.replaceAll("\n", " ")).toContain(
-    "goroutine-kit beats ts-chan at ping-pong and select, and piscina at buffer transfers and maps on workers. " +
-      "It loses to p-map at short maps and maps with signals, and to ts-chan at bundle size. It is close to p-limit at limiting concurrency.",
+    "goroutine-kit beats ts-chan at ping-pong and select. " +
+      "It loses to p-map at short maps, and to ts-chan at bundle size. It is close to piscina at buffer transfers.",
   );
-  expect(screen.match(/^ \w.*x +[\d.]+(–[\d.]+|x) +\w+$/gm)).toHaveLength(8);
-  expect(screen).toMatch(/\n\d of 8 rows lies? within the published ranges\.\n/);
+  expect(screen.match(/^ \w.*x +[\d.]+(–[\d.]+|x) +\w+$/gm)).toHaveLength(5);
+  expect(screen).toMatch(/\n\d of 5 rows lies? within the published ranges\.\n/);
   expect(screen).not.toMatch(/.{81}/);
   for (const { programs } of session.rows)
     expect(programs.map(({ side }) => side)).toEqual(["ours", "library"]);
 });
 
 it("ends with three sentences, even if it has all four verdicts", async () => {
-  const costs = costing({ "ts-chan-unsafe": [3], "p-limit": [0.5, 2], "p-map": [0.5] });
+  const costs = costing({ "ts-chan-unsafe": [3], "piscina-worker": [0.5, 2], "p-map": [0.5] });
   const { screen } = await syntheticRun(await sessionOf("libraries", {}), costs);
   expect(screen.trimEnd().split("\n\n").at(-2)?.replaceAll("\n", " ")).toBe(
-    "goroutine-kit beats ts-chan at ping-pong and select. It loses to p-map at short maps and maps with signals. " +
-      "It is close to piscina at buffer transfers and maps on workers, and to ts-chan at bundle size, and has no clear result against p-limit at limiting concurrency.",
+    "goroutine-kit beats ts-chan at ping-pong and select. It loses to p-map at short maps. " +
+      "It is close to ts-chan at bundle size, and has no clear result against piscina at buffer transfers.",
   );
 });
 

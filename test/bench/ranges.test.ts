@@ -46,8 +46,13 @@ describe("a range", async () => {
   const rangeWith = (rival: string, ...speeds: (number | null)[]) =>
     rangeOf(publishedWith(rival, speeds), ROW, "ours-async", rival);
 
-  it("spans all runs, around their median", () => {
-    expect(rangeWith("go-1", 2.1, 4, 3)).toMatchObject({ low: 2.1, mean: 3, high: 4, rounds: 3 });
+  it("spans all runs, around their geometric mean", () => {
+    expect(rangeWith("go-1", 2, 16, 2)).toMatchObject({
+      low: 2,
+      mean: expect.closeTo(4),
+      high: 16,
+      rounds: 3,
+    });
   });
 
   it.each([
@@ -233,7 +238,7 @@ it("the method counts the runs of the row with the fewest, and names every set-u
       history,
     }),
   ).toContain(
-    "Each median covers at least 2 runs of goroutine-kit 1.0.0, on Linux with Node 26 and 2 or 4 cores of an AMD EPYC or an Intel Xeon.",
+    "Each mean covers at least 2 runs of goroutine-kit 1.0.0, on Linux with Node 26 and 2 or 4 cores of an AMD EPYC or an Intel Xeon.",
   );
 });
 

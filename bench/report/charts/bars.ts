@@ -45,8 +45,8 @@ export function barsChart(
   longest: number = Number.POSITIVE_INFINITY,
 ): Chart | undefined {
   const { programs, unit, better } = row;
-  // The intervals and the verdicts are those of one run, so they do not apply to the medians of several.
-  const isOneRun = !programs.some(({ isMedianOfRuns }) => isMedianOfRuns);
+  // The intervals and the verdicts are those of one run, so they do not apply to the means of several.
+  const isOneRun = !programs.some(({ isMeanOfRuns }) => isMeanOfRuns);
   const reach = MAX_REACH * Math.max(...programs.map(({ summary }) => summary?.mean ?? 0));
   const bars = programs.flatMap((program) => {
     // Bars with the same rounded figure get the same length.
@@ -54,7 +54,7 @@ export function barsChart(
       ?.mean;
     if (mean === undefined) return [];
     const interval = isOneRun ? figureInterval(row, program) : undefined;
-    const runs = program.isMedianOfRuns && program.summary;
+    const runs = program.isMeanOfRuns && program.summary;
     const range = interval
       ? { min: interval.low, max: Math.min(interval.high, reach, longest) }
       : runs && { min: runs.min, max: Math.min(runs.max, longest) };

@@ -6,7 +6,7 @@
 import { rowIn } from "../../../src/tools/benchmark/report/comparisons.ts";
 import type { Run } from "../../../src/tools/benchmark/results.ts";
 import { onPath } from "../../build.ts";
-import { withMedians } from "../medians.ts";
+import { withMeans } from "../means.ts";
 import { readPublished } from "../published-runs.ts";
 import { causeInWords, languagesInWords, SMALL_RAFT } from "./sentences.ts";
 
@@ -38,7 +38,7 @@ export function languagesOrPublished(run: Run): readonly string[] {
     return outcome?.kind === "not installed" ? { language, what: outcome.what } : [];
   });
   if (missing.length === 0) return [languagesInWords(run)];
-  const published = withMedians(readPublished());
+  const published = withMeans(readPublished());
   const finding = [languagesInWords(published), causeInWords(published)].filter(Boolean).join(" ");
   const advice = missing.map(
     ({ language, what }) => `For your own figure, install ${what}: ${howToInstall(language, run)}`,

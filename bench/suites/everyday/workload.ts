@@ -105,15 +105,12 @@ export const WORKLOADS = {
     ...against("p-map", "map of 4 items", "a map of 4 items, 2 at a time, that can be cancelled", 500, "maps"),
     published: {
       ...inTasks(4),
-      readme: { at: 4, label: "Map of 4 items", short: "Map of 4 items", task: "short maps", rival: "p-map", pair: ["ours", "p-map"] },
+      readme: { at: 3, label: "Map of 4 items", short: "Map of 4 items", task: "short maps", rival: "p-map", pair: ["ours", "p-map"] },
     },
   },
   "map-signals": {
     ...against("p-map", "map of 4 items, with a signal for each call", "a map of 4 items, 2 at a time, whose calls each read an AbortSignal of their own", 200, "maps"),
-    published: {
-      ...inTasks(5),
-      readme: { at: 5, label: "Map of 4 items that each read a signal", short: "With signals", task: "maps with signals", rival: "p-map", pair: ["ours", "p-map"] },
-    },
+    published: inTasks(5),
   },
   retry: {
     ...against("p-retry", "retry that succeeds", "a call succeeds at its first attempt", 2000, "calls"),
@@ -129,10 +126,7 @@ export const WORKLOADS = {
   },
   limit: {
     ...against("p-limit", "concurrency limit", "a call waits for one of 8 permits", 10_000, "calls at once"),
-    published: {
-      ...inTasks(1),
-      readme: { at: 3, label: "Call under a concurrency limit", short: "Limited call", task: "limiting concurrency", rival: "p-limit", pair: ["ours", "p-limit"] },
-    },
+    published: inTasks(1),
   },
   priorities: {
     ...against("p-queue", "concurrency limit with priorities", "a call with one of 10 priorities waits for one of 8 permits", 10_000, "calls at once"),
@@ -165,7 +159,7 @@ export const WORKLOADS = {
     ...echo("1 MB, transferred", 64),
     published: {
       ...inWorkers(5),
-      readme: { at: 6, label: "Transfer of 1 MB to a worker and back", short: "Transfer, 1 MB", task: "buffer transfers", rival: "piscina", pair: ["ours-worker", "piscina-worker"] },
+      readme: { at: 4, label: "Transfer of 1 MB to a worker and back", short: "Transfer, 1 MB", task: "buffer transfers", rival: "piscina", pair: ["ours-worker", "piscina-worker"] },
     },
   },
   "jobs-short": { ...jobs(ITERATIONS.short), published: inWorkers(9) },

@@ -170,18 +170,7 @@ export const WORKLOADS = {
     programs: ["ours-async", "piscina"],
     operation: `a map makes ${MAPPED_CALLS} calls at a time, each of which polls its own context and hashes 16 KiB; piscina runs under p-map, with a signal for each call`,
     expected: (size) => sumBelow(size) + size * HASH_BYTE,
-    published: {
-      rounds: 4,
-      tables: { "mapped-calls": {} },
-      readme: {
-        at: 7,
-        label: "Map of small jobs on workers, with a context for each call",
-        short: "Map on workers",
-        task: "maps on workers",
-        rival: "piscina under p-map",
-        pair: ["ours-async", "piscina"],
-      },
-    },
+    published: { rounds: 4, tables: { "mapped-calls": {} } },
   }),
   call: workload("call to a warm worker", {
     programIn: ({ call }) => call,

@@ -37,7 +37,7 @@ export type ProgramResult = MeasuredProgram & {
   /** Set if too much of its time looks like set-up for it to be compared. */
   readonly hasSetUp?: true;
   /** Set on the published pages, where the summary is that of several runs and not of the samples. It is never saved. */
-  readonly isMedianOfRuns?: true;
+  readonly isMeanOfRuns?: true;
 };
 
 /** The comparison of a pair: is the first better than the other, and by how much? */

@@ -67,6 +67,7 @@ checkClaims(pageData.source(PAPER_SOURCE), (figure) => {
     ["grows by far the most in Go", each("small-latency", STYLES.slice(1)).map((ratio) => (ratio - 1) / (times("small-latency", GO) - 1)), 0, 0.5],
     ["Part of Go's extra wait is the handoff", value("select-2", "go-1") / 1e6 / (value("small-latency", "go") - value("small-latency", "go-mutex")), 0.1, 1],
     ["with goroutines pays a similar price", [times("unbatched", TS), times("full-1", TS)], 0, 0.93],
+    ["faster by about an order of magnitude", value("full-256", "csp") / value("unbatched", "csp"), 5, 30],
     ["Batching closes most of the gap", gap("full-256") / gap("unbatched"), 0, 0.5],
     ["the cost should fade as the batches fill, and it does", gap("full-256") / gap("full-1"), 0, 0.6],
     ["look at the runtime and at batching before", TS.map((name) => value("full-256", name) / value("unbatched", name)), 3, ANY],

@@ -1,6 +1,8 @@
 // The placeholders and blocks of the paper's source.
 
 import { expect, it } from "vitest";
+import { withMeans } from "../../../bench/report/means.ts";
+import type { Published } from "../../../bench/report/published-runs.ts";
 import type { PageData } from "../../../site/page-data.ts";
 import { Facts } from "../../../site/paper/facts.ts";
 import { filled } from "../../../site/paper/placeholders.ts";
@@ -26,7 +28,6 @@ it.each([
   ["times small go python", [6_540], "6.5"],
   ["times small python go", [500], "2.0"],
   ["percent small go python", [800], "20%"],
-  ["gain small small-1ms go", [800], "16"],
   ["cost small go", [800], "1.25 ms"],
   ["extra small go python", [800], "250 µs"],
   ["limit nodes go", [1_903], "1,900"],
@@ -37,13 +38,14 @@ it.each([
 });
 
 it.each([
-  ["ratio small go python", "higher", "3.0x (2.0 to 4.0)"],
-  ["times small go python", "higher", "3.0 (2.0 to 4.0)"],
-  ["ratio small go python", "lower", "0.33x (0.25 to 0.50)"],
-  ["times small go python", "lower", "3.0 (2.0 to 4.0)"],
-  ["limit nodes go", "higher", "3,000 (2,000 to 4,000)"],
+  ["ratio small go python", "higher", "2.9x (2.0 to 4.0)"],
+  ["times small go python", "higher", "2.9 (2.0 to 4.0)"],
+  ["ratio small go python", "lower", "0.35x (0.25 to 0.50)"],
+  ["times small go python", "lower", "2.9 (2.0 to 4.0)"],
+  ["limit nodes go", "higher", "2,900 (2,000 to 4,000)"],
+  ["extra small python go", "higher", "653 µs (500 µs to 750 µs)"],
 ] as const)(
-  "fills {{%s}} with the median and range of all published runs, if %s is better",
+  "fills {{%s}} with the mean and range of all published runs, if %s is better",
   async (placeholder, better, text) => {
     const { results } = (await factsWith([3_000], better)).pageData;
     const history = [2_000, 4_000, 3_000].map((go) => ({
@@ -53,7 +55,9 @@ it.each([
         "scale/one-cluster": { go },
       },
     }));
-    const facts = new Facts({ results: { ...results, history } } as unknown as PageData);
+    const facts = new Facts({
+      results: withMeans({ ...results, history } as unknown as Published),
+    } as unknown as PageData);
     expect(filled(`{{${placeholder}}}`, facts).replace(/\s/g, " ")).toBe(text);
   },
 );

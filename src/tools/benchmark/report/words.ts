@@ -201,7 +201,7 @@ export function figureOf(
 ): string {
   if (program?.summary === undefined || program.outcome.kind !== "measured") return "";
   const { mean, rounds } = program.summary;
-  return program.isMedianOfRuns || comparisons.some(({ ratio }) => ratio !== undefined)
+  return program.isMeanOfRuns || comparisons.some(({ ratio }) => ratio !== undefined)
     ? amount(mean, unit)
     : estimateOf(program.outcome.samples.slice(0, rounds), unit);
 }

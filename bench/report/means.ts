@@ -1,17 +1,18 @@
 /**
  * Gives the published pages typical figures. The reference run supplies the rows with their titles and units, but any one run can be
- * a third faster or slower than the next. So the pages show the median of all published runs instead.
+ * a third faster or slower than the next. So the pages show the geometric mean of all published runs instead.
+ * Unlike with medians, the quotient of two such figures is then the mean of their ratios.
  */
 
 import type { ProgramResult, RowResult } from "../../src/tools/benchmark/results.ts";
-import { median } from "../../src/tools/benchmark/statistics.ts";
+import { typical } from "../../src/tools/benchmark/statistics.ts";
 import { figuresOver, type Published, rangeOf } from "./published-runs.ts";
 
 /**
- * Replaces each figure and ratio with the median and the extremes of the runs. One stays as it is if the runs have none, as for the
+ * Replaces each figure and ratio with the geometric mean and the extremes of the runs. One stays as it is if the runs have none, as for the
  * size of a bundle or the latency of a saturated cluster. The samples stay too, so the result must not be saved.
  */
-export function withMedians(published: Published): Published {
+export function withMeans(published: Published): Published {
   const suites = published.suites.map((suite) => ({
     ...suite,
     rows: suite.rows.map((row) => typicalRow(published, `${suite.name}/${row.name}`, row)),
@@ -23,9 +24,9 @@ function typicalRow(published: Published, id: string, row: RowResult): RowResult
   const programs = row.programs.map((program): ProgramResult => {
     const runs = figuresOver(published, id, program.name);
     if (runs.length === 0 || program.summary === undefined) return program;
-    const [middle, min, max] = [median(runs), Math.min(...runs), Math.max(...runs)];
+    const [middle, min, max] = [typical(runs), Math.min(...runs), Math.max(...runs)];
     const summary = { ...program.summary, mean: middle, median: middle, min, max };
-    return { ...program, summary, isMedianOfRuns: true };
+    return { ...program, summary, isMeanOfRuns: true };
   });
   const comparisons = row.comparisons.map((comparison) => {
     const range = rangeOf(published, id, comparison.one, comparison.other);
@@ -36,8 +37,12 @@ function typicalRow(published: Published, id: string, row: RowResult): RowResult
   return { ...row, programs, comparisons };
 }
 
-/** For example "5.7 (5.0 to 6.3)", or only the median if the ends look alike. */
-export function spreadText(values: readonly number[], format: (value: number) => string): string {
+/** For example "5.7 (5.0 to 6.3)", or only the middle if the ends look alike. */
+export function spreadText(
+  values: readonly number[],
+  format: (value: number) => string,
+  middle: number = typical(values),
+): string {
   const [low, high] = [Math.min(...values), Math.max(...values)].map(format);
-  return `${format(median(values))}${low === high ? "" : ` (${low} to ${high})`}`;
+  return `${format(middle)}${low === high ? "" : ` (${low} to ${high})`}`;
 }
