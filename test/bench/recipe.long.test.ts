@@ -142,7 +142,7 @@ it("one record adds a row and publishes it, and an edit counts whatever its date
 }, () => {
   const cwd = copyOfClone();
   const [, record] =
-    /## Add a row.*?```ts fragment\n(.*?)```/s.exec(readText("CONTRIBUTING.md")) ?? [];
+    /## Add a row.*?```ts fragment\n(.*?)```/s.exec(readText("bench/README.md")) ?? [];
   const edit = (path: string, text: string) => {
     writeFileSync(join(cwd, path), text);
     utimesSync(join(cwd, path), 0, 0);
