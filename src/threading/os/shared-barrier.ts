@@ -59,7 +59,6 @@ export class SharedBarrier extends SharedObject {
    * @param timeoutMs the default timeout of `wait`, in whole milliseconds; none if omitted.
    * @throws {ValueError} if `parties` is not an integer from 1 to 2,147,483,647, or `timeoutMs` is not one
    *   of at least 0.
-   * @throws {SharedMemoryError} if the process has no shared memory left for it.
    */
   constructor(parties: number | SharedLocation, timeoutMs?: Duration);
   /** Also takes the arguments of a Barrier without an action. */

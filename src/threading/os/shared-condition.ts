@@ -61,7 +61,6 @@ export class SharedCondition extends SharedObject {
    *   condition makes a SharedLock of its own. (Python's default is an RLock: `new SharedCondition(new
    *   SharedRLock())`.)
    * @throws {TypeError} if `lock` is neither a SharedLock nor a SharedRLock.
-   * @throws {SharedMemoryError} if the process has no shared memory left for it.
    */
   constructor(lock: SharedLockable | SharedLocation = new SharedLock()) {
     if (!(lock instanceof SharedLockable || lock instanceof SharedLocation)) {

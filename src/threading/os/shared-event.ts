@@ -43,10 +43,7 @@ export class SharedEvent extends SharedObject {
     printWithFields(this);
   }
 
-  /**
-   * @param at for internal use: the address of an existing event.
-   * @throws {SharedMemoryError} if the process has no shared memory left for it.
-   */
+  /** @param at for internal use: the address of an existing event. */
   constructor(at?: SharedLocation) {
     if (new.target === SharedEvent && !(at instanceof SharedLocation))
       requireNoExtra("SharedEvent", at, "a new event is not set");

@@ -32,10 +32,7 @@ const steps = {
  * as an argument, or send it through a SharedQueue.
  */
 export class SharedLock extends SharedLockable {
-  /**
-   * @param at for internal use: the address of an existing lock.
-   * @throws {SharedMemoryError} if the process has no shared memory left for it.
-   */
+  /** @param at for internal use: the address of an existing lock. */
   constructor(at?: SharedLocation) {
     super(at, plan, steps);
   }

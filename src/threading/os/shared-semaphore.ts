@@ -129,10 +129,7 @@ abstract class AnySemaphore extends SharedObject {
 
 /** A counter that `acquire` decrements and `release` increments, and that is never negative. */
 export class SharedSemaphore extends AnySemaphore {
-  /**
-   * @throws {ValueError} if `value` is not an integer from 0 to 2,147,483,647.
-   * @throws {SharedMemoryError} if the process has no shared memory left for it.
-   */
+  /** @throws {ValueError} if `value` is not an integer from 0 to 2,147,483,647. */
   constructor(value: number | SharedLocation = 1) {
     super(value, KIND.countingSemaphore, () => semaphore.NO_LIMIT);
   }
@@ -151,7 +148,6 @@ export class SharedBoundedSemaphore extends AnySemaphore {
   /**
    * @param value the initial value, which is also the largest; 1 by default.
    * @throws {ValueError} if `value` is not an integer from 0 to 2,147,483,647.
-   * @throws {SharedMemoryError} if the process has no shared memory left for it.
    */
   constructor(value: number | SharedLocation = 1) {
     super(value, KIND.boundedSemaphore, (free) => free);

@@ -25,7 +25,6 @@ export class AtomicInt32 extends SharedObject {
   /**
    * @param at internal: the location of an existing AtomicInt32.
    * @throws {NotAnIntegerError} if `value` is not an integer.
-   * @throws {SharedMemoryError} if the shared memory of the process is full.
    */
   constructor(value = 0, at?: SharedLocation) {
     checkInt32("AtomicInt32", value);
@@ -119,7 +118,6 @@ export class AtomicInt64 extends SharedObject {
   /**
    * @param at internal: the location of an existing AtomicInt64.
    * @throws {NotAnIntegerError} if `value` is not a bigint.
-   * @throws {SharedMemoryError} if the shared memory of the process is full.
    */
   constructor(value = 0n, at?: SharedLocation) {
     checkInt64("AtomicInt64", value);

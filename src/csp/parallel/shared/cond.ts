@@ -51,7 +51,6 @@ export class SharedCond extends SharedObject implements Waitable {
   /**
    * @param locker a SharedMutex, a SharedRWMutex, or the `rLocker()` of one.
    * @throws {NotALockerError} if `locker` is none of these.
-   * @throws {SharedMemoryError} if the shared memory of the process is full.
    */
   constructor(locker: SharedLocker | SharedLocation) {
     const at = locker instanceof SharedLocation ? locker : undefined;

@@ -76,10 +76,7 @@ export class SharedMutex extends SharedObject implements SharedLocker {
     printAs(this, (lock) => `SharedMutex { locked: ${wordOf(lock, mutex.OWNER) !== 0} }`);
   }
 
-  /**
-   * @param at internal: the location of an existing SharedMutex.
-   * @throws {SharedMemoryError} if the shared memory of the process is full.
-   */
+  /** @param at internal: the location of an existing SharedMutex. */
   constructor(at?: SharedLocation) {
     super(at, plan);
     const { agent, address } = locationOf(this);

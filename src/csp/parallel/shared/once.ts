@@ -46,10 +46,7 @@ export class SharedOnce
   readonly #leaving: ImmediateOp;
   readonly #thread: number;
 
-  /**
-   * @param at internal: the location of an existing SharedOnce.
-   * @throws {SharedMemoryError} if the shared memory of the process is full.
-   */
+  /** @param at internal: the location of an existing SharedOnce. */
   constructor(at?: SharedLocation) {
     if (new.target === SharedOnce && !(at instanceof SharedLocation))
       requireNoExtra("SharedOnce", at, "pass the function to do()");

@@ -56,10 +56,7 @@ export class SharedRWMutex extends SharedObject implements SharedLocker, ReadLoc
     });
   }
 
-  /**
-   * @param at internal: the location of an existing SharedRWMutex.
-   * @throws {SharedMemoryError} if the shared memory of the process is full.
-   */
+  /** @param at internal: the location of an existing SharedRWMutex. */
   constructor(at?: SharedLocation) {
     super(at, plan);
     const location = locationOf(this);

@@ -51,10 +51,7 @@ export class SharedSemaphore extends SharedObject implements Acquirable {
     });
   }
 
-  /**
-   * @throws {SemaphoreSizeError} if `size` is not an integer from 0 to 2,147,483,647.
-   * @throws {SharedMemoryError} if the shared memory of the process is full.
-   */
+  /** @throws {SemaphoreSizeError} if `size` is not an integer from 0 to 2,147,483,647. */
   constructor(size: number | SharedLocation) {
     if (!(size instanceof SharedLocation)) checkSize(size);
     if (arguments.length > 1 && new.target === SharedSemaphore)

@@ -44,10 +44,7 @@ export class SharedWaitGroup extends SharedObject implements Waitable {
     printAs(this, (group) => `SharedWaitGroup { counter: ${group.#count} }`);
   }
 
-  /**
-   * @param at internal: the location of an existing SharedWaitGroup.
-   * @throws {SharedMemoryError} if the shared memory of the process is full.
-   */
+  /** @param at internal: the location of an existing SharedWaitGroup. */
   constructor(at?: SharedLocation) {
     if (new.target === SharedWaitGroup && !(at instanceof SharedLocation))
       requireNoExtra("SharedWaitGroup", at, "call add(n) to set the counter");
