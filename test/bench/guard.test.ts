@@ -120,9 +120,9 @@ describe("the time", () => {
   });
 
   it("is about nine minutes for the default rows, and is shared if none can be decided", async () => {
-    const { rows: usual, time } = await sessionOf("operations", { against: "HEAD" });
-    expect(time?.limitMs).toBeLessThan(600_000);
+    const { rows: usual } = await sessionOf("operations", {});
     const guard = guardOf(copies(usual.length, { cost: 1.05, noise: 0.5 }));
+    expect(guard.session.time?.limitMs).toBeLessThan(600_000);
     const rows = await rowsOf(guard);
     // A row that lies on the limit may get a verdict by chance.
     const undecided = withVerdict(rows, "noisy");

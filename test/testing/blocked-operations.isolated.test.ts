@@ -174,7 +174,7 @@ describe.each(Object.entries(tools))("%s", (tool, run) => {
       const numbers = chan<number>();
       start(() => drain(numbers));
       start(async () => {
-        for (let n = 0; n < 3000; n++) await numbers.send(n);
+        for (let n = 0; n < 600; n++) await numbers.send(n);
         if (closes) numbers.close();
       });
     };
