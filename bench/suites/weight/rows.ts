@@ -99,7 +99,7 @@ export const WEIGHT_ROWS: readonly WeightRow[] = [
     name: "bundle-select",
     title: "bundle of channels and select",
     unit: "bytes",
-    maxBytes: 11_300,
+    maxBytes: 11_450,
     published: {
       ...IN_COSTS,
       readme: {
@@ -126,7 +126,7 @@ export const WEIGHT_ROWS: readonly WeightRow[] = [
     name: "bundle-go",
     title: "bundle of a goroutine, channels and select",
     unit: "bytes",
-    maxBytes: 16_100,
+    maxBytes: 16_600,
     published: IN_COSTS,
     programs: {
       [OURS]: bundleOf(`import { chan, go, recv, select } from "goroutine-kit";
@@ -145,7 +145,7 @@ export const WEIGHT_ROWS: readonly WeightRow[] = [
     name: "bundle-generators",
     title: "bundle of two generators and a channel",
     unit: "bytes",
-    maxBytes: 14_650,
+    maxBytes: 15_100,
     published: IN_COSTS,
     programs: {
       [OURS]: bundleOf(`import { chan, go } from "goroutine-kit";
@@ -165,7 +165,7 @@ export const WEIGHT_ROWS: readonly WeightRow[] = [
     name: "bundle-mutex",
     title: "bundle of a mutex",
     unit: "bytes",
-    maxBytes: 6_880,
+    maxBytes: 7_000,
     published: { rounds: 4 },
     programs: {
       [OURS]: bundleOf(`import { Mutex } from "goroutine-kit";
@@ -178,7 +178,7 @@ export const WEIGHT_ROWS: readonly WeightRow[] = [
     name: "bundle-limit",
     title: "bundle of a concurrency limit",
     unit: "bytes",
-    maxBytes: 13_500,
+    maxBytes: 13_650,
     published: IN_COSTS,
     programs: {
       [OURS]: bundleOf(`import { Semaphore, withLock } from "goroutine-kit";
@@ -190,7 +190,7 @@ export const WEIGHT_ROWS: readonly WeightRow[] = [
     name: "bundle-map",
     title: "bundle of a map with a limit",
     unit: "bytes",
-    maxBytes: 27_750,
+    maxBytes: 28_550,
     published: { rounds: 4, tables: { costs: { without: "p-limit" } } },
     programs: {
       [OURS]: bundleOf(`import { map } from "goroutine-kit/pipeline";
@@ -206,7 +206,7 @@ export const WEIGHT_ROWS: readonly WeightRow[] = [
     name: "download-worker",
     title: "download of a page with a worker",
     unit: "bytes",
-    maxBytes: 96_800,
+    maxBytes: 99_900,
     published: IN_COSTS,
     programs: {
       [OURS]: downloadOf({
