@@ -4,6 +4,7 @@
  * Invariants:
  * - The URL contains the program and the seed, so a copied link shows the same run.
  * - A reload loses no edit.
+ * - While a changed program runs, the previous results say that they are old. If it is refused, they go.
  * - Code from a link does not run, even when edited, until the reader asks for it.
  */
 
@@ -136,13 +137,20 @@ class Playground {
     this.#lesson = lesson === undefined ? "" : origin;
     byId("lesson").innerHTML = lesson ?? "";
     this.#editor.load(code);
-    [this.#seed, this.#recorded, this.#shownSource] = [seed, null, null];
+    this.#seed = seed;
     this.#markCurrent("");
     this.#refuse("");
+    this.#clearResults();
+    for (const id of ["shared", "results"]) byId(id).hidden = true;
+  }
+
+  #clearResults(): void {
+    [this.#recorded, this.#shownSource] = [null, null];
     for (const id of [...RESULTS, "cut"]) byId(id).replaceChildren();
+    for (const id of RESULTS) byId(id).ariaBusy = null;
     byId("sum").textContent = "Outcomes";
-    byId("run").textContent = `Seed ${seed}`;
-    for (const id of ["shared", "results", "left-out"]) byId(id).hidden = true;
+    byId("run").textContent = `Seed ${this.#seed}`;
+    byId("left-out").hidden = true;
   }
 
   #typed(): void {
@@ -177,6 +185,7 @@ class Playground {
       this.#shownSource = order.source;
       this.#refuse("");
       byId("sum").textContent = "Running…";
+      if (this.#recorded !== null) byId("run").textContent = "Previous run";
       byId("left-out").hidden = true;
       for (const id of RESULTS) byId(id).ariaBusy = "true";
     }
@@ -187,8 +196,7 @@ class Playground {
     if (answer.kind === "alive") return;
     if (answer.kind === "refused") {
       this.#refuse(answer.reason, answer.line);
-      this.#shownSource = null;
-      byId("sum").textContent = "Outcomes";
+      this.#clearResults();
     }
     if (answer.kind === "outcomes") this.#showOutcomes(answer);
     if (answer.kind === "recorded") this.#showRun(answer.recorded);
@@ -203,7 +211,6 @@ class Playground {
     const place = byId("refused");
     place.textContent = reason;
     place.hidden = reason === "";
-    document.body.classList.toggle("stale", reason !== "");
   }
 
   #showOutcomes(search: Search): void {

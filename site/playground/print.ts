@@ -6,7 +6,7 @@ import { tableOf } from "./table.ts";
 
 export interface Output {
   print(line: string): void;
-  /** Notes a reason why Node may print something else. It continues the words "The program", as in "uses Temporal". */
+  /** Notes a reason why Node may print something else. It continues the words "The program", as in "uses Buffer". */
   doubt(reason: string): void;
 }
 

@@ -162,6 +162,22 @@ describe.runIf(hasBrowser)("the playground", () => {
     await page.close();
   });
 
+  it("numbers the channels of a deadlock as its lesson does, step by step and on the real scheduler", async () => {
+    const linesByChannel = (report: string) =>
+      [...report.matchAll(/on (chan \d).*\n.*(?:line |mts:)(\d+)/g)].map(
+        ([, on, line]) => `${on} at ${line}`,
+      );
+    const inNode = linesByChannel(await readFile("docs/tutorial.md", "utf8"));
+    expect(inNode).toHaveLength(2);
+    const { page } = await site.open("playground.html#example=tutorial-3");
+    for (const seed of [0, 1, 2, 3, 2e10, 2e10 + 1]) {
+      await page.goto(`${site.address}playground.html#example=tutorial-3&seed=${seed}`);
+      await page.waitForSelector(`#results:has(#run:text-is("Seed ${seed}")) #output .failed`);
+      expect.soft(linesByChannel(await page.innerText("#output")), `seed ${seed}`).toEqual(inNode);
+    }
+    await page.close();
+  });
+
   it("keeps the text of a step through an edit and a reload, and leads to the next", async () => {
     const { page } = await site.open("playground.html#example=tutorial-8");
     await page.click("#lesson a[rel=next]");
@@ -426,6 +442,32 @@ describe.runIf(hasBrowser)("the playground", () => {
     await page.close();
   });
 
+  it.for(["for (;;);", ")"])("does not pass off an old report as that of %s", async (body) => {
+    const { page } = await site.open("playground.html#example=tutorial-3");
+    await outcomes(page, /one outcome$/);
+    const seen = await page.evaluateHandle(() => {
+      const [heading, texts] = [document.getElementById("run") as Node, [] as unknown[]];
+      new MutationObserver(() => texts.push(heading.textContent)).observe(heading, {
+        childList: true,
+      });
+      return texts;
+    });
+    await type(page, program(body));
+    await page.waitForSelector("#refused");
+    expect.soft(await seen.jsonValue()).toContain("Previous run");
+    await page.setViewportSize({ width: 1000, height: 700 });
+    await page.evaluate(
+      () => new Promise((end) => requestAnimationFrame(() => requestAnimationFrame(end))),
+    );
+    expect(await page.locator("#output, #outcomes, #timeline").allTextContents()).toEqual([
+      "",
+      "",
+      "",
+    ]);
+    expect(await page.textContent("#run")).toBe("Seed 0");
+    await page.close();
+  });
+
   it("scrolls to a syntax error when Run is pressed on a phone", async () => {
     const { page } = await site.open("playground.html", {
       viewport: { width: 390, height: 664 },
@@ -474,6 +516,25 @@ describe.runIf(hasBrowser)("the playground", () => {
     );
     expect(await outcomes(page, /one outcome$/)).toEqual(["5000,5000,5000"]);
     await page.close();
+  });
+
+  it("runs Temporal in virtual time, and raises no doubt about it", async () => {
+    const page = await runIn(
+      site,
+      `import { background, withDeadline } from "goroutine-kit";
+      const { Now, Duration } = Temporal;
+      const clocks = ["instant", "zonedDateTimeISO", "plainDateTimeISO", "plainTimeISO"];
+      const [before, today] = [clocks.map((name) => Now[name]()), Now.plainDateISO("UTC")];
+      await sleep(Duration.from({ seconds: 1 }));
+      console.log(clocks.map((name, i) => Math.round(Now[name]().since(before[i]).total("seconds"))).join());
+      const [ctx] = withDeadline(background(), Now.instant().add({ hours: 48 }));
+      await sleep(Duration.from({ hours: 49 }), ctx).catch((error) => console.log(error.message));
+      console.log(Now.plainDateISO("UTC").since(today).days);`,
+    );
+    expect(await outcomes(page, /one outcome$/)).toEqual([
+      "1,1,1,1 ⏎ context deadline exceeded ⏎ 2",
+    ]);
+    expect(await page.textContent("#left-out")).not.toContain("Temporal");
   });
 
   it("numbers and indents lines", async () => {
