@@ -4,8 +4,10 @@
  * When the reader acts, for example by cutting a link, the action joins a shared list, and both clusters are
  * simulated again from the start.
  *
- * Invariant: the URL contains the seed and the actions, so a copied link shows the same run. The page refuses to
- * copy a link to a run that is too long for one.
+ * Invariants:
+ * - The URL contains the seed and the actions, so a copied link shows the same run. The page refuses to copy a link to
+ *   a run that is too long for one.
+ * - The switches of a node depend on its state, so they do nothing until the time shown is computed.
  */
 
 import { byId, copy, keepHashOnSkip, set, tell } from "../browser/dom.ts";
@@ -83,6 +85,8 @@ class Clusters {
   #sameUntilMs = 0;
   #isStale = true;
   #failure = "";
+  /** The millisecond of an action on a known state. The old run shows that state while the new one is computed. */
+  #actedMs: number | null = null;
   readonly #histories: readonly History[];
   readonly #rings: readonly Ring[];
   readonly #logs: readonly Logs[];
@@ -142,7 +146,7 @@ class Clusters {
   /** Shows the scene in the URL. */
   #open(): void {
     const { seed, actions, atMs } = fromHash(location.hash);
-    [this.#seed, this.#actions, this.#chosen] = [seed, actions, 0];
+    [this.#seed, this.#actions, this.#chosen, this.#actedMs] = [seed, actions, 0, null];
     this.#showMillisecond(atMs ?? 0);
     if (atMs === null && !this.#reducedMotion.matches) this.#playback.play();
     else this.#playback.pause();
@@ -165,13 +169,21 @@ class Clusters {
 
   act(kind: ActionKind, node = 0, peer = 0): void {
     const { ms } = this.#playback;
+    const isKnown = this.#isKnown();
     // A new action cancels all later ones, and never precedes what the reader has seen.
     const earlier = this.#actions.filter((action) => action.atMs <= ms);
     const atMs = earlier.at(-1)?.atMs === ms ? ms : Math.ceil(ms);
     this.#actions = inTurn([...earlier, { atMs, kind, node, peer, text: "" }]);
     this.#playback.moveTo(this.#actions.at(-1)?.atMs ?? atMs);
+    this.#actedMs = isKnown ? Math.floor(atMs) : null;
     this.#writeAddress();
     this.#restart();
+  }
+
+  /** False while the nodes are blank, or are still those of another run or time. */
+  #isKnown(): boolean {
+    const { ms, knownMs } = this.#playback;
+    return (knownMs > 0 && ms <= knownMs) || Math.floor(ms) === this.#actedMs;
   }
 
   #writeAddress(atMs: number | null = null): void {
@@ -258,6 +270,7 @@ class Clusters {
   }
 
   #flip(id: Switch): void {
+    if (!this.#isKnown()) return;
     const node = this.#holdFocus();
     this.act(this.#offers(node)[id], node);
   }
@@ -302,14 +315,18 @@ class Clusters {
 
   #drawControls(node: number, links: Links, members: readonly number[]): void {
     const { ms, isPlaying } = this.#playback;
+    const isKnown = this.#isKnown();
     const story = this.#currentEvents().findLast(({ t }) => t <= ms)?.text ?? "";
     set(byId("play"), "aria-label", isPlaying ? "Pause" : "Play");
     set(byId("play"), "class", isPlaying ? "playing" : "");
-    set(byId("story"), "text", this.#failure || story);
-    set(byId("majority"), "text", missingMajority(this.#moments(), members, links));
+    set(byId("story"), "text", this.#failure || (isKnown ? story : "Computing the clusters…"));
+    set(byId("majority"), "text", isKnown ? missingMajority(this.#moments(), members, links) : "");
     set(byId("who"), "text", `Node ${node}`);
-    for (const [id, kind] of Object.entries(this.#offers(node)))
+    for (const [id, kind] of Object.entries(this.#offers(node))) {
       set(byId(id), "text", LABELS[kind]);
+      // Not `disabled`, which would take the focus away.
+      set(byId(id), "aria-disabled", String(!isKnown));
+    }
     set(byId("same"), "text", this.#sameSoFar());
   }
 

@@ -44,7 +44,7 @@ export function clusters(): string {
 <button type="button" id="write" title="Send a write to the current leader">Write</button><b id="who"></b><button type="button" id="power">Power off</button><button type="button" id="net">Cut off</button><button type="button" id="member">Remove</button>
 </div>
 </div>
-<p id="story" aria-live="polite">The clusters are starting.</p>
+<p id="story" aria-live="polite">Computing the clusters…</p>
 <p id="majority" role="status"></p>
 <div class="pair logs">
 <div class="go" id="go-logs">${LOG_KEY}</div>

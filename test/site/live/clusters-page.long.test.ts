@@ -66,6 +66,47 @@ describe.runIf(hasBrowser)("the clusters page", () => {
     await page.close();
   });
 
+  it("says that it is computing, and acts on no node until it knows the leader", async () => {
+    const { page } = await site.open("about:blank");
+    // The workers get their orders only while the test allows it.
+    await page.addInitScript(`
+      const post = Worker.prototype.postMessage;
+      let held = [];
+      Worker.prototype.postMessage = function (order) {
+        if (held) held.push(() => post.call(this, order));
+        else post.call(this, order);
+      };
+      globalThis.hold = () => void (held = []);
+      globalThis.release = () => { held.forEach((send) => send()); held = null; };`);
+    const expectToWait = async () => {
+      const address = page.url();
+      await expect
+        .poll(() => page.textContent("#story"), { timeout: 20_000 })
+        .toMatch(/^Computing/);
+      for (const id of ["#power", "#net", "#member"]) {
+        expect(await page.isDisabled(id)).toBe(true);
+        await page.dispatchEvent(id, "click");
+      }
+      await page.keyboard.type("kcm");
+      expect(page.url()).toBe(address);
+      await page.evaluate("release()");
+      await page.waitForSelector("#member[aria-disabled=false]");
+      await page.evaluate("hold()");
+    };
+    await page.goto(`${site.address}clusters.html#7/700w/900x2/@1500`);
+    await expectToWait();
+    // Another scene, while the first is still shown.
+    await page.evaluate("location.hash = '#7/700w/900x2/@1400'");
+    await expectToWait();
+    const first = await leader(page);
+    await page.click("#member");
+    expect(await page.evaluate("location.hash")).toBe(`#7/700w/900x2/1400x${first}`);
+    // A later time, of which only the run without that action is known.
+    await page.fill("#time", "2000");
+    await expectToWait();
+    await page.close();
+  });
+
   it("has all its controls on a phone", async () => {
     const { page } = await site.open("clusters.html#7/@635", {
       viewport: { width: 390, height: 664 },
