@@ -5,6 +5,7 @@
  */
 
 import { html } from "../browser/dom.ts";
+import { keepPlaceInHistory } from "../browser/place.ts";
 import { itemOf, openIndex, summaryOf } from "./results.ts";
 
 const MAX_SUGGESTIONS = 5;
@@ -41,6 +42,8 @@ function suggestIn(form: HTMLFormElement, input: HTMLInputElement): void {
   form.addEventListener("submit", close);
   form.addEventListener("keydown", (event) => {
     if (event.isComposing) return;
+    const isTyping = /^(.|Backspace)$/u.test(event.key) && !event.ctrlKey && !event.metaKey;
+    if (isTyping) input.focus({ preventScroll: true });
     if (event.key !== "ArrowDown" && event.key !== "ArrowUp") return;
     event.preventDefault();
     const stops: HTMLElement[] = [input, ...list.querySelectorAll("a")];
@@ -78,6 +81,9 @@ function addShortcuts(form: HTMLFormElement, input: HTMLInputElement): void {
   };
   addEventListener("keydown", onKey, { capture: true });
 }
+
+// Every page has this script, and a result may be a section of the same page.
+keepPlaceInHistory();
 
 const box = document.querySelector<HTMLInputElement>('form[role="search"] input');
 if (box?.form) {

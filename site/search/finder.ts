@@ -114,7 +114,9 @@ export class Finder {
 
   #search(query: string, fuzzy: number | false): Found[] {
     const entryOf = (id: number): Entry => this.#entries[id] as Entry;
-    const boostOf = ({ title }: Entry): number => (keyOf(title) === keyOf(query) ? 4 : 1);
+    // Many functions of the Raft have a common word as their name.
+    const boostOf = ({ title, area }: Entry): number =>
+      area !== "Source" && keyOf(title) === keyOf(query) ? 4 : 1;
     const results = this.#index.search(queryOf(query), {
       processTerm: (word) => word,
       prefix: (word) => word.length > 2,

@@ -12,9 +12,12 @@ const NOT_SEARCHED =
 const KEYWORDS: Readonly<Record<string, string>> = {
   "guides/tutorial.html#1-start-a-goroutine": "spawn goroutines go",
   "guides/tutorial.html#4-add-a-buffer": "buffered unbuffered channel",
+  "guides/tutorial.html#7-wait-for-goroutines-with-a-waitgroup": "sync",
+  "guides/tutorial.html#9-protect-shared-state-with-a-mutex": "sync",
   "guides/tutorial.html#12-collect-errors-with-an-errgroup": "error exception handling",
   "guides/cancellation.html#looping-over-a-channel": "range for await",
-  "guides/go-to-typescript.html#equivalents": "range",
+  "guides/go-to-typescript.html#equivalents": "range sync Mutex",
+  "guides/where-it-works.html": "install",
   "guides/raft.html": "start set up cluster",
   "guides/results.html": "faster slower speed performance goroutines threads channels locks",
 };

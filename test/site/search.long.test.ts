@@ -82,6 +82,19 @@ describe.runIf(hasBrowser)("the site", { timeout: 120_000 }, () => {
     await page.close();
   });
 
+  it("lists the guides to a word before its namesakes in the reference and the source", async () => {
+    const { page } = await site.open("search.html", LAPTOP);
+    for (const [query, address] of [
+      ["sync.Mutex", "guides/tutorial.html#9-protect-shared-state-with-a-mutex"],
+      ["sync.Mutex", "guides/go-to-typescript.html#equivalents"],
+      ["sync.WaitGroup", "guides/tutorial.html#7-wait-for-goroutines-with-a-waitgroup"],
+      ["install", "guides/where-it-works.html"],
+    ] as const)
+      expect.soft((await search(page, query)).slice(0, 3), query).toContain(address);
+    expect((await search(page, "install")).slice(0, 3).join()).not.toContain("raft/");
+    await page.close();
+  });
+
   it("says that other areas have results, if the chosen one has none", async () => {
     const { page } = await site.open("search.html?in=Paper", LAPTOP);
     expect(await search(page, "errgroup")).toEqual([]);
@@ -145,6 +158,36 @@ describe.runIf(hasBrowser)("the site", { timeout: 120_000 }, () => {
       await page.waitForURL(/paper/);
       await page.goBack();
       await expect.poll(() => placeOf(page)).toEqual(RESTORED);
+      await page.close();
+    });
+
+    it.each(["guides/tutorial.html", "search.html?q=channel"])(
+      "after Shift+Tab: %s",
+      async (file) => {
+        const page = await startSearch(file);
+        await page.keyboard.press("Shift+Tab");
+        expect(await placeOf(page)).toEqual({ top: 500, isTyping: false });
+        const link = await page.locator("header.site a:focus").boundingBox();
+        expect(link?.y).toBeGreaterThanOrEqual(0);
+        await page.close();
+      },
+    );
+
+    it("after a result on the same page and Back, if the address names a section", async () => {
+      const { page } = await site.openWithFonts("guides/api.html#mutex-class", {
+        ...screen,
+        reducedMotion: "reduce",
+      });
+      await page.waitForFunction(() => scrollY > 0);
+      const top = await page.evaluate(() => (scrollBy(0, 4200), scrollY));
+      await page.keyboard.type("/range");
+      await page.click("#suggestions a[href$='api.html#range']");
+      await page.waitForURL(/#range$/);
+      const { top: atResult } = await placeOf(page);
+      await page.goBack();
+      await expect.poll(() => placeOf(page), { timeout: 10_000 }).toEqual({ top, isTyping: false });
+      await page.goForward();
+      await expect.poll(() => page.evaluate("scrollY"), { timeout: 10_000 }).toBe(atResult);
       await page.close();
     });
 
@@ -233,6 +276,22 @@ describe.runIf(hasBrowser)("the site", { timeout: 120_000 }, () => {
       await page.close();
     },
   );
+
+  it("returns from a suggestion to the box when the reader types on", async () => {
+    const { page } = await site.open("guides/raft.html", LAPTOP);
+    await page.fill("header.site input", "prime");
+    for (const [key, query] of [
+      ["Space", "prime "],
+      ["s", "prime s"],
+      ["Backspace", "prime "],
+    ] as const) {
+      await page.waitForSelector("#suggestions a");
+      await page.focus("#suggestions a");
+      await page.keyboard.press(key);
+      expect(await page.inputValue("header.site input")).toBe(query);
+    }
+    await page.close();
+  });
 
   it.each(["/", "Control+k"])("focuses its own search on %s in the API reference", async (key) => {
     const { page } = await site.open("api/index.html", LAPTOP);
