@@ -11,7 +11,10 @@ const TOP = 34;
 const NAME_WIDTH = 9;
 const TIME_WIDTH = 6.5;
 const NARROWEST_STEP = 15;
-const WIDEST_STEP = 130;
+/** A step is no wider than this, plus the longest value. */
+const WIDEST_STEP = 40;
+/** The part of the drawing that a phone shows before it is scrolled. */
+const PHONE_WIDTH = 330;
 const VALUE_WIDTH = 8;
 /** The space between a value and any arrow or other value. */
 const CLEARANCE = 5;
@@ -36,8 +39,9 @@ class Grid {
     this.steps = Math.min(recorded.times.length, MAX_DRAWN);
     this.#left = Math.max(...names.map((name) => name.length)) * NAME_WIDTH + 18;
     const fitting = (room - this.#left - 20) / (this.steps + 1);
-    this.#gap = Math.max(NARROWEST_STEP, Math.min(WIDEST_STEP, fitting));
-    this.width = Math.max(room, this.x(this.steps + 1) + 14);
+    const longest = Math.max(0, ...recorded.passes.map(({ text }) => text.length));
+    this.#gap = Math.max(NARROWEST_STEP, Math.min(WIDEST_STEP + longest * VALUE_WIDTH, fitting));
+    this.width = this.x(this.steps + 1) + 14;
     this.height = this.y(names.length) - 6;
   }
 
@@ -55,7 +59,7 @@ class Grid {
   }
 }
 
-/** The timeline as SVG, at least `room` pixels wide. */
+/** The timeline as SVG. It is wider than `room` pixels only if its steps do not fit. */
 export function drawTimeline(recorded: Recorded, room: number): SVGSVGElement {
   const all = numbered(recorded.goroutines);
   const label = `${all.length} goroutines in ${recorded.times.length} steps: ${all.join(", ")}`;
@@ -68,6 +72,7 @@ export function drawTimeline(recorded: Recorded, room: number): SVGSVGElement {
     arrowHead(),
     svg("g", {}, ...instants(recorded.times, grid)),
     svg("g", {}, ...names.map((name, row) => nameOf(name, row, grid))),
+    svg("g", {}, ...names.flatMap((_, row) => hintOf(recorded, row, grid))),
     svg("g", {}, ...recorded.stretches.flatMap((one) => stretchOf(one, names, grid))),
     svg("g", {}, ...recorded.passes.flatMap((pass) => arrowOf(pass, grid))),
     svg("g", {}, ...runs(recorded, names, grid)),
@@ -116,6 +121,12 @@ function instants(times: readonly number[], grid: Grid): SVGElement[] {
 
 function nameOf(name: string, row: number, grid: Grid): SVGElement {
   return svg("text", { x: 0, y: grid.y(row) + 4.5, class: "name" }, name);
+}
+
+/** Explains a row that looks empty on a phone. */
+function hintOf({ stretches }: Recorded, row: number, grid: Grid): SVGElement[] {
+  if (stretches.some((each) => each.row === row && grid.x(each.from) < PHONE_WIDTH)) return [];
+  return [svg("text", { x: grid.x(0), y: grid.y(row) + 4, class: "later" }, "starts later →")];
 }
 
 function stretchOf(

@@ -89,6 +89,26 @@ describe.runIf(hasBrowser)("the site", () => {
     expect(faults).toEqual([]);
   }, 360_000);
 
+  it("shows no empty row in an example's timeline on a phone", async () => {
+    const { page } = await site.open("about:blank", SCREENS[1]);
+    for (const { folder } of readExamples()) {
+      await page.goto(`${site.address}examples/${folder}.html`);
+      const empty = await page.$$eval(".timeline .name", (names) => {
+        const marks = [...document.querySelectorAll(".timeline :is(.stretch, .ran, .later)")]
+          .map((mark) => mark.getBoundingClientRect())
+          .filter(({ left, width }) => width > 0 && left < innerWidth - 30);
+        return names.flatMap((name) => {
+          const { top, bottom } = name.getBoundingClientRect();
+          return marks.some((mark) => mark.top < bottom && mark.bottom > top)
+            ? []
+            : [name.textContent];
+        });
+      });
+      expect.soft(empty, folder).toEqual([]);
+    }
+    await page.close();
+  });
+
   it.each([
     [
       "index.html",
