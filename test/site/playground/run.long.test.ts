@@ -181,7 +181,12 @@ describe("the recording of a run", () => {
         await group.wait();
       });`);
     const { failure, failedAt } = await record(program, 1);
-    expect(failure.match(/at line \d+/g)).toEqual(["at line 9", "at line 7"]);
+    const holders = wait.includes("mutex") ? ["took it at line 7"] : [];
+    expect(failure.match(/(took it )?at line \d+/g)).toEqual([
+      "at line 9",
+      "at line 7",
+      ...holders,
+    ]);
     expect(failedAt).toEqual([9, 7]);
   });
 
