@@ -6,7 +6,7 @@
  */
 
 import { inspect } from "node:util";
-import { getHeapStatistics } from "node:v8";
+import { getHeapStatistics, setFlagsFromString } from "node:v8";
 import {
   batchOf,
   type Clocks,
@@ -30,6 +30,16 @@ function usedBytes(): number {
   return used_heap_size + external_memory;
 }
 
+let collect: (() => void) | undefined;
+
+/** Collects the garbage, without the thread that would go on sweeping beside the timed call. */
+function collectAtOnce(): void {
+  collect ??= collector();
+  setFlagsFromString("--no-concurrent-sweeping");
+  collect();
+  setFlagsFromString("--concurrent-sweeping");
+}
+
 /** Without `hasExpected`, only the other functions check an answer, so it must not be undefined. */
 export function runnerOf(
   program: (size: number) => unknown,
@@ -42,13 +52,12 @@ export function runnerOf(
     const got = inspect(answer, { depth: 0, maxArrayLength: 3, breakLength: Infinity });
     throw new TypeError(`the answer must be a number or a string, but got ${got}`);
   };
-  let collect: (() => void) | undefined;
   return async (size) => {
     const [bytes, start] = [usedBytes(), clock()];
     const result = await program(size);
     const elapsedNs = clock() - start;
     if (typeof result !== "function") return { answer: checked(result), elapsedNs };
-    if (Math.abs(usedBytes() - bytes) > COLLECTED_BYTES) (collect ??= collector())();
+    if (Math.abs(usedBytes() - bytes) > COLLECTED_BYTES) collectAtOnce();
     const [cpuStart, timedStart] = [processorClock(), clock()];
     const answer: unknown = await result();
     const [end, cpuEnd] = [clock(), processorClock()];
