@@ -73,9 +73,9 @@ describe("stacks", () => {
 
   it("offers tracing for a wait whose frames all belong to the library", slow, async () => {
     const output = await run(`
-      const mutex = new kit.Mutex();
-      await mutex.lock();
-      go(() => kit.withLock(mutex, () => {}));
+      const permits = new kit.Semaphore(1);
+      await permits.acquire();
+      go(() => kit.withLock(permits, () => {}));
       console.log(await stacks());`);
     expect(output).toContain("and perhaps where it waits)");
   });
