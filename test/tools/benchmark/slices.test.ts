@@ -24,6 +24,7 @@ function follow(
   usACommit: readonly number[],
   loads = [256],
   more: Partial<PhaseLengths> = {},
+  coreShare = 1,
 ) {
   const clusters = parts.map(() => ({
     before: 0,
@@ -31,7 +32,7 @@ function follow(
     uncounted: 0,
     reports: [] as object[],
   }));
-  const script = slicesOf(parts, loads, { ...PHASES, ...more });
+  const script = slicesOf(parts, loads, { ...PHASES, ...more }, coreShare);
   for (let next = script.next([]); !next.done;) {
     const tookMs = next.value.map((line, i) => {
       const [kind, clients = 0, each = 0] = line?.split(" ") ?? [];
@@ -155,4 +156,11 @@ describe("the slices of a group", () => {
     expect(planted?.counted).toBe(plain?.counted);
     expect((planted?.uncounted ?? 0) / (planted?.counted ?? 0)).toBeCloseTo(0.05, 2);
   });
+});
+
+it("warms up a cluster by the same work on a busy machine", () => {
+  const warmUpOf = (coreShare: number) =>
+    (follow([node], [100 / coreShare], [1], { warmMs: 0 }, coreShare)[0]![0] as { before: number })
+      .before;
+  expect(warmUpOf(0.1) / warmUpOf(1)).toBeCloseTo(1, 1);
 });

@@ -140,7 +140,9 @@ async function runRound(
       const plans = programs.map((program) => failed.get(program) ?? pinnedStart(program, flags));
       const starts = plans.filter((plan) => "command" in plan);
       const parts = starts.map((start) => ({ compiles: true, share: 1, planted: 0, ...start }));
-      const schedule = config.measure === "commits" ? slicesOf(parts, loads, phases) : undefined;
+      const share = isProbed && starts.length > 0 ? await probeCores(lanes, signal) : undefined;
+      const schedule =
+        config.measure === "commits" ? slicesOf(parts, loads, phases, share) : undefined;
       const ended = await runInterleaved<Line>(starts, timeoutMs, signal, schedule);
       const failures = ended.map((each) => failureIn(each, runLength));
       let hasFallenBack = false;
@@ -160,7 +162,6 @@ async function runRound(
       }
       const isLossy = config.measure === "failover" && (config.loss ?? 0) > 0;
       if (!isLossy && failures.some((failure) => failure?.isVoid) && attempt < ATTEMPTS) continue;
-      const share = isProbed && starts.length > 0 ? await probeCores(lanes, signal) : undefined;
       return plans.map((plan, i) => {
         if ("kind" in plan) return plan;
         const at = starts.indexOf(plan);

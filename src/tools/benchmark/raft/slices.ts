@@ -17,7 +17,7 @@ import { type Instruction, lineOf, REPORT } from "./load.ts";
 export interface PhaseLengths {
   /** The commits of the two warm-ups for V8: with many clients, and with one. */
   readonly compileCommits: readonly [many: number, one: number];
-  /** The time after which each of these ends in any case. */
+  /** The time after which each of these ends in any case. A busy machine gets more, since V8 compiles by the work done. */
   readonly compileMs: number;
   /** The warm-up of each load, on average. */
   readonly warmMs: number;
@@ -80,11 +80,12 @@ const ONE_CLIENT_SHARE = 0.4;
 
 const OPEN_WARM_SLICES = 4;
 
-/** Returns the instructions for these numbers of clients, one after the other. */
+/** Returns the instructions for these numbers of clients, one after the other. `coreShare` is what other processes leave of a core. */
 export function* slicesOf(
   parts: readonly Part[],
   loads: readonly number[],
   phases: PhaseLengths,
+  coreShare = 1,
 ): Schedule {
   if (phases.commandsEach !== undefined)
     return yield* fixedLoad(parts, Math.max(...loads), phases.commandsEach);
@@ -97,7 +98,12 @@ export function* slicesOf(
   const compiled = cohorts.map((cohort) => cohort.map((part) => (part?.compiles ? part : null)));
   for (const [i, clients] of [Math.min(MAX_WARM_CLIENTS, Math.max(...loads)), 1].entries())
     yield* together(compiled, (cohort) =>
-      warmUp(cohort, { clients, isCompiling: true }, phases.compileMs, phases.compileCommits[i]),
+      warmUp(
+        cohort,
+        { clients, isCompiling: true },
+        phases.compileMs / coreShare,
+        phases.compileCommits[i],
+      ),
     );
   for (const clients of loads) {
     // Garbage collections and snapshots come at fixed points of a run. A warm-up of random length shifts the measured
