@@ -231,10 +231,11 @@ const MAX_ADDED_SET_UP_NS = 200e6;
 async function calibrate(run: RunOnce, firstSize: number, runNs: number): Promise<number> {
   let [size, smaller] = [firstSize, firstSize];
   for (let firstSetUpNs: number | undefined; ;) {
-    let { elapsedNs, setUpNs = 0 } = await run(size);
+    const { elapsedNs: firstNs, setUpNs = 0 } = await run(size);
     firstSetUpNs ??= setUpNs;
     if (setUpNs > firstSetUpNs + MAX_ADDED_SET_UP_NS) return smaller;
     smaller = size;
+    let elapsedNs = firstNs;
     for (let tries = 0; tries < TRIES && elapsedNs >= runNs / 2; tries++) {
       elapsedNs = Math.min(elapsedNs, (await run(size)).elapsedNs);
     }
