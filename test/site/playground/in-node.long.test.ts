@@ -85,7 +85,7 @@ function answersTo(source: string): Promise<Answer[]> {
 }
 
 /** Runs a program as a reader would, and returns both of its streams in the order of their writes. */
-function inNode(source: string): { text: string; status: number | null } {
+function inNode(source: string, env = {}): { text: string; status: number | null } {
   const folder = folderWith({ "program.mts": source });
   const [file, log] = [join(folder, "program.mts"), join(folder, "output")];
   mkdirSync(join(folder, "node_modules"));
@@ -94,6 +94,7 @@ function inNode(source: string): { text: string; status: number | null } {
   const { status } = spawnSync(process.execPath, [file], {
     stdio: ["ignore", output, output],
     timeout: 60_000,
+    env: { ...process.env, ...env },
   });
   closeSync(output);
   return { text: readFileSync(log, "utf8"), status };
@@ -114,14 +115,17 @@ function expectOutcome({ text, failed }: Counted, node: ReturnType<typeof inNode
 }
 
 /** A deadlock has the same goroutines and waits, and names only lines that Node names. An error wraps the same errors. */
-function expectReport({ failure }: Recorded, node: string): void {
+function expectReport({ failure }: Recorded, node: string, source: string): void {
   const parts = (report: string) =>
     report
       .replace(/(chan|mutex) \d+|, \d+ s\b/g, "$1")
       .match(/^(goroutine|thread) \d+ \[.*|^ +wraps .*/gm);
   if (!/deadlock!|wraps/.test(failure + node)) return;
   expect(parts(failure)).toEqual(parts(node));
-  expect(linesIn(node)).toEqual(expect.arrayContaining(linesIn(failure)));
+  // Node names the line that took a lock only with tracing.
+  const traced =
+    failure.includes("took it at") && inNode(source, { GOROUTINE_KIT_TRACE: "1" }).text;
+  expect(linesIn(traced || node)).toEqual(expect.arrayContaining(linesIn(failure)));
 }
 
 /** Checks each claim that the page would make, and returns all that it would say about Node. */
@@ -142,7 +146,7 @@ async function verdictOn(source: string): Promise<string> {
     const node = inNode(source);
     expectOutcome(first, node);
     const { recorded } = answers.find((each) => each.kind === "recorded") ?? {};
-    if (recorded && last.outcomes.length === 1) expectReport(recorded, node.text);
+    if (recorded && last.outcomes.length === 1) expectReport(recorded, node.text, source);
   } else if (last.doubts.length === 0) {
     // Random numbers can give more outcomes than a search finds, so only the words are compared.
     const wordsOf = (text: string) => text.trim().replace(/\d+/g, "N");
