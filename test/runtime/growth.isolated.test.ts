@@ -2,7 +2,7 @@
 // @module-tag slow
 
 import { Session } from "node:inspector/promises";
-import { afterAll, describe, expect, it, onTestFinished } from "vitest";
+import { afterAll, describe, expect, it, onTestFinished, vi } from "vitest";
 import type { Source, Stream } from "../../src/csp/pipeline/index.ts";
 import type { Cancel, Context } from "../../src/index.ts";
 
@@ -118,6 +118,8 @@ const pipelines: Record<string, (count: number, ctx: Context) => Stream<unknown>
 
 describe.each(["cancelling", "stopping"])("%s", (how) => {
   it.each(Object.entries(pipelines))("%s", async (_name, make) => {
+    // Each failed cleanup is printed.
+    using _silent = vi.spyOn(process.stderr, "write").mockReturnValue(true);
     const steps = await stepsPerItem(1000, async (count) => {
       const [ctx, cancel] = withCancel(background());
       const readers = make(count, ctx);
