@@ -133,14 +133,14 @@ export function renderExample(example: Example, view: View, screen: Screen): str
 }
 
 function renderExercise(
-  { exercise, name, folder }: Example,
+  { exercise, number, folder }: Example,
   { width, paint, command }: Screen,
 ): string[] {
   if (exercise === undefined) return [];
   return [
     `${paint.label("== Exercise")}\n${wrapText(exercise.task.replaceAll("\n", " "), width)}`,
     exercise.diff,
-    `${wrapText(`To check your prediction, run this. examples/${folder}/README.md has the answer.`, width)}\n${MARGIN}${command} ${name} --explore`,
+    `${wrapText(`To check your prediction, run this. examples/${folder}/README.md has the answer.`, width)}\n${MARGIN}${command} ${number} --explore`,
   ];
 }
 

@@ -286,8 +286,10 @@ describe("examples", () => {
 
   it("names the files once above their columns, and leaves the output on a terminal's screen", async () => {
     const { out } = await runIn(120, "2", "--lang=ts,threads");
-    expect(out.match(/operation-done\.ts/g)).toHaveLength(1);
-    expect(out).toMatch(/Our paper discusses .*\na = 4, b = 2\n\nNext: .{1,120}$/s);
+    expect(out.split("== Exercise")[0]?.match(/operation-done\.ts/g)).toHaveLength(1);
+    expect(out).toMatch(
+      /Our paper discusses .*\na = 4, b = 2\n\n== Exercise\n(.*\n){1,14}Next: .{1,120}$/s,
+    );
   });
 
   it("prints an example as JSON with --json", async () => {
@@ -314,7 +316,9 @@ describe("examples", () => {
   it("prints the first note of the README above the programs, and the others below", async () => {
     const { out } = await run("25-dining-philosophers-deadlock", "--source", "--lang", "py");
     expect(out.split("\n\n")[1]).toMatch(/^Both styles deadlock /);
-    expect(out.trimEnd().split("\n\n").at(-2)).toMatch(/^The outputs differ on purpose\. /);
+    expect(out.split("\n\n== Exercise")[0]?.split("\n\n").at(-1)).toMatch(
+      /^The outputs differ on purpose\. /,
+    );
   });
 
   it.each([
