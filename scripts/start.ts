@@ -20,6 +20,7 @@ import { gatherPageData } from "../site/page-data.ts";
 import { reportFiles } from "../site/report.ts";
 import { reportPaths } from "../site/report-folder.ts";
 import { Display, type Output } from "../src/tools/benchmark/display.ts";
+import { measureSuites } from "../src/tools/benchmark/measure-suites.ts";
 import { coresInWords } from "../src/tools/benchmark/report/cores.ts";
 import type { ResultSet } from "../src/tools/benchmark/results.ts";
 import { alignColumns } from "../src/tools/cells.ts";
@@ -29,8 +30,8 @@ import {
   UsageError,
   type Values,
 } from "../src/tools/cli/command-line.ts";
-import { execute } from "../src/tools/cli/compare/run.ts";
 import { selectPlan } from "../src/tools/cli/compare/selection.ts";
+import { openHistory, saveRun } from "../src/tools/cli/run-history.ts";
 import {
   npmCommand,
   openFolder,
@@ -106,31 +107,19 @@ async function run(
       : []),
     ...(await missingLanguages()).values(),
   ];
-  return execute({
-    plan,
-    request: {
-      runLength,
-      rounds,
-      isThorough: all,
-      ...time,
-      command,
-      signal: output.interrupted,
-      headlinesOf,
-    },
-    out: folder.path,
-    begin() {
-      display.lines(remarks);
-      return display;
-    },
-    report(results) {
-      const suites = results.suites.map(({ rows }, i) => ({
-        rows,
-        presentation: plan[i]?.suite ?? {},
-      }));
-      if (runLength !== "quick") display.paragraph(coresInWords(results.machine, suites));
-      return writePaper(results, folder, display, output);
-    },
-  });
+  const history = openHistory(folder.path);
+  display.lines(remarks);
+  const signal = output.interrupted;
+  const request = { runLength, rounds, isThorough: all, ...time, command, signal, headlinesOf };
+  const results = await measureSuites(request, plan, display);
+  // Saved first, so that an error in the report or a closed pipe does not lose them.
+  saveRun(history, results);
+  const suites = results.suites.map(({ rows }, i) => ({
+    rows,
+    presentation: plan[i]?.suite ?? {},
+  }));
+  if (runLength !== "quick") display.paragraph(coresInWords(results.machine, suites));
+  return writePaper(results, folder, display, output);
 }
 
 async function writePaper(

@@ -7,7 +7,6 @@ import type { Output } from "../benchmark/display.ts";
 import { fullRafts } from "../benchmark/raft/full-rafts.ts";
 import { RAFT_PARAMETERS } from "../benchmark/raft/parameters.ts";
 import { raftSweep } from "../benchmark/raft/sweep.ts";
-import type { Values } from "./command-line.ts";
 import { selectRows } from "./compare/selection.ts";
 import {
   runBenchmarkCommand,
@@ -44,16 +43,10 @@ and npm start also measures the channels and writes the paper.
 /** Runs the command and returns its exit status. */
 export function compare(args: readonly string[], output: Output): Promise<number> {
   const command = { name: "compare", help: HELP, options: OPTIONS };
-  return runBenchmarkCommand(command, args, output, (values) => run(values, args, output));
-}
-
-function run(
-  values: Values<typeof OPTIONS>,
-  args: readonly string[],
-  output: Output,
-): Promise<number> {
-  const [suite, settings] = [raftSweep(fullRafts()), readSettings(RAFT_PARAMETERS, values)];
-  const rows = selectRows(suite, { ...values, settings, ...readRunLength(values) });
-  const command = shellWords(["goroutine-kit", "compare", ...args]);
-  return runSession({ suite, rows, time: TIME, command }, values, output);
+  return runBenchmarkCommand(command, args, output, (values) => {
+    const [suite, settings] = [raftSweep(fullRafts()), readSettings(RAFT_PARAMETERS, values)];
+    const rows = selectRows(suite, { ...values, settings, ...readRunLength(values) });
+    const typed = shellWords(["goroutine-kit", "compare", ...args]);
+    return runSession({ suite, rows, time: TIME, command: typed }, values, output);
+  });
 }
