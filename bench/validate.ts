@@ -3,7 +3,6 @@
  * copies of the goroutine Raft. Two are identical; the third commits 5 % more commands than it gets credit for.
  */
 
-import { Display } from "../src/tools/benchmark/display.ts";
 import { measureSuites } from "../src/tools/benchmark/measure-suites.ts";
 import { measureClusters, withFlags } from "../src/tools/benchmark/raft/round.ts";
 import { rowOf, throughput } from "../src/tools/benchmark/raft/rows.ts";
@@ -12,6 +11,7 @@ import type { Suite } from "../src/tools/benchmark/suite.ts";
 import { readArguments, wholeNumber } from "../src/tools/cli/command-line.ts";
 import { terminalOf } from "../src/tools/cli/terminal.ts";
 import { BENCH_DIST, buildPrograms } from "./build.ts";
+import { SuitesDisplay } from "./cli/suites-display.ts";
 import { nodeStart } from "./harness/languages.ts";
 
 const PLANTED = 0.05;
@@ -90,7 +90,7 @@ function coverageOf(original: readonly number[], copy: readonly number[]): reado
 }
 
 const terminal = terminalOf(process);
-const display = new Display(terminal, { runLength, json: false });
+const display = new SuitesDisplay(terminal, { runLength, json: false });
 const results = await measureSuites(
   {
     runLength,

@@ -10,6 +10,8 @@ import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { stop as stopEsbuild } from "esbuild";
 import { fromCaller } from "../bench/cli/input-files.ts";
+import { selectPlan } from "../bench/cli/plan.ts";
+import { SuitesDisplay } from "../bench/cli/suites-display.ts";
 import { missingLanguages } from "../bench/harness/languages.ts";
 import { BUDGET_MS, LIMIT_MS, REFERENCE, rowsIn, START } from "../bench/presets.ts";
 import { stylesCaption, stylesTable } from "../bench/report/headlines/small-raft.ts";
@@ -19,7 +21,7 @@ import { OutputFolder } from "../site/build/output-folder.ts";
 import { gatherPageData } from "../site/page-data.ts";
 import { reportFiles } from "../site/report.ts";
 import { reportPaths } from "../site/report-folder.ts";
-import { Display, type Output } from "../src/tools/benchmark/display.ts";
+import type { Output } from "../src/tools/benchmark/display.ts";
 import { measureSuites } from "../src/tools/benchmark/measure-suites.ts";
 import { coresInWords } from "../src/tools/benchmark/report/cores.ts";
 import type { ResultSet } from "../src/tools/benchmark/results.ts";
@@ -30,7 +32,6 @@ import {
   UsageError,
   type Values,
 } from "../src/tools/cli/command-line.ts";
-import { selectPlan } from "../src/tools/cli/compare/selection.ts";
 import { openHistory, saveRun } from "../src/tools/cli/run-history.ts";
 import {
   npmCommand,
@@ -100,7 +101,7 @@ async function run(
     !all && { budgetMs: BUDGET_MS, limitMs: rounds === null ? LIMIT_MS : undefined };
   const folder = new OutputFolder(openFolder(out === undefined ? "report" : fromCaller(out)));
   folder.check(reportPaths(SUITES));
-  const display = new Display(output, { runLength, json });
+  const display = new SuitesDisplay(output, { runLength, json });
   const remarks = [
     ...(runLength === "full" && only === undefined
       ? ["A --full run takes hours. Ctrl-C keeps the results so far."]
@@ -125,7 +126,7 @@ async function run(
 async function writePaper(
   results: ResultSet,
   report: OutputFolder,
-  display: Display,
+  display: SuitesDisplay,
   output: Output,
 ): Promise<number> {
   // Ctrl-C also ends esbuild's process, which a suite may have started. Once it is stopped, a build starts a new one.

@@ -5,12 +5,13 @@ import { describe, expect, it } from "vitest";
 import { interleaved } from "../../bench/cli/baseline.ts";
 import { asGuard } from "../../bench/cli/guard.ts";
 import { savedReport, sessionOf } from "../../bench/cli/options.ts";
+import { replay } from "../../bench/cli/saved-run.ts";
 import { operationsSuite } from "../../bench/suites/operations/suite.ts";
 import { measureSuites } from "../../src/tools/benchmark/measure-suites.ts";
 import { machine, type RowResult } from "../../src/tools/benchmark/results.ts";
 import type { MeasureRound, Outcome, RowPlan } from "../../src/tools/benchmark/row.ts";
 import { oneSample } from "../../src/tools/benchmark/work.ts";
-import { replay, runSession, type Session } from "../../src/tools/cli/compare/session.ts";
+import { runSession, type Session } from "../../src/tools/cli/compare/session.ts";
 import { runCaptured } from "../run-captured.ts";
 import { folderWith } from "../temporary-folder.ts";
 

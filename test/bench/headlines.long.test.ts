@@ -2,13 +2,13 @@
 
 import { join } from "node:path";
 import { afterEach, describe, expect, it, vi } from "vitest";
+import { renderDecided, renderSummary } from "../../bench/cli/suites-display.ts";
 import { START } from "../../bench/presets.ts";
 import { languagesInWords } from "../../bench/report/headlines/sentences.ts";
 import { stylesCaption, stylesTable } from "../../bench/report/headlines/small-raft.ts";
 import { headlinesOf } from "../../bench/report/headlines.ts";
 import { withMeans } from "../../bench/report/means.ts";
 import { readPublished } from "../../bench/report/published-runs.ts";
-import { renderDecided, renderSummary } from "../../src/tools/benchmark/report/summary.ts";
 import type { ResultSet } from "../../src/tools/benchmark/results.ts";
 import { withCurrentNames } from "../../src/tools/benchmark/saved-names.ts";
 import { ROOT, readText } from "../../src/tools/root.ts";

@@ -5,15 +5,11 @@
 
 import { printable } from "../escape.ts";
 import { wrapText } from "../wrap.ts";
-import type { Listener, Progress } from "./measure-suites.ts";
 import { MAX_CELLS, renderRow } from "./report/blocks.ts";
-import { renderFailures, renderSummary, renderWarnings } from "./report/summary.ts";
-import { capitalized } from "./report/words.ts";
+import { renderFailures } from "./report/summary.ts";
 import type { ResultSet, RowResult } from "./results.ts";
 import type { RunLength } from "./row.ts";
 import { toJson } from "./saved-names.ts";
-import type { Suite } from "./suite.ts";
-import { RULES } from "./verdicts.ts";
 
 /** The terminal, and the signal that ends the run early. */
 export interface Output {
@@ -31,41 +27,26 @@ export interface DisplayOptions {
   readonly json: boolean;
 }
 
-const LEGEND = `How to read a ratio: "0.80x the speed of B (0.75 to 0.85)" means slower than B. The range is its ${RULES.library}.`;
-
 const ERASE_LINE = "\r\u001b[K";
 const STATUS_INTERRUPTED = 130;
 
-export class Display implements Listener {
+export class Display {
   readonly #output: Output;
-  readonly #options: DisplayOptions;
-  #hasBegun = false;
+  protected readonly options: DisplayOptions;
 
   constructor(output: Output, options: DisplayOptions) {
     this.#output = output;
-    this.#options = options;
-  }
-
-  suite({ title, setting }: Suite): void {
-    if (this.#options.runLength !== "quick")
-      for (const text of [this.#hasBegun ? "" : LEGEND, `== ${capitalized(title)}`, setting ?? ""])
-        this.paragraph(text);
-    this.#hasBegun = true;
-    this.status("building");
-  }
-
-  round({ title, round, row, rows }: Progress): void {
-    this.status(`row ${row} of ${rows}, round ${round}: ${title}`);
+    this.options = options;
   }
 
   row(row: RowResult): void {
-    if (this.#options.runLength !== "quick") this.block(renderRow(row, this.#output.width));
+    if (this.options.runLength !== "quick") this.block(renderRow(row, this.#output.width));
   }
 
   /** Prints text as it is, unless it is empty. */
   block(text: string): void {
     this.status("");
-    if (text !== "") this.#output[this.#options.json ? "err" : "out"](`${text}\n\n`);
+    if (text !== "") this.#output[this.options.json ? "err" : "out"](`${text}\n\n`);
   }
 
   paragraph(text: string): void {
@@ -78,21 +59,12 @@ export class Display implements Listener {
     this.block(texts.map((text) => wrapText(printable(text), width)).join("\n"));
   }
 
-  /** Prints the warnings, the summary, the failures and the JSON. Returns the exit status. */
-  conclude(results: ResultSet): number {
-    const summary = renderSummary(results);
-    for (const warning of renderWarnings(results)) this.paragraph(warning);
-    if (summary.length > 0) this.paragraph("== Summary");
-    this.lines(summary);
-    return this.finish(results);
-  }
-
   /** Prints the failures and the JSON. Returns the exit status. */
   finish(results: ResultSet): number {
     const { out, err, interrupted } = this.#output;
     const failures = renderFailures(results);
     for (const line of failures) err(`${line}\n`);
-    if (this.#options.json) out(toJson(results));
+    if (this.options.json) out(toJson(results));
     if (interrupted.aborted) return STATUS_INTERRUPTED;
     const hasLost = results.suites
       .flatMap(({ rows }) => rows.flatMap((row) => row.comparisons))
@@ -103,6 +75,6 @@ export class Display implements Listener {
   /** Replaces the progress line, if the output is a terminal. */
   status(text: string): void {
     const { out, isTerminal, width } = this.#output;
-    if (isTerminal && !this.#options.json) out(ERASE_LINE + text.slice(0, width - 1));
+    if (isTerminal && !this.options.json) out(ERASE_LINE + text.slice(0, width - 1));
   }
 }

@@ -40,9 +40,7 @@ export function openFolder(path: string): string {
   }
 }
 
-/**
- * Parses a comma-separated list of names. Returns them in the order of `known`, or all if there is no list.
- */
+/** Parses a comma-separated list of names. Returns them in the order of `known`, or all if there is no list. */
 export function readChoice<Name extends string>(
   option: string,
   list: string | undefined,

@@ -1,9 +1,9 @@
 // The terminal output of the comparison.
 
 import { describe, expect, it } from "vitest";
+import { renderDecided } from "../../../bench/cli/suites-display.ts";
 import { renderRow } from "../../../src/tools/benchmark/report/blocks.ts";
 import {
-  renderDecided,
   renderFailures,
   renderMissing,
   renderRight,

@@ -2,6 +2,7 @@
 
 import { once } from "node:events";
 import { describe, expect, it } from "vitest";
+import { selectPlan } from "../../../bench/cli/plan.ts";
 import { headlinesOf } from "../../../bench/report/headlines.ts";
 import { type SuitesRequest } from "../../../src/tools/benchmark/measure-suites.ts";
 import { renderWarnings } from "../../../src/tools/benchmark/report/summary.ts";
@@ -9,7 +10,7 @@ import type { ResultSet } from "../../../src/tools/benchmark/results.ts";
 import type { Outcome, RowPlan } from "../../../src/tools/benchmark/row.ts";
 import type { Suite } from "../../../src/tools/benchmark/suite.ts";
 import { workOf } from "../../../src/tools/benchmark/work.ts";
-import { type Selection, selectPlan } from "../../../src/tools/cli/compare/selection.ts";
+import type { Selection } from "../../../src/tools/cli/compare/selection.ts";
 import { type Outcomes, runSuites, suitesOf } from "./suites.ts";
 
 const request: SuitesRequest = {

@@ -1,5 +1,6 @@
 /** Fake benchmark suites, which report given results instead of measuring programs. */
 
+import { selectPlan } from "../../../bench/cli/plan.ts";
 import {
   type Listener,
   measureSuites,
@@ -16,7 +17,7 @@ import type {
 } from "../../../src/tools/benchmark/row.ts";
 import type { Suite } from "../../../src/tools/benchmark/suite.ts";
 import { ONE_OPERATION } from "../../../src/tools/benchmark/work.ts";
-import { type Selection, selectPlan } from "../../../src/tools/cli/compare/selection.ts";
+import type { Selection } from "../../../src/tools/cli/compare/selection.ts";
 
 /** The samples of each program, one per round, or its outcome; by `suite/row` and the program's name. */
 export type Outcomes = Readonly<

@@ -1,7 +1,7 @@
-/** The end of a run in the terminal: what was decided, what failed and what is missing. */
+/** The end of a run in the terminal: what was right, what failed and what is missing. */
 
 import { printable } from "../../escape.ts";
-import type { Comparison, ResultSet, RowResult, SuiteResult } from "../results.ts";
+import type { ResultSet, RowResult, SuiteResult } from "../results.ts";
 import { noticesOf } from "./notices.ts";
 
 type RowName = (suite: SuiteResult, row: RowResult) => string;
@@ -16,12 +16,6 @@ export function renderWarnings(
   );
 }
 
-/** Returns the sentences of the summary: the findings first. */
-export function renderSummary(results: ResultSet): readonly string[] {
-  const tally = results.runLength === "quick" ? renderRight(results) : renderDecided(results);
-  return [...results.headlines, tally].filter(Boolean);
-}
-
 /** Names the rows that were not measured because the run ended early. Empty for a complete run. */
 function renderUnreached({ ended, suites }: ResultSet, nameOf: RowName): string {
   if (ended === "complete") return "";
@@ -34,21 +28,6 @@ function renderUnreached({ ended, suites }: ResultSet, nameOf: RowName): string 
   const names = [...new Set(rows.map(({ name }) => name))];
   if (swept > 0) return `Ended early. ${swept} of the sweep's measurements are missing.`;
   return names.length === 0 ? "Ended early." : `Ended early. Not measured: ${names.join(", ")}.`;
-}
-
-/** The number of decided comparisons, and the reasons for the others. */
-export function renderDecided({ suites }: ResultSet): string {
-  const comparisons = suites.flatMap(({ rows }) => rows.flatMap((row) => row.comparisons));
-  if (comparisons.length === 0) return "";
-  const count = (verdict: Comparison["verdict"]) =>
-    comparisons.filter((comparison) => comparison.verdict === verdict).length;
-  const [noisy, different] = [count("noisy"), count("different work")];
-  const parts = [
-    `${comparisons.length - noisy - different} of ${comparisons.length} comparisons decided`,
-    noisy > 0 && `${noisy} undecided (add --rounds; --full takes hours)`,
-    different > 0 && `${different} not compared, because the programs did different work`,
-  ];
-  return `${parts.filter(Boolean).join("; ")}.`;
 }
 
 /** One line for each failure. A failed build fails many measurements, so a reason of several lines is printed once. */

@@ -1,6 +1,5 @@
 /** The rows and programs that `--only` and `--peers` select, in every benchmark command. */
 
-import type { SuitePlan } from "../../benchmark/measure-suites.ts";
 import {
   metricOf,
   plainName,
@@ -10,7 +9,8 @@ import {
   type VariantSet,
 } from "../../benchmark/row.ts";
 import { rowNames, type Suite } from "../../benchmark/suite.ts";
-import { UnknownNameError, UsageError, unknownChoice } from "../command-line.ts";
+import { UnknownNameError, UsageError } from "../command-line.ts";
+import { readChoice } from "../run-options.ts";
 
 export interface Selection {
   readonly runLength: RunLength;
@@ -19,19 +19,6 @@ export interface Selection {
   /** Default: "usual". `peers` chooses from all. */
   readonly variants?: VariantSet;
   readonly settings?: readonly Setting[];
-}
-
-/** Selects from several suites, so each name must start with its suite. Suites without a selected row are left out. */
-export function selectPlan(suites: readonly Suite[], selection: Selection): readonly SuitePlan[] {
-  const known = suites.map(({ name }) => name);
-  const names = selection.only?.split(",") ?? known;
-  const suiteOf = (name: string): string => name.replace(/\/.*/, "");
-  const unknown = names.find((name) => !known.includes(suiteOf(name)));
-  if (unknown !== undefined) throw unknownChoice("--only", suiteOf(unknown), known);
-  return suites.flatMap((suite) => {
-    const only = names.filter((name) => suiteOf(name) === suite.name).join();
-    return only === "" ? [] : { suite, rows: selectRows(suite, { ...selection, only }) };
-  });
 }
 
 /** @throws {UsageError} if a name is unknown, or a selected row cannot be measured. */
@@ -50,10 +37,8 @@ export function selectRows(
   );
   const missing = missingFrom(planned);
   if (missing !== undefined) throw missingRowError(suite, planned, missing);
-  const programs = peers?.split(",");
-  const known = programNames(suite, settings);
-  const unknown = programs?.find((name) => !known.includes(name));
-  if (unknown !== undefined) throw unknownChoice("--peers", unknown, known);
+  const programs =
+    peers === undefined ? undefined : readChoice("--peers", peers, programNames(suite, settings));
   const selected = new Set(names.flatMap((name) => rowsNamed(suite, planned, name, runLength)));
   const rows = planned.filter((row) => selected.has(row));
   const reason = rows.map((row) => suite.refuse?.(row)).find(Boolean);
