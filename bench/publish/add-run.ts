@@ -8,10 +8,10 @@
 
 import { caveatsOf } from "../../src/tools/benchmark/judge.ts";
 import { caveatOf } from "../../src/tools/benchmark/raft/metrics.ts";
-import { rowIn, rowsById, rowsOfSuite } from "../../src/tools/benchmark/report/comparisons.ts";
 import type { ResultSet, RowResult, SuiteResult } from "../../src/tools/benchmark/results.ts";
 import { MIN_ROUNDS } from "../../src/tools/benchmark/rounds.ts";
 import { plainName } from "../../src/tools/benchmark/row.ts";
+import { rowIn, rowsById, rowsOfSuite } from "../report/figures/lookup.ts";
 import { isExact, publicationOf } from "../report/published-rows.ts";
 import type { Published, PublishedRun } from "../report/published-runs.ts";
 

@@ -3,9 +3,9 @@
  * the home page, the paper and the results all take it from here, so that they agree.
  */
 
-import { rowIn } from "../../src/tools/benchmark/report/comparisons.ts";
 import type { Chart } from "../report/charts/draw.ts";
 import { ratiosChart } from "../report/charts/ratios.ts";
+import { rowIn } from "../report/figures/lookup.ts";
 import { MAIN_LINES } from "../report/published-rows.ts";
 import { type Published, rangeOf, rangeText } from "../report/published-runs.ts";
 

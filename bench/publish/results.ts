@@ -1,6 +1,5 @@
 /** The tables and charts of the pages of results. */
 
-import { rowIn, rowsById, rowsOfSuite } from "../../src/tools/benchmark/report/comparisons.ts";
 import { markdownTable } from "../../src/tools/benchmark/report/table.ts";
 import { amount, capitalized, digits, shortTitle } from "../../src/tools/benchmark/report/words.ts";
 import type { ResultSet, RowResult } from "../../src/tools/benchmark/results.ts";
@@ -9,6 +8,7 @@ import { rankedBarsChart } from "../report/charts/bars.ts";
 import type { Chart } from "../report/charts/draw.ts";
 import { sweepChart } from "../report/charts/sweep.ts";
 import { electionCharts, medianTables } from "../report/figures/elections.ts";
+import { rowIn, rowsById, rowsOfSuite } from "../report/figures/lookup.ts";
 import { LANGUAGES } from "../report/headlines/sentences.ts";
 import { spreadText } from "../report/means.ts";
 import { type Line, MAIN_LINES, tableLines } from "../report/published-rows.ts";

@@ -5,7 +5,7 @@
 
 import { caveatsOf } from "../../src/tools/benchmark/judge.ts";
 import { caveatOf } from "../../src/tools/benchmark/raft/metrics.ts";
-import { floorOf, programsOf, rowIn } from "../../src/tools/benchmark/report/comparisons.ts";
+import { floorOf, programsOf } from "../../src/tools/benchmark/report/comparisons.ts";
 import { markdownTable } from "../../src/tools/benchmark/report/table.ts";
 import {
   amount,
@@ -16,6 +16,7 @@ import {
   withQuantity,
 } from "../../src/tools/benchmark/report/words.ts";
 import type { RowResult } from "../../src/tools/benchmark/results.ts";
+import { rowIn } from "../report/figures/lookup.ts";
 import { commandsFor, type Line } from "../report/published-rows.ts";
 import { type Published, rangeOf, rangeText } from "../report/published-runs.ts";
 

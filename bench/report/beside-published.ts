@@ -1,6 +1,5 @@
 /** Sets a run beside the published ranges, if it repeats published rows: a plain `npm run bench`, or the suite `libraries`. */
 
-import { comparisonBetween } from "../../src/tools/benchmark/report/comparisons.ts";
 import { type Findings, verdictText } from "../../src/tools/benchmark/report/findings.ts";
 import { type Cell, stacked, type Table } from "../../src/tools/benchmark/report/table.ts";
 import { tablesOf } from "../../src/tools/benchmark/report/tables.ts";
@@ -8,6 +7,7 @@ import { isSpeed, listed, shownRatio, times } from "../../src/tools/benchmark/re
 import { packageVersion } from "../../src/tools/benchmark/results.ts";
 import type { Ratio } from "../../src/tools/benchmark/statistics.ts";
 import type { Line as Dot } from "./charts/ratios.ts";
+import { comparisonBetween } from "./figures/lookup.ts";
 import { LIBRARIES } from "./libraries.ts";
 import { type Line, MAIN_LINES } from "./published-rows.ts";
 import { liesWithin, rangeOf, rangeText, readPublished, setupsOf } from "./published-runs.ts";

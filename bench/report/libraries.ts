@@ -1,9 +1,9 @@
 /** The README's comparison with other libraries, which `npm run bench -- libraries` measures. */
 
-import { comparisonBetween } from "../../src/tools/benchmark/report/comparisons.ts";
 import { listed } from "../../src/tools/benchmark/report/words.ts";
 import type { RowResult } from "../../src/tools/benchmark/results.ts";
 import { inOrder, type ReadmeLine } from "../harness/record.ts";
+import { comparisonBetween } from "./figures/lookup.ts";
 import { RECORDS } from "./published-rows.ts";
 
 /** The lines of the table, each with its `suite/row`. */

@@ -4,12 +4,13 @@
  */
 
 import { join } from "node:path";
-import { comparisonBetween, rivalIn, rowIn } from "../../src/tools/benchmark/report/comparisons.ts";
+import { rivalIn } from "../../src/tools/benchmark/report/comparisons.ts";
 import { shownRatio, times } from "../../src/tools/benchmark/report/words.ts";
 import type { ResultSet, RowResult } from "../../src/tools/benchmark/results.ts";
 import { type Ratio, typical } from "../../src/tools/benchmark/statistics.ts";
 import { type Verdict, verdictOf } from "../../src/tools/benchmark/verdicts.ts";
 import { ROOT, readText } from "../../src/tools/root.ts";
+import { comparisonBetween, rowIn } from "./figures/lookup.ts";
 import { isExact } from "./published-rows.ts";
 import { processorInWords, readReferenceRun } from "./reference-run.ts";
 

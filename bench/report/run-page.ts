@@ -3,7 +3,6 @@
 import { existsSync, mkdirSync, mkdtempSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { settingText } from "../../src/tools/benchmark/parameters.ts";
-import { sweepCharts } from "../../src/tools/benchmark/report/charts.ts";
 import { programsOf } from "../../src/tools/benchmark/report/comparisons.ts";
 import {
   type Findings,
@@ -12,7 +11,7 @@ import {
 } from "../../src/tools/benchmark/report/findings.ts";
 import { derivedSettings, originOf } from "../../src/tools/benchmark/report/origin.ts";
 import type { LineChart } from "../../src/tools/benchmark/report/presentation.ts";
-import { resultInWords, verdictsInWords } from "../../src/tools/benchmark/report/result.ts";
+import { resultInWords } from "../../src/tools/benchmark/report/result.ts";
 import { renderFailures, renderWarnings } from "../../src/tools/benchmark/report/summary.ts";
 import { layoutOf, type Table } from "../../src/tools/benchmark/report/table.ts";
 import { tablesOf } from "../../src/tools/benchmark/report/tables.ts";
@@ -33,6 +32,7 @@ import { colour } from "./charts/palette.ts";
 import { distinctColours } from "./charts/programs.ts";
 import { type Line, ratiosChart } from "./charts/ratios.ts";
 import { sweepChart } from "./charts/sweep.ts";
+import { sweepCharts, verdictsInWords } from "./charts/sweep-lines.ts";
 import {
   type Block,
   charts,

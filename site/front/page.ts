@@ -3,8 +3,8 @@
 import { ADVICE, ANSWER, NODES, RAFTS_CAPTION, raftsChart } from "../../bench/publish/answer.ts";
 import type { Language } from "../../bench/report/document/document.ts";
 import { highlighted } from "../../bench/report/document/highlight.ts";
+import { rowIn } from "../../bench/report/figures/lookup.ts";
 import type { Published } from "../../bench/report/published-runs.ts";
-import { rowIn } from "../../src/tools/benchmark/report/comparisons.ts";
 import { choice } from "../layout/choice.ts";
 import { escapeHtml, inline, type Page } from "../layout/layout.ts";
 import { readmeProgram } from "../playground/programs.ts";

@@ -14,12 +14,8 @@ import {
   table,
 } from "../../bench/report/document/document.ts";
 import { electionCharts } from "../../bench/report/figures/elections.ts";
-import { latencyCharts } from "../../src/tools/benchmark/raft/offered-load.ts";
-import {
-  comparisonBetween,
-  rowIn,
-  rowsOfSuite,
-} from "../../src/tools/benchmark/report/comparisons.ts";
+import { latencyCharts } from "../../bench/report/figures/latency.ts";
+import { comparisonBetween, rowIn, rowsOfSuite } from "../../bench/report/figures/lookup.ts";
 import { capitalized, withClock } from "../../src/tools/benchmark/report/words.ts";
 import type { Run } from "../../src/tools/benchmark/results.ts";
 import { LIBRARY_SUITES } from "../report-folder.ts";

@@ -4,9 +4,9 @@
  * Invariant: a missing number is NaN, so that whatever is computed from it is missing too.
  */
 
+import { comparisonBetween, rowIn } from "../../bench/report/figures/lookup.ts";
 import { medianLimit } from "../../bench/report/figures/scale.ts";
 import { figuresOver, type Range, rangeOf } from "../../bench/report/published-runs.ts";
-import { comparisonBetween, rowIn } from "../../src/tools/benchmark/report/comparisons.ts";
 import type { ProgramResult, RowResult } from "../../src/tools/benchmark/results.ts";
 import { inverseOf, type Ratio } from "../../src/tools/benchmark/statistics.ts";
 import type { PageData } from "../page-data.ts";

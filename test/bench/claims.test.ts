@@ -3,13 +3,13 @@
 
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
+import { rowIn } from "../../bench/report/figures/lookup.ts";
 import type { Trial } from "../../bench/report/figures/scale.ts";
 import { readPublished } from "../../bench/report/published-runs.ts";
 import { readReferenceRun } from "../../bench/report/reference-run.ts";
 import { JITTER, LIMIT_MS } from "../../bench/suites/elections/conditions.ts";
 import { JSON_COMMAND_BYTES } from "../../bench/suites/raft/json-commands.ts";
 import { findLimit } from "../../bench/suites/small-raft/scale/search.ts";
-import { rowIn } from "../../src/tools/benchmark/report/comparisons.ts";
 import { RULES } from "../../src/tools/benchmark/verdicts.ts";
 import { ROOT, readText } from "../../src/tools/root.ts";
 import { type Claim, checkClaims, eitherLeads, type FigureOf, inEveryRun } from "./claims.ts";

@@ -1,8 +1,8 @@
 // Known samples of a load at a fixed rate give known tables and charts.
 
 import { describe, expect, it } from "vitest";
+import { latencyCharts } from "../../bench/report/figures/latency.ts";
 import { loadSuite } from "../../bench/suites/raft/suite.ts";
-import { latencyCharts } from "../../src/tools/benchmark/raft/offered-load.ts";
 import { ofOpenLoop } from "../../src/tools/benchmark/raft/outcomes.ts";
 import { toCsv } from "../../src/tools/benchmark/report/csv.ts";
 import type { MeasureRound } from "../../src/tools/benchmark/row.ts";

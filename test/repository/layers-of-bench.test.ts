@@ -13,7 +13,7 @@ const SUITE = /^bench\/suites\/(?!operations\/)[\w-]+\//;
 /** From the lowest layer up. Everything else in bench is above them. */
 const LAYERS = [
   /^(src\/|examples\/|scripts\/build\/stamp\.ts)/,
-  // The tables and charts that two suites have of their own.
+  // The tables and charts that some suites have of their own, and what they share with the report.
   /^bench\/report\/figures\//,
   /^bench\/(harness\/|build\.ts)/,
   SUITE,

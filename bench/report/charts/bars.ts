@@ -2,7 +2,6 @@
 
 import * as Plot from "@observablehq/plot";
 import { caveatsOf } from "../../../src/tools/benchmark/judge.ts";
-import { isUndecided } from "../../../src/tools/benchmark/report/findings.ts";
 import {
   figureInterval,
   figureOf,
@@ -16,6 +15,7 @@ import { type Chart, drawTwice } from "./draw.ts";
 import { colour } from "./palette.ts";
 import { colourOf } from "./programs.ts";
 import { rowChart } from "./rows.ts";
+import { isUndecided } from "./sweep-lines.ts";
 
 /** In a ranking, a bar is cut off at this multiple of the median, since it would reduce the others to slivers. */
 const MAX_OF_MEDIAN = 6;

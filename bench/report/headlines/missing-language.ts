@@ -3,9 +3,9 @@
  * says how to install the missing language.
  */
 
-import { rowIn } from "../../../src/tools/benchmark/report/comparisons.ts";
 import type { Run } from "../../../src/tools/benchmark/results.ts";
 import { onPath } from "../../build.ts";
+import { rowIn } from "../figures/lookup.ts";
 import { withMeans } from "../means.ts";
 import { readPublished } from "../published-runs.ts";
 import { causeInWords, languagesInWords, SMALL_RAFT } from "./sentences.ts";

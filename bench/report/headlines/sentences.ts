@@ -5,16 +5,12 @@
  * Invariant: each claim follows from a comparison of the run. Without that comparison, the sentence is empty or says why.
  */
 
-import {
-  comparisonBetween,
-  rowIn,
-  rowsOfSuite,
-} from "../../../src/tools/benchmark/report/comparisons.ts";
 import { listed, times } from "../../../src/tools/benchmark/report/words.ts";
 import type { Run, SuiteResult } from "../../../src/tools/benchmark/results.ts";
 import type { Ratio } from "../../../src/tools/benchmark/statistics.ts";
 import { verdictOf } from "../../../src/tools/benchmark/verdicts.ts";
 import { LANGUAGES as BY_OPTION } from "../../suites/small-raft/rows.ts";
+import { comparisonBetween, rowIn, rowsOfSuite } from "../figures/lookup.ts";
 
 type Suites = readonly SuiteResult[];
 

@@ -1,9 +1,9 @@
 /** The small Raft by language and style, as a table for the terminal. */
 
-import { rowIn } from "../../../src/tools/benchmark/report/comparisons.ts";
 import { figureOf, times } from "../../../src/tools/benchmark/report/words.ts";
 import type { Run } from "../../../src/tools/benchmark/results.ts";
 import { verdictOf } from "../../../src/tools/benchmark/verdicts.ts";
+import { rowIn } from "../figures/lookup.ts";
 import { LANGUAGES, ratioIn, SMALL_RAFT } from "./sentences.ts";
 
 /** The caption of `stylesTable`, which mentions only the languages that ran. */

@@ -6,11 +6,12 @@
  */
 
 import { METRICS } from "../../../src/tools/benchmark/raft/metrics.ts";
-import { comparisonBetween, programsOf } from "../../../src/tools/benchmark/report/comparisons.ts";
+import { programsOf } from "../../../src/tools/benchmark/report/comparisons.ts";
 import type { Presentation } from "../../../src/tools/benchmark/report/presentation.ts";
 import { amount, listed } from "../../../src/tools/benchmark/report/words.ts";
 import type { Machine, RowResult } from "../../../src/tools/benchmark/results.ts";
 import { linesOf, type PairNames } from "../../harness/record.ts";
+import { comparisonBetween } from "../../report/figures/lookup.ts";
 import { RECORDS, SECTIONS } from "./rows.ts";
 
 interface Deployment {

@@ -11,7 +11,7 @@ import { productOf, settingText, sweep, sweptIn, valueIn } from "../parameters.t
 import type { Cost, Pair, ProgramPlan, RowPlan, Setting } from "../row.ts";
 import type { Suite } from "../suite.ts";
 import { caveatOf, METRICS } from "./metrics.ts";
-import { latencyCharts, offeredLoadTable } from "./offered-load.ts";
+import { offeredLoadTable } from "./offered-load.ts";
 import { configOf, RAFT_PARAMETERS } from "./parameters.ts";
 import { FAILOVER_NOTE } from "./programs.ts";
 import { type Clusters, estimateRoundMs, measureClusters } from "./round.ts";
@@ -71,7 +71,6 @@ export function raftSweep(rafts: RaftPrograms): Suite {
     },
     caveatOf,
     tables: (rows) => [offeredLoadTable(rows, rafts.parameters)],
-    charts: (rows) => latencyCharts(rows, rafts.parameters),
     // A row under the same load as an earlier one would have the same profile.
     canProfile: ({ metric, sameAs }, rows) =>
       metric === "latency-one-client" ||

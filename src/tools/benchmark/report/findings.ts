@@ -272,13 +272,6 @@ function beforeAndAfter(rows: readonly RowResult[]): SideBySide | undefined {
   return { sides: [version === SAVED_RUN ? "this run" : "your code", version], matches };
 }
 
-/** True if a program is on either side of an undecided comparison. */
-export function isUndecided({ comparisons }: RowResult, { name }: ProgramResult): boolean {
-  return comparisons.some(
-    ({ verdict, one, other }) => verdict === "noisy" && [one, other].includes(name),
-  );
-}
-
 /** For example "faster", "larger" or "undecided". */
 export function verdictText(
   row: RowResult,

@@ -1,5 +1,5 @@
 /**
- * The result of a suite in words: the sentence that opens the page of a run, and the verdicts below its charts.
+ * The result of a suite in words: the sentence that ends a run in the terminal, and opens its page.
  *
  * Invariant: the sentence claims only what the table shows, and names a winner only where the table has one.
  */
@@ -7,13 +7,12 @@
 import { settingText } from "../parameters.ts";
 import type { Comparison, ProgramResult, RowResult } from "../results.ts";
 import { programsOf } from "./comparisons.ts";
-import { type Findings, type Metric, verdictText } from "./findings.ts";
+import type { Findings, Metric } from "./findings.ts";
 import {
   comparatives,
   figureOf,
   isClockTitle,
   isSpeed,
-  listed,
   shortTitle,
   shownRatio,
   times,
@@ -46,7 +45,7 @@ export function resultInWords(findings: Findings): string {
 /** The comparisons of two named programs, one for each setting. */
 type Tally = { readonly one: string; readonly other: string; readonly comparisons: Comparison[] };
 
-function talliesOf(findings: Findings, rows: readonly RowResult[]): readonly Tally[] {
+export function talliesOf(findings: Findings, rows: readonly RowResult[]): readonly Tally[] {
   const pairs = new Map<string, Tally>();
   for (const row of rows)
     for (const comparison of row.comparisons) {
@@ -56,23 +55,6 @@ function talliesOf(findings: Findings, rows: readonly RowResult[]): readonly Tal
       pairs.getOrInsert(key, { one, other, comparisons: [] }).comparisons.push(comparison);
     }
   return [...pairs.values()];
-}
-
-/** Returns the verdicts of a chart's rows, such as "A against B and C: faster in 2 of 3 settings, undecided in 1." */
-export function verdictsInWords(findings: Findings, rows: readonly RowResult[]): readonly string[] {
-  const lines = talliesOf(findings, rows).map(({ one, other, comparisons }) => {
-    const kinds = Map.groupBy(comparisons, (each) => verdictText(rows[0] as RowResult, each));
-    const counts = [...kinds].map(([kind, { length }], i) => {
-      if (length === rows.length) return length === 1 ? kind : `${kind} in every setting`;
-      return `${kind} in ${length}${i === 0 ? ` of ${rows.length} settings` : ""}`;
-    });
-    return { one, other, verdict: counts.join(", ") };
-  });
-  const groups = Map.groupBy(lines, ({ one, verdict }) => JSON.stringify([one, verdict]));
-  return [...groups.values()].map(
-    (group) =>
-      `${group[0]?.one} against ${listed(group.map(({ other }) => other))}: ${group[0]?.verdict}.`,
-  );
 }
 
 function comparisonsInWords(findings: Findings, { title, rows }: Metric): string {

@@ -1,47 +1,14 @@
-/** The data of a sweep's line charts. */
+/** Turns measured rows into the data of line charts. */
 
-import { type Parameter, settingsOf, settingText, valueIn, valuesIn } from "../parameters.ts";
-import type { ProgramResult, RowResult } from "../results.ts";
-import type { Value } from "../row.ts";
-import { intervalAround } from "../statistics.ts";
-import { type Findings, isUndecided, type Metric } from "./findings.ts";
-import type { LineChart, Series } from "./presentation.ts";
-import { verdictsInWords } from "./result.ts";
-import { NO_WINNER, slug, uniqueSlugs } from "./words.ts";
+import { type Parameter, settingText } from "../../../src/tools/benchmark/parameters.ts";
+import type { LineChart, Series } from "../../../src/tools/benchmark/report/presentation.ts";
+import { uniqueSlugs } from "../../../src/tools/benchmark/report/words.ts";
+import type { ProgramResult, RowResult } from "../../../src/tools/benchmark/results.ts";
+import type { Value } from "../../../src/tools/benchmark/row.ts";
+import { intervalAround } from "../../../src/tools/benchmark/statistics.ts";
 
 /** With more lines, each combination of the other parameters gets its own chart. */
 const MAX_SERIES = 8;
-
-const UNEVEN_NOTE = "uneven: see the mean latency";
-
-/** The parameter with the most values is the horizontal axis. */
-export function sweepCharts(
-  findings: Findings,
-  { name, label: title, axes, rows }: Metric,
-  what: string,
-): readonly LineChart[] {
-  const countOf = (axis: Parameter): number => valuesIn(settingsOf(rows), axis).length;
-  const byCount = axes.toSorted((a, b) => countOf(b) - countOf(a));
-  const [axis, ...others] = byCount as [Parameter, ...Parameter[]];
-  const xOf = (row: RowResult): Value => valueIn(row.parameters, axis) ?? "";
-  const { unit, better } = rows[0] as RowResult;
-  const chart = {
-    name: slug(`${name} by ${axis.option}`),
-    title,
-    caption: `${what} Error bars are 95% confidence intervals.`,
-    x: { label: axis.label ?? axis.option, text: axis.text },
-    y: { label: `${better} is better`, unit },
-  };
-  const sorted = rows.toSorted((a, b) => Number(xOf(a)) - Number(xOf(b)) || 0);
-  const placeOf = (row: RowResult, program: ProgramResult) => ({
-    label: findings.nameOf(program),
-    x: xOf(row),
-    ...(isUndecided(row, program) && { note: NO_WINNER.noisy }),
-    ...(program.hasSetUp && { note: "looks like set-up" }),
-    ...(program.isUneven && { note: UNEVEN_NOTE }),
-  });
-  return lineCharts(chart, sorted, others, placeOf, (own) => verdictsInWords(findings, own));
-}
 
 /**
  * Returns a line for each program and each combination of `others`. `placeOf` names a figure's line and its place on
