@@ -12,12 +12,13 @@
 
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
-import { nextSlice, STEADY_PARTS, warmUp } from "../../src/tools/benchmark/processes/slice.ts";
+import { nextSlice } from "../../src/tools/benchmark/processes/slice.ts";
 import { type RunLength } from "../../src/tools/benchmark/row.ts";
 import { geometricMean, median } from "../../src/tools/benchmark/statistics.ts";
 import { processorMs } from "../../src/tools/cpu-time.ts";
 import type { ParkProgram, Program } from "./program.ts";
 import { SIZE_STEP, type Size } from "./size.ts";
+import { STEADY_PARTS, warmUp } from "./warm-up.ts";
 
 /** The part of a workload needed to measure it. */
 interface Measured {

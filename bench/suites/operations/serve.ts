@@ -1,6 +1,7 @@
 /** The measured process of the operations suite. It warms up, measures its row in slices, and prints its cost. */
 
-import { nextSlice, printResult, warmUp } from "../../../src/tools/benchmark/processes/slice.ts";
+import { nextSlice, printResult } from "../../../src/tools/benchmark/processes/slice.ts";
+import { warmUp } from "../../harness/warm-up.ts";
 import { type Row, type Rows, stopwatch } from "./row.ts";
 
 /** A warm-up has at least three parts. Each worker thread compiles its own copy of the code, which takes longer. */

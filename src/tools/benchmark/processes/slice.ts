@@ -1,6 +1,6 @@
 /**
- * Helpers for a measured process: waiting for its slices, printing results, reading its processor time and memory, and
- * warming up. The parent lets one process run at a time, for a short slice (group.ts explains why).
+ * Helpers for a measured process: waiting for its slices, printing results and reading its memory. The parent lets one
+ * process run at a time, for a short slice (group.ts explains why).
  *
  * If IN_TURN is set in its environment, a process asks for a slice by printing the line "turn". The next line of its
  * input starts the slice, and may hold an instruction. The end of its input ends the measurement. The Go and Python
@@ -81,23 +81,4 @@ export function peakBytes(): number | undefined {
   if (!existsSync(STATUS)) return undefined;
   const [, kibibytes] = /^VmHWM:\s*(\d+) kB$/m.exec(readFileSync(STATUS, "utf8")) ?? [];
   return kibibytes === undefined ? undefined : 1_024 * Number(kibibytes);
-}
-
-/** The warm-up ends after this many parts that brought no progress. */
-export const STEADY_PARTS = 2;
-/** It ends after this many parts in any case. */
-const MAX_PARTS = 15;
-
-/** A part brought progress if it took less than this share of the best time so far. */
-const PROGRESS = 0.9;
-
-/** Repeats a part of the warm-up, which returns its time per operation, until V8 no longer makes it faster. */
-export async function warmUp(part: () => Promise<number>): Promise<void> {
-  let best = Number.POSITIVE_INFINITY;
-  let steady = 0;
-  for (let parts = 0; parts < MAX_PARTS && steady < STEADY_PARTS; parts++) {
-    const time = await part();
-    steady = time < best * PROGRESS ? 0 : steady + 1;
-    best = Math.min(best, time);
-  }
 }

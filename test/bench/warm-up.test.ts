@@ -1,7 +1,7 @@
 /** The end of a warm-up. */
 
 import { expect, it } from "vitest";
-import { warmUp } from "../../../src/tools/benchmark/processes/slice.ts";
+import { warmUp } from "../../bench/harness/warm-up.ts";
 
 it.each([
   ["is steady at once", () => 100, 3],
