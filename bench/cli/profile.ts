@@ -3,11 +3,12 @@
 import { mkdirSync, readFileSync } from "node:fs";
 import type { Profiler } from "node:inspector";
 import { join, resolve } from "node:path";
-import { isSpeed, uniqueSlugs } from "../../src/tools/benchmark/report/words.ts";
+import { isSpeed } from "../../src/tools/benchmark/report/words.ts";
 import type { Profile, ProgramPlan, RowPlan, RunLength } from "../../src/tools/benchmark/row.ts";
 import { sum } from "../../src/tools/benchmark/statistics.ts";
 import { UsageError } from "../../src/tools/cli/command-line.ts";
 import type { Session } from "../../src/tools/cli/compare/session.ts";
+import { uniqueSlugs } from "../report/figures/file-names.ts";
 
 /** The number of functions of a program that a table shows. Their shares in the other programs are kept too. */
 const HOTTEST = 8;

@@ -2,7 +2,7 @@
 
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import type { Command } from "../../src/tools/benchmark/processes/cores.ts";
+import { type Command, pinned, pinnedCores } from "../../src/tools/benchmark/processes/cores.ts";
 import { PROFILE_TO } from "../../src/tools/benchmark/processes/slice.ts";
 import type { ProgramPlan, Unavailable } from "../../src/tools/benchmark/row.ts";
 import type { Suite } from "../../src/tools/benchmark/suite.ts";
@@ -39,6 +39,10 @@ export function nodeStart(
   const conditions = program.profileTo && program.side === "ours" ? ["--conditions=module"] : [];
   const script = join(program.tree?.folder ?? BENCH_DIST, "bench", "suites", file);
   return { command: [...node, ...conditions, script, ...args], env: profileEnvironment(program) };
+}
+
+export function onTwoCores(start: Command): Command {
+  return pinned(start, pinnedCores().slice(0, 2));
 }
 
 export type Language = "go" | "python" | "free-python";

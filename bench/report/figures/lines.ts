@@ -2,10 +2,10 @@
 
 import { type Parameter, settingText } from "../../../src/tools/benchmark/parameters.ts";
 import type { LineChart, Series } from "../../../src/tools/benchmark/report/presentation.ts";
-import { uniqueSlugs } from "../../../src/tools/benchmark/report/words.ts";
 import type { ProgramResult, RowResult } from "../../../src/tools/benchmark/results.ts";
 import type { Value } from "../../../src/tools/benchmark/row.ts";
 import { intervalAround } from "../../../src/tools/benchmark/statistics.ts";
+import { uniqueSlugs } from "./file-names.ts";
 
 /** With more lines, each combination of the other parameters gets its own chart. */
 const MAX_SERIES = 8;

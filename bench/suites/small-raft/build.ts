@@ -6,7 +6,6 @@
 
 import { cpSync, existsSync, mkdtempSync } from "node:fs";
 import { isAbsolute, join, resolve } from "node:path";
-import { onTwoCores } from "../../../src/tools/benchmark/processes/cores.ts";
 import {
   type ClusterCommand,
   type Clusters,
@@ -29,7 +28,7 @@ import {
   type Toolchain,
 } from "../../build.ts";
 import { bundleRaft } from "../../harness/bundle.ts";
-import { nodeStart, Toolchains } from "../../harness/languages.ts";
+import { nodeStart, onTwoCores, Toolchains } from "../../harness/languages.ts";
 import { SMALL_RAFT } from "../../harness/tree.ts";
 import { buildGoDriver, buildInWorkspace } from "./go.ts";
 import { compilePython } from "./python.ts";

@@ -3,12 +3,8 @@
 import { execFileSync } from "node:child_process";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import {
-  type Command,
-  LANES,
-  onOneCore,
-  onTwoCores,
-} from "../../../src/tools/benchmark/processes/cores.ts";
+import { onTwoCores } from "../../../bench/harness/languages.ts";
+import { type Command, LANES, onOneCore } from "../../../src/tools/benchmark/processes/cores.ts";
 
 function node(script: string, ...flags: string[]): Command {
   return {

@@ -25,15 +25,12 @@ export function onOneCore(start: Command, lane: number): Command {
   return pinned(start, pinnedCores().slice(lane, lane + 1));
 }
 
-export function onTwoCores(start: Command): Command {
-  return pinned(start, pinnedCores().slice(0, 2));
-}
-
 export function canPin(): boolean {
   return pinnedCores().length > 0;
 }
 
-function pinned({ command, env }: Command, cores: readonly number[]): Command {
+/** Runs a process on these cores, or anywhere if there are none. */
+export function pinned({ command, env }: Command, cores: readonly number[]): Command {
   const prefix = cores.length === 0 ? [] : ["taskset", "--cpu-list", cores.join(",")];
   return { command: [...prefix, ...command], env };
 }
@@ -44,7 +41,7 @@ let found: readonly number[] | undefined;
 export function pinnedCores(): readonly number[] {
   if (found !== undefined) return found;
   const cores: number[] = [];
-  // With a CPU quota, there may be one lane but a second core for `onTwoCores`.
+  // With a CPU quota, there may be one lane but a second core for the programs that get two.
   for (const core of rankedCores(readKernelFile))
     if (cores.length < Math.max(2, LANES) && acceptsProcess(core)) cores.push(core);
   return (found = cores);

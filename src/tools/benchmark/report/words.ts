@@ -125,17 +125,6 @@ export function slug(text: string): string {
   return (text.toLowerCase().replaceAll(".", "_").match(/\w+/g) ?? []).join("-");
 }
 
-/** Returns a `slug` that numbers repeated results, since texts such as "c++" and "c#" must not share a file. */
-export function uniqueSlugs(): (text: string) => string {
-  const counts = new Map<string, number>();
-  return (text) => {
-    const name = slug(text);
-    const count = (counts.get(name) ?? 0) + 1;
-    counts.set(name, count);
-    return count === 1 ? name : `${name}--${count}`;
-  };
-}
-
 interface Step {
   readonly from: number;
   readonly suffix: string;
