@@ -5,11 +5,7 @@
 
 import type { Transport } from "goroutine-kit/raft/transport";
 import { commandOf } from "../../../src/tools/benchmark/raft/applied-commands.ts";
-import {
-  type ClusterSettings,
-  LeaderLostError,
-  leaderLost,
-} from "../../../src/tools/benchmark/raft/cluster.ts";
+import { type ClusterSettings, isLeaderLost } from "../../../src/tools/benchmark/raft/cluster.ts";
 import { Clients, type Instruction } from "../../../src/tools/benchmark/raft/load.ts";
 import { newMember } from "../../../src/tools/benchmark/raft/member.ts";
 import { JsonAppliedCommands, jsonCommandOf } from "./json-commands.ts";
@@ -55,7 +51,7 @@ export async function newRemoteNode(...setup: Parameters<typeof operationsOf>): 
       (value) => ({ value: value ?? null }),
       (error: unknown) => ({
         error: String(error),
-        lost: leaderLost(error) instanceof LeaderLostError,
+        lost: isLeaderLost(error),
       }),
     );
 }

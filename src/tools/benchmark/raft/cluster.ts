@@ -103,14 +103,9 @@ export class LeaderLostError extends Error {
   override readonly name = "LeaderLostError";
 }
 
-/**
- * Converts errors that mean the node is no longer the leader to LeaderLostError, and returns others
- * unchanged.
- */
-export function leaderLost(error: unknown): unknown {
-  const gone =
-    error instanceof NotLeaderError ||
-    error instanceof OutcomeUnknownError ||
-    error instanceof NotRunningError;
-  return gone ? new LeaderLostError(error.message) : error;
+/** Reports whether an error means that the cluster has no leader, or that the node no longer leads it. */
+export function isLeaderLost(error: unknown): boolean {
+  return [LeaderLostError, NotLeaderError, OutcomeUnknownError, NotRunningError].some(
+    (kind) => error instanceof kind,
+  );
 }

@@ -14,8 +14,7 @@ import { commandOf, type Digest } from "./applied-commands.ts";
 import {
   awaitLeader,
   type ClusterSettings,
-  LeaderLostError,
-  leaderLost,
+  isLeaderLost,
   TIMEOUT_MS,
   type TrafficWithBytes,
 } from "./cluster.ts";
@@ -124,7 +123,7 @@ export class FaultyCluster extends EventLoopCluster {
 
   /** Waits for a leader if `error` means that there is a new one, and throws it otherwise. */
   #recoverFrom(error: unknown): Promise<unknown> {
-    if (!(leaderLost(error) instanceof LeaderLostError)) throw error;
+    if (!isLeaderLost(error)) throw error;
     this.#search ??= sleep(1)
       .then(() => awaitLeader(this))
       .finally(() => {

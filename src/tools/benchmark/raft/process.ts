@@ -16,8 +16,7 @@ import {
   type Cluster,
   type ClusterSettings,
   type Deployment,
-  LeaderLostError,
-  leaderLost,
+  isLeaderLost,
   type StorageKind,
   type Style,
 } from "./cluster.ts";
@@ -86,7 +85,7 @@ export async function measureAndExit(
       `--measure must be one of ${Object.keys(measures).join(", ")}, but got ${name}`,
     );
   const lines = await measure(() => newCluster(settings)).catch((error: unknown) => {
-    if (leaderLost(error) instanceof LeaderLostError) return { interrupted: String(error) };
+    if (isLeaderLost(error)) return { interrupted: String(error) };
     throw error;
   });
   for (const line of [lines].flat()) await printResult(line);
