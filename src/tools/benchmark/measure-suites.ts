@@ -238,10 +238,8 @@ async function measureAll(
     for (let pass = 0; compared.size < rows.length; pass++) {
       const due = rows.filter((row) => !compared.has(row));
       for (const [i, row] of due.entries()) {
-        const [rounds, timeMs] = [
-          roundsFor(request, suite, row, pass),
-          timeFor(row, due.length - i),
-        ];
+        const rounds = roundsFor(request, suite, row, pass);
+        const timeMs = timeFor(row, due.length - i);
         const before = found.get(row.name) ?? new Map();
         const reused = row.sameAs && found.get(row.sameAs.name);
         const outcomes = reused ?? joined([before, await outcomesOf(row, rounds, timeMs, measure)]);

@@ -84,10 +84,8 @@ export function unpairedRatioOf(
   confidence: Confidence,
 ): Ratio | undefined {
   const [a, b] = [momentsOf(one.map(Math.log)), momentsOf(other.map(Math.log))];
-  const [rounds, squaredError] = [
-    Math.min(one.length, other.length),
-    a.squaredError + b.squaredError,
-  ];
+  const rounds = Math.min(one.length, other.length);
+  const squaredError = a.squaredError + b.squaredError;
   if (rounds < 2 || !Number.isFinite(squaredError)) return undefined;
   const degrees =
     squaredError ** 2 /

@@ -96,7 +96,7 @@ export async function withoutPause<T>(
 ): Promise<T> {
   for (let attempts = 1; ; attempts++) {
     const { pauses } = observe();
-    const result = (async () => attempt())();
+    const result = Promise.try(attempt);
     await Promise.allSettled([result]);
     if (signal.aborted || observe().pauses <= pauses) return result;
     onPause?.(attempts < MAX_ATTEMPTS);

@@ -186,10 +186,8 @@ interface Window {
 async function closed(window: Window, endedMs: number, after: Traffic): Promise<CommitsLine> {
   // Read first, since sorting the latencies takes memory too.
   const peak = peakBytes();
-  const [{ instruction, slices, before, beganMs }, { messages, drops, elections }] = [
-    window,
-    after,
-  ];
+  const { instruction, slices, before, beganMs } = window;
+  const { messages, drops, elections } = after;
   const commits = sum(slices.map((slice) => slice.commits));
   const lateness = slices.flatMap((slice) => slice.latenessMs ?? []);
   return {

@@ -113,11 +113,9 @@ async function runRound(
   lane: number,
   signal: AbortSignal,
 ): Promise<readonly Outcome[]> {
-  const [config, { programs }, { runLength, timeoutMs = TIMEOUT_MS }] = [
-    configIn(row),
-    row,
-    clusters,
-  ];
+  const config = configIn(row);
+  const { programs } = row;
+  const { runLength, timeoutMs = TIMEOUT_MS } = clusters;
   const { loads, phases } = scheduleOf(row, wanted, clusters);
   // A program that uses several cores is not pinned, and neither is a cluster with a disk, whose writes run on other OS
   // threads.

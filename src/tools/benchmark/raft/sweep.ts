@@ -191,12 +191,11 @@ function withoutRepeats(
   { parameters, metrics = METRICS }: RaftPrograms,
   rows: readonly RowPlan[],
 ): readonly RowPlan[] {
-  const keys = rows.map(({ metric = "", parameters: setting }) => {
+  const hosts = new Map<string, RowPlan>();
+  return rows.map((row) => {
+    const { metric = "", parameters: setting } = row;
     const relevant = parameters.filter(({ key }) => !metrics[metric]?.ignores?.includes(key));
-    return `${metric} ${settingText(setting, relevant)}`;
-  });
-  return rows.map((row, i) => {
-    const host = rows[keys.indexOf(keys[i] as string)] as RowPlan;
+    const host = hosts.getOrInsert(`${metric} ${settingText(setting, relevant)}`, row);
     return host === row ? row : { ...row, sameAs: host };
   });
 }

@@ -41,14 +41,14 @@ export function renderFailures({ suites }: ResultSet): string[] {
       ),
     ),
   );
-  return failures.flatMap((failure) => {
-    const same = failure.reason.includes("\n")
-      ? failures.filter(({ reason }) => reason === failure.reason)
-      : failures
-          .filter(({ what, reason }) => what === failure.what && reason === failure.reason)
-          .slice(0, 1);
-    const more = same.length > 1 ? ` and ${same.length - 1} more` : "";
-    return same[0] === failure ? `FAILED ${failure.what}${more}: ${failure.reason}` : [];
+  const isLong = (reason: string): boolean => reason.includes("\n");
+  const groups = Map.groupBy(failures, ({ what, reason }) =>
+    isLong(reason) ? reason : `${what}: ${reason}`,
+  );
+  return [...groups.values()].map((same) => {
+    const { what, reason } = same[0] as (typeof same)[number];
+    const more = isLong(reason) && same.length > 1 ? ` and ${same.length - 1} more` : "";
+    return `FAILED ${what}${more}: ${reason}`;
   });
 }
 

@@ -68,7 +68,7 @@ export function layoutOf(table: Table, folded: readonly number[] = [], isNarrow 
     const title = headingOf(phrases.filter(Boolean).join(", "));
     const below = kept.map((i) => (isNarrow && typeof row[i] === "object" && row[i].below) || "");
     const lines = [kept.map((i) => read(row[i], "text")), ...(below.some(Boolean) ? [below] : [])];
-    sections.set(title, [...(sections.get(title) ?? []), ...lines]);
+    sections.getOrInsert(title, []).push(...lines);
   }
   const rows = [...sections.values()].flat();
   const isText = kept.map((_, i) =>

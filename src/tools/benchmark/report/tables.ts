@@ -124,23 +124,16 @@ function pairedTable(findings: Findings, { sides, verdicts, matches }: SideBySid
             programsOf(row, each.pair).some((program) => program?.summary),
         );
         const cells = match && cellsOf(row, match.pair);
-        return cells
-          ? [
-              [
-                {
-                  text: metric.label,
-                  phrase: metric.label,
-                  short: metric.shortLabel,
-                  shortHeading: isPerOperation(row)
-                    ? "time per operation"
-                    : (metric.narrow?.heading ?? mainHeading),
-                },
-                label,
-                ...settingCells(findings, metric, row),
-                ...cells,
-              ],
-            ]
-          : [];
+        if (cells === undefined) return [];
+        const name = {
+          text: metric.label,
+          phrase: metric.label,
+          short: metric.shortLabel,
+          shortHeading: isPerOperation(row)
+            ? "time per operation"
+            : (metric.narrow?.heading ?? mainHeading),
+        };
+        return [[name, label, ...settingCells(findings, metric, row), ...cells]];
       }),
     );
   const figures = (row: RowResult, pair: Pair): readonly Cell[] => {
