@@ -4,6 +4,7 @@
 import { readdirSync } from "node:fs";
 import { afterEach, expect, it, onTestFinished, vi } from "vitest";
 import { MemoryNetwork } from "../../src/raft/transport/index.ts";
+import { AppliedCommands, commandOf } from "../../src/tools/benchmark/raft/applied-commands.ts";
 import { awaitLeader, type ClusterSettings } from "../../src/tools/benchmark/raft/cluster.ts";
 import { EventLoopCluster } from "../../src/tools/benchmark/raft/event-loop.ts";
 import { FaultyCluster } from "../../src/tools/benchmark/raft/faulty.ts";
@@ -40,8 +41,11 @@ async function settingsFor(options: Options, only = "throughput"): Promise<Clust
   return readFlags(args).settings;
 }
 
-async function clusterFor(options: Options): Promise<EventLoopCluster> {
-  const settings = { ...(await settingsFor(options)), seed: 1, folder: folderWith({}) };
+async function clusterFor(
+  options: Options,
+  more: Partial<ClusterSettings> = {},
+): Promise<EventLoopCluster> {
+  const settings = { ...(await settingsFor(options)), ...more, seed: 1, folder: folderWith({}) };
   const cluster = new (settings.loss === undefined ? EventLoopCluster : FaultyCluster)(settings);
   onTestFinished(() => cluster.stop());
   await cluster.start();
@@ -91,6 +95,18 @@ it("--bytes sets the size of the commands that clients retry", async () => {
   await cluster.startCountingBytes();
   await cluster.load({ isMeasured: false, clients: 1, each: 10 });
   expect((await cluster.traffic()).bytes).toBeGreaterThan(10 * 5_000);
+});
+
+it.each([
+  ["slab", true],
+  ["copied", false],
+] as const)("with the allocation %s, the nodes share a command: %s", async (allocation, shares) => {
+  const apply = vi.spyOn(AppliedCommands.prototype, "apply");
+  const cluster = await clusterFor({}, { allocation });
+  const command = commandOf(0, 1, 128, allocation);
+  await cluster.propose(command);
+  expect(apply.mock.calls[0]?.[0]).toEqual(command);
+  expect(apply.mock.calls[0]?.[0] === command).toBe(shares);
 });
 
 it("--loss drops that share of the messages", async () => {

@@ -198,6 +198,15 @@ export const ROWS: readonly NamedRow[] = [
     published: againstEtcd(7),
   },
   {
+    ...commits(
+      "commit-throughput-128-bytes-copied",
+      { commandBytes: 128, allocation: "copied" },
+      "128-byte commands that the nodes copy",
+    ),
+    note: "The nodes copy each command for the log and for apply, as they do by default. The other rows on one event loop set sharesCommands.",
+    only: SECTIONS.loop.pair,
+  },
+  {
     ...tuned("commit-throughput-tuned-gc", 256),
     published: condition({ at: 11, label: "Tuned garbage collector" }, 8),
   },

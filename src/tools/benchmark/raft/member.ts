@@ -38,7 +38,8 @@ export async function newMember(
   transport: Transport,
   appliedCommands = new AppliedCommands(settings.clients, settings.loss !== undefined),
 ): Promise<Member> {
-  const { style, nodes, batching, electionTimeoutMs } = settings;
+  const { style, nodes, batching, electionTimeoutMs, storage, allocation } = settings;
+  const isInMemory = storage === "memory" && transport.maxCommandBytes === undefined;
   const newNode = await newNodeOf(style);
   const counted = new CountedTransport(transport);
   const node = newNode({
@@ -51,7 +52,7 @@ export async function newMember(
     storage: storageOf(settings, id),
     transport: counted,
     // In memory, etcd's harness passes its commands by reference too.
-    sharesCommands: settings.storage === "memory" && transport.maxCommandBytes === undefined,
+    sharesCommands: isInMemory && allocation !== "copied",
     stateMachine: appliedCommands,
     ...(batching === "on" ? {} : UNBATCHED),
   });
