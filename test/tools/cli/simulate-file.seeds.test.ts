@@ -132,13 +132,7 @@ describe("the command", () => {
   });
 
   it("kills a process that makes no progress", async ({ signal }) => {
-    const command = [process.execPath, "-e", "setInterval(() => {}, 1000)"];
-    const exit = await supervise({
-      command,
-      signal,
-      onLine: () => {},
-      timeoutMs: 0,
-    });
+    const exit = await supervise(["-e", "setInterval(() => {}, 1000)"], { signal, timeoutMs: 0 });
     expect(exit.isStuck).toBe(true);
   });
 });

@@ -8,35 +8,42 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import process from "node:process";
 import type { Readable } from "node:stream";
+import { SPINNING } from "./watchdog.ts";
 
 const TICK_MS = 250;
 const KEPT_CHARACTERS = 64_000;
+export const HEAP_MB = 1024;
+export const ENDLESS_ADVICE = "Look for a loop or a recursion that never ends.";
 
-export interface Supervision {
-  readonly command: readonly string[];
-  /** Receives the lines of the child's file descriptor 3. If it throws, the child is killed and `supervise` rejects. */
-  readonly onLine: (line: string) => void;
+export interface Supervision<Update> {
   /** The time after which a silent child is killed. */
   readonly timeoutMs: number;
-  readonly signal: AbortSignal;
+  readonly signal?: AbortSignal;
+  /** Receives each line of JSON on the child's file descriptor 3. If it throws, the child is killed and `supervise` rejects. */
+  readonly onUpdate?: (update: Update) => void;
 }
 
-export interface Exit {
+export interface Exit<Update = unknown> {
+  /** The latest value of each field of the updates; undefined if there was no update. */
+  readonly state: Update | undefined;
   readonly isStuck: boolean;
+  /** True if the child's own watchdog has killed it. */
+  readonly isSpinning: boolean;
+  readonly isOutOfMemory: boolean;
   /** For example "status 3" or "signal SIGKILL". */
   readonly cause: string;
   /** The end of the child's standard error. */
   readonly stderr: string;
 }
 
-export async function supervise({
-  command,
-  onLine,
-  timeoutMs,
-  signal,
-}: Supervision): Promise<Exit> {
-  const [executable = "", ...args] = command;
-  const child = spawn(executable, args, { stdio: ["ignore", "ignore", "pipe", "pipe"] });
+/** Runs Node with `args`. */
+export async function supervise<Update extends object>(
+  args: readonly string[],
+  { timeoutMs, signal, onUpdate }: Supervision<Update>,
+): Promise<Exit<Update>> {
+  const child = spawn(process.execPath, [`--max-old-space-size=${HEAP_MB}`, ...args], {
+    stdio: ["ignore", "ignore", "pipe", "pipe"],
+  });
   await once(child, "spawn");
   const closed = once(child, "close");
   const kill = () => void child.kill("SIGKILL");
@@ -48,10 +55,11 @@ export async function supervise({
   const watchdog = setInterval(() => {
     idleMs += TICK_MS;
     isStuck ||= idleMs > timeoutMs;
-    if (isStuck || signal.aborted) kill();
+    if (isStuck || signal?.aborted) kill();
   }, TICK_MS);
   process.on("exit", kill);
   const reports = child.stdio[3] as Readable;
+  let state: Update | undefined;
   try {
     // A child that was killed may leave half a line, which is dropped.
     let rest = "";
@@ -59,7 +67,11 @@ export async function supervise({
       const lines = `${rest}${text}`.split("\n");
       rest = lines.pop() ?? "";
       idleMs = 0;
-      for (const line of lines) onLine(line);
+      for (const line of lines) {
+        const update = JSON.parse(line) as Update;
+        state = { ...state, ...update };
+        onUpdate?.(update);
+      }
     }
     await closed;
   } finally {
@@ -69,7 +81,10 @@ export async function supervise({
     process.off("exit", kill);
   }
   return {
+    state,
     isStuck,
+    isSpinning: stderr.includes(SPINNING),
+    isOutOfMemory: /out of memory|invalid size error/.test(stderr),
     stderr,
     cause: child.signalCode === null ? `status ${child.exitCode}` : `signal ${child.signalCode}`,
   };
