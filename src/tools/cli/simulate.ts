@@ -90,69 +90,43 @@ export function simulate(args: readonly string[], output: Output): Promise<numbe
     if (files.length > 0) return checkFile(fileRequestOf(values, files), output);
     if (values.out !== undefined) throw new UsageError("--out needs a FILE");
     if (values.stage !== undefined) throw new UsageError("--stage needs a FILE");
-    const request = requestOf(values);
+    const request = requestOf(values, 100);
     // Loaded on demand, since checking a file needs none of the full Raft.
     return (await import("./simulate/full-raft.ts")).testFullRaft(request, output);
   });
 }
 
 /** @throws {UsageError} if a value is out of range. */
-function requestOf(values: Values<typeof OPTIONS>): Request {
+function requestOf(values: Values<typeof OPTIONS>, defaultSeeds: number): Request {
   const { json, transcript, bugs, forward, seeds, from, seed } = values;
   const style = readStyle(values.style);
-  const common = {
-    json,
-    forward,
-    rafts: style === undefined ? (["csp", "threads"] as const) : [style],
-  };
-  const others = [seeds, from].some((value) => value !== undefined);
-  if (bugs) {
-    if (others || seed !== undefined || transcript)
-      throw new UsageError("--bugs chooses its own seeds; leave out --seed, --seeds and --from");
-    return { kind: "bugs", ...common };
-  }
-  if (seed !== undefined) {
-    if (others) throw new UsageError("--seed cannot be combined with --seeds or --from");
-    return {
-      kind: "one",
-      seed: wholeNumber("--seed", seed, 0, LARGEST_SEED),
-      transcript,
-      ...common,
-    };
-  }
-  if (transcript) throw new UsageError("--transcript needs --seed");
-  const first = wholeNumber("--from", from ?? "1", 0, LARGEST_SEED);
-  const count = wholeNumber("--seeds", seeds ?? "100", 1, LARGEST_SEED);
+  const rafts = style === undefined ? (["csp", "threads"] as const) : [style];
+  const isOne = seed !== undefined;
+  const hasRange = seeds !== undefined || from !== undefined;
+  if (bugs && (hasRange || isOne || transcript))
+    throw new UsageError("--bugs chooses its own seeds; leave out --seed, --seeds and --from");
+  if (isOne && hasRange) throw new UsageError("--seed cannot be combined with --seeds or --from");
+  if (transcript && !isOne) throw new UsageError("--transcript needs --seed");
+  const first = wholeNumber(isOne ? "--seed" : "--from", seed ?? from ?? "1", 0, LARGEST_SEED);
+  const count = isOne ? 1 : wholeNumber("--seeds", seeds ?? `${defaultSeeds}`, 1, LARGEST_SEED);
   if (first + count - 1 > LARGEST_SEED)
     throw new UsageError(
       `the last seed would be ${first + count - 1}; the largest is ${LARGEST_SEED}`,
     );
-  return { kind: "many", from: first, seeds: count, ...common };
+  const kind = bugs ? "bugs" : isOne ? "one" : "many";
+  return { kind, from: first, seeds: count, rafts, json, transcript, forward };
 }
 
 function fileRequestOf(values: Values<typeof OPTIONS>, files: readonly string[]): FileRequest {
   const [file = ""] = files;
   if (files.length > 1) throw new UsageError(`expected one FILE, but got ${files.join(", ")}`);
-  const request = requestOf({
-    ...values,
-    seeds: values.seeds ?? (values.from && String(DEFAULT_SEEDS)),
-  });
-  if (values.forward)
-    throw new UsageError("--forward applies to the library's Raft, not to a FILE");
-  if (request.kind === "bugs" || values.style !== undefined) {
-    const flag = values.bugs ? "--bugs" : "--style";
-    throw new UsageError(`${flag} applies to the library's Raft, not to a FILE`);
-  }
-  const common = {
-    file,
-    stage: stageNamed(values.stage),
-    json: values.json,
-    out: values.out,
-    transcript: values.transcript,
-  };
-  if (request.kind === "one") return { ...common, range: { from: request.seed, seeds: 1 } };
-  const isDefault = values.seeds === undefined && values.from === undefined;
-  return { ...common, range: isDefault ? undefined : { from: request.from, seeds: request.seeds } };
+  const { from, seeds, json, transcript } = requestOf(values, DEFAULT_SEEDS);
+  const misplaced = (["forward", "bugs", "style"] as const).find((name) => values[name]);
+  if (misplaced !== undefined)
+    throw new UsageError(`--${misplaced} applies to the library's Raft, not to a FILE`);
+  const isDefault = (values.seed ?? values.seeds ?? values.from) === undefined;
+  const range = isDefault ? undefined : { from, seeds };
+  return { file, range, stage: stageNamed(values.stage), json, transcript, out: values.out };
 }
 
 function refuseBesideInit(values: Values<typeof OPTIONS>, files: readonly string[]): void {

@@ -31,39 +31,26 @@ To check that one or your own copy of it: ${COMMAND} FILE
 
 `;
 
-interface Common {
+export interface Request {
+  /** "one" replays the seed `from`, and "bugs" chooses its own seeds. */
+  readonly kind: "many" | "one" | "bugs";
+  readonly from: number;
+  readonly seeds: number;
+  readonly transcript: boolean;
   readonly rafts: readonly RaftName[];
   readonly json: boolean;
   /** True if clients propose on any node. */
   readonly forward: boolean;
 }
 
-interface Many extends Common {
-  readonly kind: "many";
-  readonly from: number;
-  readonly seeds: number;
-}
-
-interface One extends Common {
-  readonly kind: "one";
-  readonly seed: number;
-  readonly transcript: boolean;
-}
-
-interface Bugs extends Common {
-  readonly kind: "bugs";
-}
-
-export type Request = Many | One | Bugs;
-
 /** Returns the exit status. */
 export function testFullRaft(request: Request, output: Output): Promise<number> {
   if (!request.json) output.out(SUBJECT);
   if (request.kind === "bugs") return plantBugs(request, output);
-  return request.kind === "one" ? replay(request, output) : explore(request, output);
+  return request.kind === "one" ? replaySeed(request, output) : explore(request, output);
 }
 
-async function explore(request: Many, output: Output): Promise<number> {
+async function explore(request: Request, output: Output): Promise<number> {
   const seedRuns: SeedRun[] = [];
   let failed = false;
   for (const raftName of request.rafts) {
@@ -80,7 +67,7 @@ async function explore(request: Many, output: Output): Promise<number> {
 
 async function runAllSeeds(
   raftName: RaftName,
-  { from, seeds, forward }: Many,
+  { from, seeds, forward }: Request,
   output: Output,
 ): Promise<SeedRun> {
   const seedRun = newSeedRun(STYLES[raftName], seeds);
@@ -94,11 +81,9 @@ async function runAllSeeds(
     }
   } catch (error) {
     if (!(error instanceof SeedFailedError)) throw error;
-    seedRun.failure = {
-      seed: error.seed,
-      text: textOf(error),
-      replay: replayOf(raftName, error.seed, forward),
-    };
+    const options = `--style ${seedRun.style} --seed ${error.seed}${forward ? " --forward" : ""}`;
+    const replay = `${COMMAND} ${options} --transcript`;
+    seedRun.failure = { seed: error.seed, text: textOf(error), replay };
   }
   if (output.isTerminal) output.err("\r\u001B[K");
   return seedRun;
@@ -116,29 +101,27 @@ function progressTo(output: Output): (seedRun: SeedRun) => void {
   };
 }
 
-async function replay(request: One, output: Output): Promise<number> {
+async function replaySeed(request: Request, output: Output): Promise<number> {
+  const { from: seed, json, forward } = request;
+  const showsEvents = request.transcript && !json;
   const results: { style: string; result?: SeedResult; failure?: string }[] = [];
   for (const raftName of request.rafts) {
     const style = STYLES[raftName];
-    if (request.transcript && !request.json) output.out(`seed ${request.seed}, ${style}\n`);
+    if (showsEvents) output.out(`seed ${seed}, ${style}\n`);
     const transcript = (line: string) => output.out(`${line}\n`);
     const makeNode = FULL_RAFTS[raftName];
     try {
-      const options = request.transcript && !request.json ? { makeNode, transcript } : { makeNode };
-      const result = await runSeed(
-        request.seed,
-        options,
-        request.forward ? withForwarding : undefined,
-      );
+      const options = showsEvents ? { makeNode, transcript } : { makeNode };
+      const result = await runSeed(seed, options, forward ? withForwarding : undefined);
       results.push({ style, result });
-      if (!request.json) output.out(`${style}: ${describeResult(result)}\n`);
+      if (!json) output.out(`${style}: ${describeResult(result)}\n`);
     } catch (error) {
       if (!(error instanceof SeedFailedError)) throw error;
       results.push({ style, failure: textOf(error) });
       output.err(`simulate: ${style}: ${textOf(error)}\n`);
     }
   }
-  if (request.json) output.out(jsonText(results));
+  if (json) output.out(jsonText(results));
   return results.some(({ failure }) => failure !== undefined) ? 1 : 0;
 }
 
@@ -150,7 +133,7 @@ function describeResult({ seed, report, steps, virtualMs }: SeedResult): string 
   return `seed ${seed} kept every property: ${steps} steps, ${seconds} virtual s, ${counts.join(", ")}`;
 }
 
-async function plantBugs({ rafts, forward, json }: Bugs, output: Output): Promise<number> {
+async function plantBugs({ rafts, forward, json }: Request, output: Output): Promise<number> {
   const found: { bug: string; style: string; seed: number | null; within: number }[] = [];
   for (const bug of forward ? forwardingBugs : bugs)
     for (const raftName of rafts) {
@@ -164,10 +147,6 @@ async function plantBugs({ rafts, forward, json }: Bugs, output: Output): Promis
   if (json) output.out(jsonText(found));
   if (found.some(({ seed }) => seed === null)) return 1;
   return output.interrupted.aborted ? 130 : 0;
-}
-
-function replayOf(raftName: RaftName, seed: number, forward: boolean): string {
-  return `${COMMAND} --style ${STYLES[raftName]} --seed ${seed}${forward ? " --forward" : ""} --transcript`;
 }
 
 /** The error with its chain of causes. */
