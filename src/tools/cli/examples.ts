@@ -86,23 +86,31 @@ const command = {
 
 /** Runs the command and returns its exit status. Rejects only because of a bug in this package. */
 export function examples(args: readonly string[], output: Output): Promise<number> {
-  return runCommand(command, args, output, (values, positionals) => {
+  return runCommand(command, args, output, (values, [wanted, ...more]) => {
     const warn: Warn = (message) => output.err(`examples: warning: ${message}\n`);
     const all = readExamples(ROOT, warn);
-    const request = requestOf(values, positionals, all);
-    if (request.kind === "show" && values.explore) return exploreBoth(request, output);
-    if (request.kind === "show") return show(request, output, warn);
-    const listed = request.examples;
-    const render = listed === all ? renderOverview : renderList;
-    output.out(
-      request.json ? jsonText(listed.map(summary)) : render(listed, { ...output, command: TYPED }),
-    );
-    return 0;
+    checkCombination(values, wanted, more);
+    const { json, source, explore, lang } = values;
+    const found = wanted === undefined ? all : matchesOf(all, wanted);
+    const [example] = found;
+    if (wanted === undefined || example === undefined || found.length > 1) {
+      const render = wanted === undefined ? renderOverview : renderList;
+      const screen = { ...output, command: TYPED };
+      output.out(json ? jsonText(found.map(summary)) : render(found, screen));
+      return 0;
+    }
+    const request: Show = {
+      example,
+      next: all[all.indexOf(example) + 1],
+      languages: lang === undefined ? undefined : languagesOf(lang),
+      part: source ? "source" : values.output ? "output" : "all",
+      json,
+    };
+    return explore ? exploreBoth(request, output) : show(request, output, warn);
   });
 }
 
 interface Show {
-  readonly kind: "show";
   readonly example: Example;
   readonly next: Example | undefined;
   /** The value of `--lang`, if it is given. */
@@ -111,14 +119,11 @@ interface Show {
   readonly json: boolean;
 }
 
-type Request =
-  Show | { readonly kind: "list"; readonly examples: readonly Example[]; readonly json: boolean };
-
-function requestOf(
+function checkCombination(
   { json, source, output, explore, lang }: Values<typeof command.options>,
-  [wanted, ...more]: readonly string[],
-  all: readonly Example[],
-): Request {
+  wanted: string | undefined,
+  more: readonly string[],
+): void {
   if (more.length > 0)
     throw new UsageError(`only one example at a time; also given: ${more.join(", ")}`);
   if (source && output)
@@ -127,42 +132,25 @@ function requestOf(
     );
   if (explore && (source || output || json))
     throw new UsageError("--explore cannot be combined with --source, --output or --json");
-  if (wanted === undefined) {
-    const given = { source, output, explore, lang: lang !== undefined };
-    const [useless] = Object.entries(given).find(([, isGiven]) => isGiven) ?? [];
-    if (useless !== undefined) throw new UsageError(`--${useless} needs an example`);
-    return { kind: "list", examples: all, json };
-  }
+  const given = { source, output, explore, lang: lang !== undefined };
+  const [option] = Object.entries(given).find(([, isGiven]) => isGiven) ?? [];
+  if (wanted === undefined && option !== undefined)
+    throw new UsageError(`--${option} needs an example`);
+}
+
+/** Returns the example with this number or name, or else those that match the word, which are at least one. */
+function matchesOf(all: readonly Example[], wanted: string): readonly Example[] {
   const exact = findExample(all, wanted);
-  if (exact === undefined && /^\d+$/.test(wanted))
-    throw new UnknownNameError(
-      `unknown example "${wanted}"`,
-      wanted,
-      [],
-      `the numbers go from 1 to ${all.length}`,
-    );
+  if (exact !== undefined) return [exact];
+  const problem = `unknown example "${wanted}"`;
+  if (/^\d+$/.test(wanted))
+    throw new UnknownNameError(problem, wanted, [], `the numbers go from 1 to ${all.length}`);
   const found = searchExamples(all, wanted);
-  const example = exact ?? (found.length === 1 ? found[0] : undefined);
-  if (example === undefined && found.length > 1) return { kind: "list", examples: found, json };
-  if (example === undefined) {
-    // A single word of a name is a valid search.
-    const words = all.flatMap(({ name }) => name.match(/[a-z]{4,}/g) ?? []);
-    const known = [...all.flatMap(({ name, folder }) => [name, folder]), ...words];
-    throw new UnknownNameError(
-      `unknown example "${wanted}"`,
-      wanted,
-      known,
-      "leave it out to list all examples",
-    );
-  }
-  return {
-    kind: "show",
-    example,
-    next: all[all.indexOf(example) + 1],
-    languages: lang === undefined ? undefined : languagesOf(lang),
-    part: source ? "source" : output ? "output" : "all",
-    json,
-  };
+  if (found.length > 0) return found;
+  // A single word of a name is a valid search.
+  const words = all.flatMap(({ name }) => name.match(/[a-z]{4,}/g) ?? []);
+  const known = [...all.flatMap(({ name, folder }) => [name, folder]), ...words];
+  throw new UnknownNameError(problem, wanted, known, "leave it out to list all examples");
 }
 
 /** Parses a list of languages, such as "go,py" or "Go,Python", and returns them in display order. */
