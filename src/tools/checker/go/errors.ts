@@ -33,7 +33,7 @@ function listed(heading: string, errors: readonly string[]): string {
 
 /** Returns the number of the program's line that a line of Go's output refers to. */
 function lineIn(text: string, path: string): number | undefined {
-  const name = basename(path).replace(/[$()*+.?[\\\]^{|}]/g, "\\$&");
+  const name = RegExp.escape(basename(path));
   const [, line] = new RegExp(`(?:^|[\\s/\\\\])${name}:(\\d+)`).exec(text) ?? [];
   return line === undefined ? undefined : Number(line);
 }

@@ -110,10 +110,8 @@ export function readExamples(root: string = ROOT, warn?: Warn): Example[] {
 
 /** Groups examples by chapter, in their order. */
 export function chaptersOf(examples: readonly Example[]): { title: string; examples: Example[] }[] {
-  return [...new Set(examples.map(({ chapter }) => chapter))].map((title) => ({
-    title,
-    examples: examples.filter(({ chapter }) => chapter === title),
-  }));
+  const chapters = Map.groupBy(examples, ({ chapter }) => chapter);
+  return Array.from(chapters, ([title, own]) => ({ title, examples: own }));
 }
 
 interface Chapter {
@@ -171,10 +169,8 @@ export function isRecorded({ recorded }: Program, text: string): boolean {
 
 function patternOf(outcome: string): RegExp {
   const text = outcome.replace("(the numbers vary)\n", "");
-  const literals = text
-    .split(text === outcome ? /\d+ \(varies\)/ : /\d+/)
-    .map((part) => part.replace(/[$()*+.?[\\\]^{|}]/g, "\\$&"));
-  return new RegExp(`^${literals.join("\\d+")}$`);
+  const literals = text.split(text === outcome ? /\d+ \(varies\)/ : /\d+/);
+  return new RegExp(`^${literals.map((part) => RegExp.escape(part)).join("\\d+")}$`);
 }
 
 /** The part of a README that repeats the example's code and output. */

@@ -9,7 +9,7 @@
  * - Nothing is written next to the sources. Build output is removed when the runner is closed.
  */
 
-import { spawn } from "node:child_process";
+import { execFile } from "node:child_process";
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -132,7 +132,7 @@ export class Runner implements AsyncDisposable {
       case "threads":
         return this.#typescript(example, program);
       case "go":
-        return this.#missingGo ? undefined : [join(this.#binaries, executable(example.folder))];
+        return this.#missingGo ? undefined : [join(this.#binaries, example.folder + EXECUTABLE)];
       case "py": {
         this.#python ??= findPython();
         const python = await this.#python;
@@ -153,8 +153,7 @@ export class Runner implements AsyncDisposable {
   }
 }
 
-const onWindows = process.platform === "win32";
-const executable = (name: string): string => (onWindows ? `${name}.exe` : name);
+const EXECUTABLE = process.platform === "win32" ? ".exe" : "";
 
 /** The examples use `WaitGroup.Go`. */
 const LEAST_GO = 25;
@@ -210,33 +209,17 @@ function execute(
   [command = "", ...args]: readonly string[],
   cwd: string,
 ): Promise<Ending | undefined> {
+  // Stack traces would contain paths of this machine.
+  const env = { ...process.env, GOROUTINE_KIT_TRACE: undefined };
+  const limits = { timeout: LIMIT_MS, killSignal: "SIGKILL", maxBuffer: Infinity } as const;
   return new Promise((resolve, reject) => {
-    let [stdout, stderr, late] = ["", "", false];
-    const child = spawn(command, args, {
-      cwd,
-      // Stack traces would contain paths of this machine.
-      env: { ...process.env, GOROUTINE_KIT_TRACE: undefined },
-      stdio: ["ignore", "pipe", "pipe"],
+    const child = execFile(command, args, { cwd, env, ...limits }, (error, stdout, stderr) => {
+      // A program that has run has a status as its code, or none.
+      if (error?.code === "ENOENT") resolve(undefined);
+      else if (typeof error?.code === "string") reject(error);
+      else resolve({ stdout, stderr, status: child.exitCode, late: child.killed });
     });
-    child.stdout.setEncoding("utf8").on("data", (text: string) => {
-      stdout += text;
-    });
-    child.stderr.setEncoding("utf8").on("data", (text: string) => {
-      stderr += text;
-    });
-    const overdue = setTimeout(() => {
-      late = true;
-      child.kill("SIGKILL");
-    }, LIMIT_MS);
-    child.on("error", (error: NodeJS.ErrnoException) => {
-      clearTimeout(overdue);
-      if (error.code === "ENOENT") resolve(undefined);
-      else reject(error);
-    });
-    child.on("close", (status) => {
-      clearTimeout(overdue);
-      resolve({ stdout, stderr, status, late });
-    });
+    child.stdin?.end();
   });
 }
 
