@@ -1,8 +1,10 @@
 /** The list of all examples, as a page of the site and as examples/README.md. */
 
 import { chaptersOf, type Example } from "../../src/tools/cli/examples/catalogue.ts";
-import { PAPER_TITLE, PAPER_URL, sectionOf } from "../../src/tools/cli/examples/paper-path.ts";
 import { escapeHtml, inline, type Page } from "../layout/layout.ts";
+
+export const PAPER_URL = "https://github.com/LukasKiederle/seminar-compare-go";
+const PAPER_TITLE = "“Compare Go Parallel Programming with Python”";
 
 const LEAD =
   "Each example solves one problem four times: with goroutines in TypeScript and Go, and with threads in TypeScript and Python.";
@@ -69,4 +71,9 @@ The *full Rafts*, which [the benchmark](../docs/benchmarks.md) measures, are dif
 In a project that has installed the package, \`npx goroutine-kit\` has the same commands. There is also
 [a work queue on NATS](nats), in TypeScript and Go, which needs a server.
 `;
+}
+
+/** Returns the section that an example mirrors without its author, for lists that have already named him. */
+function sectionOf({ paper }: Example): string | undefined {
+  return paper?.replace(/^Kiederle, /, "");
 }

@@ -14,9 +14,8 @@ import {
   LISTING_LABEL,
   listingOf,
   openingListingOf,
-  PAPER_URL,
 } from "../../src/tools/cli/examples/paper-path.ts";
-import { introductionOf, type Step } from "../../src/tools/cli/examples/steps.ts";
+import { openingOf, type Step } from "../../src/tools/cli/examples/steps.ts";
 import type { Links } from "../guides/links.ts";
 import { choice } from "../layout/choice.ts";
 import { languageOf } from "../layout/languages.ts";
@@ -26,6 +25,7 @@ import { TIMELINE_LEGEND } from "../playground/page.ts";
 import { EXAMPLE_SEED, playable, whyUnplayable } from "../playground/programs.ts";
 import type { Still } from "../playground/still.ts";
 import { MAX_DRAWN } from "../playground/timeline.ts";
+import { PAPER_URL } from "./contents.ts";
 import { shownOutput } from "./output.ts";
 
 export interface ExamplePageOptions {
@@ -184,6 +184,14 @@ function introOf(example: Example, program: Program): string {
     (other) => other.language.style === program.language.style && introductionOf(other) === text,
   );
   return `<div class="${program.language.name}"><span${first === program ? "" : ' class="repeated"'}>${inline(text)}</span>${link}</div>`;
+}
+
+/** The opening comment of a program, as one line of Markdown. */
+export function introductionOf({ source }: Program): string {
+  return openingOf(source)
+    .replace(/^\/\/ ?|"""/gm, "")
+    .replaceAll("\n", " ")
+    .trim();
 }
 
 /** Splits the steps before each title. */

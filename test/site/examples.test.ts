@@ -6,13 +6,13 @@ import { parseHTML } from "linkedom";
 import { describe, expect, it } from "vitest";
 import { citationsIn } from "../../site/examples/citations.ts";
 import { contentsPage, contentsReadme } from "../../site/examples/contents.ts";
-import { examplePage } from "../../site/examples/page.ts";
+import { examplePage, introductionOf } from "../../site/examples/page.ts";
 import { exampleReadme } from "../../site/examples/readme.ts";
 import { variantPages } from "../../site/examples/variants.ts";
 import { siteLinks } from "../../site/guides/links.ts";
 import { PAPER_SOURCE } from "../../site/paper/paper.ts";
 import { type Example, readExamples } from "../../src/tools/cli/examples/catalogue.ts";
-import { introductionOf, StepError, stepsOf } from "../../src/tools/cli/examples/steps.ts";
+import { StepError, stepsOf } from "../../src/tools/cli/examples/steps.ts";
 import { ROOT, readText } from "../../src/tools/root.ts";
 import { folderWith } from "../temporary-folder.ts";
 

@@ -5,9 +5,6 @@
 
 import type { Example, LanguageName, Program } from "./catalogue.ts";
 
-export const PAPER_URL = "https://github.com/LukasKiederle/seminar-compare-go";
-export const PAPER_TITLE = "“Compare Go Parallel Programming with Python”";
-
 /** The label of a program that mirrors a listing of the paper. */
 export const LISTING_LABEL = "Kiederle's listing";
 
@@ -36,9 +33,4 @@ export function inReadingOrder(example: Example): readonly Program[] {
   if (listingOf(example) === undefined) return example.programs;
   const order: readonly LanguageName[] = ["go", "ts", "py", "threads"];
   return order.flatMap((name) => example.programs.filter(({ language }) => language.name === name));
-}
-
-/** Returns the section that an example mirrors without its author, for lists that have already named him. */
-export function sectionOf({ paper }: Example): string | undefined {
-  return paper?.replace(/^Kiederle, /, "");
 }

@@ -97,13 +97,13 @@ function readSteps(text: string): Written[] {
     });
 }
 
-/** The program split into its imports and its steps. */
+/** The program split into its imports and its steps, without its opening comment, which the page shows as text. */
 function partsOf(
   { folder }: Example,
   { file, source, language }: Program,
   written: readonly Written[],
 ): (string | undefined)[] {
-  const code = withoutOpening(source);
+  const code = source.slice(openingOf(source).length);
   let from = -1;
   const places = written.map(({ starts, text }) => {
     const start = starts.get(language.name);
@@ -121,20 +121,7 @@ function partsOf(
   });
 }
 
-/** The program without its opening comment, which the page shows as text. */
-function withoutOpening(source: string): string {
-  return source.slice(openingOf(source).length);
-}
-
 /** Returns the comment at the top of a program. */
 export function openingOf(source: string): string {
   return /^(?:\/\/[^\n]*\n)+|^"""[\s\S]*?"""\n/.exec(source)?.[0] ?? "";
-}
-
-/** The opening comment of a program, as one line of Markdown. */
-export function introductionOf({ source }: Program): string {
-  return openingOf(source)
-    .replace(/^\/\/ ?|"""/gm, "")
-    .replaceAll("\n", " ")
-    .trim();
 }
