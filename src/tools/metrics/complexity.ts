@@ -57,9 +57,12 @@ interface Place {
   readonly level: number;
 }
 
-const CONSEQUENCE: ReadonlySet<string> = new Set(["consequence"]);
-const BODY: ReadonlySet<string> = new Set(["body"]);
-const EITHER: ReadonlySet<string> = new Set(["consequence", "alternative"]);
+/** The fields of each structure that are one level deeper than it. */
+const NESTED_FIELDS = {
+  branch: ["consequence"],
+  loop: ["body"],
+  conditional: ["consequence", "alternative"],
+};
 
 class Walk {
   readonly functions: FunctionTally[] = [];
@@ -74,21 +77,16 @@ class Walk {
   }
 
   #visit(node: SyntaxNode, place: Place): void {
-    switch (this.#roleOf(node)) {
+    const role = this.#roleOf(node);
+    switch (role) {
       case "function":
         return this.#function(node, place);
       case "branch":
-        decides(place);
-        breaksFlow(place);
-        return this.#arms(node, CONSEQUENCE, place);
       case "loop":
-        decides(place);
-        breaksFlow(place);
-        return this.#arms(node, BODY, place);
       case "conditional":
         decides(place);
         breaksFlow(place);
-        return this.#arms(node, EITHER, place);
+        return this.#arms(node, NESTED_FIELDS[role], place);
       case "catch":
         decides(place);
         breaksFlow(place);
@@ -146,9 +144,10 @@ class Walk {
   }
 
   /** Visits the `nested` fields one level deeper. Any other `alternative` is the `else` of a branch or a loop. */
-  #arms(node: SyntaxNode, nested: ReadonlySet<string>, place: Place): void {
+  #arms(node: SyntaxNode, nested: readonly string[], place: Place): void {
     for (const child of node.children) {
-      if (child.field !== undefined && nested.has(child.field)) this.#visit(child, deeper(place));
+      if (child.field !== undefined && nested.includes(child.field))
+        this.#visit(child, deeper(place));
       else if (child.field === "alternative") this.#alternative(child, place);
       else this.#visit(child, place);
     }
@@ -164,7 +163,7 @@ class Walk {
   #elseIf(node: SyntaxNode, place: Place): void {
     decides(place);
     place.tally.cognitive += 1;
-    this.#arms(node, CONSEQUENCE, place);
+    this.#arms(node, NESTED_FIELDS.branch, place);
   }
 
   #else(node: SyntaxNode, place: Place): void {

@@ -71,8 +71,7 @@ export function tokensOf(root: SyntaxNode, language: Language): Token[] {
 /** The line counts of a whole source. */
 export function lineCountsOf(tree: SyntaxTree, tokens: readonly Token[]): LineCounts {
   const source = rowsOf(tokens);
-  const comment = rowsOf(tree.comments);
-  for (const row of source) comment.delete(row);
+  const comment = rowsOf(tree.comments).difference(source);
   return {
     physical: tree.physicalLines,
     source: source.size,

@@ -12,6 +12,7 @@ import { complexityOf, type FunctionTally } from "./complexity.ts";
 import { languageOf } from "./languages.ts";
 import { type LineCounts, lineCountsOf, rowsOf, type Token, tokensOf } from "./length.ts";
 import { openParser } from "./parser.ts";
+import { outwardFrom } from "./recursion.ts";
 
 export interface FunctionMetrics {
   /** `f`, `Class.f`, or `<anonymous>`. */
@@ -69,11 +70,11 @@ export interface Measurer {
  * @throws {MetricsError} if tree-sitter's packages are not installed.
  */
 export async function openMeasurer(): Promise<Measurer> {
-  const parser = await openParser();
+  const parse = await openParser();
   return {
     measure(path, source) {
       const language = languageOf(path);
-      const tree = parser.parse(path, source, language);
+      const tree = parse(path, source, language);
       const tokens = tokensOf(tree.root, language);
       const { topLevel, functions } = complexityOf(tree.root, language);
       const functionList = functions.map((tally) => metricsOf(tally, functions, tokens));
@@ -125,7 +126,7 @@ function metricsOf(
   const own = tokens.filter(
     ({ startIndex }) => node.startIndex <= startIndex && startIndex < node.endIndex,
   );
-  const inside = functions.filter((other) => encloses(tally, other));
+  const inside = functions.filter((other) => outwardFrom(other).includes(tally));
   const name = tally.name ?? "<anonymous>";
   return {
     name: method?.className === undefined ? name : `${method.className}.${name}`,
@@ -137,13 +138,6 @@ function metricsOf(
     nesting: tally.deepest - tally.level,
     nested: tally.enclosing !== undefined,
   };
-}
-
-/** True if `inner` is `outer` or is written inside it. */
-function encloses(outer: FunctionTally, inner: FunctionTally): boolean {
-  let around: FunctionTally | undefined = inner;
-  while (around !== undefined && around !== outer) around = around.enclosing;
-  return around === outer;
 }
 
 function sum<T>(all: readonly T[], figure: (each: T) => number): number {

@@ -14,36 +14,33 @@ import type { Language } from "./language.ts";
 import { LANGUAGES } from "./languages.ts";
 import type { RowRange, SyntaxNode, SyntaxTree } from "./syntax.ts";
 
-/** Parses sources in every supported language. */
-export interface SourceParser {
-  /**
-   * @param path appears in errors; the file is not read.
-   * @throws {SourceSyntaxError} if the grammar does not accept the source.
-   */
-  parse(path: string, source: string, language: Language): SyntaxTree;
-}
+/**
+ * Parses a source in any supported language.
+ *
+ * @param path appears in errors; the file is not read.
+ * @throws {SourceSyntaxError} if the grammar does not accept the source.
+ */
+type Parse = (path: string, source: string, language: Language) => SyntaxTree;
 
 /**
  * Loads the engine and all grammars.
  *
  * @throws {MetricsError} if their packages are not installed.
  */
-export async function openParser(): Promise<SourceParser> {
+export async function openParser(): Promise<Parse> {
   const { engine, grammars } = await load();
   const parser = new engine.Parser();
-  return {
-    parse(path, source, language) {
-      parser.setLanguage(grammars.get(language) ?? null);
-      const unread = unreadIn(source, language);
-      const tree = parser.parse(without(source, unread));
-      if (tree === null) throw new Error(`tree-sitter gave no tree for ${path}`);
-      try {
-        if (tree.rootNode.hasError) throw syntaxError(path, language, tree.rootNode);
-        return new Converter(source, language, unread).convert(tree.walk());
-      } finally {
-        tree.delete();
-      }
-    },
+  return (path, source, language) => {
+    parser.setLanguage(grammars.get(language) ?? null);
+    const unread = unreadIn(source, language);
+    const tree = parser.parse(without(source, unread));
+    if (tree === null) throw new Error(`tree-sitter gave no tree for ${path}`);
+    try {
+      if (tree.rootNode.hasError) throw syntaxError(path, language, tree.rootNode);
+      return convert(tree.walk(), source, language, unread);
+    } finally {
+      tree.delete();
+    }
   };
 }
 
@@ -83,17 +80,13 @@ async function load() {
     }
     return { engine, grammars };
   } catch (cause) {
-    if (!isNotInstalled(cause)) throw cause;
+    const { code = "" } = Object(cause) as NodeJS.ErrnoException;
+    if (!["ERR_MODULE_NOT_FOUND", "MODULE_NOT_FOUND", "ENOENT"].includes(code)) throw cause;
     throw new MetricsError(
       "the code metrics need tree-sitter, which is not installed; run npm install --save-dev web-tree-sitter @vscode/tree-sitter-wasm",
       { cause },
     );
   }
-}
-
-function isNotInstalled(cause: unknown): boolean {
-  const code = cause instanceof Error && "code" in cause ? cause.code : undefined;
-  return code === "ERR_MODULE_NOT_FOUND" || code === "MODULE_NOT_FOUND" || code === "ENOENT";
 }
 
 function syntaxError(path: string, language: Language, root: Node): SourceSyntaxError {
@@ -121,57 +114,51 @@ function firstFault(node: Node): Node {
 
 type OpenNode = SyntaxNode & { children: SyntaxNode[]; field: string | undefined };
 
-class Converter {
-  readonly #source: string;
-  readonly #language: Language;
-  readonly #comments: RowRange[] = [];
-  readonly #unread: readonly UnreadWord[];
+/** Reads the whole tree, and deletes the cursor. */
+function convert(
+  cursor: TreeCursor,
+  source: string,
+  language: Language,
+  unread: readonly UnreadWord[],
+): SyntaxTree {
+  const comments: RowRange[] = [];
+  const root = open(undefined);
+  addChildren(root);
+  cursor.delete();
+  return { root, comments, physicalLines: countLines(source) };
 
-  constructor(source: string, language: Language, unread: readonly UnreadWord[]) {
-    this.#source = source;
-    this.#language = language;
-    this.#unread = unread;
-  }
-
-  convert(cursor: TreeCursor): SyntaxTree {
-    const root = this.#open(cursor, undefined);
-    this.#addChildren(cursor, root);
-    cursor.delete();
-    return { root, comments: this.#comments, physicalLines: countLines(this.#source) };
-  }
-
-  #addChildren(cursor: TreeCursor, parent: OpenNode): void {
+  function addChildren(parent: OpenNode): void {
     if (!cursor.gotoFirstChild()) return;
     let readUpTo = parent.startIndex;
     do {
-      this.#putBack(readUpTo, cursor, parent);
-      this.#addChild(cursor, parent);
+      putBack(readUpTo, parent);
+      addChild(parent);
       readUpTo = cursor.endIndex;
     } while (cursor.gotoNextSibling());
     cursor.gotoParent();
   }
 
-  #addChild(cursor: TreeCursor, parent: OpenNode): void {
-    if (this.#language.trivia.has(cursor.nodeType)) return;
-    const node = this.#open(cursor, parent);
-    if (cursor.nodeIsNamed && this.#language.comments.has(node.kind)) {
-      this.#comments.push(node);
+  function addChild(parent: OpenNode): void {
+    if (language.trivia.has(cursor.nodeType)) return;
+    const node = open(parent);
+    if (cursor.nodeIsNamed && language.comments.has(node.kind)) {
+      comments.push(node);
       return;
     }
     const isLeaf = cursor.currentNode.childCount === 0;
-    this.#addChildren(cursor, node);
-    this.#nameByPlace(node);
+    addChildren(node);
+    nameByPlace(node);
     const saysNothing = isLeaf ? node.text.trim() === "" : node.children.length === 0;
     if (saysNothing) return;
-    if (this.#language.isDocumentation(node)) this.#comments.push(node);
+    if (language.isDocumentation(node)) comments.push(node);
     else parent.children.push(node);
   }
 
   /** Adds the words hidden from the parser between `readUpTo` and the cursor. */
-  #putBack(readUpTo: number, cursor: TreeCursor, parent: OpenNode): void {
-    for (const { word, index, within } of this.#unread) {
+  function putBack(readUpTo: number, parent: OpenNode): void {
+    for (const { word, index, within } of unread) {
       if (within !== parent.kind || index < readUpTo || index >= cursor.startIndex) continue;
-      const row = this.#source.slice(parent.startIndex, index).split("\n").length - 1;
+      const row = source.slice(parent.startIndex, index).split("\n").length - 1;
       parent.children.push({
         kind: word,
         named: false,
@@ -187,14 +174,14 @@ class Converter {
     }
   }
 
-  #open(cursor: TreeCursor, parent: SyntaxNode | undefined): OpenNode {
+  function open(parent: SyntaxNode | undefined): OpenNode {
     return {
       kind: cursor.nodeType,
       named: cursor.nodeIsNamed,
       field: cursor.currentFieldName ?? undefined,
       parent,
       children: [],
-      text: this.#source.slice(cursor.startIndex, cursor.endIndex),
+      text: source.slice(cursor.startIndex, cursor.endIndex),
       startIndex: cursor.startIndex,
       endIndex: cursor.endIndex,
       startRow: cursor.startPosition.row,
@@ -202,8 +189,8 @@ class Converter {
     };
   }
 
-  #nameByPlace(parent: OpenNode): void {
-    const fields = this.#language.fields[parent.kind];
+  function nameByPlace(parent: OpenNode): void {
+    const fields = language.fields[parent.kind];
     if (fields === undefined) return;
     const named = (parent.children as OpenNode[]).filter((child) => child.named);
     for (const [place, child] of named.entries()) child.field = fields[place];

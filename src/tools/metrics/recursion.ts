@@ -28,7 +28,7 @@ export interface Caller {
 export function recursiveAmong<F extends Caller>(functions: readonly F[]): F[] {
   const callees = new Map<Caller, Set<Caller>>(functions.map((caller) => [caller, new Set()]));
   for (const writer of functions) {
-    const caller = namedAround(writer);
+    const caller = outwardFrom(writer).find(({ name }) => name !== undefined);
     if (caller === undefined) continue;
     for (const call of writer.calls) {
       const callee = resolve(call, writer, functions);
@@ -38,18 +38,17 @@ export function recursiveAmong<F extends Caller>(functions: readonly F[]): F[] {
   return functions.filter((start) => leadsBack(start, callees));
 }
 
-function namedAround(writer: Caller): Caller | undefined {
-  let caller: Caller | undefined = writer;
-  while (caller !== undefined && caller.name === undefined) caller = caller.enclosing;
-  return caller;
+/** Returns a function and those around it, innermost first. */
+export function outwardFrom(inner: Caller | undefined): Caller[] {
+  return inner === undefined ? [] : [inner, ...outwardFrom(inner.enclosing)];
 }
 
 function resolve(call: Call, writer: Caller, all: readonly Caller[]): Caller | undefined {
   if (call.receiver === undefined) return innermostNamed(call.name, writer, all);
-  for (let around: Caller | undefined = writer; around !== undefined; around = around.enclosing) {
-    const className = around.method?.className;
+  for (const { method } of outwardFrom(writer)) {
+    const className = method?.className;
     if (className === undefined) continue;
-    if (call.receiver !== around.method?.self && call.receiver !== className) continue;
+    if (call.receiver !== method?.self && call.receiver !== className) continue;
     return all.find((other) => other.method?.className === className && other.name === call.name);
   }
   return undefined;
