@@ -7,9 +7,10 @@
 import { randomUUID } from "node:crypto";
 import { createReadStream } from "node:fs";
 import { readdir } from "node:fs/promises";
-import { get as getPlain } from "node:http";
+import { get as getPlain, type IncomingMessage } from "node:http";
 import { get as getEncrypted } from "node:https";
 import process from "node:process";
+import { text } from "node:stream/consumers";
 import { checkImage, decodeBackup, encodeBackup } from "../../../extras/kv/store/image.ts";
 import { KvStore } from "../../../extras/kv/store/store.ts";
 import { DiskStorage } from "../../../raft/storage/disk.ts";
@@ -42,18 +43,16 @@ restore\` to create a new cluster from it.
   --help             print this text
 `;
 
-const optionKinds = {
-  output: "string",
-  from: "string",
-  data: "string",
-  "tls-ca": "string",
-  "token-file": "string",
-} as const;
-
 const command = {
   name: "raft backup",
   help: HELP,
-  options: optionKinds,
+  options: {
+    output: "string",
+    from: "string",
+    data: "string",
+    "tls-ca": "string",
+    "token-file": "string",
+  },
   alternatives: ["from", "data"],
 } as const;
 
@@ -83,7 +82,7 @@ export function backup(
 }
 
 /** Returns the URL of a node's backup. It may have the token as its password. */
-function backupUrlOf(from: string, warn: (text: string) => void): URL {
+function backupUrlOf(from: string, warn: (warning: string) => void): URL {
   const given = URL.canParse(from) ? new URL(from) : null;
   // With a raw "/", "?" or "#" in a password, its first part is taken for the host.
   if (
@@ -101,7 +100,7 @@ const SILENCE_MS = 30_000;
 
 async function* backupOfNode(
   from: string,
-  warn: (text: string) => void,
+  warn: (warning: string) => void,
   { token, ca }: { readonly token: string | undefined; readonly ca: string | undefined },
 ): AsyncGenerator<Uint8Array, void, void> {
   if (ca !== undefined) checkAuthority(ca, "--tls-ca");
@@ -110,31 +109,23 @@ async function* backupOfNode(
   const get = url.protocol === "https:" ? getEncrypted : getPlain;
   const headers =
     token === undefined ? {} : { authorization: `Bearer ${Buffer.from(token).toString("latin1")}` };
-  const response = await new Promise<import("node:http").IncomingMessage>((resolve, reject) => {
-    const request = get(
-      url,
-      { headers, timeout: SILENCE_MS, ...(ca === undefined ? {} : { ca }) },
-      resolve,
-    );
+  const response = await new Promise<IncomingMessage>((resolve, reject) => {
+    const request = get(url, { headers, timeout: SILENCE_MS, ca }, resolve);
     // The error for a host with several addresses has no message.
     request.on("error", (cause: NodeJS.ErrnoException) =>
       reject(new Error(`${shown} did not answer: ${cause.message || cause.code}`, { cause })),
     );
     request.on("timeout", () => request.destroy(new Error(`it was silent for ${SILENCE_MS} ms`)));
   });
-  if (response.statusCode === 200) {
-    try {
-      for await (const chunk of response as AsyncIterable<Uint8Array>) yield chunk;
-    } catch (cause) {
-      throw new Error(`${shown} ended the connection before the backup was complete`, { cause });
-    }
-    return;
+  if (response.statusCode !== 200) {
+    const body = (await text(response)).trim();
+    throw new Error(`${shown} responded with status ${response.statusCode}: ${body}`);
   }
-  const body: Uint8Array[] = [];
-  for await (const chunk of response as AsyncIterable<Uint8Array>) body.push(chunk);
-  throw new Error(
-    `${shown} responded with status ${response.statusCode}: ${Buffer.concat(body).toString().trim()}`,
-  );
+  try {
+    yield* response;
+  } catch (cause) {
+    throw new Error(`${shown} ended the connection before the backup was complete`, { cause });
+  }
 }
 
 const noLog = (path: string) => new Error(`${path} contains no log of a key-value store`);

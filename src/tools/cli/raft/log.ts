@@ -37,13 +37,9 @@ export function observerWith(log: Logger): KvObserver {
     left: (remote, node, reason) => {
       if (node !== null) return;
       const now = Date.now();
-      if (
-        now - (unknownCallers.get(reason) ?? Number.NEGATIVE_INFINITY) <
-        UNKNOWN_CALLER_INTERVAL_MS
-      )
-        return;
       for (const [each, sinceMs] of unknownCallers)
         if (now - sinceMs >= UNKNOWN_CALLER_INTERVAL_MS) unknownCallers.delete(each);
+      if (unknownCallers.has(reason)) return;
       unknownCallers.set(reason, now);
       log("warn", `connection from ${remote} ended: ${reason}`);
     },

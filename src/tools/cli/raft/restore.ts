@@ -29,14 +29,11 @@ with \`goroutine-kit raft serve\`.
   --help                  print this text
 `;
 
-const optionKinds = {
-  backup: "string",
-  id: "string",
-  data: "string",
-  peers: "string",
+const command = {
+  name: "raft restore",
+  help: HELP,
+  options: { backup: "string", id: "string", data: "string", peers: "string" },
 } as const;
-
-const command = { name: "raft restore", help: HELP, options: optionKinds };
 
 /**
  * The number of versions skipped by the new cluster. The old cluster may have gone further than its backup,

@@ -76,12 +76,6 @@ credentials. Otherwise all three TLS files and a token are required:
 Each option can also be set in the environment, for example --data as RAFT_DATA.
 `;
 
-/** The two full Rafts, by name. */
-const rafts: Readonly<Record<"csp" | "threads", KvServerOptions["makeNode"]>> = {
-  csp: newCspNode,
-  threads: newThreadsNode,
-};
-
 const optionKinds = {
   id: "string",
   data: "string",
@@ -167,7 +161,6 @@ async function run(
 function served(values: Values<typeof optionKinds>, environment: Environment) {
   const { http, cluster } = values;
   const raftName = readStyle(values.style) ?? "csp";
-  const makeNode = rafts[raftName];
   const id = wholeNumber("--id", required("id", values.id));
   const data = required("data", values.data);
   const peers = peersOf(required("peers", values.peers));
@@ -180,7 +173,7 @@ function served(values: Values<typeof optionKinds>, environment: Environment) {
     parse: typeof wholeNumber,
   ) => (values[name] === undefined ? undefined : parse(`--${name}`, values[name]));
   const options: Omit<KvServerOptions, "id" | "storage"> = {
-    makeNode,
+    makeNode: raftName === "csp" ? newCspNode : newThreadsNode,
     listen: values.listen === undefined ? own : addressOf(values.listen),
     advertise: describeAddress(own),
     peers,
