@@ -104,7 +104,8 @@ function listOf(commands: readonly Command[]): string {
 export async function main(args: readonly string[], terminal: Terminal): Promise<number> {
   const [first, second = ""] = args;
   if (first === "--version") {
-    terminal.out(`${version()}\n`);
+    const manifest = readFileSync(join(ROOT, "package.json"), "utf8");
+    terminal.out(`${(JSON.parse(manifest) as { version: string }).version}\n`);
     return 0;
   }
   if (first === undefined || HELP_WORDS.includes(first)) {
@@ -115,7 +116,7 @@ export async function main(args: readonly string[], terminal: Terminal): Promise
     terminal.out(RAFT_HELP);
     return 0;
   }
-  const command = COMMANDS.find(({ name }) => startsWith(args, name.split(" ")));
+  const command = COMMANDS.find(({ name }) => name.split(" ").every((word, i) => args[i] === word));
   if (command === undefined) {
     const problem =
       first === "raft" ? unknownRaftCommand(second) : unknownCommand(first, args.slice(1));
@@ -123,10 +124,6 @@ export async function main(args: readonly string[], terminal: Terminal): Promise
     return 2;
   }
   return command.run(args.slice(command.name.split(" ").length), terminal);
-}
-
-function startsWith(args: readonly string[], words: readonly string[]): boolean {
-  return words.every((word, i) => args[i] === word);
 }
 
 function meaningOf(word: string): string | undefined {
@@ -151,13 +148,6 @@ function unknownCommand(word: string, rest: readonly string[]): string {
     return `${hidden}; the command must come before its options`;
   const advice = meant === undefined ? "see --help" : `did you mean ${meant}?`;
   return `${isWord && !precedesCommand ? `unknown command ${word}` : hidden}; ${advice}`;
-}
-
-function version(): string {
-  const manifest = JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8")) as {
-    readonly version: string;
-  };
-  return manifest.version;
 }
 
 await runIfMain(import.meta, main);

@@ -179,9 +179,7 @@ function noCommit(safety: Safety, leader: NodeState, command: string, setting: s
       nodes: [leader.id],
     });
   }
-  const holders = safety.nodes
-    .filter(({ log }) => sameEntry(log[index], leader.log[index]))
-    .map(({ id }) => id);
+  const holders = safety.holders(index, leader.log[index]).map(({ id }) => id);
   const where = holders.length < safety.majority ? "reached only" : "is stored on a majority:";
   const text = `${what} never committed entry ${index} ("${command}"). It ${where} ${nameNodes(holders)}.`;
   return new Stall("No commit", text, { nodes: [leader.id], index });

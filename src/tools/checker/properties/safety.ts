@@ -91,6 +91,10 @@ export class Safety {
     return idsOf(this.nodes.filter(({ votes }) => votes.get(term) === candidate));
   }
 
+  holders(index: number, entry: Entry | undefined): NodeState[] {
+    return this.nodes.filter(({ log }) => sameEntry(log[index], entry));
+  }
+
   #start(node: NodeState): void {
     if (node.applied > 0) this.#appliedBefore.set(node.id, node.applied);
     node.isUp = true;
@@ -232,7 +236,7 @@ export class Safety {
       throw new Violation("State Machine Safety", text, { nodes: [id, first.id], index });
     }
     const what = `In term ${term}, node ${id} committed entry ${index} (${nameEntry(entry)})`;
-    const holders = this.#holders(index, entry);
+    const holders = this.holders(index, entry);
     if (holders.length < this.majority) {
       const text = `${what}, which is stored only on ${nameNodes(idsOf(holders))}. A majority is ${this.majority} of ${this.nodes.length}.`;
       throw new Violation("Commit without a majority", text, { nodes: [id], index });
@@ -246,10 +250,6 @@ export class Safety {
     this.committed.set(index, { entry, id, term });
     if (this.#proposed.has(entry.command))
       this.#proposed.set(entry.command, this.indexOf(entry.command) ?? index);
-  }
-
-  #holders(index: number, entry: Entry | undefined): NodeState[] {
-    return this.nodes.filter(({ log }) => sameEntry(log[index], entry));
   }
 
   /** A node may answer its client after the commit but before it applies the command. */
@@ -272,7 +272,7 @@ export class Safety {
         },
       );
     }
-    const holders = this.#holders(index, node.log[index]);
+    const holders = this.holders(index, node.log[index]);
     if (holders.length >= this.majority) return this.#checkCommit(node, index);
     const text = `${what}, but it is stored only on ${nameNodes(idsOf(holders))}.`;
     throw new Violation("False acknowledgement", text, { nodes: [id], index });
