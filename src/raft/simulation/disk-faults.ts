@@ -6,8 +6,7 @@
  */
 
 import { randomBelow } from "../../runtime/scheduler/random.ts";
-import { DAMAGED } from "../rules/durability.ts";
-import { BrokenSafetyError, type NodeId, type Raft } from "../rules/index.ts";
+import { BrokenSafetyError, DAMAGED, type NodeId, type Raft } from "../rules/index.ts";
 import { reliableNetwork } from "../transport/memory.ts";
 import type { Cluster } from "./cluster.ts";
 import { pick } from "./draws.ts";

@@ -5,7 +5,6 @@
  * Invariant: the checker never changes the state of a node. It throws SafetyViolation if a property does not hold.
  */
 
-import { holdsLease } from "../rules/clients/reads.ts";
 import {
   type Configuration,
   decisions,
@@ -14,6 +13,7 @@ import {
   type Entry,
   entryAt,
   type HardState,
+  holdsLease,
   lastIndex,
   type MembershipChange,
   type Message,
