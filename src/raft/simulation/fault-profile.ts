@@ -83,7 +83,7 @@ function drawNetwork(): NetworkFaults {
   };
 }
 
-function drawWeights(): Weights {
+function drawWeights(): Required<Weights> {
   const weight = () => pick([0, 1, 1, 3]);
   return {
     crash: weight(),
