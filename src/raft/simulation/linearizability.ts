@@ -48,14 +48,7 @@ export function checkLinearizability(operations: readonly Operation[]): void {
     operations,
     "pass history.operations()",
   );
-  const byKey = new Map<string, Operation[]>();
-  for (const operation of operations) {
-    const { key } = operation.call;
-    const same = byKey.get(key);
-    if (same === undefined) byKey.set(key, [operation]);
-    else same.push(operation);
-  }
-  for (const [key, same] of byKey) {
+  for (const [key, same] of Map.groupBy(operations, ({ call }) => call.key)) {
     const result = checkByValues(same);
     if (result === "unclear" ? !hasOrder(same) : !result) throw new LinearizabilityError(key, same);
   }

@@ -5,7 +5,7 @@
  */
 
 import type { StateMachine } from "../node/node.ts";
-import { SafetyViolation } from "./invariants.ts";
+import { fail } from "./invariants.ts";
 import { type RegisterAnswer, Registers } from "./registers.ts";
 
 /** Observes a machine. An error that it throws ends the node. */
@@ -31,8 +31,7 @@ export class Machine implements StateMachine<RegisterAnswer> {
   }
 
   apply(command: Uint8Array, index: number): RegisterAnswer {
-    if (index <= this.#index)
-      throw new SafetyViolation(`command ${index} is applied after command ${this.#index}`);
+    if (index <= this.#index) fail(`command ${index} is applied after command ${this.#index}`);
     this.#observer.applying(index, command);
     this.#index = index;
     return this.registers.apply(command);
