@@ -18,6 +18,7 @@ import { DamagedFileError } from "./errors.ts";
 import { readFrames } from "./frame.ts";
 import { decodeRecords, isEmptyRecord, type LogRecord } from "./record.ts";
 import { checkSnapshot, type SnapshotFile, snapshotName } from "./snapshot-file.ts";
+import { writeEntries } from "./storage.ts";
 import { WorkSlice } from "./work-slice.ts";
 
 export interface Segment {
@@ -104,7 +105,8 @@ export async function recover(directory: Directory, lastSegment: number): Promis
         hardState = record.hardState ?? hardState;
         snapshotNumber = record.snapshot ?? snapshotNumber;
         noteEntries(segments, record);
-        carryOut(entries, record);
+        if (record.log === "dropped") entries.length = 0;
+        writeEntries(entries, record.entries);
       }
     }
   }
@@ -123,16 +125,6 @@ function missing(file: string): DamagedFileError {
   return new DamagedFileError(file, 0, "it is missing");
 }
 
-/** Applies the entries of a record to the log (see `Write`). */
-function carryOut(log: Entry[], { log: before, entries }: LogRecord): void {
-  if (before === "dropped") log.length = 0;
-  const first = entries[0]?.index;
-  if (first === undefined) return;
-  const kept = first - (log[0]?.index ?? first);
-  log.length = kept < 0 || kept > log.length ? 0 : kept;
-  for (const entry of entries) log.push(entry);
-}
-
 function recordsAt(file: string, offset: number, payload: Uint8Array): readonly LogRecord[] {
   try {
     return decodeRecords(payload);
@@ -142,7 +134,7 @@ function recordsAt(file: string, offset: number, payload: Uint8Array): readonly 
   }
 }
 
-async function readWhole(directory: Directory, name: string): Promise<Uint8Array> {
+export async function readWhole(directory: Directory, name: string): Promise<Uint8Array> {
   const file = await directory.open(name);
   try {
     return await file.read(0, await file.size());
