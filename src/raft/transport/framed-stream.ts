@@ -39,7 +39,6 @@ export class FramedStream {
   /** True if a pause has left values in the reader. */
   #hasBacklog = false;
   /** Counters over the life of the stream. */
-  sentFrames = 0;
   sentBytes = 0;
   receivedBytes = 0;
 
@@ -73,7 +72,6 @@ export class FramedStream {
   send(value: unknown): void {
     if (this.#closed) return;
     const frame = frameOf(value);
-    this.sentFrames++;
     this.sentBytes += frame.length;
     this.#stream.write(frame);
   }
@@ -81,7 +79,6 @@ export class FramedStream {
   /** Sends a frame that is already encoded. */
   sendFrame(parts: readonly Uint8Array[]): void {
     if (this.#closed) return;
-    this.sentFrames++;
     for (const part of parts) {
       this.sentBytes += part.length;
       this.#stream.write(part);

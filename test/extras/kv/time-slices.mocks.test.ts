@@ -96,8 +96,11 @@ it.each(["list", "get"] as const)("many reads by %s take several time slices", a
     return read(...args);
   });
   await times(60, () => client[method]("a"));
+  const { service } = server;
   await times(60, () =>
-    method === "get" ? server.service.get("a", "local") : server.service.list("", "", 9, "local"),
+    method === "get"
+      ? service.get("a", "local")
+      : service.read(service.pageQuery("", "", 9), "local"),
   );
   expect(steps.all).toBe(120);
   expect(steps.most).toBeLessThanOrEqual(6);

@@ -241,20 +241,10 @@ export class KvService {
   }
 
   /**
-   * Returns the entries whose keys start with `prefix`, in key order, beginning with the key `from`. A page
-   * has at most `limit` entries, and at most 1 MiB unless its first entry is larger. Throws the same errors
-   * as `get`.
+   * Returns a query for `read`: the entries whose keys start with `prefix`, in key order, beginning with the key `from`.
+   * A page has at most `limit` entries, and at most 1 MiB unless its first entry is larger. Throws KvInputError if the
+   * limit is out of range.
    */
-  async list(
-    prefix: string,
-    from: string,
-    limit: number,
-    consistency: KvConsistency,
-  ): Promise<KvPage & KvListed> {
-    return this.read(this.pageQuery(prefix, from, limit), consistency);
-  }
-
-  /** @internal Checks the arguments of `list`, and returns its query for `read`. */
   pageQuery(prefix: string, from: string, limit: number): () => KvPage & KvListed {
     if (limit < 1 || limit > MAX_LISTED)
       throw new KvInputError(mustBeInteger("limit", limit, 1, MAX_LISTED));
