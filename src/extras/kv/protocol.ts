@@ -166,12 +166,8 @@ const changeTails: WeakMap<Change, ListTail> = new WeakMap();
 
 /** Returns the frame of a `change` response. The change is encoded once, however many watches send it. */
 export function frameOfChange(id: number, change: Change): readonly Uint8Array[] {
-  let tail = changeTails.get(change);
-  if (tail === undefined) {
-    tail = new ListTail(valueOfResponse({ id, kind: "change", change }).slice(1));
-    changeTails.set(change, tail);
-  }
-  return tail.frameAfter(id);
+  const encode = () => new ListTail(valueOfResponse({ id, kind: "change", change }).slice(1));
+  return changeTails.getOrInsertComputed(change, encode).frameAfter(id);
 }
 
 function valueOfAnswer(answer: KvAnswer): readonly unknown[] {

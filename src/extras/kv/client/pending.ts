@@ -9,15 +9,14 @@ import { type ClockTimer, startTimer } from "../../../runtime/time/clock.ts";
 import { type Cancel, type CancelSignal, signalOf } from "../../../runtime/waits/cancel.ts";
 
 export class Pending<T> {
-  readonly promise: Promise<T>;
+  readonly #outcome: PromiseWithResolvers<T> = Promise.withResolvers();
+  readonly promise: Promise<T> = this.#outcome.promise;
   /** Describes the request in error messages. */
   readonly what: string;
   readonly #all: PendingRequests["requests"];
   readonly #onAbandon: () => void;
   readonly #signal: CancelSignal | null;
   readonly #timer: ClockTimer;
-  #resolve: (value: T) => void = () => {};
-  #reject: (error: unknown) => void = () => {};
   #settled = false;
 
   /**
@@ -35,10 +34,6 @@ export class Pending<T> {
     this.what = what;
     this.#all = all.requests;
     this.#onAbandon = onAbandon;
-    this.promise = new Promise((resolve, reject) => {
-      this.#resolve = resolve;
-      this.#reject = reject;
-    });
     this.#signal?.addEventListener("abort", this.#cancel);
     this.#timer = startTimer(all.timeoutMs, () => this.#abandon(all.timeoutError(what)));
     this.#all.add(this);
@@ -54,11 +49,11 @@ export class Pending<T> {
   }
 
   answer(value: T): void {
-    if (this.#settle()) this.#resolve(value);
+    if (this.#settle()) this.#outcome.resolve(value);
   }
 
   refuse(error: unknown): void {
-    if (this.#settle()) this.#reject(error);
+    if (this.#settle()) this.#outcome.reject(error);
   }
 
   readonly #cancel = (): void => this.#abandon(this.#signal?.reason);

@@ -67,9 +67,7 @@ function tokenIn(authorization: string): string | null {
 /** Decodes bytes, given as one character each: from UTF-8 as curl sends it, or else from Latin-1 as fetch does. */
 function textOf(bytes: string): string {
   try {
-    return new TextDecoder("utf-8", { fatal: true }).decode(
-      Uint8Array.from(bytes, (byte) => byte.charCodeAt(0)),
-    );
+    return new TextDecoder("utf-8", { fatal: true }).decode(Buffer.from(bytes, "latin1"));
   } catch {
     return bytes;
   }

@@ -161,9 +161,7 @@ export class HttpServer {
   }
 
   #pipelineOf(socket: Socket): Pipeline {
-    const requests = this.#pipelines.get(socket) ?? new Pipeline(socket);
-    this.#pipelines.set(socket, requests);
-    return requests;
+    return this.#pipelines.getOrInsertComputed(socket, () => new Pipeline(socket));
   }
 
   #handle(request: IncomingMessage, response: ServerResponse): void {

@@ -18,6 +18,7 @@ import type { Refusal } from "../protocol.ts";
 import { type Change, type ChangeFeed, changeBytes, type Keys } from "../store/change-feed.ts";
 import type { KvAnswer } from "../store/commands.ts";
 import type { KvStore } from "../store/store.ts";
+import { utf8 } from "./http-request.ts";
 
 /** The number of election timeouts after which watches fail: enough for an election with one split vote. */
 const MAX_CUT_OFF_TIMEOUTS = 5;
@@ -122,16 +123,11 @@ export class Watches {
 
   /** Like `#currentVersion`. Watches that start together share one read, since thousands would exceed the node's limit. */
   #sharedRead(attempts: "once" | "retry"): Promise<number> {
-    const read =
-      this.#nextReads.get(attempts) ??
-      new Promise<void>((resolve) => {
-        startTimer(0, resolve);
-      }).then(() => {
-        this.#nextReads.delete(attempts);
-        return this.#currentVersion(attempts);
-      });
-    this.#nextReads.set(attempts, read);
-    return read;
+    return this.#nextReads.getOrInsertComputed(attempts, async () => {
+      await delay(0);
+      this.#nextReads.delete(attempts);
+      return this.#currentVersion(attempts);
+    });
   }
 
   /** Reads the version linearizably. Throws CutOffError or NotRunningError. */
@@ -146,14 +142,18 @@ export class Watches {
           if (cause instanceof NotRunningError) throw cause;
           if (attempts === "once" || timeout.signal.aborted)
             throw new CutOffError(this.#node.id, { cause });
-          await new Promise<void>((resolve) => {
-            startTimer(this.#electionTimeoutMs / 10, resolve);
-          });
+          await delay(this.#electionTimeoutMs / 10);
         }
     } finally {
       timer.stop();
     }
   }
+}
+
+function delay(durationMs: number): Promise<void> {
+  return new Promise((resolve) => {
+    startTimer(durationMs, resolve);
+  });
 }
 
 // -------------------------------------------------------------------------------- server-sent events
@@ -168,34 +168,24 @@ export const eventStreamHeaders = {
   "x-accel-buffering": "no",
 } as const;
 
-const utf8 = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
-
 /** Returns an entry or change for JSON. The value becomes text if it is valid UTF-8, otherwise base64. */
 export function jsonOf({ key, version, value }: Change): object {
   if (value === null) return { key, version, deleted: true };
   try {
     return { key, version, value: utf8.decode(value) };
   } catch {
-    return {
-      key,
-      version,
-      base64: Buffer.from(value.buffer, value.byteOffset, value.length).toString("base64"),
-    };
+    return { key, version, base64: value.toBase64() };
   }
 }
 
 const events: WeakMap<Change, Uint8Array> = new WeakMap();
 
 export function changeEvent(change: Change): Uint8Array {
-  let event = events.get(change);
-  if (event === undefined) {
+  return events.getOrInsertComputed(change, () => {
     const kind = change.value === null ? "delete" : "set";
-    event = Buffer.from(
-      `id: ${change.version}\nevent: ${kind}\ndata: ${JSON.stringify(jsonOf(change))}\n\n`,
-    );
-    events.set(change, event);
-  }
-  return event;
+    const data = JSON.stringify(jsonOf(change));
+    return Buffer.from(`id: ${change.version}\nevent: ${kind}\ndata: ${data}\n\n`);
+  });
 }
 
 /** The last event of a watch that has failed. */

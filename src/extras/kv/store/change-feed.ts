@@ -72,10 +72,7 @@ export class ChangeFeed implements AsyncIterableIterator<Change> {
   #error: Error | null = null;
   #ended = false;
   /** The calls of `next` that wait, in order. */
-  readonly #waiting: {
-    readonly resolve: (result: IteratorResult<Change>) => void;
-    readonly reject: (error: unknown) => void;
-  }[] = [];
+  readonly #waiting: PromiseWithResolvers<IteratorResult<Change>>[] = [];
 
   constructor(
     keys: Keys,
@@ -224,9 +221,9 @@ export class ChangeFeed implements AsyncIterableIterator<Change> {
     this.#error = null;
     if (error !== null) return Promise.reject(error);
     if (this.#ended) return Promise.resolve(returned({ done: true, value: undefined }));
-    return new Promise((resolve, reject) => {
-      this.#waiting.push({ resolve, reject });
-    });
+    const waiting = Promise.withResolvers<IteratorResult<Change>>();
+    this.#waiting.push(waiting);
+    return waiting.promise;
   }
 
   /** @internal Returns the next change if it is queued, otherwise null. */

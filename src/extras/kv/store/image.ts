@@ -308,7 +308,7 @@ export async function decodeBackup(
     while (start.length < 4 || start.length < Math.min(headEndOf(start), MAX_HEAD_BYTES)) {
       const { value } = await content.next();
       if (value === undefined) break;
-      start = joined(start, value);
+      start = Buffer.concat([start, value]);
     }
     const backup = backupOf(start);
     async function* state(): AsyncGenerator<Uint8Array, void, void> {
@@ -333,7 +333,7 @@ async function* checked(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8
   let crc = 0;
   let last: Uint8Array = new Uint8Array(0);
   for await (const chunk of chunks) {
-    const parts = chunk.length < CHECKSUM_BYTES ? [joined(last, chunk)] : [last, chunk];
+    const parts = chunk.length < CHECKSUM_BYTES ? [Buffer.concat([last, chunk])] : [last, chunk];
     const final = parts.pop() as Uint8Array;
     last = final.subarray(-CHECKSUM_BYTES);
     for (const part of [...parts, final.subarray(0, -CHECKSUM_BYTES)]) {
@@ -343,13 +343,6 @@ async function* checked(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8
   }
   if (last.length < CHECKSUM_BYTES || crc !== numberAtStart(last))
     throw unreadable("it is damaged or truncated");
-}
-
-function joined(first: Uint8Array, second: Uint8Array): Uint8Array {
-  const both = new Uint8Array(first.length + second.length);
-  both.set(first);
-  both.set(second, first.length);
-  return both;
 }
 
 const numberAtStart = (bytes: Uint8Array): number =>
