@@ -51,7 +51,7 @@ export class ClientSession {
     const call = [...this.#changes.values()].find((each) => each.change === change);
     if (call === undefined || call.timesSent > 0) return;
     this.#calls.end(call.id);
-    this.#handler.ended(call);
+    this.ended(call);
   }
 
   /** Returns false if the change was not waiting for a serial number. */
@@ -70,17 +70,17 @@ export class ClientSession {
         return;
       }
       const serial = this.#lastSerial + 1;
-      if (serial - this.#firstUnanswered(serial) >= this.#maxOutstanding) return;
+      if (serial - this.firstUnanswered(serial) >= this.#maxOutstanding) return;
       this.#lastSerial = serial;
       const change = this.#waiting[0] as RequestedChange;
       this.#dequeue(change);
-      const call = new ChangeCall(change, this.#session, serial, this.#handler);
+      const call = new ChangeCall(change, this.#session, serial, this);
       this.#changes.set(serial, call);
       call.id = this.#calls.begin(call);
     }
   }
 
-  #firstUnanswered(orElse: number): number {
+  firstUnanswered(orElse: number): number {
     for (const serial of this.#changes.keys()) return serial;
     return orElse;
   }
@@ -105,27 +105,21 @@ export class ClientSession {
     this.#calls.begin(call);
   }
 
-  readonly #handler = {
-    firstUnanswered: (serial: number) => this.#firstUnanswered(serial),
-    ended: ({ serial }: ChangeCall): void => {
-      this.#changes.delete(serial);
-      this.#advance();
-    },
-    expired: (call: ChangeCall): void => {
-      this.#changes.delete(call.serial);
-      if (this.#session === call.session) this.#session = null;
-      const { change, timesSent } = call;
-      if (timesSent > 1) change.pending.refuse(new SessionExpiredError(change.pending.what));
-      else if (!change.pending.settled) this.#waiting.splice(this.#returned++, 0, change);
-      this.#advance();
-    },
-  };
-}
+  /** Called when a change has been answered or withdrawn. */
+  ended({ serial }: ChangeCall): void {
+    this.#changes.delete(serial);
+    this.#advance();
+  }
 
-interface ChangeHandler {
-  firstUnanswered(orElse: number): number;
-  ended(call: ChangeCall): void;
-  expired(call: ChangeCall): void;
+  /** Called when the cluster answers that it has forgotten the session of a change. */
+  expired(call: ChangeCall): void {
+    this.#changes.delete(call.serial);
+    if (this.#session === call.session) this.#session = null;
+    const { change, timesSent } = call;
+    if (timesSent > 1) change.pending.refuse(new SessionExpiredError(change.pending.what));
+    else if (!change.pending.settled) this.#waiting.splice(this.#returned++, 0, change);
+    this.#advance();
+  }
 }
 
 class ChangeCall implements Call {
@@ -135,13 +129,13 @@ class ChangeCall implements Call {
   /** The id of its request. */
   id = 0;
   timesSent = 0;
-  readonly #handler: ChangeHandler;
+  readonly #owner: ClientSession;
 
-  constructor(change: RequestedChange, session: number, serial: number, handler: ChangeHandler) {
+  constructor(change: RequestedChange, session: number, serial: number, owner: ClientSession) {
     this.change = change;
     this.session = session;
     this.serial = serial;
-    this.#handler = handler;
+    this.#owner = owner;
   }
 
   get isWithdrawn(): boolean {
@@ -151,7 +145,7 @@ class ChangeCall implements Call {
   request(id: number): Request {
     this.timesSent++;
     const { session, serial } = this;
-    const firstUnacknowledged = this.#handler.firstUnanswered(serial);
+    const firstUnacknowledged = this.#owner.firstUnanswered(serial);
     const command = encodeCommand({
       kind: "change",
       session: { session, serial, firstUnacknowledged },
@@ -163,13 +157,13 @@ class ChangeCall implements Call {
   answered(response: Response): boolean {
     const answer = response.kind === "answer" ? response.answer : null;
     if (answer?.kind === "expired") {
-      this.#handler.expired(this);
+      this.#owner.expired(this);
       return true;
     }
     const { pending } = this.change;
     if (answer?.kind === "done" || answer?.kind === "unmet") pending.answer(answer);
     else pending.refuse(errorOf(response));
-    this.#handler.ended(this);
+    this.#owner.ended(this);
     return true;
   }
 }
