@@ -113,8 +113,7 @@ export function valueOfRequest(request: Request): unknown {
 /** Decodes a request. Throws FrameError if the value is not one. */
 export function requestOf(value: unknown): Request {
   const [given, number, first, second, third, fourth] = listOf(value, "request");
-  const kind = requestKinds[wholeOf(number, "kind")];
-  if (kind === undefined) throw new FrameError(`${String(number)} is not a kind of request`);
+  const kind = choiceOf(requestKinds, number, "kind", "kind of request");
   const id = wholeOf(given, "id");
   switch (kind) {
     case "command":
@@ -189,8 +188,7 @@ function valueOfAnswer(answer: KvAnswer): readonly unknown[] {
 /** Decodes a response. Throws FrameError if the value is not one. */
 export function responseOf(value: unknown): Response {
   const [given, number, first, second, third] = listOf(value, "response");
-  const kind = responseKinds[wholeOf(number, "kind")];
-  if (kind === undefined) throw new FrameError(`${String(number)} is not a kind of response`);
+  const kind = choiceOf(responseKinds, number, "kind", "kind of response");
   const id = wholeOf(given, "id");
   switch (kind) {
     case "answer":
@@ -214,22 +212,15 @@ export function responseOf(value: unknown): Response {
       return { id, kind, change };
     }
     case "refused": {
-      const reason = refusalReasons[wholeOf(first, "reason")];
-      if (reason === undefined) throw new FrameError(`${String(first)} is not a reason`);
-      return {
-        id,
-        kind,
-        reason,
-        message: textOf(second),
-        leader: third === null ? null : textOf(third),
-      };
+      const reason = choiceOf(refusalReasons, first, "reason");
+      const message = textOf(second);
+      return { id, kind, reason, message, leader: third === null ? null : textOf(third) };
     }
   }
 }
 
 function answerOf(number: unknown, first: unknown, second: unknown): KvAnswer {
-  const kind = answerKinds[wholeOf(number, "answer")];
-  if (kind === undefined) throw new FrameError(`${String(number)} is not a kind of answer`);
+  const kind = choiceOf(answerKinds, number, "answer", "kind of answer");
   switch (kind) {
     case "done":
       return { kind, version: wholeOf(first, "version"), former: wholeOf(second, "version") };
@@ -244,10 +235,15 @@ function answerOf(number: unknown, first: unknown, second: unknown): KvAnswer {
   }
 }
 
+/** Returns the choice whose number is in a field. Throws FrameError if there is none. */
+function choiceOf<T>(choices: readonly T[], value: unknown, field: string, what = field): T {
+  const choice = choices[wholeOf(value, field)];
+  if (choice === undefined) throw new FrameError(`${String(value)} is not a ${what}`);
+  return choice;
+}
+
 function consistencyOf(value: unknown): KvConsistency {
-  const consistency = consistencies[wholeOf(value, "consistency")];
-  if (consistency === undefined) throw new FrameError(`${String(value)} is not a consistency`);
-  return consistency;
+  return choiceOf(consistencies, value, "consistency");
 }
 
 function clusterIdOf(value: unknown): string | undefined {
