@@ -161,18 +161,15 @@ class Trace {
 
   #pass({ channel, from, to }: Omit<Passage, "value">, ms: number): void {
     const name = channel.describe();
-    const buffered = this.#buffered.get(channel) ?? [];
     let arrow: number | null | undefined = null;
-    if (from === "buffer") arrow = buffered.shift();
+    if (from === "buffer") arrow = this.#buffered.get(channel)?.shift();
     else if (from !== null) {
       arrow = ++this.#lastId;
       this.#requireOpen(from, "runs");
       this.#push(name, "s", from.id, ms, { cat: "value", id: arrow });
     }
-    if (to === "buffer") {
-      this.#buffered.set(channel, buffered);
-      buffered.push(arrow ?? null);
-    } else if (to !== null && typeof arrow === "number") {
+    if (to === "buffer") this.#buffered.getOrInsert(channel, []).push(arrow ?? null);
+    else if (to !== null && typeof arrow === "number") {
       this.#requireOpen(to, "runs");
       this.#push(name, "f", to.id, ms, { cat: "value", id: arrow, bp: "e" });
     }

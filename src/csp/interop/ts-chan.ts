@@ -237,16 +237,13 @@ interface Queues {
 const queues = new WeakMap<object, Queues>();
 
 function queuesOf(channel: object): Queues {
-  let found = queues.get(channel);
-  if (found === undefined) {
-    found = {
-      recvq: new WaitQueue("chan receive", foreignChannel),
-      sendq: new WaitQueue("chan send", foreignChannel),
-    };
-    queues.set(channel, found);
-  }
-  return found;
+  return queues.getOrInsertComputed(channel, newQueues);
 }
+
+const newQueues = (): Queues => ({
+  recvq: new WaitQueue("chan receive", foreignChannel),
+  sendq: new WaitQueue("chan send", foreignChannel),
+});
 
 /** A select would have to wait both to send to and to receive from one channel of ts-chan. */
 export class SelfSelectError extends TypeError {

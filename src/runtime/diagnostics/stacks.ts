@@ -108,12 +108,6 @@ function longestSeconds(waits: readonly ParkedWait[]): number {
 }
 
 function groupBy<T>(values: readonly T[], keyOf: (value: T) => string): [T, ...T[]][] {
-  const groups = new Map<string, [T, ...T[]]>();
-  for (const value of values) {
-    const key = keyOf(value).replace(FRAME_LABELS, "");
-    const group = groups.get(key);
-    if (group === undefined) groups.set(key, [value]);
-    else group.push(value);
-  }
-  return [...groups.values()];
+  const groups = Map.groupBy(values, (value) => keyOf(value).replace(FRAME_LABELS, ""));
+  return [...groups.values()] as [T, ...T[]][];
 }

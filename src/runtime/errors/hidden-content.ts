@@ -9,11 +9,10 @@ const byPrototype = new WeakMap<object, boolean>();
 export function hidesContent(value: object): boolean {
   const prototype = Object.getPrototypeOf(value) as object | null;
   if (prototype === null || prototype === Object.prototype) return false;
-  const hides = byPrototype.getOrInsertComputed(
+  return byPrototype.getOrInsertComputed(
     prototype,
     () => showsContent(prototype) || hidesContent(prototype),
   );
-  return hides;
 }
 
 /** The signs are a private field, a getter, an inherited value, or the tag of a class with internal slots. */

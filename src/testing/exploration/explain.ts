@@ -142,11 +142,8 @@ function renumberingAs(original: string): (text: string) => string {
   const wanted = [...new Set(original.match(CHANNEL_NUMBER))];
   let highest = wanted.reduce((most, each) => Math.max(most, Number(each)), 0);
   const numbers = new Map<string, string>();
-  return (text) =>
-    text.replace(CHANNEL_NUMBER, (old) => {
-      if (!numbers.has(old)) numbers.set(old, wanted[numbers.size] ?? `${++highest}`);
-      return numbers.get(old) as string;
-    });
+  const next = () => wanted[numbers.size] ?? `${++highest}`;
+  return (text) => text.replace(CHANNEL_NUMBER, (old) => numbers.getOrInsertComputed(old, next));
 }
 
 /**

@@ -156,10 +156,9 @@ export class EventLoop {
   /** Notes that the callback of a timeout has run. */
   fired({ kind, delayMs }: Timeout, hasStartedTimer: boolean): void {
     if (kind === "") return;
-    const firings = this.firings.get(kind) ?? { longestDelayMs: 0, hasStartedTimer };
+    const firings = this.firings.getOrInsert(kind, { longestDelayMs: 0, hasStartedTimer });
     firings.longestDelayMs = Math.max(firings.longestDelayMs, delayMs);
     firings.hasStartedTimer ||= hasStartedTimer;
-    this.firings.set(kind, firings);
   }
 
   /** Notes that nothing is left to run at this time. */

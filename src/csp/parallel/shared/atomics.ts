@@ -102,12 +102,7 @@ const plan64 = { kind: KIND.int64, words: 2 };
 const views = new WeakMap<ArrayBufferLike, BigInt64Array>();
 
 function viewOf({ buffer }: Int32Array): BigInt64Array {
-  let view = views.get(buffer);
-  if (view === undefined) {
-    view = new BigInt64Array(buffer);
-    views.set(buffer, view);
-  }
-  return view;
+  return views.getOrInsertComputed(buffer, () => new BigInt64Array(buffer));
 }
 
 /** A 64-bit signed integer, shared between threads. Its values are bigints. */
