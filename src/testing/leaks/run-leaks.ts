@@ -76,8 +76,7 @@ export class RunLeaks {
   }
 
   #hasStrays(parked: Parked): boolean {
-    for (const w of parked.keys()) if (this.#isStray(w, parked)) return true;
-    return false;
+    return parked.keys().some((w) => this.#isStray(w, parked));
   }
 
   /** Reports whether a wait has leaked, given that only daemons are alive. */

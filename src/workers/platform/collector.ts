@@ -11,7 +11,6 @@
  */
 
 import { attempt, node } from "../../runtime/platform/host.ts";
-import { dispose } from "./cloning.ts";
 import { laterIfAlive } from "./keep-alive.ts";
 
 /** The growth at which V8 starts a collection. */
@@ -67,11 +66,8 @@ function grow(ballast: ArrayBuffer[]): boolean {
 }
 
 /** Frees the buffers now. If they were only dropped, they would keep their address space until the next collection. */
-function free(ballast: (ArrayBuffer & { transfer?(bytes: number): unknown })[]): void {
-  for (const buffer of ballast.splice(0)) {
-    if (buffer.transfer !== undefined) buffer.transfer(0);
-    else attempt(() => dispose([buffer]));
-  }
+function free(ballast: ArrayBuffer[]): void {
+  for (const buffer of ballast.splice(0)) buffer.transfer(0);
 }
 
 function end(ballast: ArrayBuffer[]): void {

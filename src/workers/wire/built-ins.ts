@@ -71,11 +71,5 @@ export function isSharedBuffer(buffer: ArrayBufferLike): buffer is SharedArrayBu
 
 /** Reports whether `buffer` has been transferred. */
 export function isDetached(buffer: ArrayBufferLike): boolean {
-  if (buffer.byteLength > 0) return false;
-  try {
-    new Uint8Array(buffer);
-    return false;
-  } catch {
-    return true;
-  }
+  return buffer.byteLength === 0 && (buffer as ArrayBuffer).detached === true;
 }

@@ -42,7 +42,7 @@ export function movedViewOf(values: unknown, isForMain: boolean): MovedView | nu
     const movesCopy = isForMain && isNode && view.byteLength >= LARGE_BYTES && isBytes(view);
     return movesCopy ? { kind, buffer: copyOf(view).buffer } : null;
   }
-  const buffer = view.buffer as ArrayBuffer & { resizable?: boolean };
+  const { buffer } = view;
   if (list.length !== 1 || list[0] !== buffer || !(buffer instanceof ArrayBuffer)) return null;
   const isWhole = view.byteLength === buffer.byteLength && buffer.resizable !== true;
   return isWhole && !isPinned(buffer) ? { kind, buffer } : null;
