@@ -22,7 +22,6 @@ export const KIND = {
   event: 13,
   barrier: 14,
   queue: 15,
-  ring: 16,
   countingSemaphore: 17,
   boundedSemaphore: 18,
   rLock: 19,
