@@ -10,7 +10,12 @@
 
 import { warnOfAnyExtra } from "../../runtime/errors/options.ts";
 import "../../runtime/platform/dispose.ts";
-import { type FoundWait, parkedWaits, snapshotOf } from "../../runtime/diagnostics/report.ts";
+import {
+  type FoundWait,
+  parkedWaiters,
+  parkedWaits,
+  snapshotOf,
+} from "../../runtime/diagnostics/report.ts";
 import { locateWaits } from "../../runtime/diagnostics/wait-stacks.ts";
 import { type Live, liveGoroutines, nextNumber } from "../../runtime/goroutines/live.ts";
 import { realTimer } from "../../runtime/platform/host.ts";
@@ -32,7 +37,6 @@ import {
   type Leaks,
   type Parked,
   parkedOf,
-  parkedWaiters,
   reportOf,
 } from "./left-behind.ts";
 import { PendingWork } from "./pending-work.ts";

@@ -18,13 +18,7 @@ import {
 } from "../../runtime/diagnostics/report.ts";
 import type { Live } from "../../runtime/goroutines/live.ts";
 import { type AnyGoroutine } from "../../runtime/running.ts";
-import {
-  CALL,
-  occupiedQueues,
-  type Waiter,
-  type WaitQueue,
-  type WokenBy,
-} from "../../runtime/scheduler/waiter.ts";
+import { CALL, type Waiter, type WaitQueue, type WokenBy } from "../../runtime/scheduler/waiter.ts";
 import { selectOf } from "../../runtime/waits/selecting.ts";
 import { STRAY_WAITS } from "../errors/hints.ts";
 import { needsPartner, type WaitSites } from "./wait-sites.ts";
@@ -50,15 +44,6 @@ export function isDaemon(g: AnyGoroutine | null): boolean {
   return (g as Live | null)?.isDaemon === true;
 }
 
-/** Returns all waiters that are in a queue of the current world. A select has one for each case. */
-export function parkedWaiters(): Waiter[] {
-  const waiters: Waiter[] = [];
-  for (const queue of occupiedQueues()) {
-    for (let w = queue.first; w !== null; w = w.later) waiters.push(w);
-  }
-  return waiters;
-}
-
 /** Returns the waiter that stands for the whole wait of `w`, which may be a case of a select. */
 export function wholeOf(w: Waiter): Waiter {
   return selectOf(w)?.waiter ?? w;
@@ -66,11 +51,7 @@ export function wholeOf(w: Waiter): Waiter {
 
 export function parkedOf(waiters: readonly Waiter[]): Parked {
   const parked = new Map<Waiter, WaitQueue[]>();
-  for (const w of waiters) {
-    const queues = parked.get(wholeOf(w)) ?? [];
-    queues.push(w.queue as WaitQueue);
-    parked.set(wholeOf(w), queues);
-  }
+  for (const w of waiters) parked.getOrInsert(wholeOf(w), []).push(w.queue as WaitQueue);
   return parked;
 }
 

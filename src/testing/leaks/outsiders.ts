@@ -8,7 +8,7 @@
  * - The goroutine of an outsider is identified before the run, since a probe (wait-stacks.ts) needs a pending wait.
  */
 
-import { type FoundWait, parkedWaits } from "../../runtime/diagnostics/report.ts";
+import { type FoundWait, parkedWaiters, parkedWaits } from "../../runtime/diagnostics/report.ts";
 import { locateWaits } from "../../runtime/diagnostics/wait-stacks.ts";
 import { Goroutine } from "../../runtime/goroutines/goroutine.ts";
 import { liveGoroutines, lives } from "../../runtime/goroutines/live.ts";
@@ -17,14 +17,7 @@ import type { Waiter, WaitQueue } from "../../runtime/scheduler/waiter.ts";
 import { OlderGoroutineError } from "../errors/errors.ts";
 import type { Origin } from "../errors/origin.ts";
 import { afterOutside } from "../platform/host.ts";
-import {
-  canBlockForever,
-  type Parked,
-  parkedOf,
-  parkedWaiters,
-  reportOf,
-  wholeOf,
-} from "./left-behind.ts";
+import { canBlockForever, type Parked, parkedOf, reportOf, wholeOf } from "./left-behind.ts";
 
 /** A second that never comes, and that V8 still stores as a small integer. */
 const MARK = 2 ** 30 - 1;

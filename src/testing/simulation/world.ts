@@ -9,6 +9,7 @@
  *   (outsiders.ts).
  */
 
+import { parkedWaiters } from "../../runtime/diagnostics/report.ts";
 import { abandonGoroutines, noGoroutines, swapGoroutines } from "../../runtime/goroutines/live.ts";
 import { swapPanicHandler } from "../../runtime/goroutines/panic.ts";
 import { unreportedInSimulation } from "../../runtime/goroutines/unreported-errors.ts";
@@ -23,7 +24,6 @@ import { beginSimulation, endSimulation } from "../../runtime/scheduler/schedule
 import { swapQueues } from "../../runtime/scheduler/wait-registry.ts";
 import { type Clock, swapClock } from "../../runtime/time/clock.ts";
 import { selectOf } from "../../runtime/waits/selecting.ts";
-import { parkedWaiters } from "../leaks/left-behind.ts";
 import { isOutsider } from "../leaks/outsiders.ts";
 
 interface WorldOptions {
