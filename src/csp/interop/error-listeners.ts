@@ -6,6 +6,8 @@
  * hand out, such as the body of a response, so among streams only sockets and files count.
  */
 
+import { hasMethod } from "../../runtime/errors/argument-kinds.ts";
+
 type Listener = (...args: unknown[]) => void;
 
 /** The members that are needed of an emitter. */
@@ -16,14 +18,11 @@ export interface ErrorEmitter {
 
 const listenersOfSources = new WeakSet<Listener>();
 
-function has(origin: unknown, method: string): boolean {
-  return typeof Reflect.get(Object(origin), method) === "function";
-}
-
 /** Reports whether `origin` is Node's stream of a socket or a file. Only those have `pending`. */
 export function isSocketOrFile(origin: unknown): origin is ErrorEmitter {
   return (
-    ["pipe", "on", "off"].every((method) => has(origin, method)) && "pending" in (origin as object)
+    ["pipe", "on", "off"].every((method) => hasMethod(origin, method)) &&
+    "pending" in (origin as object)
   );
 }
 
@@ -33,16 +32,16 @@ function isOfProgram(listener: Listener): boolean {
 }
 
 function programListens(emitter: ErrorEmitter): boolean {
-  if (!has(emitter, "listeners") || (has(emitter, "pipe") && !isSocketOrFile(emitter)))
+  if (!hasMethod(emitter, "listeners") || (hasMethod(emitter, "pipe") && !isSocketOrFile(emitter)))
     return false;
   const listeners: unknown = Reflect.get(emitter, "listeners").call(emitter, "error");
   return Array.isArray(listeners) && listeners.some(isOfProgram);
 }
 
 function hasOnceListener(emitter: ErrorEmitter): boolean {
-  if (!has(emitter, "rawListeners") || !has(emitter, "prependListener")) return false;
+  if (!hasMethod(emitter, "rawListeners") || !hasMethod(emitter, "prependListener")) return false;
   const listeners: unknown = Reflect.get(emitter, "rawListeners").call(emitter, "error");
-  return Array.isArray(listeners) && listeners.some((each) => has(each, "listener"));
+  return Array.isArray(listeners) && listeners.some((each) => hasMethod(each, "listener"));
 }
 
 /** Calls `onError` with each error of `emitter`, and whether the program takes it. Returns a function that undoes this. */

@@ -64,6 +64,17 @@ export class KeepAlive {
   }
 }
 
+/** Waits for `promise`, with a KeepAlive on meanwhile. */
+export async function stayAliveFor(promise: Promise<unknown>): Promise<void> {
+  const keepAlive = new KeepAlive();
+  keepAlive.set(true);
+  try {
+    await promise;
+  } finally {
+    keepAlive.set(false);
+  }
+}
+
 /** The number of event loop iterations after which the loop has polled its ports at least once. */
 const OUTPUT_ITERATIONS = 2;
 let iterationsLeft = 0;

@@ -1,6 +1,7 @@
 /** Feature tests for shared memory, and a fallback for platforms that lack `Atomics.waitAsync`. */
 
-import { attempt, realTimer } from "../../runtime/platform/host.ts";
+import { attempt } from "../../runtime/platform/host.ts";
+import { laterIfAlive } from "./keep-alive.ts";
 
 /**
  * Returns true if `buffer` is shared memory. A page without shared memory may have given the name SharedArrayBuffer to
@@ -14,8 +15,6 @@ export function isShared(buffer: unknown): boolean {
 export function canShareMemory(): boolean {
   return isShared(attempt(() => new SharedArrayBuffer(0)));
 }
-
-const setTimeout = realTimer("setTimeout");
 
 /** The interval between checks where `Atomics.waitAsync` is missing, as in Firefox before version 145. */
 const POLL_MS = 1;
@@ -34,7 +33,7 @@ function poll(words: Int32Array, at: number): Promise<void> {
   return new Promise((resolve) => {
     const check = () => {
       if (Atomics.load(words, at) !== 0) resolve();
-      else (setTimeout(check, POLL_MS) as { unref?: () => void }).unref?.();
+      else laterIfAlive(POLL_MS, check);
     };
     check();
   });

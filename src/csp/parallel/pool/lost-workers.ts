@@ -54,18 +54,12 @@ export function reportFailedImport(worker: PoolWorker, module: string, error: un
 }
 
 export function diedWarmingUp(worker: PoolWorker, end: HostEnd): WorkerDiedError {
-  const what = `worker ${worker.number} died while it warmed up`;
-  return new WorkerDiedError(what, deathReason(end), end.error);
+  return diedWhile(worker, "warmed up", end);
 }
 
 export function diedRetrying(worker: PoolWorker, fn: number, end: HostEnd): WorkerDiedError {
   const { name, module } = placeAt(currentAgent().heap, fn);
-  return diedImporting(worker, name || module, end);
-}
-
-function diedImporting(worker: PoolWorker, name: string, end: HostEnd): WorkerDiedError {
-  const what = `worker ${worker.number} died while it imported the module of ${name}`;
-  return new WorkerDiedError(what, deathReason(end), end.error);
+  return diedWhile(worker, `imported the module of ${name || module}`, end);
 }
 
 /** @param loading the address of the function whose module the worker was importing, or 0. */
@@ -75,7 +69,10 @@ export function died(
   end: HostEnd,
   loading: number,
 ): WorkerDiedError {
-  if (call.fn === loading) return diedImporting(worker, call.caller.name, end);
-  const what = `worker ${worker.number} died while it ran ${call.caller.name}`;
-  return new WorkerDiedError(what, deathReason(end), end.error);
+  const verb = call.fn === loading ? "imported the module of" : "ran";
+  return diedWhile(worker, `${verb} ${call.caller.name}`, end);
+}
+
+function diedWhile({ number }: PoolWorker, what: string, end: HostEnd): WorkerDiedError {
+  return new WorkerDiedError(`worker ${number} died while it ${what}`, deathReason(end), end.error);
 }

@@ -9,7 +9,6 @@
 
 import { printAs } from "../../../runtime/diagnostics/printing.ts";
 import { warnOfCancel } from "../../../runtime/errors/argument-kinds.ts";
-import { isInteger } from "../../../runtime/errors/arguments.ts";
 import { warnOfAnyExtra, warnOfExtra } from "../../../runtime/errors/options.ts";
 import { rejected } from "../../../runtime/scheduler/scheduler.ts";
 import { WaitQueue } from "../../../runtime/scheduler/waiter.ts";
@@ -53,7 +52,8 @@ export class SharedSemaphore extends SharedObject implements Acquirable {
 
   /** @throws {SemaphoreSizeError} if `size` is not an integer from 0 to 2,147,483,647. */
   constructor(size: number | SharedLocation) {
-    if (!(size instanceof SharedLocation)) checkSize(size);
+    if (!(size instanceof SharedLocation || isWeight(size)))
+      throw new SemaphoreSizeError(size, semaphore.MOST);
     if (arguments.length > 1 && new.target === SharedSemaphore)
       warnOfAnyExtra("SharedSemaphore", arguments[1]);
     super(size instanceof SharedLocation ? size : undefined, {
@@ -131,11 +131,6 @@ export class SharedSemaphore extends SharedObject implements Acquirable {
       cancel,
     });
   }
-}
-
-function checkSize(size: number): void {
-  if (isInteger(size, 0, semaphore.MOST)) return;
-  throw new SemaphoreSizeError(size, semaphore.MOST);
 }
 
 // A weight above the size is allowed: the request waits forever, as in Go. It only has to fit into 32 bits.
