@@ -209,7 +209,10 @@ describe("a duration", () => {
 
   it.each<[unknown, string]>([
     [Temporal.Duration.from("P1Y2M"), "sleep: the duration must not have years"],
-    [Temporal.Now.instant(), "or a Temporal.Duration, but got an object of class Instant"],
+    [
+      Temporal.Instant.fromEpochMilliseconds(0),
+      "or a Temporal.Duration, but got an object of class Instant",
+    ],
     [{ seconds: 1 }, "sleep: the duration must be a number of milliseconds, but got an object"],
   ])("is not %s", async (value, message) => {
     await expect(kit.sleep(value as number)).rejects.toThrow(message);
