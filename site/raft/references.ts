@@ -13,6 +13,7 @@ const TOP_LEVEL =
 const MEMBER =
   /^ {2}(?:readonly |static |abstract |async |get |\*)*(?!constructor)(#?\w+)(?:\??[(<:]| = \()/;
 const IMPORT = /^(?:import|export) (?:type )?\{([^}]*)\} from "(\.[^"]+)"/gm;
+const EXPORT_ALL = /(?<=^export (?:type )?\* from ")\.[^"]+/gm;
 
 /** The line, from 0, of each name that the source declares at its top level or in a class or an interface. */
 function declarationsIn(source: string): Map<string, number> {
@@ -71,7 +72,11 @@ export class References {
     const source = this.#read(path);
     const origin = importsIn(path, source).get(name);
     if (origin !== undefined) return this.#addressOf(origin);
-    return declarationsIn(source).has(name) ? addressOf(this.#sources, path, name) : undefined;
+    if (declarationsIn(source).has(name)) return addressOf(this.#sources, path, name);
+    return (source.match(EXPORT_ALL) ?? [])
+      .map((specifier) => join(dirname(path), specifier))
+      .filter((other) => new RegExp(`^export [\\w* ]+ ${name}\\b`, "m").test(this.#read(other)))
+      .map((other) => this.#addressOf([other, name]))[0];
   }
 
   #read(path: string): string {
