@@ -9,8 +9,8 @@ import { onTestFinished } from "vitest";
 type Files = Readonly<Record<string, string>>;
 
 /** Creates a folder, which the caller has to remove. */
-export function createFolder(files: Files): string {
-  const folder = mkdtempSync(join(tmpdir(), "goroutine-kit-test-"));
+export function createFolder(files: Files, parent = tmpdir()): string {
+  const folder = mkdtempSync(join(parent, "goroutine-kit-test-"));
   for (const [path, text] of Object.entries(files)) {
     mkdirSync(dirname(join(folder, path)), { recursive: true });
     writeFileSync(join(folder, path), text);
@@ -19,8 +19,8 @@ export function createFolder(files: Files): string {
 }
 
 /** Creates a folder that exists until the end of the current test. */
-export function folderWith(files: Files): string {
-  const folder = createFolder(files);
+export function folderWith(files: Files, parent?: string): string {
+  const folder = createFolder(files, parent);
   onTestFinished(() => rmSync(folder, { recursive: true }));
   return folder;
 }

@@ -1,8 +1,6 @@
 // The listeners that instrumentation adds to `process`, on every kind of worker, with the real OpenTelemetry SDK.
 
 import { execFile } from "node:child_process";
-import { symlinkSync } from "node:fs";
-import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { compiledRoot } from "../compiled.ts";
 import { folderWith } from "../temporary-folder.ts";
@@ -59,7 +57,7 @@ interface Outcome {
 function run(program: string, preload = "", ...flags: string[]): Promise<Outcome> {
   const serving = (module: string) =>
     `import { serve } from "goroutine-kit/worker"; serve(() => import("./${module}"));`;
-  const cwd = folderWith({
+  const files = {
     "telemetry.mjs": TELEMETRY,
     "preload.mjs": `import { isMainThread } from "node:worker_threads"; if (!isMainThread) { ${preload} }`,
     "jobs.mjs": JOBS,
@@ -67,12 +65,9 @@ function run(program: string, preload = "", ...flags: string[]): Promise<Outcome
     "bad-script.mjs": serving("bad.mjs"),
     "bad.mjs": `throw new Error("bad");`,
     "main.mjs": `${PRELUDE}\n${program}`,
-    "node_modules/.keep": "",
-  });
-  const link = (target: string, name: string) =>
-    symlinkSync(target, join(cwd, "node_modules", name), "junction");
-  link(compiledRoot, "goroutine-kit");
-  link(join(import.meta.dirname, "../../node_modules/@opentelemetry"), "@opentelemetry");
+  };
+  // There, the package and OpenTelemetry resolve without links, which Wine lacks.
+  const cwd = folderWith(files, compiledRoot);
   const args = [...flags, "--import=./preload.mjs", "main.mjs"];
   return new Promise((resolve) => {
     execFile(process.execPath, args, { cwd, timeout: 55_000 }, (error, stdout, stderr) =>
