@@ -27,7 +27,8 @@ export function withCopiedExports(code: string): string {
 }
 
 /**
- * For a single module: copies the constants that it imports. Each copy is a declaration of its own, which a bundler can drop.
+ * For a single module, before it joins a chunk: copies the constants and functions that it imports. Each copy is a declaration
+ * of its own, which a bundler can drop.
  *
  * @param codeOf returns the code of an imported module, or "" if its names need no copies.
  */
