@@ -280,6 +280,13 @@ describe("a logger of errors", () => {
     expect(await run(failing(THROWS), preload)).toEqual(prints("WorkerDiedError undefined"));
   });
 
+  it("misses no rejection in the turns after an ignored one", SLOW, async () => {
+    const code = `(async () => { for (let i = 0; i < 5; i++) { Promise.reject(new Error("bad")); await new Promise(setImmediate); } })()`;
+    const program = `await job(${JSON.stringify(code)});`;
+    const logger = `process.on("unhandledRejection", () => process.getBuiltinModule("fs").writeSync(1, "x"));`;
+    expect(await run(program, logger, "--unhandled-rejections=none")).toEqual(prints("xxxxx"));
+  });
+
   it("goes on logging if Node is told to ignore rejections", SLOW, async () => {
     const code = `Promise.reject(new Error("bad")); new Promise((resolve) => setTimeout(resolve, 20, "lives"))`;
     const program = `for (const _ of [1, 2]) console.log(await job(${JSON.stringify(code)}));`;

@@ -7,6 +7,7 @@
  * it would have, and respects `--unhandled-rejections`.
  */
 
+import { isBunOrDeno } from "../../runtime/platform/host.ts";
 import { afterMicrotasks, macrotask } from "../../runtime/platform/tasks.ts";
 import { isEcho } from "./import-echoes.ts";
 import { node } from "./node.ts";
@@ -27,13 +28,18 @@ export function endOnUncaughtErrors(): void {
   });
 
   const rejectAgain = (reason: unknown): void => {
-    const listeners = process.rawListeners("unhandledRejection") as (() => void)[];
-    process.removeAllListeners("unhandledRejection");
-    // oxlint-disable-next-line typescript/no-floating-promises -- it must stay unhandled.
-    void Promise.reject(reason);
+    let listeners: (() => void)[] = [];
     macrotask(() => {
-      for (const listener of listeners) process.on("unhandledRejection", listener);
+      listeners = process.rawListeners("unhandledRejection") as (() => void)[];
+      process.removeAllListeners("unhandledRejection");
+      // oxlint-disable-next-line typescript/no-floating-promises -- it must stay unhandled.
+      void Promise.reject(reason);
     });
+    const restore = (): void => {
+      for (const listener of listeners) process.on("unhandledRejection", listener);
+    };
+    // Node handles the rejection between the two tasks, so the listeners miss no other. Bun needs a whole turn.
+    macrotask(isBunOrDeno ? () => macrotask(restore) : restore);
   };
   // A listener of our own changes what the host does, so it is only added beside another.
   let isListening = false;
@@ -41,10 +47,7 @@ export function endOnUncaughtErrors(): void {
     if (isListening) return;
     isListening = true;
     // An import that fails in the same turn of the event loop still gets to report its own error.
-    process.on(
-      "unhandledRejection",
-      (reason) => isEcho(reason) || macrotask(() => rejectAgain(reason)),
-    );
+    process.on("unhandledRejection", (reason) => isEcho(reason) || rejectAgain(reason));
   };
   if (process.listenerCount("unhandledRejection") > 0) listen();
   process.on("newListener", (event) => event === "unhandledRejection" && listen());
