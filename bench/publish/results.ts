@@ -249,6 +249,10 @@ const LIBRARY_SECTIONS: Sections = {
     { ...LIBRARY, other: "piscina under p-map" },
     between("ours-async", "piscina", tableLines("parallel", "mapped-calls")),
   ),
+  tools: table(
+    { ...LIBRARY, other: "piscina under p-map" },
+    between("goroutine-kit", "piscina", tableLines("weight", "tools")),
+  ),
   weight: table(LIBRARY, againstEach(tableLines("weight", "costs"))),
 };
 

@@ -25,7 +25,7 @@ export const librariesSuite: Suite = {
   name: "libraries",
   title: "our library against its best-known alternatives",
   setting:
-    "A time is the CPU time of one operation, or its wall time if it waits for a worker. ts-chan calls its fastest mode “unsafe”.",
+    "A time is the CPU time of one operation, or of a whole tool on all its threads. ts-chan calls its fastest mode “unsafe”.",
   rounds: 6,
   sideBySide: {
     sides: ["goroutine-kit", "the other"],

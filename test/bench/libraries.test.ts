@@ -10,7 +10,7 @@ it("prints one line for each row of the README's table, and needs no other langu
   const costs = costing({
     "ts-chan-unsafe": [3],
     "p-map": [0.5],
-    "piscina-worker": [1.1],
+    piscina: [1.1],
     "ts-chan": [0.25],
   });
   const { screen, findings } = await syntheticRun(session, costs);
@@ -26,7 +26,7 @@ it("prints one line for each row of the README's table, and needs no other langu
   ]);
   expect(screen.replaceAll("\n", " ")).toContain(
     "goroutine-kit beats ts-chan at ping-pong and select. " +
-      "It loses to p-map at short maps, and to ts-chan at bundle size. It is close to piscina at buffer transfers.",
+      "It loses to p-map at short maps, and to ts-chan at bundle size. It is close to piscina at small jobs on workers.",
   );
   expect(screen.match(/^ \w.*x +[\d.]+(–[\d.]+|x) +\w+$/gm)).toHaveLength(5);
   expect(screen).toMatch(/\n\d of 5 rows lies? within the published ranges\.\n/);
@@ -36,11 +36,11 @@ it("prints one line for each row of the README's table, and needs no other langu
 });
 
 it("ends with three sentences, even if it has all four verdicts", async () => {
-  const costs = costing({ "ts-chan-unsafe": [3], "piscina-worker": [0.5, 2], "p-map": [0.5] });
+  const costs = costing({ "ts-chan-unsafe": [3], piscina: [0.5, 2], "p-map": [0.5] });
   const { screen } = await syntheticRun(await sessionOf("libraries", {}), costs);
   expect(screen.trimEnd().split("\n\n").at(-2)?.replaceAll("\n", " ")).toBe(
     "goroutine-kit beats ts-chan at ping-pong and select. It loses to p-map at short maps. " +
-      "It is close to ts-chan at bundle size, and has no clear result against piscina at buffer transfers.",
+      "It is close to ts-chan at bundle size, and has no clear result against piscina at small jobs on workers.",
   );
 });
 

@@ -155,13 +155,7 @@ export const WORKLOADS = {
   "echo-text": { ...echo("100 kB of text with a few €", 32), published: inWorkers(7) },
   "echo-records": { ...echo("1,000 records with a Date", 8), published: inWorkers(8) },
   "echo-bytes": { ...echo("1 MB, copied", 16), published: inWorkers(4) },
-  "echo-transfer": {
-    ...echo("1 MB, transferred", 64),
-    published: {
-      ...inWorkers(5),
-      readme: { at: 4, label: "Transfer of 1 MB to a worker and back", short: "Transfer, 1 MB", task: "buffer transfers", rival: "piscina", pair: ["ours-worker", "piscina-worker"] },
-    },
-  },
+  "echo-transfer": { ...echo("1 MB, transferred", 64), published: inWorkers(5) },
   "jobs-short": { ...jobs(ITERATIONS.short), published: inWorkers(9) },
   "jobs-long": { ...jobs(ITERATIONS.long), published: inWorkers(10) },
   "small-calls-context": withContext(SMALL_CALLS, "one context"),

@@ -205,6 +205,7 @@ export const ROWS: readonly NamedRow[] = [
     ),
     note: "The nodes copy each command for the log and for apply, as they do by default. The other rows on one event loop set sharesCommands.",
     only: SECTIONS.loop.pair,
+    published: condition({ at: 4, label: "Commands of 128 bytes, copied" }),
   },
   {
     ...tuned("commit-throughput-tuned-gc", 256),

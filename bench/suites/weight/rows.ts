@@ -26,6 +26,7 @@ export interface WeightRow extends RowRecord {
 }
 
 const IN_COSTS: Publication = { rounds: 4, tables: { costs: {} } };
+const IN_TOOLS: Publication = { rounds: 4, tables: { tools: {} } };
 
 /** The tool of the guide to worker threads, without chunks, beside p-map over a piscina that has no signals. */
 function tool(name: string, jobs: number): WeightRow {
@@ -93,8 +94,21 @@ export const WEIGHT_ROWS: readonly WeightRow[] = [
       ),
     },
   },
-  tool("tool", 40_000),
-  tool("short-tool", 4_000),
+  {
+    ...tool("tool", 40_000),
+    published: {
+      ...IN_TOOLS,
+      readme: {
+        at: 4,
+        label: "Whole tool with 40,000 small jobs on 2 workers",
+        short: "Tool on workers",
+        task: "small jobs on workers",
+        rival: "piscina",
+        pair: [OURS, "piscina"],
+      },
+    },
+  },
+  { ...tool("short-tool", 4_000), published: IN_TOOLS },
   {
     name: "bundle-select",
     title: "bundle of channels and select",
