@@ -1,6 +1,5 @@
 /** The README's comparison with other libraries. Each row belongs to another suite, which builds and measures it. */
 
-import { PROGRAM_MS } from "../../src/tools/benchmark/rounds.ts";
 import type { RowPlan } from "../../src/tools/benchmark/row.ts";
 import type { Suite } from "../../src/tools/benchmark/suite.ts";
 import { LIBRARIES, winsAndLosses } from "../report/libraries.ts";
@@ -47,8 +46,7 @@ export const librariesSuite: Suite = {
     (runLength) =>
     (row, ...rest) =>
       ownerOf(row).measure(runLength, [row])(row, ...rest),
-  roundMs: (row, rows, runLength) =>
-    ownerOf(row).roundMs?.(row, rows, runLength) ?? row.programs.length * PROGRAM_MS[runLength],
+  roundMs: (row, ...rest) => ownerOf(row).roundMs?.(row, ...rest) ?? 0,
   versions: () => Object.assign({}, ...OWNERS.map((owner) => owner.versions?.())),
   summaryOf(rows) {
     const finding = winsAndLosses(rows);

@@ -19,6 +19,8 @@ export interface WeightRow extends RowRecord {
   readonly unit: "ms" | "bytes";
   /** Set if its time is CPU time. */
   readonly clock?: "processor";
+  /** The rough duration of a round, if it is much longer than starting each program. */
+  readonly roundMs?: number;
   /** The size of ours above which `npm run test:package` fails. */
   readonly maxBytes?: number;
   /** By package, ours first. */
@@ -35,6 +37,7 @@ function tool(name: string, jobs: number): WeightRow {
     title: `whole tool that hashes ${count(jobs)} small files on 2 workers`,
     unit: "ms",
     clock: "processor",
+    roundMs: 1_000 + jobs / 10,
     programs: {
       [OURS]: wholeTool(
         jobs,
