@@ -9,8 +9,8 @@ import { typical } from "../../src/tools/benchmark/statistics.ts";
 import { figuresOver, type Published, rangeOf } from "./published-runs.ts";
 
 /**
- * Replaces each figure and ratio with the geometric mean and the extremes of the runs. One stays as it is if the runs have none, as for the
- * size of a bundle or the latency of a saturated cluster. The samples stay too, so the result must not be saved.
+ * Replaces each figure and ratio with the geometric mean and the extremes of the runs. The size of a bundle stays as it is, and so does
+ * a figure that the reference run marks as not comparable, such as the latency of a saturated cluster. The samples stay too, so the result must not be saved.
  */
 export function withMeans(published: Published): Published {
   const suites = published.suites.map((suite) => ({
@@ -21,9 +21,11 @@ export function withMeans(published: Published): Published {
 }
 
 function typicalRow(published: Published, id: string, row: RowResult): RowResult {
+  const reference = published.history.find(({ startedAt }) => startedAt === published.startedAt);
   const programs = row.programs.map((program): ProgramResult => {
     const runs = figuresOver(published, id, program.name);
-    if (runs.length === 0 || program.summary === undefined) return program;
+    const isUnfit = reference?.figures[id]?.[program.name] === null;
+    if (isUnfit || runs.length === 0 || program.summary === undefined) return program;
     const [middle, min, max] = [typical(runs), Math.min(...runs), Math.max(...runs)];
     const summary = { ...program.summary, mean: middle, median: middle, min, max };
     return { ...program, summary, isMeanOfRuns: true };

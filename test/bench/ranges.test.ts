@@ -7,7 +7,9 @@ import { REFERENCE } from "../../bench/presets.ts";
 import { historyText, objectionsTo, publishedWith, withRun } from "../../bench/publish/add-run.ts";
 import { RESULTS_PAGES } from "../../bench/publish/results.ts";
 import { pairTable } from "../../bench/publish/tables.ts";
+import { rowIn } from "../../bench/report/figures/lookup.ts";
 import { LIBRARIES } from "../../bench/report/libraries.ts";
+import { withMeans } from "../../bench/report/means.ts";
 import { isExact, MAIN_LINES } from "../../bench/report/published-rows.ts";
 import {
   PUBLISHED_RUNS,
@@ -191,6 +193,20 @@ describe("adding a run", () => {
       Object.values(run?.figures[`load/commit-latency@rate=${rate}`] ?? {});
     expect(figuresAt(2_000_000)).toEqual([null, null]);
     expect(figuresAt(10_000)).toEqual([expect.any(Number), expect.any(Number)]);
+  });
+
+  it("shows a saturated cluster's own figure, even if other runs kept up", () => {
+    const id = "load/commit-latency@rate=2000000";
+    const published = readPublished();
+    const figures = { [id]: { "csp-event-loop": 0.1, "threads-event-loop": 0.1 } };
+    const others = [0, 1, 2, 3].map((at) => ({
+      ...ORIGIN,
+      startedAt: day(at),
+      commit: null,
+      figures,
+    }));
+    const shown = withMeans({ ...published, history: [...published.history, ...others] });
+    expect(rowIn(shown.suites, id)?.programs).toEqual(rowIn(published.suites, id)?.programs ?? []);
   });
 
   it("is refused if the run is incomplete or has a failure", async () => {
