@@ -12,7 +12,7 @@ import { type Published, rangeOf, rangeText } from "../report/published-runs.ts"
 /** test/bench/claims.test.ts checks it against every published run. */
 export const ANSWER =
   "Under load, the two Rafts are about equally fast: with 256 clients, they are within 10% of each other in every run. " +
-  "If all nodes share one event loop, a lone client waits a quarter to a third longer with goroutines, which is about two microseconds.";
+  "If all nodes share one event loop, a lone client waits a fifth to a third longer with goroutines, which is a few microseconds.";
 
 /** Our advice, in Markdown. */
 export const ADVICE =

@@ -18,7 +18,7 @@ const ANY = Number.POSITIVE_INFINITY;
 const FULL = "raft/commit-throughput";
 const SMALL = "small-raft/commit-throughput";
 const RAFTS = ["csp", "threads"];
-const LOADS = [10_000, 50_000, 200_000];
+const LOADS = [10_000, 50_000];
 
 /** Returns the first program's figure divided by the second's, in each of the rows. */
 type Over = (one: string, other: string, ...rows: string[]) => number[];
@@ -35,49 +35,50 @@ function page(path: string, claims: (over: Over, figure: FigureOf) => readonly C
 }
 
 const { suites, versions } = readReferenceRun();
-/** The size of a bundle is the same in every run. */
-const sizeOver = (row: string) => {
-  const [ours, other] = rowIn(suites, `weight/${row}`)?.programs ?? [];
+/** Only the reference run has the size of a bundle, which never varies, and a median that gets no ratio. */
+const firstOverSecond = (row: string) => {
+  const [ours, other] = rowIn(suites, row)?.programs ?? [];
   return Number(ours?.summary?.mean) / Number(other?.summary?.mean);
 };
 
 // biome-ignore format: one claim on each line
 page("README.md", (over) => [
-  ["Go commits six to eight times as much as Python", [...over("go", "python-queue", SMALL), ...over("go-mutex", "python", SMALL)], 6, 8],
-  ["channels cost at most a quarter of the throughput", [...over("go", "go-mutex", SMALL), ...over("csp", "threads", SMALL), ...over("python-queue", "python", SMALL)], 0.75, 1],
+  ["Go commits five to seven times as much as Python", [...over("go", "python-queue", SMALL), ...over("go-mutex", "python", SMALL)], 5, 7],
+  ["channels cost at most a quarter of the throughput", [...over("go", "go-mutex", SMALL), ...over("csp", "threads", SMALL), ...over("python-queue", "python", SMALL)], 0.75, 1.05],
 ]);
 
 // biome-ignore format: one claim on each line
 page("docs/results.md", (over, figure) => [
   ["within 10% of each other in every run", [...over("csp", "threads", FULL), ...over("csp-worker-threads", "threads-worker-threads", `${FULL}-workers`), ...over("csp-tcp", "threads-tcp", `${FULL}-deployed`)], 1 / 1.1, 1.1],
-  ["a lone client waits a quarter to a third longer", over("csp", "threads", "raft/commit-latency"), 1.2, 1.38],
-  ["which is about two microseconds", figure("raft/commit-latency", "csp") - figure("raft/commit-latency", "threads"), 0.0015, 0.0025],
+  ["a lone client waits a fifth to a third longer", over("csp", "threads", "raft/commit-latency"), 1.19, 1.38],
+  ["which is a few microseconds", figure("raft/commit-latency", "csp") - figure("raft/commit-latency", "threads"), 0.002, 0.006],
   ["Over TCP and disk that difference is lost in the noise", over("csp-tcp", "threads-tcp", "raft/commit-latency-deployed"), 1 / 1.1, 1.1],
   ["much slower than on one event loop", RAFTS.map((name) => figure(FULL, name) / figure(`${FULL}-workers`, `${name}-worker-threads`)), 1.5, ANY],
-  ["stay within about a tenth of each other", over("csp", "threads", ...["4096-clients", "7-nodes", "15-nodes", "51-nodes", "256-clients-delayed", "1-clients-delayed"].map((name) => `raft/throughput-${name}`), ...["few", "128-bytes", "disk", "tuned-gc"].map((name) => `${FULL}-${name}`)), 0.88, 1.12],
+  ["stay within about a tenth of each other", over("csp", "threads", ...["4096-clients", "7-nodes", "15-nodes", "51-nodes", "256-clients-delayed", "1-clients-delayed"].map((name) => `raft/throughput-${name}`), ...["128-bytes", "128-bytes-copied", "disk", "tuned-gc"].map((name) => `${FULL}-${name}`)), 0.88, 1.12],
+  ["up to a fifth longer with 16 clients", over("threads", "csp", `${FULL}-few`), 1, 1.2],
   ["about a quarter longer", over("threads", "csp", `${FULL}-unbatched`), 1.2, 1.32, "mean"],
-  ["costs both Rafts most of their throughput", RAFTS.flatMap((name) => [`${FULL}-unbatched`, `${FULL}-disk`, "raft/throughput-256-clients-delayed"].map((row) => figure(row, name) / figure(FULL, name))), 0, 0.5],
+  ["costs both Rafts most of their throughput", RAFTS.flatMap((name) => [`${FULL}-unbatched`, `${FULL}-128-bytes-copied`, `${FULL}-disk`, "raft/throughput-256-clients-delayed"].map((row) => figure(row, name) / figure(FULL, name))), 0, 0.5],
   ["both Rafts slow down", RAFTS.map((name) => figure("raft/throughput-4096-clients", name) / figure(FULL, name)), 0, 0.97],
-  ["Up to 500,000 commands per second, the threads have the lower median latency", over("csp", "threads", ...[...LOADS, 500_000].map((rate) => `load/commit-latency@rate=${rate}`)), 1, ANY],
-  ["tens of microseconds at most", RAFTS.flatMap((name) => LOADS.map((rate) => figure(`load/commit-latency@rate=${rate}`, name))), 0, 0.1],
-  ["The p99 is about a millisecond or more", RAFTS.flatMap((name) => LOADS.map((rate) => figure(`load/commit-latency-p99@rate=${rate}`, name))), 0.5, ANY],
+  ["The median stays below 0.2 ms", RAFTS.flatMap((name) => LOADS.map((rate) => figure(`load/commit-latency@rate=${rate}`, name))), 0, 0.2],
+  ["The p99 is several milliseconds or more", RAFTS.flatMap((name) => LOADS.map((rate) => figure(`load/commit-latency-p99@rate=${rate}`, name))), 3, ANY],
 ]);
 
-it("“At most rates, either Raft can have the lower p99”", () => {
+it.each(LOADS)("at %i/s, “either Raft can have the lower median or p99 latency”", (rate) => {
   expect(readText(join(ROOT, "docs/results.md"))).toContain(
-    "At most rates, either Raft can have the lower p99",
+    "Up to 50,000 commands per second, either Raft can have the lower median or p99 latency",
   );
-  const rows = [...LOADS, 500_000].map((rate) => `load/commit-latency-p99@rate=${rate}`);
-  const open = rows.filter((row) => eitherLeads(row, "csp", "threads"));
-  expect(2 * open.length).toBeGreaterThan(rows.length);
+  for (const row of ["commit-latency", "commit-latency-p99"])
+    expect(eitherLeads(`load/${row}@rate=${rate}`, "csp", "threads"), row).toBe(true);
 });
 
 // biome-ignore format: one claim on each line
 page("docs/results-other-rafts.md", (over, figure) => [
-  ["within 10% of each other in every run", over("csp", "etcd-raft", FULL, ...["few", "128-bytes"].map((name) => `${FULL}-${name}`), "raft/throughput-1-clients"), 1 / 1.1, 1.1],
-  ["etcd's leads by up to 20%", over("etcd-raft", "csp", `${FULL}-tuned-gc`), 1, 1.2],
-  ["a lone client waits up to 30% longer for ours", over("csp", "etcd-raft", "raft/commit-latency"), 1, 1.3],
-  ["ours is about as fast or faster", over("csp", "etcd-raft", "raft/throughput-4096-clients", "raft/throughput-4096-clients-tuned-gc"), 0.95, ANY],
+  ["up to about 15% more CPU time than etcd's on average", over("etcd-raft", "csp", FULL, ...["few", "128-bytes"].map((name) => `${FULL}-${name}`), "raft/throughput-1-clients"), 1, 1.17, "mean"],
+  ["ours leads in some", Math.max(...inEveryRun((figure) => figure(FULL, "csp") / figure(FULL, "etcd-raft"))), 1.01, ANY],
+  ["about five times as much CPU time as etcd's", figure(`${FULL}-128-bytes`, "etcd-raft") / figure(`${FULL}-128-bytes-copied`, "csp"), 4.5, 5.5, "mean"],
+  ["etcd's leads by up to 30%", over("etcd-raft", "csp", `${FULL}-tuned-gc`), 1, 1.3],
+  ["a lone client waits up to 50% longer", over("csp", "etcd-raft", "raft/commit-latency"), 1, 1.5],
+  ["they are within 15% of each other", over("csp", "etcd-raft", "raft/throughput-4096-clients", "raft/throughput-4096-clients-tuned-gc"), 1 / 1.15, 1.15],
   ["about 1.8 times as much CPU time", over("etcd-raft", "csp", `${FULL}-128-bytes-plain`), 1.7, 1.9, "mean"],
   ["about ten times as much memory", over("csp", "etcd-raft", "raft/peak-memory"), 9, 11, "mean"],
   ["about a tenth longer for a write", over("etcd-server", "csp-processes", `${FULL}-processes-1`), 1.05, 1.15, "mean"],
@@ -88,16 +89,16 @@ page("docs/results-other-rafts.md", (over, figure) => [
 
 // biome-ignore format: one claim on each line
 page("docs/results-languages.md", (over, figure) => [
-  ["Python needs six to eight times as much CPU time", [...over("go", "python-queue", SMALL), ...over("go-mutex", "python", SMALL)], 6, 8],
+  ["Python needs five to seven times as much CPU time", [...over("go", "python-queue", SMALL), ...over("go-mutex", "python", SMALL)], 5, 7],
   ["TypeScript up to about twice as much", [...over("go", "csp", SMALL), ...over("go-mutex", "threads", SMALL)], 1, 2.1],
   ["most of Go's lead disappears", over("go-mutex", "python", `${SMALL}-delay-1ms`, `${SMALL}-delay-5ms`), 0.9, 2],
   ["no program can exceed 1,600 commits per second", ["go", "go-mutex", "csp", "threads", "python-queue", "python"].map((name) => figure(`${SMALL}-delay-5ms`, name)), 0, 1_600],
   ["It loses most of its speed", over("go-os-threads", "go-mutex", SMALL), 0, 0.5],
-  ["Python gains far less", over("python-asyncio", "python-queue", SMALL), 1, 1.7],
-  ["does little for the small Raft in Go", over("go-2", "go", "small-raft/two-cores"), 0.9, 1.2],
+  ["Python gains far less, if anything", over("python-asyncio", "python-queue", SMALL), 0.9, 1.7],
+  ["speeds up the small Raft by at most a quarter in Go", over("go-2", "go", "small-raft/two-cores"), 1, 1.25],
   ["slows it down in Python", over("python-2", "python", "small-raft/two-cores"), 0, 0.97],
-  ["A second core does speed up counting primes", ["go", "free-python", "workers"].flatMap((name) => over(name, `${name}-2`, "cores/computation")), 1.3, 2.2],
-  ["The speed seldom quite doubles", ["go", "free-python", "workers"].flatMap((name) => over(name, `${name}-2`, "cores/computation")), 1.5, 2, "mean"],
+  ["speeds up counting primes by about a half", ["go", "free-python", "workers"].flatMap((name) => over(name, `${name}-2`, "cores/computation")), 1.35, 1.65, "mean"],
+  ["from no gain to nearly double", ["go", "free-python", "workers"].flatMap((name) => over(name, `${name}-2`, "cores/computation")), 0.95, 2],
   ["except on a single event loop or under the GIL", ["event-loop", "python"].flatMap((name) => over(name, `${name}-2`, "cores/computation")), 0.8, 1.2],
   ["with a lock it holds far fewer", ["go-mutex", "threads"].flatMap((name) => over("python", name, "scale/one-cluster")), 0, 0.6],
   ["Go holds several times as many as Python", [...over("go", "python-queue", "scale/many-clusters"), ...over("go-mutex", "python", "scale/many-clusters")], 2.4, 12],
@@ -113,49 +114,60 @@ it.each([
   );
 });
 
-it("in one cluster with channels, “Python can hold more or fewer” nodes than Go or TypeScript", () => {
+it("in one cluster with channels, “Python can hold more or fewer” nodes than Go", () => {
   expect(readText(join(ROOT, "docs/results-languages.md"))).toContain(
-    "Python can hold more or fewer",
+    "Python can hold more or fewer nodes than Go,",
   );
-  for (const other of ["go", "csp"])
-    expect(eitherLeads("scale/one-cluster", "python-queue", other), other).toBe(true);
+  expect(eitherLeads("scale/one-cluster", "python-queue", "go")).toBe(true);
 });
 
 // biome-ignore format: one claim on each line
 page("docs/results-library.md", (over, figure) => [
-  ["are within 20% of Go in ping-pong and in a for-select loop", over("ours-async", "go-1", "channels/ping-pong", "channels/for-select-2", "channels/for-select-15"), 1 / 1.2, 1.2],
-  ["take nearly three times as long in a buffered stream", over("ours-async", "go-1", "channels/stream-128"), 2.5, 3],
+  ["take at most about a third longer than Go in ping-pong and in a for-select loop", over("ours-async", "go-1", "channels/ping-pong", "channels/for-select-2", "channels/for-select-15"), 0.85, 1.36],
+  ["over three times as long in a buffered stream", over("ours-async", "go-1", "channels/stream-128"), 3, 3.5],
   ["avoid that cost", over("ours-async", "ours-generator", "channels/stream-128"), 1.5, ANY],
   ["less than half of an async goroutine's memory", over("ours-generator", "ours-async", "channels/memory"), 0, 0.5],
   ["They take longer to start", over("ours-generator", "ours-async", "channels/spawn", "channels/spawn-100"), 1.1, ANY],
   ["fastest among the JavaScript libraries", ["ts-chan-unsafe", "thi-ng-csp", "medium"].flatMap((name) => over(name, "ours-async", "channels/select-2")), 1.2, ANY],
   ["Go takes several times as long to start many goroutines", over("go-1", "ours-async", "channels/spawn"), 2.8, 9.5],
   ["Most of that gap closes", over("go-1", "ours-async", "channels/spawn-100").map((each) => (each - 1) / (Number(over("go-1", "ours-async", "channels/spawn")[0]) - 1)), 0, 0.25],
-  ["is ahead of p-limit", over("p-limit", "ours", "everyday/limit"), 1.1, ANY],
-  ["by too little to be a winner", Math.min(...inEveryRun((figure) => figure("everyday/limit", "p-limit") / figure("everyday/limit", "ours"))), 1, 1.195],
-  ["`map` and `retry` take about twice as long", [...over("ours", "p-map", "everyday/map-small", "everyday/map-source"), ...over("ours", "p-retry", "everyday/retry", "everyday/retry-context")], 1.7, 2.3],
-  ["`map` takes two to three times as long", over("ours", "p-map", "everyday/map-signals"), 2, 3],
-  ["`retry` less than twice as long", over("ours", "p-retry", "everyday/retry-signals"), 1, 2],
-  ["about one or two microseconds for each call", [(figure("everyday/map-signals", "ours") - figure("everyday/map-signals", "p-map")) / 4, figure("everyday/retry-signals", "ours") - figure("everyday/retry-signals", "p-retry")], 700, 2_300, "mean"],
+  ["is faster than p-limit and p-queue", [...over("p-limit", "ours", "everyday/limit"), ...over("p-queue", "ours", "everyday/priorities")], 1.2, ANY],
+  ["`map` and `retry` take nearly twice as long", [...over("ours", "p-map", "everyday/map-small", "everyday/map-source"), ...over("ours", "p-retry", "everyday/retry", "everyday/retry-context")], 1.65, 2, "mean"],
+  ["`map` takes about three times as long", over("ours", "p-map", "everyday/map-signals"), 2.7, 3.3, "mean"],
+  ["`retry` still nearly twice as long", over("ours", "p-retry", "everyday/retry-signals"), 1.65, 2, "mean"],
+  ["a few microseconds for each call", [(figure("everyday/map-signals", "ours") - figure("everyday/map-signals", "p-map")) / 4, figure("everyday/retry-signals", "ours") - figure("everyday/retry-signals", "p-retry")], 2_000, 7_000, "mean"],
   ["A batch of jobs takes about as long", over("ours-pool", "piscina-pool", "everyday/jobs-long", "everyday/jobs-short"), 1 / 1.15, 1.15],
   ["occasional calls and for buffers, whether copied or transferred", [...over("ours-sparse", "piscina-sparse", "everyday/sparse-calls", "everyday/sparse-calls-warm"), ...over("ours-worker", "piscina-worker", "everyday/echo-bytes", "everyday/echo-transfer")], 1.2, ANY],
-  ["much faster for small calls in quick succession and for text that is not all ASCII", over("piscina-worker", "ours-worker", "everyday/small-calls", "everyday/echo-text"), 2, ANY],
-  ["somewhat faster for ASCII and for records", over("piscina-worker", "ours-worker", "everyday/echo-ascii", "everyday/echo-records"), 1.1, 1.6],
+  ["faster for small calls in quick succession, for records and for text that is not all ASCII", over("piscina-worker", "ours-worker", "everyday/small-calls", "everyday/echo-records", "everyday/echo-text"), 1.2, ANY],
+  ["For ASCII, the two are close", over("piscina-worker", "ours-worker", "everyday/echo-ascii"), 1 / 1.2, 1.2],
   ["shares with a worker takes about as long", over("ours-async", "piscina", "parallel/split-sum"), 1 / 1.15, 1.15],
   ["is faster than p-map over piscina", over("piscina", "ours-async", "parallel/map-context"), 1.2, ANY],
+  ["about 1.7 times as much CPU time as with plain piscina", over("goroutine-kit", "piscina", "weight/tool"), 1.6, 1.8, "mean"],
+  ["a short one twice as much", over("goroutine-kit", "piscina", "weight/short-tool"), 1.85, 2.15, "mean"],
   ["faster than a `MessagePort`", over("message-port", "ours-async", "parallel/stream-128-object"), 1.2, ANY],
   ["far more slowly than Go", over("ours-async", "go-free", "parallel/stream-128-object"), 3, ANY],
-  ["a lower median latency than `MessagePort`s", over("csp-ports", "csp-worker-threads", "raft/ports-latency"), 1.2, ANY],
+  ["a lower median latency than `MessagePort`s", firstOverSecond("raft/ports-latency"), 0, 1 / 1.2],
   ["but a higher p99", over("csp-worker-threads", "csp-ports", "raft/ports-p99"), 1.03, ANY],
   ["about as fast as our goroutines", over("ours-thread", "ours-async", "threading/queue"), 1 / 1.15, 1.15],
   ["start much faster than Python's", over("python", "ours-thread", "threading/start"), 3, ANY],
-  ["our package is the slowest to load", ["ts-chan", "p-limit", "piscina"].flatMap((name) => over("goroutine-kit", name, "weight/import")), 1.1, ANY],
-  ["Our bundles are the largest", ["bundle-select", "bundle-go", "bundle-generators", "bundle-limit", "bundle-map", "download-worker"].map(sizeOver), 1, ANY],
+  ["our package is the slowest to load", ["ts-chan", "p-limit", "piscina"].flatMap((name) => over("goroutine-kit", name, "weight/import")), 1.03, ANY],
+  ["piscina comes close", over("goroutine-kit", "piscina", "weight/import"), 1, 1.2],
+  ["Our bundles are the largest", ["bundle-select", "bundle-go", "bundle-generators", "bundle-limit", "bundle-map", "download-worker"].map((row) => firstOverSecond(`weight/${row}`)), 1, ANY],
 ]);
 
-it("the runs were made “within a day, and its speed varied by a factor of two”", () => {
+// biome-ignore format: one claim on each line
+page("docs/worker-threads.md", (_over, figure) => [
+  ["about 0.1 ms of CPU time", (figure("weight/tool", "goroutine-kit") - figure("weight/short-tool", "goroutine-kit")) / (40_000 - 4_000), 0.05, 0.15],
+]);
+
+// biome-ignore format: one claim on each line
+page("docs/raft-reference.md", (_over, figure) => [
+  ["take most of the CPU time", RAFTS.map((name) => figure(`${FULL}-128-bytes-copied`, name) / figure(`${FULL}-128-bytes`, name)), 0, 0.5],
+]);
+
+it("the runs were made “within a day, and their speed varied by a factor of two”", () => {
   expect(readText(join(ROOT, "docs/results.md"))).toContain(
-    "within a day, and its speed varied by a factor of two",
+    "within a day, and their speed varied by a factor of two",
   );
   const starts = readPublished().history.map(({ startedAt }) => Date.parse(startedAt));
   expect(Math.max(...starts) - Math.min(...starts)).toBeLessThan(24 * 3_600_000);

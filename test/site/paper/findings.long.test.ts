@@ -16,7 +16,8 @@ const facts = new Facts(pageData);
 type Pair = readonly [string, string];
 const GO: Pair = ["go", "go-mutex"];
 const TS: Pair = ["csp", "threads"];
-const STYLES: readonly Pair[] = [GO, TS, ["python-queue", "python"]];
+const PYTHON: Pair = ["python-queue", "python"];
+const STYLES: readonly Pair[] = [GO, TS, PYTHON];
 const LOCKS: Pair = ["go-mutex", "python"];
 const LANGUAGES: readonly Pair[] = [["go", "python-queue"], LOCKS];
 const ETCD: Pair = ["csp", "etcd-raft"];
@@ -51,40 +52,42 @@ checkClaims(pageData.source(PAPER_SOURCE), (figure) => {
   return [
     ["The two are about equally long", ["lines", "tokens"].map((metric) => times(metric, ["full-csp", "full-threads"])), 0.9, 1.1],
     ["the goroutines score somewhat lower on complexity", times("complexity", ["full-csp", "full-threads"]), 0.6, 0.9],
-    ["Go commits six to eight times as much as Python", each("small", LANGUAGES), 6, 8],
-    ["channels cost at most a quarter of the throughput", each("small", STYLES), 0.75, 1],
-    ["the style changes the latency in Go more than a move", times("small-latency", GO) / times("small-latency", ["csp", "go"]), MORE, ANY],
-    ["about 100 to 200 times as long to answer a lone client", TS.map((name) => value("deployed-latency", `${name}-tcp`) / value("full-latency", name)), 95, 220],
+    ["Go commits five to seven times as much as Python", each("small", LANGUAGES), 5, 7],
+    ["channels cost at most a quarter of the throughput", each("small", STYLES), 0.75, 1.05],
+    ["the style can change the latency in Go as much as a move", times("small-latency", GO) / times("small-latency", ["csp", "go"]), 0.95, ANY],
+    ["70 to 200 times as long to answer a lone client", TS.map((name) => value("deployed-latency", `${name}-tcp`) / value("full-latency", name)), 70, 200],
     ["Go is several times as fast as Python in either style", each("small", LANGUAGES), 3, 12],
     ["TypeScript lies between them", each("small", [["go", "csp"], ["csp", "python-queue"], ["go-mutex", "threads"], ["threads", "python"]]), MORE, ANY],
     ["Go is faster at both parts", times("small", ["go-rules", "python-rules"]), 2, ANY],
     ["concurrency accounts for most of Python's extra time", 1 - extra("small", ["go-rules", "python-rules"]) / extra("small", LOCKS), 0.5, 1],
     ["much of Go's lead is gone", times("small", ["go-os-threads", "go-mutex"]), 0, 0.5],
-    ["Python recovers only a small part of the gap", (times("small", ["python-asyncio", "python-queue"]) - 1) / (times("small", ["go", "python-queue"]) - 1), -0.1, 0.15],
-    ["the lock is faster in each language", each("small", STYLES), 0.75, 0.99],
-    ["Channels add at most a few microseconds to each commit", STYLES.map((pair) => extra("small", pair)), 0, 4_000],
-    ["In all three languages it waited longer with channels", each("small-latency", STYLES), MORE, ANY],
-    ["grows by far the most in Go", each("small-latency", STYLES.slice(1)).map((ratio) => (ratio - 1) / (times("small-latency", GO) - 1)), 0, 0.5],
+    ["Python recovers at most a small part of the gap", (times("small", ["python-asyncio", "python-queue"]) - 1) / (times("small", ["go", "python-queue"]) - 1), -0.1, 0.15],
+    ["the lock is faster in Go and in Python", each("small", [GO, PYTHON]), 0.75, 0.99],
+    ["Channels add at most a few microseconds to each commit", STYLES.map((pair) => extra("small", pair)), -1_000, 4_000],
+    ["In Go and Python it waited longer with channels", each("small-latency", [GO, PYTHON]), MORE, ANY],
+    ["in TypeScript the styles were about level", times("small-latency", TS), 0.93, 1.07],
+    ["grows by far the most in Go", each("small-latency", STYLES.slice(1)).map((ratio) => (ratio - 1) / (times("small-latency", GO) - 1)), -0.5, 0.5],
     ["Part of Go's extra wait is the handoff", value("select-2", "go-1") / 1e6 / (value("small-latency", "go") - value("small-latency", "go-mutex")), 0.1, 1],
-    ["with goroutines pays a similar price", [times("unbatched", TS), times("full-1", TS)], 0, 0.93],
+    ["with goroutines also pays a price", [times("unbatched", TS), times("full-1", TS)], 0, 0.93],
     ["faster by about an order of magnitude", value("full-256", "csp") / value("unbatched", "csp"), 5, 30],
     ["Batching closes most of the gap", gap("full-256") / gap("unbatched"), 0, 0.5],
     ["the cost should fade as the batches fill, and it does", gap("full-256") / gap("full-1"), 0, 0.6],
     ["look at the runtime and at batching before", TS.map((name) => value("full-256", name) / value("unbatched", name)), 3, ANY],
     ["the two also stay close [under other conditions]", [times("disk", TS), times("full-1ms", TS), times("51-nodes", TS), times("workers", ["csp-worker-threads", "threads-worker-threads"])], 0.85, 1.15],
-    ["in TypeScript and Python the margin is small", each("small", STYLES.slice(1)), 0.9, 1],
+    ["in Python the margin is small", times("small", PYTHON), 0.9, 1],
     ["in the same class as etcd's", [times("full-256", ETCD), times("tuned-gc", ETCD)], 0.6, 1.6],
-    ["within 10% of its throughput", ["full-1", "full-16", "full-256"].map((row) => times(row, ETCD)), 1 / 1.1, 1.1],
+    ["up to about 15% more CPU time", ["full-1", "full-16", "full-256"].map((row) => 1 / times(row, ETCD)), 1, 1.17, "mean"],
     ["etcd pulls well ahead when clients allocate", times("allocating", ETCD) / times("full-256", ETCD), 0, 0.8],
-    ["it needs far less memory", times("memory", ETCD), 3, ANY],
+    ["further still when our nodes copy commands", figure("raft/commit-throughput-128-bytes-copied", "csp") / value("allocating", "csp"), 0, 0.8],
+    ["It also needs far less memory", times("memory", ETCD), 3, ANY],
     ["all six programs come close to that limit", STYLES.flat().map((name) => value("small-5ms", name)), 1_200, 1_600],
     ["both the style and the language almost stop mattering", each("small-5ms", [...STYLES, ...LANGUAGES]), 0.8, 1.25],
-    ["only a few percent faster", each("small-5ms", LANGUAGES), 1, 1.08],
+    ["at most about a tenth faster", each("small-5ms", LANGUAGES), 1, 1.11],
     ["A network hides most of Go's lead", LANGUAGES.map((pair) => times("small-1ms", pair) / times("small", pair)), 0, 0.5],
     ["A second core does little for the small Raft", times("two-cores", ["go-2", "go"]), 0, 1.25],
     ["Python's lock version slows down", times("two-cores", ["python-2", "python"]), 0, LESS],
-    ["So does a build of Python without the GIL", times("two-cores", ["free-python-2", "free-python"]), 0, LESS],
-    ["The second core does help with work that divides", each("primes", [["go", "go-2"], ["workers", "workers-2"]]), 1.3, ANY],
+    ["it stays about as fast as on one core", times("two-cores", ["free-python-2", "free-python"]), 0.9, 1.11],
+    ["The second core does help with work that divides: on average", each("primes", [["go", "go-2"], ["workers", "workers-2"]]), 1.3, ANY, "mean"],
     ["Go holds several times as many small clusters", each("clusters", LANGUAGES), 2.4, 12],
     ["the languages come out in the same order", each("clusters", [["go", "csp"], ["csp", "python-queue"], ["go-mutex", "threads"], ["threads", "python"]]), MORE, ANY],
     ["every program keeps more than half of the core busy", STYLES.flat().map((name) => medianLimit(facts.program("clusters", name))?.coreShare ?? 0), 0.5, ANY],
@@ -108,4 +111,9 @@ checkClaims(pageData.source(PAPER_SOURCE), (figure) => {
 it("“in the channel style either can lead”", () => {
   expect(pageData.source(PAPER_SOURCE)).toContain("in the channel style either can lead");
   expect(eitherLeads(ROWS["nodes"] ?? "", "go", "python-queue")).toBe(true);
+});
+
+it("“In TypeScript, either style can lead”", () => {
+  expect(pageData.source(PAPER_SOURCE)).toContain("In TypeScript, either style can lead");
+  expect(eitherLeads(ROWS["small"] ?? "", ...TS)).toBe(true);
 });
