@@ -250,7 +250,7 @@ const LIBRARY_SECTIONS: Sections = {
     between("ours-async", "piscina", tableLines("parallel", "mapped-calls")),
   ),
   tools: table(
-    { ...LIBRARY, other: "piscina under p-map" },
+    { ...LIBRARY, other: "piscina" },
     between("goroutine-kit", "piscina", tableLines("weight", "tools")),
   ),
   weight: table(LIBRARY, againstEach(tableLines("weight", "costs"))),
