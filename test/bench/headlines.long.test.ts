@@ -34,7 +34,7 @@ describe("the headlines", () => {
   it.each([
     [
       six(10, 7, 80, 80),
-      /8\.0x the speed.*not the style: with 16 clients, channels run at 0\.70x the speed of a lock in Go, 0\.91x in TypeScript and 1\.00x in Python/,
+      /8\.0x the speed.*16 clients.*not the style: channels run at 0\.70x the speed of a lock in Go, 0\.91x in TypeScript and 1\.00x in Python/,
     ],
     [six(3, 3, 1, 1), /0\.33x the speed.*from the runtime/],
     [six(1, 3, 1.3, 4), /4\.0x the speed.*The style makes most/],

@@ -88,8 +88,9 @@ export function stylesInWords({ suites }: Run): string {
   if (styles.length === 0) return "";
   const cases = styles.map(({ language, ratio }) => ({ where: `in ${language}`, ratio }));
   const cause = causeOf(suites);
-  const start = cause === "unknown" ? "With" : `${CAUSES[cause]}: with`;
-  return `${start} 16 clients, ${speedsInWords("channels run", "a lock", cases)}`;
+  // A cause follows the sentence about the languages, which names the clients.
+  const start = cause === "unknown" ? "With 16 clients," : `${CAUSES[cause]}:`;
+  return `${start} ${speedsInWords("channels run", "a lock", cases)}`;
 }
 
 /**
