@@ -10,7 +10,7 @@ import { currentGoroutine, type Followed } from "../running.ts";
 import { type LockWatch, locks } from "../scheduler/observer.ts";
 import { type WaitedOn, Waiter } from "../scheduler/waiter.ts";
 
-/** One hold of a lock, or the request for one. */
+/** A hold of a lock, or the request for one. */
 export interface Claim {
   /** The goroutine, or its concurrent call; null if it is not known. */
   readonly actor: Followed | null;
@@ -24,12 +24,16 @@ export interface Obstacle extends Claim {
   readonly isWaiting: boolean;
 }
 
-const UNKNOWN: Claim = { actor: null, error: undefined };
+/** The holds that one actor has of one lock. Only a reader can have several. */
+interface Holds {
+  claim: Claim;
+  count: number;
+}
 
 const currentActor = (): Followed | null => currentCall() ?? currentGoroutine();
 
 class Holders implements LockWatch {
-  readonly holds: WeakMap<object, Claim[]> = new WeakMap();
+  readonly holds: WeakMap<object, Map<Followed | null, Holds>> = new WeakMap();
   readonly requests: WeakMap<Waiter, Claim> = new WeakMap();
   #stacksLeft: number;
 
@@ -46,24 +50,24 @@ class Holders implements LockWatch {
   }
 
   taken(lock: object, by?: Waiter): void {
-    const claim = by === undefined ? this.#claim() : (this.requests.get(by) ?? UNKNOWN);
-    this.holds.getOrInsert(lock, []).push(claim);
+    const claim = by === undefined ? this.#claim() : this.requests.get(by);
+    if (claim === undefined) return;
+    const byActor = this.holds.getOrInsertComputed(lock, () => new Map());
+    byActor.getOrInsert(claim.actor, { claim, count: 0 }).count++;
   }
 
   takenFor(lock: object, by: Waiter): void {
-    this.holds.get(lock)?.pop();
+    this.released(lock);
     this.taken(lock, by);
   }
 
   released(lock: object): void {
-    const holds = this.holds.get(lock) ?? [];
-    const actor = currentActor();
-    const own = holds.findLastIndex((hold) => actor !== null && hold.actor === actor);
-    holds.splice(own, 1);
-    // Nobody knows which of its holds a reader has given up, or for which reader another goroutine has unlocked.
-    for (const [at, hold] of holds.entries())
-      if (own < 0) holds[at] = UNKNOWN;
-      else if (hold.actor === actor) holds[at] = { actor, error: undefined };
+    const [byActor, actor] = [this.holds.get(lock), currentActor()];
+    const own = actor === null ? undefined : byActor?.get(actor);
+    // Nobody knows for which reader another goroutine has unlocked, or which of its holds a reader has given up.
+    if (own === undefined) byActor?.clear();
+    else if (--own.count === 0) byActor?.delete(actor);
+    else own.claim = { actor, error: undefined };
   }
 }
 
@@ -83,12 +87,13 @@ export function recordHolders(stacks: number): () => void {
 export function obstaclesOf(w: Waiter, on: WaitedOn): Obstacle[] {
   const holders = locks.watch as Holders | null;
   const blocker = on.blocker?.() ?? on;
-  const isWaiting = blocker instanceof Waiter;
-  const claims = isWaiting ? [holders?.requests.get(blocker)] : holders?.holds.get(blocker);
-  if (claims === undefined || !holders?.requests.has(w)) return [];
-  return claims.flatMap((claim) =>
-    claim === undefined || claim === UNKNOWN ? [] : { ...claim, isWaiting },
-  );
+  if (!holders?.requests.has(w)) return [];
+  if (blocker instanceof Waiter) {
+    const request = holders.requests.get(blocker);
+    return request === undefined ? [] : [{ ...request, isWaiting: true }];
+  }
+  const holds = holders.holds.get(blocker)?.values() ?? [];
+  return Array.from(holds, ({ claim }) => ({ ...claim, isWaiting: false }));
 }
 
 /** Returns the goroutine or call that has asked for a lock with `w`. */
