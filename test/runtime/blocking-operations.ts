@@ -5,6 +5,7 @@ import * as shared from "../../src/csp/parallel/index.ts";
 import * as pipeline from "../../src/csp/pipeline/index.ts";
 import * as gen from "../../src/gen.ts";
 import * as kit from "../../src/index.ts";
+import { identity } from "../csp/parallel/map-parallel-functions.ts";
 import { inGenerator } from "../csp/pipeline/consumers.ts";
 
 /** Makes the objects of a row, either so that its operation blocks, or so that it could complete. */
@@ -110,6 +111,7 @@ export const awaited: Record<string, Wait> = {
   retry: (c, s) => pipeline.retry(s.free ? s.work : failing, anHourLater, c),
   map: (c, s) => pipeline.map(s.source(), s.work, { limit: 1 }, c),
   mapUnordered: (c, s) => pipeline.mapUnordered(s.source(), s.work, { limit: 1 }, c),
+  mapParallel: (c, s) => pipeline.mapParallel(s.source(), identity, c),
   batch: (c, s) => pipeline.batch(s.source(), 2, 1, c),
   merge: (c, s) => pipeline.merge([s.source()], c),
   throttle: (c, s) => pipeline.throttle(s.source(), 1, c),

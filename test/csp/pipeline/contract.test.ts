@@ -17,6 +17,7 @@ import {
   debounce,
   idleTimeout,
   map,
+  mapParallel,
   mapUnordered,
   merge,
   type Source,
@@ -25,6 +26,7 @@ import {
 } from "../../../src/csp/pipeline/index.ts";
 import { type Chan, chan } from "../../../src/index.ts";
 import { leakCheck } from "../../../src/testing/index.ts";
+import { identity } from "../parallel/map-parallel-functions.ts";
 
 const failure = new Error("first");
 
@@ -77,6 +79,7 @@ const releasable: Record<string, Make> = {
 const stages: Record<string, (source: Source<number>, signal?: AbortSignal) => Stream<unknown>> = {
   map: (source, signal) => map(source, async (n) => n, { limit: 2, signal }),
   mapUnordered: (source, signal) => mapUnordered(source, (n) => n, { limit: 2 }, signal),
+  mapParallel: (source, signal) => mapParallel(source, identity, signal),
   batch: (source, signal) => batch(source, 1e9, 1, signal),
   merge: (source, signal) => merge([source], signal),
   broadcast: (source, signal) => broadcast(source, { signal }).subscribe(),
