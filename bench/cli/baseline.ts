@@ -24,7 +24,6 @@ import {
   hasOwnVersion,
   hasPath,
   missingDependencies,
-  pathIn,
   SMALL_RAFT,
 } from "../harness/tree.ts";
 import { inputFile } from "./input-files.ts";
@@ -96,7 +95,7 @@ export function withCommit(session: Session, ref: string, commit: string): Sessi
   const notices = (): readonly string[] => [...(session.suite.notices?.() ?? []), ...warnings];
   const isSame = !hasOwn && warnings.length === 0 && !["src", ...sources].some(isEdited);
   const hint =
-    pathIn(commit, SMALL_RAFT) === SMALL_RAFT && isEdited(SMALL_RAFT)
+    hasPath(commit, SMALL_RAFT) && isEdited(SMALL_RAFT)
       ? ` The suite small-raft measures your edit in ${SMALL_RAFT}.`
       : "";
   // The version's name becomes a column heading, so it must be short.

@@ -1,15 +1,7 @@
 /** The sources of the working tree or of a commit, copied for a build. Invariant: the repository is only read. */
 
 import { type ExecException, exec, execFile, execFileSync } from "node:child_process";
-import {
-  cpSync,
-  existsSync,
-  mkdirSync,
-  readdirSync,
-  readFileSync,
-  symlinkSync,
-  writeFileSync,
-} from "node:fs";
+import { cpSync, existsSync, mkdirSync, readdirSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { git } from "../../src/tools/benchmark/results.ts";
@@ -18,14 +10,8 @@ import { ROOT } from "../../src/tools/root.ts";
 
 export const SMALL_RAFT = "examples/10-raft";
 
-/** Returns the name that a path has in a commit; undefined if the commit lacks it. Up to 0.19.0, the small Raft had another number. */
-export function pathIn(commit: string, path: string): string | undefined {
-  const names = path === SMALL_RAFT ? [path, "examples/27-raft"] : [path];
-  return names.find((name) => git("cat-file", "-e", `${commit}:./${name}`) !== undefined);
-}
-
 export function hasPath(commit: string, path: string): boolean {
-  return pathIn(commit, path) !== undefined;
+  return git("cat-file", "-e", `${commit}:./${path}`) !== undefined;
 }
 
 /** Returns the files within these paths that differ between a commit and the working tree, except for documentation. */
@@ -57,15 +43,13 @@ export function copySources({ folder, commit }: Tree, paths: readonly string[]):
       cpSync(join(ROOT, path), join(folder, path), { recursive: true, dereference: true });
     return;
   }
-  const names = new Map(paths.map((path) => [path, pathIn(commit, path)]));
-  const found = [...names.values()].filter((name) => name !== undefined);
+  const found = paths.filter((path) => hasPath(commit, path));
+  if (found.length === 0 && paths.length > 0) return;
   const input = execFileSync("git", ["archive", commit, ...found], {
     cwd: ROOT,
     maxBuffer: 1 << 30,
   });
   execFileSync("tar", ["-xf", "-"], { cwd: folder, input });
-  for (const [path, name = path] of names)
-    if (name !== path) cpSync(join(folder, name), join(folder, path), { recursive: true });
 }
 
 /** Builds the package as it is published, with the tree's own build script. */
@@ -78,11 +62,8 @@ export async function buildPackage(tree: Tree, signal?: AbortSignal): Promise<vo
     // Within the clone, Node finds the tools without a link, which some file systems lack.
     if (!tree.folder.startsWith(ROOT)) throw error;
   }
-  // Commits up to 0.18.0 were written for cross-spawn 7, which had a default export.
-  for (const file of [join(tree.folder, "scripts/command.ts")].filter(existsSync))
-    writeFileSync(file, readFileSync(file, "utf8").replace("import spawn ", "import { spawn } "));
   const options = { cwd: tree.folder, signal };
-  // The first flag also skips the type check. A build script that predates a flag ignores it.
+  // The first flag also skips the type check.
   const flags = ["--if-changed", "--no-examples"];
   const args = ["scripts/build.ts", ...flags];
   const building =
