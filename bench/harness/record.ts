@@ -26,7 +26,7 @@ export interface Publication {
 export type PairNames = readonly [one: string, other: string];
 
 export interface TableLine {
-  /** Its position, from 1. Lines without one follow in the order of their records. */
+  /** Its position. Lines without one follow in the order of their records. */
   readonly at?: number;
   /** Default: the row's title. */
   readonly label?: string;

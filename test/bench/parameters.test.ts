@@ -3,7 +3,10 @@
 
 import { readdirSync } from "node:fs";
 import { afterEach, expect, it, onTestFinished, vi } from "vitest";
+import { namedRows } from "../../bench/suites/raft/plan.ts";
+import { startOf } from "../../bench/suites/raft/program-list.ts";
 import { MemoryNetwork } from "../../src/raft/transport/index.ts";
+import type { Command } from "../../src/tools/benchmark/processes/cores.ts";
 import { AppliedCommands, commandOf } from "../../src/tools/benchmark/raft/applied-commands.ts";
 import { awaitLeader, type ClusterSettings } from "../../src/tools/benchmark/raft/cluster.ts";
 import { EventLoopCluster } from "../../src/tools/benchmark/raft/event-loop.ts";
@@ -13,6 +16,7 @@ import { RAFT_PARAMETERS } from "../../src/tools/benchmark/raft/parameters.ts";
 import { readFlags } from "../../src/tools/benchmark/raft/process.ts";
 import { withFlags } from "../../src/tools/benchmark/raft/round.ts";
 import { raftSweep } from "../../src/tools/benchmark/raft/sweep.ts";
+import type { ProgramPlan } from "../../src/tools/benchmark/row.ts";
 import { selectRows } from "../../src/tools/cli/compare/selection.ts";
 import { readSettings } from "../../src/tools/cli/compare/settings.ts";
 import { folderWith } from "../temporary-folder.ts";
@@ -98,15 +102,33 @@ it("--bytes sets the size of the commands that clients retry", async () => {
 });
 
 it.each([
-  ["slab", true],
-  ["copied", false],
-] as const)("with the allocation %s, the nodes share a command: %s", async (allocation, shares) => {
+  [{}, true],
+  [{ copies: "on" }, false],
+  [{ copies: "on", allocation: "buffer" }, false],
+  [{ storage: "disk" }, false],
+  [{ storage: "disk", copies: "off" }, true],
+] as const)("with %j, the nodes share a command: %s", async (settings, shares) => {
   const apply = vi.spyOn(AppliedCommands.prototype, "apply");
-  const cluster = await clusterFor({}, { allocation });
-  const command = commandOf(0, 1, 128, allocation);
+  const cluster = await clusterFor({}, settings);
+  const command = commandOf(0, 1, 128, cluster.settings.allocation);
   await cluster.propose(command);
   expect(apply.mock.calls[0]?.[0]).toEqual(command);
   expect(apply.mock.calls[0]?.[0] === command).toBe(shares);
+});
+
+it.each([
+  ["16", { "csp-event-loop": "on", "csp-event-loop-sharing": "off" }],
+  ["128", { "csp-event-loop": "on", "csp-event-loop-sharing": "off" }],
+  ["deployed", { "csp-tcp": "on", "csp-tcp-sharing": "off" }],
+])("the row defaults-%s has our Raft with and without its copies", (name, expected) => {
+  const row = namedRows("brief", "usual").find((each) => each.name.endsWith(`-defaults-${name}`))!;
+  const ours = row.programs.filter(({ side }) => side === "ours");
+  const copiesOf = (program: ProgramPlan) => {
+    const { command } = startOf(program, { copies: row.config.copies! }, row.config) as Command;
+    return readFlags(command.slice(command.indexOf("--idiom"))).settings.copies;
+  };
+  expect(Object.fromEntries(ours.map((each) => [each.name, copiesOf(each)]))).toEqual(expected);
+  expect(Buffer.isBuffer(commandOf(0, 1, 16, row.config.allocation))).toBe(name !== "deployed");
 });
 
 it("--loss drops that share of the messages", async () => {

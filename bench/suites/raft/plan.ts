@@ -21,6 +21,8 @@ const PAIRS: readonly Pair[] = [
   ...FULL_RAFT_PAIRS,
   { one: "etcd-raft", other: "csp-event-loop", hasOtherEncoding: true, isClose: true },
   { one: "etcd-raft", other: "threads-event-loop", hasOtherEncoding: true, isClose: true },
+  { one: "csp-event-loop", other: "csp-event-loop-sharing" },
+  { one: "csp-tcp", other: "csp-tcp-sharing", isSameJob: true, isClose: true },
   { one: "csp-worker-threads", other: "csp-ports", isSameJob: true },
   { one: "etcd-server", other: "csp-processes", isSameJob: true },
 ];
@@ -64,7 +66,7 @@ function programsOf(config: ClusterConfig): readonly ProgramPlan[] {
   return PROGRAM_LIST.filter(
     ({ cannot, name }) =>
       cannot(config) === null || (config.batching === "off" && name === "hashicorp-raft"),
-  ).map(({ cannot: _cannot, start: _start, needs: _needs, ...program }) => program);
+  ).map(({ cannot: _cannot, start: _start, needs: _needs, flags: _flags, ...program }) => program);
 }
 
 /**

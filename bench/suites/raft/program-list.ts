@@ -32,6 +32,8 @@ export interface ProgramEntry extends ProgramPlan {
   cannot(config: ClusterConfig): string | null;
   /** The library that must be built for it, if any. */
   readonly needs?: GoLibrary;
+  /** The flags in which it differs from the other programs of its row. */
+  readonly flags?: Flags;
   /** The command that starts it, or the missing program. */
   start(program?: ProgramPlan): Command | Unavailable;
 }
@@ -55,6 +57,19 @@ function ours(style: Style, deployment: Deployment): ProgramEntry {
         : null;
     },
     start: (program) => nodeStart(program ?? {}, "raft/child.js", args),
+  };
+}
+
+/** The Raft with goroutines and `sharesCommands`, which shows what the default copies of a row cost. */
+function sharing(deployment: Deployment): ProgramEntry {
+  const usual = ours("csp", deployment);
+  return {
+    ...usual,
+    name: `${usual.name}-sharing`,
+    title: `${usual.title}, sharesCommands`,
+    shortTitle: "sharesCommands",
+    cannot: (config) => (config.copies === "on" ? usual.cannot(config) : OTHER_PLACE),
+    flags: { copies: "off" },
   };
 }
 
@@ -143,6 +158,8 @@ export const PROGRAM_LIST: readonly ProgramEntry[] = [
   { ...ours("csp", "ports"), title: "goroutines over MessagePorts" },
   ours("csp", "tcp"),
   ours("threads", "tcp"),
+  sharing("event-loop"),
+  sharing("tcp"),
   ours("csp", "processes"),
   ours("threads", "processes"),
   library(ETCD, 1),
@@ -164,9 +181,9 @@ export function startOf(
   const start = entry.start(program);
   if ("kind" in start) return start;
   const placed = config.collectors === "tuned" ? withTunedCollector(entry, start) : start;
-  if (entry.side === "ours") return withFlags(placed, flags);
-  // The other libraries have only one kind of storage, and draw their own timeouts, so they do not get those flags.
-  const { storage: _storage, seed, "delay-ms": _delay, ...common } = flags;
+  if (entry.side === "ours") return withFlags(placed, { ...flags, ...entry.flags });
+  // The other libraries have only one kind of storage, copy no commands and draw their own timeouts, so they do not get those flags.
+  const { storage: _storage, copies: _copies, seed, "delay-ms": _delay, ...common } = flags;
   const snapshots = { "snapshot-every": snapshotIntervalOf(Number(seed)) };
   // Both servers get the same warm-up, since it also grows their files and heaps.
   return {

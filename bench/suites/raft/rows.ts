@@ -68,6 +68,21 @@ function tuned(name: string, clients: number): NamedRow {
   };
 }
 
+/** Our Raft as a user first runs it, with default options and Buffers, beside the same with `sharesCommands` and etcd's. */
+function withDefaults(commandBytes: number): NamedRow {
+  return {
+    ...commits(
+      `${MAIN}-defaults-${commandBytes}`,
+      { commandBytes, allocation: "buffer", copies: "on" },
+      `default options, Buffers of ${commandBytes} bytes`,
+    ),
+    note: "Commands come from Buffer.allocUnsafe, or from make in Go. By default, our nodes copy each one for the log and for apply.",
+    only: ["csp-event-loop", "csp-event-loop-sharing", "etcd-raft"],
+  };
+}
+
+const OVER_TCP = { storage: "disk", allocation: "json", commandBytes: JSON_COMMAND_BYTES } as const;
+
 /** Returns a throughput row, followed by the latency of one client in the same processes, as a section of the table of deployments. */
 function deployment(
   row: NamedRow,
@@ -200,12 +215,22 @@ export const ROWS: readonly NamedRow[] = [
   {
     ...commits(
       "commit-throughput-128-bytes-copied",
-      { commandBytes: 128, allocation: "copied" },
+      { commandBytes: 128, copies: "on" },
       "128-byte commands that the nodes copy",
     ),
-    note: "The nodes copy each command for the log and for apply, as they do by default. The other rows on one event loop set sharesCommands.",
+    note: "The nodes copy each command for the log and for apply, as they do by default. Most rows on one event loop set sharesCommands.",
     only: SECTIONS.loop.pair,
     published: condition({ at: 4, label: "Commands of 128 bytes, copied" }),
+  },
+  withDefaults(16),
+  withDefaults(128),
+  {
+    ...commits(
+      `${MAIN}-defaults-deployed`,
+      { ...OVER_TCP, copies: "on" },
+      "default options, JSON commands over TCP, logs on disk",
+    ),
+    only: ["csp-tcp", "csp-tcp-sharing"],
   },
   {
     ...tuned("commit-throughput-tuned-gc", 256),
@@ -221,7 +246,7 @@ export const ROWS: readonly NamedRow[] = [
     {
       ...commits(
         "commit-throughput-deployed",
-        { storage: "disk", allocation: "json", commandBytes: JSON_COMMAND_BYTES },
+        OVER_TCP,
         "JSON commands, three processes over TCP, logs on disk",
       ),
       note: "Clients on the leader encode each command with TextEncoder, and all nodes parse it. The nodes copy it for the log and for apply.",

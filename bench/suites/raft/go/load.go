@@ -77,7 +77,7 @@ func (l *ledger) restore(state []byte) {
 // The length of a command. Its first eight bytes are the client and the sequence number.
 var commandBytes int
 
-// The memory of a command: "slab" or "plain", as in src/tools/benchmark/raft/applied-commands.ts.
+// The memory of a command: "slab", as in src/tools/benchmark/raft/applied-commands.ts. Any other comes from make.
 var allocation string
 
 const slabBytes = 8_192

@@ -68,7 +68,7 @@ func main() {
 	snapshotEvery := flag.Int("snapshot-every", 10_000, "the number of entries between two snapshots")
 	folder := flag.String("folder", ".", "the directory for the nodes' files")
 	flag.IntVar(&commandBytes, "command-bytes", 16, "the length of a command, at least 8")
-	flag.StringVar(&allocation, "allocation", "slab", "the memory of a command: slab or plain")
+	flag.StringVar(&allocation, "allocation", "slab", "the memory of a command: slab, or buffer or plain for make")
 	flag.Parse()
 
 	c := newCluster(settings{

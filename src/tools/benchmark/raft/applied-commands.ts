@@ -71,19 +71,21 @@ export class AppliedCommands implements StateMachine<number> {
 }
 
 /**
- * The allocation of a command: a part of a shared buffer ("slab"), or an array of its own ("plain"). `new
- * Uint8Array` gives each command an ArrayBuffer, and beyond 64 bytes a block outside the heap, which costs almost as
- * much as the rest of its commit. "copied" is a part of a slab that the nodes copy, as they do by default. "json" is a
- * text from TextEncoder, which only the clusters of bench/suites/raft/remote-node.ts use.
+ * The allocation of a command: a part of a shared buffer ("slab"), a Buffer from Node's pool ("buffer"), or an array of
+ * its own ("plain"). `new Uint8Array` gives each command an ArrayBuffer, and beyond 64 bytes a block outside the heap,
+ * which costs almost as much as the rest of its commit. "json" is a text from TextEncoder, which only the clusters of
+ * bench/suites/raft/remote-node.ts use.
  */
-export type Allocation = "slab" | "plain" | "copied" | "json";
+export type Allocation = "slab" | "buffer" | "plain" | "json";
 
 /** As large as the pool of Node's Buffers. A command keeps its whole slab alive. */
 const SLAB_BYTES = 8_192;
 let slab = new ArrayBuffer(0);
 let slabLeft = 0;
 
-function cutFromSlab(bytes: number): Uint8Array {
+function allocate(bytes: number, allocation: Allocation): Uint8Array {
+  if (allocation === "plain") return new Uint8Array(bytes);
+  if (allocation === "buffer") return Buffer.allocUnsafe(bytes);
   if (bytes > slabLeft) {
     slabLeft = Math.max(SLAB_BYTES, bytes);
     slab = new ArrayBuffer(slabLeft);
@@ -99,7 +101,7 @@ export function commandOf(
   bytes: number = COMMAND_BYTES,
   allocation: Allocation = "slab",
 ): Uint8Array {
-  const command = allocation === "plain" ? new Uint8Array(bytes) : cutFromSlab(bytes);
+  const command = allocate(bytes, allocation);
   putWord(command, 0, client);
   putWord(command, 4, sequence);
   return command;

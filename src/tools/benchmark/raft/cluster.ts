@@ -29,6 +29,8 @@ export interface ClusterSettings {
   readonly commandBytes?: number;
   /** The memory of a command. Default: "slab". */
   readonly allocation?: Allocation;
+  /** "off" sets `sharesCommands`. Default: "off" only in memory, where etcd's harness passes commands by reference too. */
+  readonly copies?: "on" | "off" | undefined;
   /** The time that a message takes, on an event loop. */
   readonly delayMs: number;
   /** The probability that a message is lost. If set, even to 0, a FaultyCluster measures leader changes too. */

@@ -38,7 +38,7 @@ export async function newMember(
   transport: Transport,
   appliedCommands = new AppliedCommands(settings.clients, settings.loss !== undefined),
 ): Promise<Member> {
-  const { style, nodes, batching, electionTimeoutMs, storage, allocation } = settings;
+  const { style, nodes, batching, electionTimeoutMs, storage, copies } = settings;
   const isInMemory = storage === "memory" && transport.maxCommandBytes === undefined;
   const newNode = await newNodeOf(style);
   const counted = new CountedTransport(transport);
@@ -51,8 +51,7 @@ export async function newMember(
     snapshotEveryEntries: snapshotIntervalOf(settings.seed),
     storage: storageOf(settings, id),
     transport: counted,
-    // In memory, etcd's harness passes its commands by reference too.
-    sharesCommands: isInMemory && allocation !== "copied",
+    sharesCommands: copies === undefined ? isInMemory : copies === "off",
     stateMachine: appliedCommands,
     ...(batching === "on" ? {} : UNBATCHED),
   });

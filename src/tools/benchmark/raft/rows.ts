@@ -10,6 +10,8 @@ export interface ClusterConfig
   readonly measure: "commits" | "failover" | "heap";
   readonly commandBytes: number;
   readonly allocation: Allocation;
+  /** Set if the nodes keep their default copies even in memory. */
+  readonly copies?: "on";
   /** The settings of the garbage collectors. */
   readonly collectors: "default" | "tuned";
   /** The shortest election timeout. By default, it is derived from the load and the delay (round.ts). */
