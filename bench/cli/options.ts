@@ -14,7 +14,7 @@ import { readSettings } from "../../src/tools/cli/compare/settings.ts";
 import { readRunLength } from "../../src/tools/cli/run-options.ts";
 import { readStyle } from "../../src/tools/cli/style.ts";
 import { rowsOfGroup } from "../report/published-rows.ts";
-import { withDeployments } from "../suites/raft/plain-run.ts";
+import { PLAIN_BUDGET_MS, plainSuite } from "../suites/raft/plain-run.ts";
 import { type OwnFile, ownRafts } from "../suites/small-raft/own-file.ts";
 import { installedLanguages, smallRafts } from "../suites/small-raft/suite.ts";
 import { SUITES, suiteNamed } from "../suites.ts";
@@ -61,10 +61,11 @@ export async function sessionOf(target: Target | undefined, values: Options): Pr
   const saved =
     against !== undefined && commit === undefined ? readSavedRun(fromCaller(against)) : undefined;
   const {
-    suite,
+    suite: chosen,
     only = values.only,
     remarks = [],
   } = await choose(target ?? defaultFor(saved, values.only), values);
+  const suite = only === undefined && isPlain(chosen, values) ? plainSuite : chosen;
   refuseForeignParameters(suite, values);
   // A file of functions may have a list of values as a default.
   const usual = suite.file === undefined ? [{}] : settingsOf(suite.plan("brief", "usual"));
@@ -86,13 +87,13 @@ export async function sessionOf(target: Target | undefined, values: Options): Pr
   });
   if (rows.every(({ programs }) => programs.length === 0))
     throw new UsageError(`--peers: the selected rows do not measure ${values.peers}`);
+  const budgetMs = suite === plainSuite ? PLAIN_BUDGET_MS : BUDGET_MS;
   let session: Session = {
     suite,
     rows,
     remarks: [...remarks, ...hintOnPeers(suite, rows, values.peers)],
-    time: suite.sideBySide && !suite.rounds ? { budgetMs: BUDGET_MS } : undefined,
+    time: suite.sideBySide && !suite.rounds ? { budgetMs } : undefined,
   };
-  if (only === undefined && isPlain(suite, values)) session = withDeployments(session, runLength);
   if (commit !== undefined) session = withCommit(session, against as string, commit);
   if (commit !== undefined && suite.isGuard) session = asGuard(session, only === undefined);
   if (saved !== undefined) session = withSavedRun(session, saved, settings);

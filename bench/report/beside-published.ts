@@ -6,6 +6,7 @@ import { tablesOf } from "../../src/tools/benchmark/report/tables.ts";
 import { isSpeed, listed, shownRatio, times } from "../../src/tools/benchmark/report/words.ts";
 import { packageVersion } from "../../src/tools/benchmark/results.ts";
 import type { Ratio } from "../../src/tools/benchmark/statistics.ts";
+import { isPlainRun } from "../suites/raft/two-rafts.ts";
 import type { Line as Dot } from "./charts/ratios.ts";
 import { comparisonBetween } from "./figures/lookup.ts";
 import { LIBRARIES } from "./libraries.ts";
@@ -105,5 +106,5 @@ function publishedLinesOf({
   if (results.baseline !== undefined) return [];
   if (suite.name === "libraries")
     return LIBRARIES.map(({ rival, short, id, pair }) => [`Against ${rival}`, short, id, ...pair]);
-  return suite.name === "raft" && suite.rows.some(({ isExtra }) => isExtra) ? MAIN_LINES : [];
+  return isPlainRun(suite) ? MAIN_LINES : [];
 }

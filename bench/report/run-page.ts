@@ -25,6 +25,7 @@ import {
 } from "../../src/tools/benchmark/report/words.ts";
 import type { RowResult } from "../../src/tools/benchmark/results.ts";
 import { isPerOperation } from "../../src/tools/benchmark/row.ts";
+import { isPlainRun } from "../suites/raft/two-rafts.ts";
 import { besidePublished } from "./beside-published.ts";
 import { barsChart } from "./charts/bars.ts";
 import { type Chart, standalone, withSentences } from "./charts/draw.ts";
@@ -83,7 +84,7 @@ export function runDocument(report: readonly Findings[]): Document {
   ].map((text) => notice(escaped(text)));
   if (report.length === 1) {
     const [result, ...rest] = suiteBlocks(report[0] as Findings, 2);
-    const about = suite.rows.some(({ isExtra }) => isExtra) ? [ABOUT_THREADS] : [];
+    const about = isPlainRun(suite) ? [ABOUT_THREADS] : [];
     const blocks = [result, ...about, ...warnings, ...rest];
     return { title: capitalized(suite.title), blocks };
   }

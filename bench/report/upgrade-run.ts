@@ -27,7 +27,7 @@ import { IN_FLIGHT } from "../../src/tools/benchmark/work.ts";
 
 export function upgradeSuite(saved: SuiteResult, today: Presentation): SuiteResult {
   if (saved.rows.every((row) => Object.hasOwn(row, "pairs"))) return saved;
-  const settings = settingsOf(saved.rows);
+  const settings = settingsOf(saved.rows, today.fixed);
   const swept = sweptIn(settings, today.parameters ?? []);
   const fixed = fixedSettingOf(saved);
   return {

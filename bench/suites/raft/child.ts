@@ -11,7 +11,7 @@ import { measureMemory } from "./memory.ts";
 /** Returns a constructor for clusters on this deployment, and loads no code of the other deployments. */
 async function clusterOn(deployment: Deployment): Promise<NewCluster> {
   if (deployment === "event-loop")
-    return (await import("../../../src/tools/benchmark/raft/faulty.ts")).newLoopCluster;
+    return (await import("../../../src/tools/benchmark/raft/loop-cluster.ts")).newLoopCluster;
   if (deployment === "processes") {
     const { ProcessesCluster } = await import("./processes.ts");
     return (settings) => new ProcessesCluster(settings);

@@ -1,5 +1,5 @@
 /**
- * A plain `npm run bench`: the rows on one event loop, followed by the published rows whose nodes run in parallel. All
+ * The suite of a plain `npm run bench`: the rows on one event loop, followed by the published rows whose nodes run in parallel. All
  * of them share one time budget.
  *
  * Invariant: a row that lacks sockets or a writable folder is skipped with the reason, and does not fail the run.
@@ -23,11 +23,11 @@ import type {
   Setting,
 } from "../../../src/tools/benchmark/row.ts";
 import type { Suite } from "../../../src/tools/benchmark/suite.ts";
-import type { Session } from "../../../src/tools/cli/compare/session.ts";
 import { BENCH_DIST, Scratch } from "../../build.ts";
 import { namedRows } from "./plan.ts";
 import { startOf } from "./program-list.ts";
-import { TCP, WORKERS } from "./two-rafts.ts";
+import { sweep } from "./suite.ts";
+import { DEPLOYED, isDeployed, TCP, WORKERS } from "./two-rafts.ts";
 
 /** The rows of throughput. Their processes also measure the latency of one client. */
 const [[WORKERS_ROW], [TCP_ROW]] = [WORKERS.rows, TCP.rows];
@@ -36,7 +36,7 @@ const [[WORKERS_ROW], [TCP_ROW]] = [WORKERS.rows, TCP.rows];
  * The time for building and measuring. The run should end within 150 seconds, and in a fresh clone its start and its
  * page take another seven. The rest is a margin, since a round can take longer than the one before it.
  */
-const BUDGET_MS = 140_000;
+export const PLAIN_BUDGET_MS = 140_000;
 
 /**
  * Each row's claim on the budget; failover keeps its own. Between rounds, the ratio of the two Rafts varies by about 3%
@@ -64,48 +64,41 @@ const RUN_MS = 1_500;
 const CONDITIONS =
   "They then run in parallel: on a worker thread each, and as three processes over TCP with logs on disk and JSON commands.";
 
-/** Adds the parallel deployments to a session of the Raft suite in its default setting. */
-export function withDeployments(session: Session, runLength: RunLength): Session {
-  const { suite, rows } = session;
-  const extra = [
-    ...extraRows(suite, WORKERS.rows, "workers"),
-    ...extraRows(suite, TCP.rows, "tcp"),
-  ];
-  const clusters = clustersFor(runLength);
-  return {
-    ...session,
-    rows: [...rows, ...extra].map((row) => ({ ...row, cost: COSTS[row.name] ?? row.cost })),
-    time: { budgetMs: BUDGET_MS },
-    suite: {
-      ...suite,
-      conditions: (settings) => [...(suite.conditions?.(settings) ?? []), CONDITIONS],
-      measure(length, wanted) {
-        const [usual, deployed] = [
-          suite.measure(length, wanted),
-          measureDeployed(wanted, clusters),
-        ];
-        return (row, ...rest) => (row.isExtra ? deployed : usual)(row, ...rest);
-      },
-      roundMs: (row, wanted, length) =>
-        row.isExtra
-          ? estimateRoundMs(row, wanted, clusters)
-          : (suite.roundMs?.(row, wanted, length) ?? 0),
-    },
-  };
-}
+const LOOP_ROWS = ["commit-throughput", "commit-latency", "failover"];
+const [USUAL_SETTING = {}] = productOf(sweep.parameters ?? []);
+
+/** It has the name and the parameters of the sweep, so that its exports have the same columns and it can be a sweep's baseline. */
+export const plainSuite: Suite = {
+  ...sweep,
+  ...DEPLOYED,
+  fixed: USUAL_SETTING,
+  defaultRows: () => undefined,
+  conditions: (settings) => [...(sweep.conditions?.(settings) ?? []), CONDITIONS],
+  plan: (runLength) =>
+    [
+      ...sweep.plan(runLength, "usual").filter(({ name }) => LOOP_ROWS.includes(name)),
+      ...deployedRows(WORKERS.rows, "workers"),
+      ...deployedRows(TCP.rows, "tcp"),
+    ].map((row) => ({ ...row, cost: COSTS[row.name] ?? row.cost })),
+  measure(runLength, wanted) {
+    const onLoop = sweep.measure(runLength, wanted);
+    const deployed = measureDeployed(wanted, clustersFor(runLength));
+    return (row, ...rest) => (isDeployed(row) ? deployed : onLoop)(row, ...rest);
+  },
+  roundMs: (row, wanted, runLength) =>
+    isDeployed(row)
+      ? estimateRoundMs(row, wanted, clustersFor(runLength))
+      : (sweep.roundMs?.(row, wanted, runLength) ?? 0),
+};
 
 /** Returns published rows, with the parameters that describe them in the exports. */
-function extraRows(
-  { parameters = [] }: Suite,
-  names: readonly string[],
-  on: string,
-): readonly RowPlan[] {
+function deployedRows(names: readonly string[], on: string): readonly RowPlan[] {
   return namedRows("brief", "main")
     .filter(({ name }) => names.includes(name))
     .map((row) => {
       const { storage, clients, commandBytes: bytes } = row.config;
-      const setting: Setting = { ...productOf(parameters)[0], clients, bytes, storage, on };
-      return { ...row, isExtra: true, metric: row.name, parameters: setting };
+      const parameters: Setting = { ...USUAL_SETTING, clients, bytes, storage, on };
+      return { ...row, metric: row.name, parameters };
     });
 }
 

@@ -9,7 +9,7 @@ import { METRICS } from "../../../src/tools/benchmark/raft/metrics.ts";
 import { programsOf } from "../../../src/tools/benchmark/report/comparisons.ts";
 import type { Presentation } from "../../../src/tools/benchmark/report/presentation.ts";
 import { amount, listed } from "../../../src/tools/benchmark/report/words.ts";
-import type { Machine, RowResult } from "../../../src/tools/benchmark/results.ts";
+import type { Machine, RowResult, SuiteResult } from "../../../src/tools/benchmark/results.ts";
 import { linesOf, type PairNames } from "../../harness/record.ts";
 import { comparisonBetween } from "../../report/figures/lookup.ts";
 import { RECORDS, SECTIONS } from "./rows.ts";
@@ -42,7 +42,17 @@ const LOOP = deployment(SECTIONS.loop, "on", "one event loop");
 export const WORKERS: Deployment = deployment(SECTIONS.workers, "on", "worker threads");
 export const TCP: Deployment = deployment(SECTIONS.tcp, "over", "TCP and disk");
 
-/** Extends the presentation of a Raft sweep to the rows of a plain run. */
+/** True for the rows that a plain run has besides those on one event loop. A named row has no metric. */
+export function isDeployed({ metric = "" }: Pick<RowResult, "metric">): boolean {
+  return [...WORKERS.rows, ...TCP.rows].includes(metric);
+}
+
+/** A plain run is saved under the same name as a sweep, so only its rows tell it apart. */
+export function isPlainRun({ name, rows }: SuiteResult): boolean {
+  return name === "raft" && rows.some(isDeployed);
+}
+
+/** The presentation of a plain run. */
 export const DEPLOYED: Required<Pick<Presentation, "metrics" | "summaryOf" | "mainHeading">> = {
   mainHeading: LOOP.heading,
   metrics: {
@@ -62,10 +72,7 @@ export const DEPLOYED: Required<Pick<Presentation, "metrics" | "summaryOf" | "ma
       ),
     ),
   },
-  summaryOf: (rows, machine) =>
-    rows.some(({ isExtra }) => isExtra)
-      ? { finding: findingOf(rows), method: methodOf(machine) }
-      : undefined,
+  summaryOf: (rows, machine) => ({ finding: findingOf(rows), method: methodOf(machine) }),
 };
 
 const DEPLOYMENTS = [LOOP, WORKERS, TCP];

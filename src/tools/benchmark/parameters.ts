@@ -127,10 +127,12 @@ export function productOf(
   return settings;
 }
 
+/** Returns the settings that these rows compare. A suite with a `fixed` setting compares no others. */
 export function settingsOf(
-  rows: readonly Pick<RowPlan, "parameters" | "isExtra">[],
+  rows: readonly Pick<RowPlan, "parameters">[],
+  fixed?: Setting,
 ): readonly Setting[] {
-  return rows.filter(({ isExtra }) => !isExtra).map(({ parameters = {} }) => parameters);
+  return fixed ? [fixed] : rows.map(({ parameters = {} }) => parameters);
 }
 
 /** Returns the parameters that have more than one value. */

@@ -49,8 +49,6 @@ export interface RowPlan {
   readonly parameters?: Setting;
   /** The title without the setting that a sweep has appended. */
   readonly metricTitle?: string;
-  /** Set if the row has a fixed setting of its own, which is not one of those that the run compares. */
-  readonly isExtra?: true;
   readonly programs: readonly ProgramPlan[];
   /** The pairs of programs to compare. */
   readonly pairs: readonly Pair[];

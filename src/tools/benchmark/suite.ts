@@ -34,8 +34,6 @@ export interface Suite extends Presentation {
   readonly refuse?: (row: RowPlan) => string | undefined;
   /** The same programs with named rows in place of parameters. These are the rows that the presets measure. */
   readonly named?: Suite;
-  /** In such a suite: the setting of its main rows, by which they can be the baseline of a sweep. */
-  readonly fixed?: Setting;
 
   /** Builds the programs for these rows, and checks what is installed. `--against` calls it for each tree. */
   prepare(rows: readonly RowPlan[], signal: AbortSignal, tree?: Tree): Promise<void>;

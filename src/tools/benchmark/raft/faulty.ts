@@ -11,13 +11,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Transport } from "../../../raft/transport/index.ts";
 import { commandOf, type Digest } from "./applied-commands.ts";
-import {
-  awaitLeader,
-  type ClusterSettings,
-  isLeaderLost,
-  TIMEOUT_MS,
-  type TrafficWithBytes,
-} from "./cluster.ts";
+import { awaitLeader, isLeaderLost, TIMEOUT_MS, type TrafficWithBytes } from "./cluster.ts";
 import { EventLoopCluster } from "./event-loop.ts";
 import type { Instruction, Loaded } from "./load.ts";
 import { offerLoad } from "./open-loop.ts";
@@ -136,11 +130,6 @@ export class FaultyCluster extends EventLoopCluster {
     this.setDelay(areOn ? this.settings.delayMs : 0);
     this.#sent = areOn ? new Uint32Array(this.settings.nodes ** 2) : null;
   }
-}
-
-/** Returns a cluster on one event loop, which is faulty if the settings have a `loss`. */
-export function newLoopCluster(settings: ClusterSettings): EventLoopCluster {
-  return new (settings.loss === undefined ? EventLoopCluster : FaultyCluster)(settings);
 }
 
 /** Returns a pseudorandom number from 0 to 1 that depends only on its arguments. */

@@ -53,12 +53,14 @@ export function coresInWords(machine: Machine, suites: readonly Measurements[]):
     return `The programs were not pinned and could use ${inWords(machine.cores)}, except where GOMAXPROCS limited Go to ${inWords(least)}.`;
   const exceptions = more.map((cores) => {
     const own = all.filter((each) => each.cores === cores);
-    if (own.every(({ row }) => row.isExtra)) {
-      const deployments = new Set(own.map(({ program }) => program.deployment));
-      return ` Those with ${[...deployments].join(" or ")} could use ${inWords(cores)}.`;
-    }
-    // A program stands for itself only if it has these cores wherever it runs, and others in its row do not.
     const others = all.filter((each) => each.cores !== cores);
+    const deployments = new Set(own.map(({ program }) => program.deployment));
+    if (
+      !deployments.has(undefined) &&
+      !others.some((each) => deployments.has(each.program.deployment))
+    )
+      return ` Those with ${[...deployments].join(" or ")} could use ${inWords(cores)}.`;
+    // A program stands for itself only if it has these cores wherever it runs, and others in its row do not.
     const names = own.map(({ row, program }) =>
       others.some((each) => each.row === row) &&
       !others.some((each) => each.program.title === program.title)

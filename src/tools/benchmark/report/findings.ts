@@ -66,7 +66,7 @@ export class Findings {
     this.suite = suite;
     this.presentation = presentation;
     this.rows = suite.rows;
-    this.swept = sweptIn(settingsOf(this.rows), presentation.parameters ?? []);
+    this.swept = sweptIn(settingsOf(this.rows, presentation.fixed), presentation.parameters ?? []);
     this.metrics = [...new Set(this.rows.map(metricOf))]
       .flatMap((name) => withMeanIfUneven(this.#metric(name)))
       .sort((a, b) => Number(b.isFirst ?? 0) - Number(a.isFirst ?? 0));
@@ -165,11 +165,13 @@ export class Findings {
       : "";
   }
 
-  /** The reasons why extra rows could not run, for a quick run. Other runs have them among their `notes`. */
+  /** The reasons why whole rows could not run, for a quick run. Other runs have them among their `notes`. */
   get skipped(): readonly string[] {
     return this.metrics.flatMap(({ title, rows: [row] }) => {
-      const outcome = row?.isExtra ? row.programs[0]?.outcome : undefined;
-      return outcome?.kind === "cannot" ? `${title}: ${outcome.reason}.` : [];
+      const reasons = row?.programs.map(
+        ({ outcome }) => outcome.kind === "cannot" && outcome.reason,
+      );
+      return reasons?.[0] && reasons.every(Boolean) ? `${title}: ${reasons[0]}.` : [];
     });
   }
 

@@ -19,6 +19,8 @@ export interface Presentation {
    * a sweep.
    */
   readonly parameters?: readonly Parameter[];
+  /** In a suite whose rows have fixed settings: that of its main rows, by which they can be the baseline of a sweep. */
+  readonly fixed?: Setting;
   /** Returns the line to print if a program has failed. */
   readonly adviceOn?: (program: ProgramPlan) => string | undefined;
   /** Describes what all settings have in common. Default: `setting`, and the parameters with one value. */
@@ -27,7 +29,7 @@ export interface Presentation {
     rows?: readonly RowPlan[],
   ) => readonly string[];
   readonly metrics?: Readonly<Record<string, MetricStyle>>;
-  /** In a terminal, the heading of the rows that come before the extra ones. */
+  /** In a terminal, the heading of the metrics that have none of their own. */
   readonly mainHeading?: string;
   /** The first CSV columns, with their values where no parameter supplies one. Default: those of the parameters. */
   readonly leadingColumns?: Setting;

@@ -105,8 +105,8 @@ function listTable(findings: Findings): Table {
 
 /** One line for each metric, match and setting that has a figure. */
 function pairedTable(findings: Findings, { sides, verdicts, matches }: SideBySide): Table {
-  const { swept, metrics, rows, presentation } = findings;
-  const mainHeading = rows.some(({ isExtra }) => isExtra) ? presentation.mainHeading : undefined;
+  const { swept, metrics } = findings;
+  const { mainHeading } = findings.presentation;
   const linesOf = (
     metric: Metric,
     cellsOf: (row: RowResult, pair: Pair) => readonly Cell[] | undefined,
