@@ -93,6 +93,8 @@ const withBackups = [
   "16dd6200/restored-data",
   "fadacbb2/data",
   "fadacbb2/restored-data",
+  "6601b4b8/data",
+  "6601b4b8/restored-data",
 ];
 
 it.each(["6f71040/data", "6f71040/marked-data", ...withBackups])(

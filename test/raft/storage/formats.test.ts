@@ -16,6 +16,7 @@ import {
   type Recovered,
   startRaft,
 } from "../../../src/raft/rules/index.ts";
+import { parseOrigin } from "../../../src/raft/rules/membership/origin.ts";
 import { DiskStorage, nodeDirectory } from "../../../src/raft/storage/index.ts";
 import { folderWith } from "../../temporary-folder.ts";
 
@@ -41,6 +42,12 @@ it("a log with an announcement gives a joiner the origin and the founders", asyn
 
 it("a snapshot keeps the origin", async () => {
   expect(start({ ...(await load("with-origin")), entries: [] }).origin).toBe("3262b694");
+});
+
+it("a restored cluster keeps the name that its first leader has made", async () => {
+  const raft = start(await load("../../extras/kv/fixtures/6601b4b8/restored-data"));
+  expect(raft.origin).toBe("2+.242fd7c1");
+  expect(parseOrigin(raft.origin)).toMatchObject({ term: 2, dateMs: null, isRestored: true });
 });
 
 it("a directory that is marked as damaged can be read, but no node starts with it", async () => {
