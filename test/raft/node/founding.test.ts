@@ -283,6 +283,32 @@ describe.each(bothRafts)("a new cluster in %s", (_name, makeNode) => {
       for (const node of [...nodes, ...old]) await node.stop();
     }));
 
+  it("names a leftover node that has blocked its founding, and the remedy works", () =>
+    explore(3, async () => {
+      const start = starter();
+      const founders = (ids: number[], voters: number[]) =>
+        Promise.all(
+          ids.map((id) => start(id, configurationOf(voters), new OwnStorage(new MemoryDisk()))),
+        );
+      const old = await founders([1, 2, 3, 4], [1, 2, 3, 4]);
+      await old[3]?.add("a");
+      for (const node of old.slice(0, 3)) await node.stop();
+      await sleep(1000);
+      const blocked = await founders([1], [1, 2, 3]);
+      await sleep(1000);
+      await old[3]?.stop();
+      blocked.push(...(await founders([2, 3], [1, 2, 3])));
+      const remedy = "is left over from an old one.*stop that node.*with empty directories";
+      await expect(blocked[0]?.add("x")).rejects.toThrow(new RegExp(`node 4 ${remedy}`));
+      // Node 4 has never called this one.
+      await expect(blocked[1]?.add("x")).rejects.toThrow(new RegExp(`a node ${remedy}`));
+      for (const node of blocked) await node.stop();
+
+      const nodes = await founders([1, 2, 3], [1, 2, 3]);
+      expect(await nodes[0]?.add("b")).toBe("b");
+      for (const node of nodes) await node.stop();
+    }));
+
   it("never marks the first founding, although the second one has grown", () =>
     explore(3, async () => {
       collectWarnings();
