@@ -1,9 +1,11 @@
 // A node drops the requests of another founding, and only a stray stops. A cluster whose name changes is still one.
 
 import { describe, expect, it } from "vitest";
+import { hasRoom } from "../../../src/raft/node/batching.ts";
 import { DAMAGED, STRAY_TERM } from "../../../src/raft/rules/durability.ts";
 import {
   applied,
+  awaitsOrigin,
   changeSimply,
   configurationOf,
   describeSnapshot,
@@ -167,6 +169,20 @@ it.each<[string, InitialState, string]>([
   heartbeatTimeout(raft, startMs);
   messages.push(...drain(raft).messages);
   expect(new Set(messages.map(({ origin }) => origin))).toEqual(new Set([shown]));
+});
+
+it("the first leader after a restore has room for commands once its name is committed, and no sooner", () => {
+  const raft = startNode({ snapshot: ofRestore, term: 1 });
+  makeLeader(raft);
+  expect([raft.commitIndex, raft.originIndex, hasRoom(raft)]).toEqual([7, 8, false]);
+  receive(raft, { kind: "appendAccepted", from: 2, to: 1, term: 2, matchIndex: 8 }, startMs);
+  expect([raft.commitIndex, hasRoom(raft)]).toEqual([8, true]);
+});
+
+it("no other node waits for its name to be committed", () => {
+  const founder = startNode();
+  makeLeader(founder);
+  expect([founder, restored("2+.a")].map(awaitsOrigin)).toEqual([false, false]);
 });
 
 describe("a node", () => {
