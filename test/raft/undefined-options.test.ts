@@ -23,13 +23,18 @@ it("in a node", () => {
   const required: NodeOptions<void> = {
     id: 1,
     bootstrap,
-    electionTimeoutMs: 150,
-    heartbeatMs: 20,
     storage: new MemoryStorage(new MemoryDisk()),
     transport: new MemoryNetwork().endpoint(1),
     stateMachine: { apply() {}, capture: () => () => new Uint8Array(), restore() {} },
   };
-  const given = { ...required, clock: undefined, random: undefined, maxTurnInputs: undefined };
+  const timing = { electionTimeoutMs: undefined, heartbeatMs: undefined };
+  const given = {
+    ...required,
+    ...timing,
+    clock: undefined,
+    random: undefined,
+    maxTurnInputs: undefined,
+  };
   expect(checkNodeOptions(given)).toEqual(checkNodeOptions(required));
 });
 

@@ -66,7 +66,7 @@ credentials. Otherwise all three TLS files and a token are required:
   --election-timeout-ms N the election timeout, in milliseconds or with a unit,
                           such as 1.5s (default 1000)
   --heartbeat-ms N        the interval between a leader's heartbeats, in the
-                          same units (default 100)
+                          same units (default a tenth of the election timeout)
   --snapshot-every N      take a snapshot every N log entries (default 100000)
                           or 128 MiB, whichever comes first
   --style channels|locks  run the Raft with goroutines and channels (default),
