@@ -101,32 +101,45 @@ function requestOf(values: Values<typeof OPTIONS>, defaultSeeds: number): Reques
   const { json, transcript, bugs, forward, seeds, from, seed } = values;
   const style = readStyle(values.style);
   const rafts = style === undefined ? (["csp", "threads"] as const) : [style];
-  const isOne = seed !== undefined;
+  const common = { rafts, json, forward };
   const hasRange = seeds !== undefined || from !== undefined;
-  if (bugs && (hasRange || isOne || transcript))
-    throw new UsageError("--bugs chooses its own seeds; leave out --seed, --seeds and --from");
-  if (isOne && hasRange) throw new UsageError("--seed cannot be combined with --seeds or --from");
-  if (transcript && !isOne) throw new UsageError("--transcript needs --seed");
-  const first = wholeNumber(isOne ? "--seed" : "--from", seed ?? from ?? "1", 0, LARGEST_SEED);
-  const count = isOne ? 1 : wholeNumber("--seeds", seeds ?? `${defaultSeeds}`, 1, LARGEST_SEED);
+  if (bugs) {
+    if (hasRange || seed !== undefined || transcript)
+      throw new UsageError("--bugs chooses its own seeds; leave out --seed, --seeds and --from");
+    return { kind: "bugs", ...common };
+  }
+  if (seed !== undefined) {
+    if (hasRange) throw new UsageError("--seed cannot be combined with --seeds or --from");
+    return {
+      kind: "one",
+      seed: wholeNumber("--seed", seed, 0, LARGEST_SEED),
+      transcript,
+      ...common,
+    };
+  }
+  if (transcript) throw new UsageError("--transcript needs --seed");
+  const first = wholeNumber("--from", from ?? "1", 0, LARGEST_SEED);
+  const count = wholeNumber("--seeds", seeds ?? `${defaultSeeds}`, 1, LARGEST_SEED);
   if (first + count - 1 > LARGEST_SEED)
     throw new UsageError(
       `the last seed would be ${first + count - 1}; the largest is ${LARGEST_SEED}`,
     );
-  const kind = bugs ? "bugs" : isOne ? "one" : "many";
-  return { kind, from: first, seeds: count, rafts, json, transcript, forward };
+  return { kind: "many", from: first, seeds: count, ...common };
 }
 
 function fileRequestOf(values: Values<typeof OPTIONS>, files: readonly string[]): FileRequest {
   const [file = ""] = files;
   if (files.length > 1) throw new UsageError(`expected one FILE, but got ${files.join(", ")}`);
-  const { from, seeds, json, transcript } = requestOf(values, DEFAULT_SEEDS);
+  const request = requestOf(values, DEFAULT_SEEDS);
   const misplaced = (["forward", "bugs", "style"] as const).find((name) => values[name]);
   if (misplaced !== undefined)
     throw new UsageError(`--${misplaced} applies to the library's Raft, not to a FILE`);
-  const isDefault = (values.seed ?? values.seeds ?? values.from) === undefined;
-  const range = isDefault ? undefined : { from, seeds };
-  return { file, range, stage: stageNamed(values.stage), json, transcript, out: values.out };
+  const { json, transcript, out } = values;
+  const common = { file, stage: stageNamed(values.stage), json, transcript, out };
+  if (request.kind === "one") return { ...common, range: { from: request.seed, seeds: 1 } };
+  if (request.kind === "many" && (values.seeds ?? values.from) !== undefined)
+    return { ...common, range: { from: request.from, seeds: request.seeds } };
+  return { ...common, range: undefined };
 }
 
 function refuseBesideInit(values: Values<typeof OPTIONS>, files: readonly string[]): void {

@@ -31,17 +31,30 @@ To check that one or your own copy of it: ${COMMAND} FILE
 
 `;
 
-export interface Request {
-  /** "one" replays the seed `from`, and "bugs" chooses its own seeds. */
-  readonly kind: "many" | "one" | "bugs";
-  readonly from: number;
-  readonly seeds: number;
-  readonly transcript: boolean;
+interface Common {
   readonly rafts: readonly RaftName[];
   readonly json: boolean;
   /** True if clients propose on any node. */
   readonly forward: boolean;
 }
+
+interface Many extends Common {
+  readonly kind: "many";
+  readonly from: number;
+  readonly seeds: number;
+}
+
+interface One extends Common {
+  readonly kind: "one";
+  readonly seed: number;
+  readonly transcript: boolean;
+}
+
+interface Bugs extends Common {
+  readonly kind: "bugs";
+}
+
+export type Request = Many | One | Bugs;
 
 /** Returns the exit status. */
 export function testFullRaft(request: Request, output: Output): Promise<number> {
@@ -50,7 +63,7 @@ export function testFullRaft(request: Request, output: Output): Promise<number> 
   return request.kind === "one" ? replaySeed(request, output) : explore(request, output);
 }
 
-async function explore(request: Request, output: Output): Promise<number> {
+async function explore(request: Many, output: Output): Promise<number> {
   const seedRuns: SeedRun[] = [];
   let failed = false;
   for (const raftName of request.rafts) {
@@ -67,7 +80,7 @@ async function explore(request: Request, output: Output): Promise<number> {
 
 async function runAllSeeds(
   raftName: RaftName,
-  { from, seeds, forward }: Request,
+  { from, seeds, forward }: Many,
   output: Output,
 ): Promise<SeedRun> {
   const seedRun = newSeedRun(STYLES[raftName], seeds);
@@ -101,8 +114,8 @@ function progressTo(output: Output): (seedRun: SeedRun) => void {
   };
 }
 
-async function replaySeed(request: Request, output: Output): Promise<number> {
-  const { from: seed, json, forward } = request;
+async function replaySeed(request: One, output: Output): Promise<number> {
+  const { seed, json, forward } = request;
   const showsEvents = request.transcript && !json;
   const results: { style: string; result?: SeedResult; failure?: string }[] = [];
   for (const raftName of request.rafts) {
@@ -133,7 +146,7 @@ function describeResult({ seed, report, steps, virtualMs }: SeedResult): string 
   return `seed ${seed} kept every property: ${steps} steps, ${seconds} virtual s, ${counts.join(", ")}`;
 }
 
-async function plantBugs({ rafts, forward, json }: Request, output: Output): Promise<number> {
+async function plantBugs({ rafts, forward, json }: Bugs, output: Output): Promise<number> {
   const found: { bug: string; style: string; seed: number | null; within: number }[] = [];
   for (const bug of forward ? forwardingBugs : bugs)
     for (const raftName of rafts) {
