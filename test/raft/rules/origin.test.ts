@@ -20,7 +20,6 @@ import {
   REFUSED_TERM,
   receive,
 } from "../../../src/raft/rules/index.ts";
-import { helloOf } from "../../../src/raft/transport/handshake.ts";
 import { valueOfMessage } from "../../../src/raft/transport/message-frames.ts";
 import { messageOf } from "../../../src/raft/transport/message-reader.ts";
 import {
@@ -148,13 +147,6 @@ it("leaders and candidates name their origin, and leaders claim their voters onc
   }
 });
 
-it("the claims of 0.19.0, which any node of a cluster makes, are not read", () => {
-  const sent = [...(valueOfMessage(heartbeat(2, "1+b")) as unknown[]), true];
-  expect(messageOf(sent, 2, { maxEntries: 9, maxBytes: 9 })).toEqual(heartbeat(2, "1+b"));
-  const hello = ["goroutine-kit raft", 1, "name", "node", 2, 1, null, null, "id", "1+b"];
-  expect(helloOf(hello, "name", null)).not.toHaveProperty("claim");
-});
-
 it.each<[string, InitialState, string]>([
   ["was made by 0.18.0 at the founding", { entries: [announced("b")] }, "b"],
   ["has replaced another", { entries: [announced("1+a"), announced("b", 2, 2)] }, "b"],
@@ -198,7 +190,6 @@ describe("a node", () => {
       named("a", { isVolatile: true }),
       heartbeat(2, "2+b"),
     ],
-    ["a rollback that has renamed the cluster", grown("1+a"), heartbeat(2, "b?")],
     [
       "a rollback that has renamed a cluster of 0.18.0 and added the leader",
       grown("a"),
@@ -210,9 +201,8 @@ describe("a node", () => {
       heartbeat(2, "1+a"),
     ],
     ["a failed first term after a restore", restored("2+.a"), heartbeat(2, "3+.b")],
-    ["such a term, if the leader runs 0.19.0", restored("2+.a"), heartbeat(2, "b?")],
     ["such a term of 0.19.0", restored("a"), heartbeat(2, "3+.b")],
-    ["a rollback of the leader, which names no origin", grown("1+a"), heartbeat(4)],
+    ["a transport has dropped the origin", grown("1+a"), heartbeat(4)],
     [
       "its own rollback, which has dropped its origin",
       startNode({ terms: [1] }),
@@ -232,7 +222,6 @@ describe("a node", () => {
     ["a founding beside its cluster of 0.18.0", grown("a"), heartbeat(2, "1+b")],
     ["a cluster of 0.18.0 whose leader it does not know", named("1+a"), heartbeat(4, "b")],
     ["a cluster of 0.18.0 whose leader it knows", named("1+a"), heartbeat(2, "b")],
-    ["a renamed cluster whose leader it does not know", named("1+a"), heartbeat(4, "b?")],
     ["a founding beside its cluster of 0.18.0, after a restart", named("a"), heartbeat(2, "1+b")],
     ["its own voter, which leads another founding", named("1+a"), heartbeat(2, "1+b")],
     [
@@ -251,7 +240,6 @@ describe("a node", () => {
       restored("2+.a", command(9, 2)),
       heartbeat(2, "3+.b"),
     ],
-    ["another restore that 0.19.0 leads", restored("2+.a", command(9, 2)), heartbeat(2, "b?")],
     [
       "another restore, if 0.19.0 has named its own",
       restored("a", command(9, 2)),

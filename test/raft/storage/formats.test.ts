@@ -47,7 +47,7 @@ it("a snapshot keeps the origin", async () => {
 it("a restored cluster keeps the name that its first leader has made", async () => {
   const raft = start(await load("../../extras/kv/fixtures/6601b4b8/restored-data"));
   expect(raft.origin).toBe("2+.242fd7c1");
-  expect(parseOrigin(raft.origin)).toMatchObject({ term: 2, dateMs: null, isRestored: true });
+  expect(parseOrigin(raft.origin)).toEqual({ term: 2, dateMs: null, isRestored: true });
 });
 
 it("a directory that is marked as damaged can be read, but no node starts with it", async () => {
