@@ -204,6 +204,31 @@ describe("beforeExit listeners", SLOW, () => {
     expect(outcome).toEqual({ ...prints(""), stderr: expect.stringContaining("no collector") });
   });
 
+  it("get the worker's exit code", async () => {
+    const program = `await job("process.exitCode = 3"); await shutdown();`;
+    expect(await run(program, `process.on("beforeExit", console.log)`)).toEqual(prints("3"));
+  });
+
+  describe("of a joined OsThread", () => {
+    const joining = (code: string) =>
+      `const thread = new OsThread({ target, args: [${JSON.stringify(code)}] });
+      thread.start(); await thread.join();`;
+    const say = (text: string) => `process.getBuiltinModule("fs").writeSync(1, "${text}")`;
+
+    it("run once, and are waited for", async () => {
+      const preload = `process.once("beforeExit", () => setTimeout(() => ${say("flushed")}, 2000))`;
+      expect(await run(joining("0"), preload)).toEqual(prints("flushed"));
+      const repeating = `process.on("beforeExit", () => ${say("once")})`;
+      expect(await run(joining("0"), repeating)).toEqual(prints("once"));
+    });
+
+    it("are given up early while a handle holds them back", async () => {
+      const program = `${joining("setInterval(() => {}, 60_000)")}
+        setTimeout(() => console.log("waited"), 3500).unref();`;
+      expect(await run(program, `process.on("beforeExit", () => {})`)).toEqual(prints(""));
+    });
+  });
+
   it("have their error passed to onError", async () => {
     const program = "configureWorkers({ onError: causeOf }); await job(); await shutdown();";
     const preload = `process.on("beforeExit", () => { throw new Error("bad"); })`;
@@ -238,9 +263,8 @@ describe("a logger of errors", () => {
   describe.for([
     [LOGGER, THROWS],
     [LOGGER, REJECTS],
-    [REJECTION_LOGGER, REJECTS],
     [`process.prependOnceListener("uncaughtException", ${log});`, THROWS],
-    [`process.once("unhandledRejection", ${log});`, REJECTS],
+    [LOGGER, `process.getBuiltinModule("domain").create().run(() => ${THROWS})`],
     [`process.setUncaughtExceptionCaptureCallback(${log});`, THROWS],
   ] as const)("%s for %s", SLOW, ([logger, fault]) => {
     it("lets the call fail if a job adds it", async () => {
@@ -280,19 +304,20 @@ describe("a logger of errors", () => {
     expect(await run(failing(THROWS), preload)).toEqual(prints("WorkerDiedError undefined"));
   });
 
-  it("misses no rejection in the turns after an ignored one", SLOW, async () => {
-    const code = `(async () => { for (let i = 0; i < 5; i++) { Promise.reject(new Error("bad")); await new Promise(setImmediate); } })()`;
-    const program = `await job(${JSON.stringify(code)});`;
-    const logger = `process.on("unhandledRejection", () => process.getBuiltinModule("fs").writeSync(1, "x"));`;
-    expect(await run(program, logger, "--unhandled-rejections=none")).toEqual(prints("xxxxx"));
-  });
-
-  it("goes on logging if Node is told to ignore rejections", SLOW, async () => {
+  it("handles the rejections of a worker, as in Node", async () => {
     const code = `Promise.reject(new Error("bad")); new Promise((resolve) => setTimeout(resolve, 20, "lives"))`;
     const program = `for (const _ of [1, 2]) console.log(await job(${JSON.stringify(code)}));`;
-    expect(await run(program, REJECTION_LOGGER, "--unhandled-rejections=none")).toEqual({
+    expect(await run(program, REJECTION_LOGGER)).toEqual({
       ...prints("lives\nlives"),
       stderr: "logged bad\nlogged bad\n",
     });
+  });
+
+  it.for([`new Error("bad")`, `"bad"`])("leaves %s to a domain", SLOW, async (thrown) => {
+    const code = `new Promise((resolve) => process.getBuiltinModule("domain").create()
+      .once("error", () => setTimeout(resolve, 20, "handled"))
+      .run(() => setTimeout(() => { throw ${thrown}; })))`;
+    const program = `console.log(await job(${JSON.stringify(code)})); ${failing(THROWS)}`;
+    expect(await run(program, LOGGER)).toEqual(logs("handled\nWorkerDiedError bad"));
   });
 });

@@ -32,7 +32,7 @@ export function stayUntilClosed(post: (message: Message) => void): () => void {
       // The loop also runs empty while a listener waits for another thread.
       onLoopEmpty(() => KeepAlive.isAnyOn || endThread());
       laterIfAlive(FLUSH_MS, endThread);
-      for (const listener of listeners) listener.call(node, 0);
+      for (const listener of listeners) listener.call(node, Number(node?.exitCode ?? 0));
     });
   };
 }
