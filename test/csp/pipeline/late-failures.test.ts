@@ -1,8 +1,9 @@
 // No stage waits for a generator in the middle of a read, but a cleanup that then fails is printed. It fails neither the
 // process nor a simulation.
 
+import { subscribe, unsubscribe } from "node:diagnostics_channel";
 import { inspect } from "node:util";
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, onTestFinished } from "vitest";
 import {
   batch,
   broadcast,
@@ -14,7 +15,15 @@ import {
   type Source,
   throttle,
 } from "../../../src/csp/pipeline/index.ts";
-import { background, type Context, errorIs, now, sleep, withCancel } from "../../../src/index.ts";
+import {
+  background,
+  type Context,
+  errgroup,
+  errorIs,
+  now,
+  sleep,
+  withCancel,
+} from "../../../src/index.ts";
 import { simulate } from "../../../src/testing/index.ts";
 import { runModule } from "../../conformance/process.ts";
 import { printedDuring } from "./printed.ts";
@@ -107,6 +116,34 @@ describe.each(Object.entries(stages))("%s", (name, stage) => {
     );
     expect(printed).toMatch(/after the stream had ended.*commit/s);
   });
+
+  it.each(["a later stage", "another goroutine"])(
+    "only publishes a failed read after %s of its errgroup has failed",
+    async (culprit) => {
+      async function* rows() {
+        yield 1;
+        yield sleep(100).then(() => Promise.reject(new Error("connection closed")));
+      }
+      const fail = () => sleep(20).then(() => Promise.reject(new Error("disk full")));
+      const published: unknown[] = [];
+      const onSuppressed = (message: unknown) => published.push(message);
+      subscribe("goroutine-kit:suppressed", onSuppressed);
+      onTestFinished(() => void unsubscribe("goroutine-kit:suppressed", onSuppressed));
+      const printed = await printedDuring(() =>
+        simulate(1, async () => {
+          const [group, ctx] = errgroup.withContext(background());
+          const save = culprit === "a later stage" ? fail : (group.go(fail), () => {});
+          group.go(async () => void (await map(stage(rows(), ctx), save, { limit: 1 }, ctx)));
+          await expect(group.wait()).rejects.toThrow("disk full");
+          await sleep(200);
+        }),
+      );
+      expect([printed, inspect(published)]).toEqual([
+        "",
+        expect.stringContaining("connection closed"),
+      ]);
+    },
+  );
 
   it("does not wait for a read that never ends", async () => {
     const plan = { leave: "break", read: "never ends", cleanupFails: true } as const;
