@@ -68,6 +68,35 @@ describe("a goroutine that spins", () => {
     go(() => turn());
     expect(await verdictOf(check)).toBe("passes");
   });
+
+  it("does not hold a later check up", async () => {
+    spin();
+    let verdict: unknown;
+    const verified = verdictOf(leakCheck()).then((given) => (verdict = given));
+    for (let n = 0; n < 200; n++) await turn();
+    expect(verdict).toBe("passes");
+    await verified;
+  });
+});
+
+it.each([
+  [true, "passes"],
+  [false, "leaks"],
+])("waits for a plain function that is still sending; it closes: %s", async (closes, verdict) => {
+  const [check, rows] = [leakCheck(), chan()];
+  let isSending = true;
+  block(rows);
+  const sent = (async () => {
+    while (isSending) await rows.send(0);
+    if (closes) rows.close();
+  })();
+  const stopped = (async () => {
+    for (let n = 0; n < 100; n++) await turn();
+    isSending = false;
+  })();
+  expect([await verdictOf(check), isSending]).toEqual([verdict, false]);
+  await Promise.all([sent, stopped]);
+  if (!closes) rows.close();
 });
 
 it("ignores an older loop that the test has used, but not a second one", async () => {

@@ -49,8 +49,8 @@ const LONGEST_MS = 3000;
 const QUICK_ITERATIONS = 1024;
 const REST_MS = 5;
 
-/** A plain function that is still running may yet block. But a neighbour may never rest, so it gets only this many. */
-const BUSY_ITERATIONS_WITHOUT_SUSPECTS = 64;
+/** A plain function that is still running may yet block. It gets only this many beside a neighbour that may never rest. */
+const ITERATIONS_BESIDE_BUSY_NEIGHBOUR = 64;
 
 const BUSY_ADVICE = `\nGoroutines were still running after ${LONGEST_MS / 1000} s. Look for a loop that never blocks, or await their work in the test.`;
 
@@ -72,6 +72,7 @@ export class LeakCheck implements AsyncDisposable {
   /** Executors with a lower number are older than the check. */
   readonly #executorNumber = nextNumber("executor");
   readonly #pendingWork = new PendingWork();
+  readonly #busyIterations = isIdle() ? Number.POSITIVE_INFINITY : ITERATIONS_BESIDE_BUSY_NEIGHBOUR;
   readonly #olderWaits: WeakSet<Waiter>;
   readonly #olderCount: number;
   readonly #olderLengths: WeakMap<WaitQueue, number>;
@@ -133,8 +134,8 @@ export class LeakCheck implements AsyncDisposable {
       await nextLoopIteration(rests);
       const [isBusy, isLast] = [!isIdle(), realMs() >= endMs];
       // Finding the goroutine of each wait (wait-stacks.ts) is too slow to do in every iteration.
-      const looks = isPowerOfTwo(n) && (!isBusy || n >= BUSY_ITERATIONS_WITHOUT_SUSPECTS);
-      if (!isLast && !looks && !rests) continue;
+      const looks = (isPowerOfTwo(n) || rests) && (!isBusy || n >= this.#busyIterations);
+      if (!isLast && !looks) continue;
       const leaks = await this.#leaks();
       if (isLast || leaks === null) return { leaks, isBusy };
       // What a plain function awaits is unknown, so a stray wait always gets the quick iterations.
