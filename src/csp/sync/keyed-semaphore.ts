@@ -102,7 +102,9 @@ export class KeyedSemaphore<K> {
    * also ask for a priority, or for a weight from 1 to `size`.
    */
   forKey(key: K): Acquirable {
-    check("forKey", key, arguments);
+    // `Array.from` and iterators pass an index, which cannot be told from a weight.
+    if (typeof arguments[1] === "number") checkKey("forKey", key);
+    else check("forKey", key, arguments);
     return new Key(this.size, () => this.#semaphoreOf(key));
   }
 

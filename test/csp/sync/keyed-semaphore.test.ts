@@ -124,13 +124,22 @@ it.each(["acquire", "tryAcquire", "release", "forKey"] as const)(
     const keyed = new KeyedSemaphore<string>(4);
     await keyed.acquire("a");
     const ctx = background();
-    for (const rest of [[3], [0], [3, ctx], [ctx, 3], [undefined, 3], [{ ...ctx, weight: 3 }]])
+    const likeIndexes = method === "forKey" ? [] : [[3], [0], [3, ctx]];
+    for (const rest of [...likeIndexes, [ctx, 3], [undefined, 3], [{ ...ctx, weight: 3 }]])
       await expect(async () => Reflect.apply(keyed[method], keyed, ["a", ...rest])).rejects.toThrow(
         new RegExp(`^KeyedSemaphore.${method} takes no weight, but got [03]; .*forKey`),
       );
     expect(keyed.held("a")).toBe(1);
   },
 );
+
+it("forKey serves as the callback of Array.from and of an iterator's map", async () => {
+  const [keyed, keys] = [new KeyedSemaphore<string>(1), new Set(["a", "b", "c"])];
+  const forKey = keyed.forKey.bind(keyed);
+  for (const slots of [Array.from(keys, forKey), keys.values().map(forKey)])
+    for (const slot of slots) expect(await withLock(slot, () => keysIn(keyed))).toBe(1);
+  expect(() => Array.from([["a"]] as never[], forKey)).toThrow("a single key");
+});
 
 it("takes neither an index nor a weight of 1 for a mistake", () => {
   const keyed = new KeyedSemaphore<number>(2);
