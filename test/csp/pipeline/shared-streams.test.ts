@@ -92,6 +92,19 @@ describe.each([undefined, "dropNewest", "dropOldest", "fail"] as const)(
   },
 );
 
+describe.each(["dropNewest", "dropOldest", "fail"] as const)("with overflow %s,", (overflow) => {
+  run("a reader that is still in its replay gets a whole burst", async () => {
+    const values = chan<number>(20);
+    using shared = broadcast(values, { replay: 3, capacity: 2, overflow, keepOpen: true });
+    for (const n of upTo(3)) await values.send(n);
+    await allBlocked();
+    const stream = shared.subscribe();
+    for (const n of upTo(20).slice(3)) values.trySend(n);
+    values.close();
+    expect(await read(stream)).toEqual(upTo(20));
+  });
+});
+
 run("a reader that has caught up has only its capacity", async () => {
   const values = chan<number>();
   using shared = broadcast(values, { replay: 3, capacity: 1, overflow: "fail", keepOpen: true });
