@@ -2,14 +2,18 @@
 
 import * as fc from "fast-check";
 import { background, type Context, withCancel } from "goroutine-kit";
-import { afterAll, expect, it } from "vitest";
+import { afterAll, expect, expectTypeOf, it } from "vitest";
 import { GOMAXPROCS, shutdown } from "../../../src/csp/parallel/index.ts";
+import type { Sibling } from "../../../src/csp/parallel/shared/context.ts";
+import type { CallContext } from "../../../src/csp/pipeline/call-context.ts";
 import { map, mapUnordered, retry } from "../../../src/csp/pipeline/index.ts";
 import { collectGarbage } from "../../runtime/garbage.ts";
 import { countLive, deadlineOf, leaveWork, settle, WAYS } from "./sibling-functions.ts";
 
 GOMAXPROCS(1);
 afterAll(shutdown);
+
+expectTypeOf<CallContext>().toExtend<Sibling>();
 
 const numbers = (length: number) => Array.from({ length }, (_, n) => n);
 

@@ -9,6 +9,7 @@
 
 import { printAs } from "../../../runtime/diagnostics/printing.ts";
 import { warnOfCancel } from "../../../runtime/errors/argument-kinds.ts";
+import { isInteger } from "../../../runtime/errors/arguments.ts";
 import { warnOfAnyExtra, warnOfExtra } from "../../../runtime/errors/options.ts";
 import { rejected } from "../../../runtime/scheduler/scheduler.ts";
 import { WaitQueue } from "../../../runtime/scheduler/waiter.ts";
@@ -52,7 +53,7 @@ export class SharedSemaphore extends SharedObject implements Acquirable {
 
   /** @throws {SemaphoreSizeError} if `size` is not an integer from 0 to 2,147,483,647. */
   constructor(size: number | SharedLocation) {
-    if (!(size instanceof SharedLocation || isWeight(size)))
+    if (!(size instanceof SharedLocation || isInteger(size, 0, semaphore.MOST)))
       throw new SemaphoreSizeError(size, semaphore.MOST);
     if (arguments.length > 1 && new.target === SharedSemaphore)
       warnOfAnyExtra("SharedSemaphore", arguments[1]);
