@@ -132,8 +132,12 @@ describe.each(Object.entries(stages))("%s", (name, stage) => {
       const printed = await printedDuring(() =>
         simulate(1, async () => {
           const [group, ctx] = errgroup.withContext(background());
-          const save = culprit === "a later stage" ? fail : (group.go(fail), () => {});
-          group.go(async () => void (await map(stage(rows(), ctx), save, { limit: 1 }, ctx)));
+          const isOutside = culprit === "another goroutine";
+          const save = isOutside ? async () => {} : fail;
+          if (isOutside) await group.go(fail);
+          await group.go(async () => {
+            await map(stage(rows(), ctx), save, { limit: 1 }, ctx);
+          });
           await expect(group.wait()).rejects.toThrow("disk full");
           await sleep(200);
         }),
