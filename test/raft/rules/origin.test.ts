@@ -20,6 +20,8 @@ import {
   REFUSED_TERM,
   receive,
 } from "../../../src/raft/rules/index.ts";
+import { claimOf } from "../../../src/raft/transport/foreign-nodes.ts";
+import { helloOf, type NodeHello } from "../../../src/raft/transport/handshake.ts";
 import { valueOfMessage } from "../../../src/raft/transport/message-frames.ts";
 import { messageOf } from "../../../src/raft/transport/message-reader.ts";
 import {
@@ -147,12 +149,60 @@ it("leaders and candidates name their origin, and leaders claim their voters onc
   }
 });
 
+it("a leader claims its voters if its snapshot has an origin and ends with a change of members in term 1", () => {
+  const snapshot = { ...ofRestore, origin: "1+a" };
+  const leader = makeSettledLeader(startNode({ snapshot, term: 1 }));
+  heartbeatTimeout(leader, startMs);
+  expect(drain(leader).messages).toMatchObject([{ confirmedRound: 0 }, { confirmedRound: 0 }]);
+});
+
+it("a leader names its origin when it tells a node of its removal", () => {
+  const leader = makeSettledLeader(grown("1+a"));
+  receive(leader, voteFrom(4, 1, 1, 2, 1), startMs);
+  expect(drain(leader).messages[0]).toMatchObject({ kind: "removed", origin: "1+a" });
+});
+
+it("a claim needs whole numbers, in a heartbeat and in a hello", () => {
+  const sent = valueOfMessage(heartbeat(2, "1+b", { confirmedRound: "7" }));
+  expect(() => messageOf(sent, 2, { maxEntries: 9, maxBytes: 9 })).toThrow("confirmedRound");
+  const hello = ["goroutine-kit raft", 1, "name", "node", 2, 1, null, null, "id"];
+  const claimOfHello = (claim: unknown) =>
+    (helloOf([...hello, claim], "name", null) as NodeHello).claim;
+  const claims = [
+    ["1+b", 5, 4],
+    ["1+b", 5],
+    ["1+b", "5", 4],
+    [1, 5, 4],
+  ];
+  expect(claims.map(claimOfHello)).toEqual([claims[0], undefined, undefined, undefined]);
+});
+
+it("the claim in a refused hello is foreign, even to a node that could not tell by its origin", () => {
+  const addresses = { address: null, service: null };
+  const hello = {
+    role: "node",
+    cluster: "name",
+    clusterId: "id",
+    from: 2,
+    to: 1,
+    ...addresses,
+  } as const;
+  const raft = named("a");
+  const claim = claimOf({ ...hello, claim: ["b", 5, 4] }) ?? expect.unreachable();
+  expect([follows(raft, claim), drain(raft).messages]).toEqual([false, []]);
+});
+
 it.each<[string, InitialState, string]>([
   ["was made by 0.18.0 at the founding", { entries: [announced("b")] }, "b"],
   ["has replaced another", { entries: [announced("1+a"), announced("b", 2, 2)] }, "b"],
   ["is in a snapshot", { snapshot: { ...ofRestore, origin: "b" }, term: 1 }, "b"],
   ["is new to a log of 0.17.0", { terms: [1] }, "000003e8"],
   ["is new to a snapshot of 0.17.0", { snapshot: nameless, term: 1 }, "000003e8"],
+  [
+    "is new to such a snapshot of a later term",
+    { snapshot: { ...ofRestore, term: 2 }, term: 2 },
+    "000003e8",
+  ],
   ["is new after a restore", { snapshot: ofRestore, term: 1 }, "2+.000003e8"],
   ["was made after a restore", { snapshot: ofRestore, entries: [announced("2+.a", 8, 2)] }, "2+.a"],
 ])("a leader's requests show a name that %s", (_what, initial, shown) => {
@@ -201,7 +251,12 @@ describe("a node", () => {
       heartbeat(2, "1+a"),
     ],
     ["a failed first term after a restore", restored("2+.a"), heartbeat(2, "3+.b")],
-    ["such a term of 0.19.0", restored("a"), heartbeat(2, "3+.b")],
+    [
+      "a failed first naming of a log that has older commands",
+      startNode({ snapshot: nameless, entries: [command(2, 1), announced("a", 3, 2)] }),
+      heartbeat(2, "3+.b"),
+    ],
+    ["a failed first term that made a plain name", restored("a"), heartbeat(2, "3+.b")],
     ["a transport has dropped the origin", grown("1+a"), heartbeat(4)],
     [
       "its own rollback, which has dropped its origin",
@@ -271,6 +326,12 @@ describe("a node", () => {
     expect([raft.origin, drain(raft).messages]).toMatchObject([null, [{ kind: "appendRejected" }]]);
   });
 
+  it("keeps its restored log if a transport drops the origin of an append", () => {
+    const raft = restored("2+.a", command(9, 2));
+    receive(raft, appendFrom(2, 1, 5, { prevIndex: 9, prevTerm: 2 }), startMs);
+    expect([raft.origin, drain(raft).messages]).toMatchObject(["2+.a", [{ matchIndex: 9 }]]);
+  });
+
   it("puts no origin into a snapshot that ends before its announcement", () => {
     const raft = startNode({ entries: [noop(1, 1), announced("a", 2, 2)] });
     receive(raft, heartbeatFrom(2, 1, 2, 2), startMs);
@@ -325,6 +386,12 @@ describe("a node that another origin claims as a voter", () => {
       /has founded a second cluster.*back it up.*wrong address.*empty directory and noConf/;
     expect(() => persisted(raft, writes[0]?.number ?? 0, startMs)).toThrow(why);
     expect(() => named("1+a", hardState)).toThrow(why);
+  });
+
+  it("does not count a claim from before a long silence", () => {
+    const raft = named("1+a");
+    for (const [at, message] of claim().entries()) receive(raft, message, startMs + 1000 * at);
+    expect(raft.isStray).toBe(false);
   });
 
   it.each<[string, Raft, Message[]]>([
