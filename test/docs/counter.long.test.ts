@@ -13,7 +13,7 @@ const page = await readFile(join(root, "docs/raft.md"), "utf8");
 const ports = await freePorts(10);
 const folder = programFolder();
 const patiently = { timeout: 30_000 };
-const [counter = "", administration = ""] =
+const [counter = "", _job, administration = ""] =
   page.match(/(?<=^```ts fragment\n).*?(?=^```$)/gms) ?? [];
 const source = (counter + administration)
   .replace("await answer(request)", "await administer(request)")

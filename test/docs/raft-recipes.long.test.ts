@@ -11,6 +11,7 @@ const pages = ["raft", "raft-reference"].map((name) =>
   readFileSync(join(root, `docs/${name}.md`), "utf8"),
 );
 const snippets = pages.flatMap(snippetsOf);
+const recipeOfJob = /^import [^`]*cancelJob[^`]*/m.exec(pages.join())?.[0] ?? "";
 const folder = programFolder();
 afterAll(() => rmSync(folder, { recursive: true }));
 
@@ -23,8 +24,16 @@ function sourceWith(text: string): string {
 /** The `start` function of the guide's first cluster, with these options added or replaced. */
 function clusterWith(options: string): string {
   return sourceWith("let sum")
-    .replace("forwardProposals", `${options}, $&`)
-    .replace(/^const \[a, b, c\].*/ms, "");
+    .replace("forwardProposals", `electionTimeoutMs: 300, ${options}, $&`)
+    .replace(/^await using a.*/ms, "");
+}
+
+/** That function with the job for the leader, which reads the node's sum. */
+function clusterWithJob(job: string, options = ""): string {
+  const imports = job.match(/^import .*/gm)?.join("\n");
+  const body = job.replaceAll(/^import .*/gm, "").replace("count", "sum");
+  const cluster = clusterWith(`onLeaderChange ${options}`).replace("let sum = 0;", `$& ${body}`);
+  return `import { background, sleep } from "goroutine-kit";\n${imports}\n${cluster}`;
 }
 
 describe.each(["csp", "threads"])("with raft/%s", (style) => {
@@ -41,6 +50,18 @@ describe.each(["csp", "threads"])("with raft/%s", (style) => {
     expect(await runEdited("explore(20,", "explore({ from: 20, to: 60 },")).toMatchObject({
       status: 0,
     });
+  });
+
+  it("the test of a state machine passes with power cuts", async () => {
+    const source = sourceWith("explore(20,")
+      .replace(/storage: (new MemoryStorage.*),/, "storage: (disk.storage = $1),")
+      .replace(
+        "await stopped.node.stop();",
+        `stopped.disk.storage.crash();
+        await stopped.node.stop().catch((error) => assert.equal(error.name, "StorageGoneError"));`,
+      );
+    expect(source.match(/disk\.storage/g)).toHaveLength(2);
+    expect(await run(source)).toMatchObject({ status: 0, stderr: "" });
   });
 
   const parsed = "JSON.parse(new TextDecoder().decode(bytes))";
@@ -72,19 +93,43 @@ describe.each(["csp", "threads"])("with raft/%s", (style) => {
     ["is cancelled", "await sleep(1000, ctx)"],
     ["fails with an error of its own", 'await ctx.done().recv(); throw new Error("aborted")'],
   ])("the job moves to the next leader, and ends quietly if its work %s", async (_end, work) => {
-    const job = sourceWith("cancelJob")
-      .replace("await sleep(1000, ctx)", work)
-      .replace("while (", "globalThis.started.trySend(Number(import.meta.url.at(-1))); $&");
-    writeFileSync(join(folder, "job.ts"), job);
-    // Each node has a copy of the job's module.
-    const cluster = clusterWith('...(await import("./job.ts?" + id))');
-    const ended = await run(`${cluster}
-      globalThis.started = (await import("goroutine-kit")).chan(1);
+    const job = recipeOfJob
+      .replace("console.log(current)", work)
+      .replace("while (", "started.trySend(id); $&");
+    const ended = await run(`${clusterWithJob(job)}
+      const started = (await import("goroutine-kit")).chan(1);
       const nodes = await Promise.all([1, 2, 3].map(start));
       await nodes[(await started.recv()) - 1].stop();
       await started.recv();
       for (const node of nodes) await node.stop();`);
     expect(ended).toMatchObject({ status: 0, stderr: "" });
+  });
+
+  it.each([
+    ["sees all earlier commands", "$&", "5"],
+    ["would see none without its read", "count", "0"],
+  ])("after a restart, the job %s", async (_what, read, first) => {
+    const job = recipeOfJob
+      .replace(/await node\.read.*ctx\)/, read)
+      .replace("console.log", "seen.push");
+    const storage = "new MemoryStorage(disks[id - 1], () => sleep(5))";
+    const ended = await run(`${clusterWithJob(job, `, storage: ${storage}`)}
+      import { explore } from "goroutine-kit/testing";
+      let disks, seen;
+      const firsts = new Set();
+      await explore(10, async () => {
+        disks = [1, 2, 3].map(() => new MemoryDisk());
+        for (const commands of [[2, 3], []]) {
+          seen = [];
+          const nodes = await Promise.all([1, 2, 3].map(start));
+          for (const n of commands) await nodes[0].propose(Uint8Array.of(n));
+          await sleep(3000);
+          for (const node of nodes) await node.stop();
+        }
+        firsts.add(seen[0]);
+      });
+      console.log(...firsts);`);
+    expect(ended).toEqual({ status: 0, stdout: `${first}\n`, stderr: "" });
   });
 
   it("the check before a restart fails while the leader's disk hangs", async () => {
