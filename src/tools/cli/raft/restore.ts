@@ -20,7 +20,8 @@ const HELP = `usage: goroutine-kit raft restore --backup FILE --id N --data DIR
 
 Restores a backup into one node's data directory, to start a new cluster. Run it
 for each node, with the same file and the same --peers, then start all nodes
-with \`goroutine-kit raft serve\`.
+with \`goroutine-kit raft serve\` and a new --cluster name, so that they cannot
+follow a node of an earlier restore.
 
   --backup FILE           a file written by \`goroutine-kit raft backup\`
   --id N                  the node's numeric id
