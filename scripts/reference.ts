@@ -32,9 +32,9 @@ import { ROOT } from "../src/tools/root.ts";
 const HELP = `usage: npm run reference -- [--only SUITE/ROW,...] [--from FILE,...]
 
 Runs npm start -- --reference, and adds its figures to ${PUBLISHED_RUNS},
-which keeps the runs of one release. A run with every row and program also
-becomes ${REFERENCE_RUN}, which has every sample, and drops the
-earlier runs if any version has changed. Then rewrites the figures in the
+where each row has the runs of one release. A run with every row and program
+also becomes ${REFERENCE_RUN}, which has every sample, and drops the
+runs that have other versions. Then rewrites the figures in the
 README, the results and the paper. It takes about half an hour; use an idle
 machine.
 

@@ -20,7 +20,7 @@ export interface Publication {
   readonly rounds: number;
   /** Its lines in the tables of results. A table's name also selects its rows, so it must not be the name of a row. */
   readonly tables?: Readonly<Record<string, TableLine>>;
-  readonly readme?: ReadmeLine;
+  readonly readme?: ReadmeRow;
 }
 
 export type PairNames = readonly [one: string, other: string];
@@ -36,15 +36,17 @@ export interface TableLine {
   readonly section?: { readonly heading: string; readonly pair: PairNames };
 }
 
-/** A line of the README's comparison with other libraries, which the suite `libraries` measures. */
-export interface ReadmeLine extends Pick<TableLine, "at"> {
+/** A row of the README's comparison with other libraries, which the suite `libraries` measures. */
+export interface ReadmeRow extends Pick<TableLine, "at"> {
   readonly label: string;
   /** The label in a narrow terminal. */
   readonly short: string;
   /** The task as it is named in a sentence. */
   readonly task: string;
-  readonly rival: string;
-  readonly pair: PairNames;
+  /** Our program. */
+  readonly ours: string;
+  /** The programs that get a line each, with their titles. */
+  readonly rivals: Readonly<Record<string, string>>;
 }
 
 /** The cost of a row that needs no time of its own, because the processes of an earlier row measure it too. */

@@ -2,7 +2,8 @@
  * Adds a run to the published ones.
  *
  * Invariants:
- * - All published runs have the versions of the reference run: our release, Node and the other programs.
+ * - All published runs have the reference run's versions of Node and the other programs.
+ * - All runs of a row have the same release of ours.
  * - A run leaves only because of its versions, never because of its result.
  */
 
@@ -13,25 +14,36 @@ import { MIN_ROUNDS } from "../../src/tools/benchmark/rounds.ts";
 import { plainName } from "../../src/tools/benchmark/row.ts";
 import { rowIn, rowsById, rowsOfSuite } from "../report/figures/lookup.ts";
 import { isExact, publicationOf } from "../report/published-rows.ts";
-import type { Published, PublishedRun } from "../report/published-runs.ts";
+import { entriesOf, type Published, type PublishedRun } from "../report/published-runs.ts";
+
+const OURS = "goroutine-kit";
 
 /**
- * Adds a run to the ranges. A complete, newer run replaces the reference run, and also the other runs if it has other versions.
+ * Adds a run to the ranges. A complete, newer run replaces the reference run, and also the runs that have other versions.
  * Any other run only lends it the rows that are new, and any newer size of a bundle, which has no range.
  *
- * @returns the reason instead, if the run has other versions and cannot replace the published ones.
+ * @returns the reason instead, if the run would mix versions and cannot replace the published ones.
  */
 export function publishedWith(
   before: Published,
   run: ResultSet,
   hasAllRows: boolean,
 ): Published | string {
-  const changed = Object.entries(run.versions)
-    .filter(([name, version]) => (before.versions[name] ?? version) !== version)
-    .map(([name, version]) => `${name} ${version}, not ${before.versions[name]}`);
-  const history = withRun(changed.length > 0 ? [] : before.history, run);
+  const release = run.versions[OURS] ?? "";
   const isNewer = run.startedAt > before.startedAt;
-  if (hasAllRows && isNewer && uninstalledIn(run).length === 0) return { ...run, history };
+  const changed = Object.entries(run.versions)
+    .filter(([name, version]) => name !== OURS && (before.versions[name] ?? version) !== version)
+    .map(([name, version]) => `${name} ${version}, not ${before.versions[name]}`);
+  if (hasAllRows && isNewer && uninstalledIn(run).length === 0) {
+    const kept = before.history.filter((each) => changed.length === 0 && each.release === release);
+    return { ...run, history: withRun(kept, run) };
+  }
+  const history = withRun(before.history, run);
+  const own = history.find(({ startedAt }) => startedAt === run.startedAt);
+  const other = Object.keys(own?.figures ?? {})
+    .flatMap((id) => entriesOf(history, id))
+    .find((each) => each.release !== release);
+  if (other) changed.push(`${OURS} ${release}, not ${other.release}`);
   if (changed.length > 0)
     return `it has ${changed.join(", and ")}; only a newer run with every row and program can change a version`;
   const resized = (id: string): RowResult | undefined =>
@@ -76,7 +88,7 @@ function entryOf(run: ResultSet): PublishedRun {
   const { startedAt, commit, machine, versions } = run;
   const figures = Object.fromEntries(rowsById(run).map(([id, row]) => [id, figuresOf(row)]));
   const { cpu, cores, platform } = machine;
-  const [release = "", node = ""] = [versions["goroutine-kit"], versions["Node"]];
+  const [release = "", node = ""] = [versions[OURS], versions["Node"]];
   return { startedAt, commit, release, cpu, cores, platform, node, figures };
 }
 

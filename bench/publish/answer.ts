@@ -65,4 +65,4 @@ export function raftsChart(results: Published): Chart {
 
 /** Says how to read that chart. */
 export const RAFTS_CAPTION =
-  "Each bar is the range over repeated runs, and its dot is their geometric mean. The cluster has three nodes. The latency differs most on one event loop, where the nodes pass commands without the copy that they make by default. Over TCP and disk that difference is lost in the noise.";
+  "Each bar is the range over repeated runs, and its dot is their geometric mean. The cluster has three nodes. On one event loop, we set `sharesCommands`, which skips the nodes' default copies of each command. The latency differs most there; over TCP and disk that difference is lost in the noise.";

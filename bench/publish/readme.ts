@@ -26,6 +26,7 @@ function figures(results: Published): string {
   );
   const table = pairTable(results, lines, { one: "goroutine-kit", other: "The other" });
   const note =
+    "Of the JavaScript libraries that we measured, csp-ts is the fastest at ping-pong, and medium at select. " +
     "A speed ratio above 1x means that we are faster, and bold marks a lead of 20% in every run. " +
     "Figures are geometric means, and brackets give the range of [repeated runs](docs/results.md#how-to-read-the-tables). The command below repeats the table on your machine.";
   return withCommands(`${table}\n\n${note}`, ["libraries"]);

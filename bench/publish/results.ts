@@ -1,7 +1,13 @@
 /** The tables and charts of the pages of results. */
 
 import { markdownTable } from "../../src/tools/benchmark/report/table.ts";
-import { amount, capitalized, digits, shortTitle } from "../../src/tools/benchmark/report/words.ts";
+import {
+  amount,
+  capitalized,
+  digits,
+  listed,
+  shortTitle,
+} from "../../src/tools/benchmark/report/words.ts";
 import type { ResultSet, RowResult } from "../../src/tools/benchmark/results.ts";
 import { plainName } from "../../src/tools/benchmark/row.ts";
 import { rankedBarsChart } from "../report/charts/bars.ts";
@@ -148,22 +154,31 @@ const SECOND_CORE = {
 
 const RAFTS: Columns = { one: "Goroutines", other: "Threads" };
 
-/** The latency of each offered rate. */
-function offered(label: string, id: string): Sections[string] {
-  return table({ ...RAFTS, label }, (results) =>
+/** A line for each offered rate. */
+function offered(latency: string, id: string): Lines {
+  return (results) =>
     rowsIn(results, [{ id }]).map(([, own, { parameters }]) => [
-      `${amount(Number(parameters?.["rate"]), "1/s")} offered`,
+      `${latency} at ${amount(Number(parameters?.["rate"]), "1/s")}`,
       own,
       GOROUTINES,
       THREADS,
-    ]),
-  );
+    ]);
 }
 
-function method({ history, versions }: Published): string {
+function method({ history }: Published): string {
   const ids = new Set(history.flatMap(({ figures }) => Object.keys(figures)));
   const fewest = Math.min(...[...ids].map((id) => entriesOf(history, id).length));
-  return `Each mean covers at least ${fewest} runs of goroutine-kit ${versions["goroutine-kit"]}, on Linux with ${setupsOf(history)}. All runs have [the same versions](#reference-run) of the other programs.`;
+  const [first, ...later] = [...Map.groupBy(history, ({ release }) => release)].map(
+    ([release, runs]) => {
+      const commits = new Set(runs.flatMap(({ commit }) => commit?.slice(0, 7) ?? []));
+      return `${release} (commit ${listed([...commits])}), on Linux with ${setupsOf(runs)}.`;
+    },
+  );
+  return [
+    `Each mean covers at least ${fewest} runs of goroutine-kit ${first}`,
+    ...later.map((text) => `Where a table says so, the runs are of ${text}`),
+    "All runs have [the same versions](#reference-run) of the other programs.",
+  ].join(" ");
 }
 
 const RAFT_SECTIONS: Sections = {
@@ -172,8 +187,11 @@ const RAFT_SECTIONS: Sections = {
     MAIN_LINES.map(([heading, label, ...rest]) => [`${heading}: ${label.toLowerCase()}`, ...rest]),
   ),
   conditions: table(RAFTS, between(GOROUTINES, THREADS, tableLines("raft", "conditions"))),
-  load: offered("Median latency", "load/commit-latency"),
-  "tail latency": offered("p99 latency", "load/commit-latency-p99"),
+  load: table(
+    { ...RAFTS, label: "Latency" },
+    offered("Median", "load/commit-latency"),
+    offered("P99", "load/commit-latency-p99"),
+  ),
   method,
   "reference run": referenceRun,
 };
@@ -235,19 +253,15 @@ const LIBRARY_SECTIONS: Sections = {
     againstEach(tableLines("threading", "basics")),
   ),
   everyday: table(LIBRARY, againstEach(tableLines("everyday", "tasks"))),
-  workers: table({ ...LIBRARY, other: "piscina" }, (results) =>
-    rowsIn(results, tableLines("everyday", "workers")).map(([label, id, { programs }]) => {
-      const [ours = "", piscina = ""] = programs.map(({ name }) => name);
-      return [label, id, ours, piscina];
-    }),
-  ),
-  "fork and join": table(
+  workers: table(
     { ...LIBRARY, other: "piscina" },
-    between("ours-async", "piscina", tableLines("parallel", "fork-join")),
-  ),
-  "mapped calls": table(
-    { ...LIBRARY, other: "piscina under p-map" },
+    (results) =>
+      rowsIn(results, tableLines("everyday", "workers")).map(([label, id, { programs }]) => {
+        const [ours = "", piscina = ""] = programs.map(({ name }) => name);
+        return [label, id, ours, piscina];
+      }),
     between("ours-async", "piscina", tableLines("parallel", "mapped-calls")),
+    between("ours-async", "piscina", tableLines("parallel", "fork-join")),
   ),
   tools: table(
     { ...LIBRARY, other: "piscina" },

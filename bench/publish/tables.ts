@@ -5,10 +5,9 @@
 
 import { caveatsOf } from "../../src/tools/benchmark/judge.ts";
 import { caveatOf } from "../../src/tools/benchmark/raft/metrics.ts";
-import { floorOf, programsOf } from "../../src/tools/benchmark/report/comparisons.ts";
+import { programsOf } from "../../src/tools/benchmark/report/comparisons.ts";
 import { markdownTable } from "../../src/tools/benchmark/report/table.ts";
 import {
-  amount,
   capitalized,
   figureOf,
   isSpeed,
@@ -19,6 +18,7 @@ import type { RowResult } from "../../src/tools/benchmark/results.ts";
 import { rowIn } from "../report/figures/lookup.ts";
 import { commandsFor, type Line } from "../report/published-rows.ts";
 import { type Published, rangeOf, rangeText } from "../report/published-runs.ts";
+import { originsOf } from "./origins.ts";
 
 /** The generated parts of a page, by the names in their markers. */
 export type Sections = Readonly<Record<string, (results: Published) => string>>;
@@ -55,8 +55,13 @@ export interface Columns {
 export function pairTable(results: Published, lines: readonly Line[], columns: Columns): string {
   const { label = "Benchmark", one, other } = columns;
   const rows = lines.map(([, id]) => rowIn(results.suites, id));
-  const [clock, ...others] = new Set(rows.map((row) => row && quantityInWords(row)));
-  const hasOneClock = Boolean(clock) && others.length === 0;
+  const clocks = rows.map((row) => (row && quantityInWords(row)) ?? "");
+  // The heading takes a clock that most lines have, so that only the others need to name theirs.
+  const clock = clocks.find(
+    (one) => 3 * clocks.filter((each) => each === one).length >= 2 * clocks.length,
+  );
+  const proviso = clocks.some((each) => each && each !== clock) ? ", unless stated" : "";
+  const { marks, note } = originsOf(results, lines);
   const cells = lines.map(([text, id, ...pair], at) => {
     const row = rows[at];
     if (row === undefined) return [text, "not measured", "not measured"];
@@ -64,24 +69,24 @@ export function pairTable(results: Published, lines: readonly Line[], columns: C
     const winner = pair[["better", "worse"].indexOf(range?.verdict ?? "")];
     const programs = programsOf(row, { one: pair[0], other: pair[1] });
     const [caveat] = programs.flatMap((each) => (each ? caveatsOf({ caveatOf }, each) : []));
-    const floor = floorOf(programs);
     const wasUnfit = results.history.some(({ figures }) =>
       pair.some((name) => figures[id]?.[name] === null),
     );
     return [
-      hasOneClock ? capitalized(text) : withQuantity(capitalized(text), row),
+      (clocks[at] === clock ? capitalized(text) : withQuantity(capitalized(text), row)) + marks[at],
       ...pair
         .map((name) => figureCell(row, name))
         .map((cell, i) => (pair[i] === winner ? `**${cell}**` : cell)),
-      floor > 0 ? unbroken(amount(floor, row.unit, 2)) : "",
       range
         ? `${rangeText(row, range).replace("x", isSpeed(row.unit) ? "x" : "x the size")}`
         : (caveat?.status ?? (wasUnfit ? "often not comparable" : "")),
     ];
   });
   const ratio = rows.every((row) => row && isSpeed(row.unit)) ? "Speed ratio" : "Ratio";
-  const head = [hasOneClock ? `${label} (${clock})` : label, one, other, "Floor", ratio];
-  return markdownTable({ head, rows: cells, holds: "figures" });
+  const head = [clock ? `${label} (${clock}${proviso})` : label, one, other, ratio];
+  return [markdownTable({ head, rows: cells, holds: "figures" }), note]
+    .filter(Boolean)
+    .join("\n\n");
 }
 
 export function figureCell(row: RowResult | undefined, name: string | undefined): string {

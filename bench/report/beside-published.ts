@@ -5,13 +5,21 @@ import { type Cell, stacked, type Table } from "../../src/tools/benchmark/report
 import { tablesOf } from "../../src/tools/benchmark/report/tables.ts";
 import { isSpeed, listed, shownRatio, times } from "../../src/tools/benchmark/report/words.ts";
 import { packageVersion } from "../../src/tools/benchmark/results.ts";
+import type { Pair } from "../../src/tools/benchmark/row.ts";
 import type { Ratio } from "../../src/tools/benchmark/statistics.ts";
 import { isPlainRun } from "../suites/raft/two-rafts.ts";
 import type { Line as Dot } from "./charts/ratios.ts";
 import { comparisonBetween } from "./figures/lookup.ts";
 import { LIBRARIES } from "./libraries.ts";
 import { type Line, MAIN_LINES } from "./published-rows.ts";
-import { liesWithin, rangeOf, rangeText, readPublished, setupsOf } from "./published-runs.ts";
+import {
+  entriesOf,
+  liesWithin,
+  rangeOf,
+  rangeText,
+  readPublished,
+  setupsOf,
+} from "./published-runs.ts";
 
 export interface BesidePublished {
   /** The run's main table, with a column for the published range. */
@@ -37,7 +45,9 @@ export function besidePublished(
     return {
       heading,
       label,
+      id,
       row,
+      pair: { one, other },
       ratio: comparison.ratio,
       verdict: verdictText(row, comparison),
       range,
@@ -47,18 +57,22 @@ export function besidePublished(
   if (main === undefined || compared.length === 0) return undefined;
   const at = main.head.length - 2;
   const rows = main.rows.map((cells) => {
-    const [label] = cells as [Exclude<Cell, string>];
+    const [label, match] = cells as [Exclude<Cell, string>, string];
     const row = findings.metrics.find((metric) => metric.label === label.text)?.rows[0];
-    const ratio = row?.comparisons.find((pair) => findings.hasLine(pair))?.ratio;
-    const range = compared.find((each) => each.row === row)?.range;
+    const pairs = findings.sideBySide?.matches.filter((each) => each.label === match) ?? [];
+    const isOfLine = ({ one, other }: Pair): boolean =>
+      pairs.some(({ pair }) => pair.one === one && pair.other === other);
+    const ratio = row?.comparisons.find(isOfLine)?.ratio;
+    const range = compared.find((each) => each.row === row && isOfLine(each.pair))?.range;
     const [text = "", below] = row && ratio ? linesOf(shownRatio(row, ratio)) : [];
     const ends = row && range ? rangeText(row, range).replace(/.*\((.*) to (.*)\)/, "$1–$2") : "";
     return cells.toSpliced(at, 1, stacked(text, below), ends);
   });
+  const runs = compared.flatMap(({ id }) => entriesOf(published.history, id));
   const isCurrent = findings.results.versions["goroutine-kit"] === packageVersion("goroutine-kit");
   return {
     table: { ...main, head: main.head.toSpliced(at, 1, "ratio", "published"), rows },
-    tally: isCurrent ? tallyOf(compared, setupsOf(published.history)) : [],
+    tally: isCurrent ? tallyOf(compared, setupsOf(runs)) : [],
     dots: compared
       .filter(({ row }) => isSpeed(row.unit))
       .map(({ heading, label, ratio, verdict, range }) => ({

@@ -2,17 +2,22 @@
 
 import { listed } from "../../src/tools/benchmark/report/words.ts";
 import type { RowResult } from "../../src/tools/benchmark/results.ts";
-import { inOrder, type ReadmeLine } from "../harness/record.ts";
+import { inOrder, type ReadmeRow } from "../harness/record.ts";
 import { comparisonBetween } from "./figures/lookup.ts";
 import { RECORDS } from "./published-rows.ts";
 
-/** The lines of the table, each with its `suite/row`. */
-export const LIBRARIES: readonly (ReadmeLine & { readonly id: string })[] = inOrder(
+/** The rows of the table, each with its `suite/row`. */
+export const LIBRARY_ROWS: readonly (ReadmeRow & { readonly id: string })[] = inOrder(
   Object.entries(RECORDS).flatMap(([suite, records]) =>
     Object.entries(records).flatMap(([row, { published }]) =>
       published?.readme ? { ...published.readme, id: `${suite}/${row}` } : [],
     ),
   ),
+);
+
+/** Its lines: one for each rival of a row. */
+export const LIBRARIES = LIBRARY_ROWS.flatMap(({ ours, rivals, ...row }) =>
+  Object.entries(rivals).map(([name, rival]) => ({ ...row, rival, pair: [ours, name] as const })),
 );
 
 /** The verdicts of each sentence, with their verbs and prepositions. */
@@ -32,7 +37,7 @@ const SENTENCES = [
 export function winsAndLosses(rows: readonly RowResult[]): string {
   const judged = LIBRARIES.map(({ rival, task, id, pair }) => {
     const row = rows.find(({ name }) => id.endsWith(`/${name}`));
-    return { rival: rival.split(" ")[0], task, ...comparisonBetween(row, ...pair) };
+    return { rival: rival.replace(/ in its .*/, ""), task, ...comparisonBetween(row, ...pair) };
   });
   const clauseOf = ([verdict, verb, preposition]: readonly string[]): string | undefined => {
     const own = judged.filter((each) => each.verdict === verdict);

@@ -10,7 +10,7 @@ import { figuresOver, type Published, rangeOf } from "./published-runs.ts";
 
 /**
  * Replaces each figure and ratio with the geometric mean and the extremes of the runs. The size of a bundle stays as it is, and so does
- * a figure that the reference run marks as not comparable, such as the latency of a saturated cluster. The samples stay too, so the result must not be saved.
+ * a figure that the reference run cannot compare, such as the latency of a saturated cluster or of its only rival. The samples stay too, so the result must not be saved.
  */
 export function withMeans(published: Published): Published {
   const suites = published.suites.map((suite) => ({
@@ -22,10 +22,15 @@ export function withMeans(published: Published): Published {
 
 function typicalRow(published: Published, id: string, row: RowResult): RowResult {
   const reference = published.history.find(({ startedAt }) => startedAt === published.startedAt);
+  const isUnfit = (name: string): boolean => reference?.figures[id]?.[name] === null;
+  const hasNoFitRival = (name: string): boolean => {
+    const pairs = row.pairs.filter(({ one, other }) => one === name || other === name);
+    return pairs.length > 0 && pairs.every(({ one, other }) => isUnfit(one) || isUnfit(other));
+  };
   const programs = row.programs.map((program): ProgramResult => {
     const runs = figuresOver(published, id, program.name);
-    const isUnfit = reference?.figures[id]?.[program.name] === null;
-    if (isUnfit || runs.length === 0 || program.summary === undefined) return program;
+    const isAlone = isUnfit(program.name) || hasNoFitRival(program.name);
+    if (isAlone || runs.length === 0 || program.summary === undefined) return program;
     const [middle, min, max] = [typical(runs), Math.min(...runs), Math.max(...runs)];
     const summary = { ...program.summary, mean: middle, median: middle, min, max };
     return { ...program, summary, isMeanOfRuns: true };

@@ -5,7 +5,7 @@
 
 import { join } from "node:path";
 import { rivalIn } from "../../src/tools/benchmark/report/comparisons.ts";
-import { shownRatio, times } from "../../src/tools/benchmark/report/words.ts";
+import { figure, shownRatio, times } from "../../src/tools/benchmark/report/words.ts";
 import type { ResultSet, RowResult } from "../../src/tools/benchmark/results.ts";
 import { type Ratio, typical } from "../../src/tools/benchmark/statistics.ts";
 import { type Verdict, verdictOf } from "../../src/tools/benchmark/verdicts.ts";
@@ -106,10 +106,11 @@ export function rangeOf(
 /** For example "0.98x (0.89 to 1.04)". Like any ratio, it compares sizes as they are, and times as speeds. */
 export function rangeText(row: Pick<RowResult, "unit" | "better">, range: Range): string {
   const shown = shownRatio(row, range);
-  const [low, high] = [shown.low, shown.high].map((end) => times(end).replace("x", ""));
-  return range.isExact || low === high
-    ? times(shown.mean)
-    : `${times(shown.mean)} (${low} to ${high})`;
+  if (range.isExact || figure(shown.low) === figure(shown.high)) return times(shown.mean);
+  // All three get the decimals of the smallest, which needs the most.
+  const decimals = figure(shown.low).split(".")[1]?.length ?? 0;
+  const [mean, low, high] = [shown.mean, shown.low, shown.high].map((n) => n.toFixed(decimals));
+  return `${mean}x (${low} to ${high})`;
 }
 
 /** False only if the whole interval misses the range by more than the tolerance. */

@@ -2,7 +2,7 @@
 
 import type { RowPlan } from "../../src/tools/benchmark/row.ts";
 import type { Suite } from "../../src/tools/benchmark/suite.ts";
-import { LIBRARIES, winsAndLosses } from "../report/libraries.ts";
+import { LIBRARIES, LIBRARY_ROWS, winsAndLosses } from "../report/libraries.ts";
 import { channelsSuite } from "./channels/suite.ts";
 import { everydaySuite } from "./everyday/suite.ts";
 import { parallelSuite } from "./parallel/suite.ts";
@@ -10,11 +10,11 @@ import { weightSuite } from "./weight/suite.ts";
 
 const OWNERS = [channelsSuite, everydaySuite, parallelSuite, weightSuite];
 
-const ROWS = LIBRARIES.map(({ rival, short, label: title, id, pair: [one, other] }) => {
+const ROWS = LIBRARY_ROWS.map(({ short, label: title, id, ours: one, rivals }) => {
   const [suite, name = ""] = id.split("/");
   const owner = OWNERS.find((each) => each.name === suite) as Suite;
   const style = { title, narrow: { heading: "", title: short } };
-  return { name, owner, style, label: `against ${rival}`, pair: { one, other } };
+  return { name, owner, style, pairs: Object.keys(rivals).map((other) => ({ one, other })) };
 });
 
 const ownerOf = ({ name }: Pick<RowPlan, "name">): Suite =>
@@ -28,16 +28,19 @@ export const librariesSuite: Suite = {
   rounds: 6,
   sideBySide: {
     sides: ["goroutine-kit", "the other"],
-    matches: ROWS.map(({ label, pair }) => ({ label, pair })),
+    matches: LIBRARIES.map(({ rival, pair: [one, other] }) => ({
+      label: `against ${rival}`,
+      pair: { one, other },
+    })),
   },
   metrics: Object.fromEntries(ROWS.map(({ name, style }) => [name, style])),
   plan: (runLength) =>
-    ROWS.map(({ name, owner, pair }) => {
+    ROWS.map(({ name, owner, pairs }) => {
       const row = owner.plan(runLength, "all").find((each) => each.name === name) as RowPlan;
       const programs = row.programs
-        .filter((each) => [pair.one, pair.other].includes(each.name))
+        .filter((each) => pairs.some(({ one, other }) => [one, other].includes(each.name)))
         .map((each) => (each.side === "ours" ? { ...each, title: "goroutine-kit" } : each));
-      return { ...row, metric: name, programs, pairs: [pair] };
+      return { ...row, metric: name, programs, pairs };
     }),
   async prepare(rows, ...rest) {
     for (const owner of new Set(rows.map(ownerOf))) await owner.prepare(rows, ...rest);

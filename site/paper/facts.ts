@@ -31,7 +31,6 @@ export const ROWS: Readonly<Record<string, string>> = {
   "deployed-latency": "raft/commit-latency-deployed",
   "51-nodes": "raft/throughput-51-nodes",
   "tuned-gc": "raft/commit-throughput-tuned-gc",
-  allocating: "raft/commit-throughput-128-bytes-plain",
   memory: "raft/peak-memory",
   "select-2": "channels/for-select-2",
   primes: "cores/computation",

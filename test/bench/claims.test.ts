@@ -10,6 +10,8 @@ import { readReferenceRun } from "../../bench/report/reference-run.ts";
 import { JITTER, LIMIT_MS } from "../../bench/suites/elections/conditions.ts";
 import { JSON_COMMAND_BYTES } from "../../bench/suites/raft/json-commands.ts";
 import { findLimit } from "../../bench/suites/small-raft/scale/search.ts";
+import { floorOf } from "../../src/tools/benchmark/report/comparisons.ts";
+import { typical } from "../../src/tools/benchmark/statistics.ts";
 import { RULES } from "../../src/tools/benchmark/verdicts.ts";
 import { ROOT, readText } from "../../src/tools/root.ts";
 import { type Claim, checkClaims, eitherLeads, type FigureOf, inEveryRun } from "./claims.ts";
@@ -43,6 +45,8 @@ const firstOverSecond = (row: string) => {
 
 // biome-ignore format: one claim on each line
 page("README.md", (over) => [
+  ["csp-ts is the fastest at ping-pong", ["ts-chan-unsafe", "js-csp", "thi-ng-csp", "medium", "effect"].flatMap((name) => over(name, "csp-ts", "channels/ping-pong")), 1, ANY, "mean"],
+  ["and medium at select", ["ts-chan-unsafe", "thi-ng-csp"].flatMap((name) => over(name, "medium", "channels/select-2")), 1, ANY],
   ["Go commits five to seven times as much as Python", [...over("go", "python-queue", SMALL), ...over("go-mutex", "python", SMALL)], 5, 7],
   ["channels cost at most a quarter of the throughput", [...over("go", "go-mutex", SMALL), ...over("csp", "threads", SMALL), ...over("python-queue", "python", SMALL)], 0.75, 1.05],
 ]);
@@ -52,7 +56,7 @@ page("docs/results.md", (over, figure) => [
   ["within 10% of each other in every run", [...over("csp", "threads", FULL), ...over("csp-worker-threads", "threads-worker-threads", `${FULL}-workers`), ...over("csp-tcp", "threads-tcp", `${FULL}-deployed`)], 1 / 1.1, 1.1],
   ["a lone client waits a fifth to a third longer", over("csp", "threads", "raft/commit-latency"), 1.19, 1.38],
   ["which is a few microseconds", figure("raft/commit-latency", "csp") - figure("raft/commit-latency", "threads"), 0.002, 0.006],
-  ["Over TCP and disk that difference is lost in the noise", over("csp-tcp", "threads-tcp", "raft/commit-latency-deployed"), 1 / 1.1, 1.1],
+  ["over TCP and disk that difference is lost in the noise", over("csp-tcp", "threads-tcp", "raft/commit-latency-deployed"), 1 / 1.1, 1.1],
   ["much slower than on one event loop", RAFTS.map((name) => figure(FULL, name) / figure(`${FULL}-workers`, `${name}-worker-threads`)), 1.5, ANY],
   ["stay within about a tenth of each other", over("csp", "threads", ...["4096-clients", "7-nodes", "15-nodes", "51-nodes", "256-clients-delayed", "1-clients-delayed"].map((name) => `raft/throughput-${name}`), ...["128-bytes", "128-bytes-copied", "disk", "tuned-gc"].map((name) => `${FULL}-${name}`)), 0.88, 1.12],
   ["up to a fifth longer with 16 clients", over("threads", "csp", `${FULL}-few`), 1, 1.2],
@@ -73,11 +77,11 @@ it.each(LOADS)("at %i/s, “either Raft can have the lower median or p99 latency
 
 // biome-ignore format: one claim on each line
 page("docs/results-other-rafts.md", (over, figure) => [
-  ["up to about 15% more CPU time than etcd's on average", over("etcd-raft", "csp", FULL, ...["few", "128-bytes"].map((name) => `${FULL}-${name}`), "raft/throughput-1-clients"), 1, 1.17, "mean"],
+  ["it needs up to about 15% more on average", over("etcd-raft", "csp", FULL, ...["few", "128-bytes"].map((name) => `${FULL}-${name}`), "raft/throughput-1-clients"), 1, 1.17, "mean"],
   ["ours leads in some", Math.max(...inEveryRun((figure) => figure(FULL, "csp") / figure(FULL, "etcd-raft"))), 1.01, ANY],
   ["about five times as much CPU time as etcd's", figure(`${FULL}-128-bytes`, "etcd-raft") / figure(`${FULL}-128-bytes-copied`, "csp"), 4.5, 5.5, "mean"],
   ["etcd's leads by up to 30%", over("etcd-raft", "csp", `${FULL}-tuned-gc`), 1, 1.3],
-  ["a lone client waits up to 50% longer", over("csp", "etcd-raft", "raft/commit-latency"), 1, 1.5],
+  ["A lone client then waits up to 50% longer", over("csp", "etcd-raft", "raft/commit-latency"), 1, 1.5],
   ["they are within 15% of each other", over("csp", "etcd-raft", "raft/throughput-4096-clients", "raft/throughput-4096-clients-tuned-gc"), 1 / 1.15, 1.15],
   ["about 1.8 times as much CPU time", over("etcd-raft", "csp", `${FULL}-128-bytes-plain`), 1.7, 1.9, "mean"],
   ["about ten times as much memory", over("csp", "etcd-raft", "raft/peak-memory"), 9, 11, "mean"],
@@ -136,18 +140,20 @@ page("docs/results-library.md", (over, figure) => [
   ["`map` takes about three times as long", over("ours", "p-map", "everyday/map-signals"), 2.7, 3.3, "mean"],
   ["`retry` still nearly twice as long", over("ours", "p-retry", "everyday/retry-signals"), 1.65, 2, "mean"],
   ["a few microseconds for each call", [(figure("everyday/map-signals", "ours") - figure("everyday/map-signals", "p-map")) / 4, figure("everyday/retry-signals", "ours") - figure("everyday/retry-signals", "p-retry")], 2_000, 7_000, "mean"],
-  ["A batch of jobs takes about as long", over("ours-pool", "piscina-pool", "everyday/jobs-long", "everyday/jobs-short"), 1 / 1.15, 1.15],
+  ["a batch of jobs takes about as long", over("ours-pool", "piscina-pool", "everyday/jobs-long", "everyday/jobs-short"), 1 / 1.15, 1.15],
   ["occasional calls and for buffers, whether copied or transferred", [...over("ours-sparse", "piscina-sparse", "everyday/sparse-calls", "everyday/sparse-calls-warm"), ...over("ours-worker", "piscina-worker", "everyday/echo-bytes", "everyday/echo-transfer")], 1.2, ANY],
   ["faster for small calls in quick succession, for records and for text that is not all ASCII", over("piscina-worker", "ours-worker", "everyday/small-calls", "everyday/echo-records", "everyday/echo-text"), 1.2, ANY],
   ["For ASCII, the two are close", over("piscina-worker", "ours-worker", "everyday/echo-ascii"), 1 / 1.2, 1.2],
-  ["shares with a worker takes about as long", over("ours-async", "piscina", "parallel/split-sum"), 1 / 1.15, 1.15],
+  ["takes about as long with either", over("ours-async", "piscina", "parallel/split-sum"), 1 / 1.15, 1.15],
   ["is faster than p-map over piscina", over("piscina", "ours-async", "parallel/map-context"), 1.2, ANY],
   ["about 1.7 times as much CPU time as with plain piscina", over("goroutine-kit", "piscina", "weight/tool"), 1.6, 1.8, "mean"],
   ["a short one twice as much", over("goroutine-kit", "piscina", "weight/short-tool"), 1.85, 2.15, "mean"],
+  ["Each job adds about 0.1 ms", (figure("weight/tool", "goroutine-kit") - figure("weight/short-tool", "goroutine-kit")) / (40_000 - 4_000), 0.05, 0.15],
   ["faster than a `MessagePort`", over("message-port", "ours-async", "parallel/stream-128-object"), 1.2, ANY],
   ["far more slowly than Go", over("ours-async", "go-free", "parallel/stream-128-object"), 3, ANY],
-  ["a lower median latency than `MessagePort`s", firstOverSecond("raft/ports-latency"), 0, 1 / 1.2],
-  ["but a higher p99", over("csp-worker-threads", "csp-ports", "raft/ports-p99"), 1.03, ANY],
+  ["Their median latency is lower", firstOverSecond("raft/ports-latency"), 0, 1 / 1.2],
+  ["a higher p99 than `MessagePort`s", over("csp-worker-threads", "csp-ports", "raft/ports-p99"), 1.03, ANY],
+  ["commit less in the same CPU time", over("csp-worker-threads", "csp-ports", "raft/ports-cpu"), 0, 0.97],
   ["about as fast as our goroutines", over("ours-thread", "ours-async", "threading/queue"), 1 / 1.15, 1.15],
   ["start much faster than Python's", over("python", "ours-thread", "threading/start"), 3, ANY],
   ["our package is the slowest to load", ["ts-chan", "p-limit", "piscina"].flatMap((name) => over("goroutine-kit", name, "weight/import")), 1.03, ANY],
@@ -165,14 +171,38 @@ page("docs/raft-reference.md", (_over, figure) => [
   ["take most of the CPU time", RAFTS.map((name) => figure(`${FULL}-128-bytes-copied`, name) / figure(`${FULL}-128-bytes`, name)), 0, 0.5],
 ]);
 
-it("the runs were made “within a day, and their speed varied by a factor of two”", () => {
-  expect(readText(join(ROOT, "docs/results.md"))).toContain(
-    "within a day, and their speed varied by a factor of two",
+it("the spread of the runs is as the results describe it", () => {
+  const text = readText(join(ROOT, "docs/results.md"));
+  const runs = readPublished().history.filter(
+    ({ release }) => release === versions["goroutine-kit"],
   );
-  const starts = readPublished().history.map(({ startedAt }) => Date.parse(startedAt));
+  const starts = runs.map(({ startedAt }) => Date.parse(startedAt));
   expect(Math.max(...starts) - Math.min(...starts)).toBeLessThan(24 * 3_600_000);
-  const times = inEveryRun((figure) => figure("everyday/map-small", "p-map"));
-  expect(Math.round(Math.max(...times) / Math.min(...times))).toBe(2);
+  const spreads = runs.flatMap(({ figures }) =>
+    Object.entries(figures).flatMap(([row, own]) =>
+      Object.keys(own).map((name) => {
+        const values = inEveryRun((figure) => figure(row, name));
+        return values.length > 0 ? Math.max(...values) / Math.min(...values) : 1;
+      }),
+    ),
+  );
+  expect(Math.round(Math.max(...spreads))).toBe(9);
+  expect(text).toContain(
+    "within a day, and a figure varied between them by up to a factor of nine",
+  );
+
+  const ms = inEveryRun((figure) => figure("raft/commit-latency-workers", "csp-worker-threads"));
+  const [without, all] = [ms.toSorted((a, b) => a - b).slice(0, -1), ms].map((own) =>
+    Math.round(1_000 * typical(own)),
+  );
+  expect(text).toContain(`latency on workers from ${without} to ${all} µs`);
+});
+
+it.each(LOADS)("at %i/s, the floor of the p99 “was over half as high”", (rate) => {
+  expect(readText(join(ROOT, "docs/results.md"))).toContain("*floor* was over half as high");
+  const { programs = [] } = rowIn(suites, `load/commit-latency-p99@rate=${rate}`) ?? {};
+  const shares = programs.map((program) => floorOf(programs) / Number(program.summary?.mean));
+  expect(shares.map((share) => share > 0.5)).toEqual([true, true]);
 });
 
 /** Returns the number in the reference run's description of a row. */
@@ -199,6 +229,7 @@ it.each([
   ["results-other-rafts", `A trial stops after ${LIMIT_MS / 1_000} seconds`],
   ["results-other-rafts", `varies the other times by ${100 * JITTER}%`],
   ["results-library", `of ${settingOf("parallel/split-sum", /[\d,]+ numbers/)}`],
+  ["results-library", `With ${settingOf("everyday/limit", /[\d,]+ calls/)} queued`],
   ["results-library", `hashes ${settingOf("parallel/map-context", /\d+ KiB/)}`],
 ])("%s.md states the setting “%s”", (name, quote) => {
   const text = readText(join(ROOT, `docs/${name}.md`)).replaceAll(/\s+/g, " ");

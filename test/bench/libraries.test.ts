@@ -9,37 +9,53 @@ it("prints one line for each row of the README's table, and needs no other langu
   const session = await sessionOf("libraries", {});
   const costs = costing({
     "ts-chan-unsafe": [3],
+    "csp-ts": [1.1],
+    medium: [2],
     "p-map": [0.5],
     piscina: [1.1],
     "ts-chan": [0.25],
   });
   const { screen, findings } = await syntheticRun(session, costs);
-  expect(findings.metrics.map(({ title }) => title)).toEqual(
-    readText("README.md").match(/(?<=^\| ).*(?=, against )/gm),
-  );
-  expect(screen.match(/^ \w.*/gm)?.map((line) => line.split(" ").at(-1))).toEqual([
-    "faster",
-    "faster",
-    "slower",
-    "close",
-    "larger",
+  expect(findings.metrics.map(({ title }) => title)).toEqual([
+    ...new Set(readText("README.md").match(/(?<=^\| ).*(?=, against )/gm)),
   ]);
-  expect(screen.replaceAll("\n", " ")).toContain(
-    "goroutine-kit beats ts-chan at ping-pong and select. " +
-      "It loses to p-map at short maps, and to ts-chan at bundle size. It is close to piscina at small jobs on workers.",
+  const lines = [...screen.matchAll(/^ \w.* ([\d.]+x) +([\d.]+(?:–[\d.]+|x)) +(\w+)$/gm)];
+  expect(lines.map(([, ratio, , verdict]) => `${ratio} ${verdict}`)).toEqual([
+    "1.10x close",
+    "3.0x faster",
+    "3.0x faster",
+    "2.0x faster",
+    "0.50x slower",
+    "1.10x close",
+    "4.0x larger",
+  ]);
+  const ranges = readText("README.md").matchAll(
+    /, against .*\| ([\d.]+x) (?:\((\S+) to (\S+)\))?/g,
   );
-  expect(screen.match(/^ \w.*x +[\d.]+(–[\d.]+|x) +\w+$/gm)).toHaveLength(5);
-  expect(screen).toMatch(/\n\d of 5 rows lies? within the published ranges\.\n/);
+  expect(lines.map(([, , range = ""]) => range).sort()).toEqual(
+    [...ranges].map(([, size = "", low, high]) => (low ? `${low}–${high}` : size)).sort(),
+  );
+  expect(screen.replaceAll("\n", " ")).toContain(
+    "goroutine-kit beats ts-chan at ping-pong and select, and medium at select. " +
+      "It loses to p-map at short maps, and to ts-chan at bundle size. It is close to csp-ts at ping-pong, and to piscina at small jobs on workers.",
+  );
+  expect(screen).toMatch(/\n\d of 7 rows lies? within the published ranges\.\n/);
   expect(screen).not.toMatch(/.{81}/);
-  for (const { programs } of session.rows)
-    expect(programs.map(({ side }) => side)).toEqual(["ours", "library"]);
+  for (const { programs, pairs } of session.rows)
+    expect(programs.map(({ side }) => side)).toEqual(["ours", ...pairs.map(() => "library")]);
 });
 
 it("ends with three sentences, even if it has all four verdicts", async () => {
-  const costs = costing({ "ts-chan-unsafe": [3], piscina: [0.5, 2], "p-map": [0.5] });
+  const costs = costing({
+    "ts-chan-unsafe": [3],
+    "csp-ts": [2],
+    medium: [2],
+    piscina: [0.5, 2],
+    "p-map": [0.5],
+  });
   const { screen } = await syntheticRun(await sessionOf("libraries", {}), costs);
   expect(screen.trimEnd().split("\n\n").at(-2)?.replaceAll("\n", " ")).toBe(
-    "goroutine-kit beats ts-chan at ping-pong and select. It loses to p-map at short maps. " +
+    "goroutine-kit beats csp-ts at ping-pong, ts-chan at ping-pong and select, and medium at select. It loses to p-map at short maps. " +
       "It is close to ts-chan at bundle size, and has no clear result against piscina at small jobs on workers.",
   );
 });

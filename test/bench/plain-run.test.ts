@@ -9,7 +9,7 @@ import { besidePublished } from "../../bench/report/beside-published.ts";
 import { chartsOf } from "../../bench/report/document/document.ts";
 import { rowIn } from "../../bench/report/figures/lookup.ts";
 import { MAIN_LINES } from "../../bench/report/published-rows.ts";
-import { rangeOf, readPublished, setupsOf } from "../../bench/report/published-runs.ts";
+import { entriesOf, rangeOf, readPublished, setupsOf } from "../../bench/report/published-runs.ts";
 import { readReferenceRun } from "../../bench/report/reference-run.ts";
 import { runDocument } from "../../bench/report/run-page.ts";
 import { findingOf, TCP, WORKERS } from "../../bench/suites/raft/two-rafts.ts";
@@ -112,7 +112,7 @@ describe("its last lines", () => {
     ]);
     expect(await endingWith(speeds)).toBe(
       `4 of 6 rows lie within the published ranges. ${RULE} That is true of “TCP and disk: Throughput” and ` +
-        `“TCP and disk: Latency, 1 client”. Our ranges come from ${setupsOf(readPublished().history)}, so yours may differ.`,
+        `“TCP and disk: Latency, 1 client”. Our ranges come from ${setupsOf(entriesOf(readPublished().history, "raft/commit-throughput"))}, so yours may differ.`,
     );
   });
 

@@ -18,7 +18,6 @@ import {
   rangeOf,
   readPublished,
 } from "../../bench/report/published-runs.ts";
-import manifest from "../../package.json" with { type: "json" };
 import type { ResultSet } from "../../src/tools/benchmark/results.ts";
 import { ROOT, readText } from "../../src/tools/root.ts";
 import { type Outcomes, resultsOf } from "../tools/benchmark/results.ts";
@@ -134,6 +133,18 @@ describe("adding a run", () => {
     expect(publishedWith(before, older, true)).toContain(refusal);
   });
 
+  it("adds a new row of a later release, and keeps it when a complete run of that release drops the others", async () => {
+    const LATER = { ...VERSIONS, "goroutine-kit": "1.1.0" };
+    const partial = { ...(await runOn(1, { "channels/spawn": { ours: [1] } })), versions: LATER };
+    const releasesIn = ({ history }: Published) => history.map(({ release }) => release);
+    const reference = await runOf(0, 1);
+    const mixed = added(alone(reference), partial, false);
+    expect([mixed.versions, releasesIn(mixed)]).toEqual([VERSIONS, ["1.0.0", "1.1.0"]]);
+    // `npm run generate` adds the reference run again, which now has the later row too.
+    expect(added(mixed, mixed, true)).toEqual(mixed);
+    expect(releasesIn(added(mixed, await runOf(2, 1, LATER), true))).toEqual(["1.1.0", "1.1.0"]);
+  });
+
   it("records its origin, and changes nothing the second time", async () => {
     const run = {
       ...(await runOn(0, { [ROW]: { ours: [1] } })),
@@ -242,11 +253,16 @@ describe("adding a run", () => {
 
 it("the method counts the runs of the row with the fewest, and names every set-up", () => {
   const entry = (at: number, ids: string[], origin: Partial<PublishedRun> = {}) => ({
-    ...{ startedAt: day(at), commit: null, ...ORIGIN, ...origin },
+    ...{ startedAt: day(at), commit: "abcdef012", ...ORIGIN, ...origin },
     figures: Object.fromEntries(ids.map((id) => [id, {}])),
   });
   const first = entry(0, ["a/x", "b/x"], { cpu: "Intel(R) Xeon(R) CPU @ 2GHz" });
-  const history = [first, entry(1, ["a/x", "b/x"]), entry(2, ["b/x"], { cores: 4 })];
+  const history = [
+    first,
+    entry(1, ["a/x", "b/x"]),
+    entry(2, ["b/x"], { cores: 4 }),
+    ...[3, 4].map((at) => entry(at, ["c/x"], { release: "1.1.0", commit: `${at}` })),
+  ];
   expect(
     RESULTS_PAGES["docs/results.md"]?.["method"]?.({
       ...readPublished(),
@@ -254,7 +270,8 @@ it("the method counts the runs of the row with the fewest, and names every set-u
       history,
     }),
   ).toContain(
-    "Each mean covers at least 2 runs of goroutine-kit 1.0.0, on Linux with Node 26 and 2 or 4 cores of an AMD EPYC or an Intel Xeon.",
+    "Each mean covers at least 2 runs of goroutine-kit 1.0.0 (commit abcdef0), on Linux with Node 26 and 2 or 4 cores of an AMD EPYC or an Intel Xeon. " +
+      "Where a table says so, the runs are of 1.1.0 (commit 3 and 4), on Linux with Node 26 and 2 cores of an AMD EPYC.",
   );
 });
 
@@ -267,10 +284,14 @@ describe("the published runs", () => {
     expect(readText(join(ROOT, PUBLISHED_RUNS)) === historyText(published.history)).toBe(true);
   });
 
-  it("are all of this release and one Node, and have different start times", () => {
+  it("have one Node, one release for each row, a commit, and different start times", () => {
     const { history, versions } = published;
-    expect(history.map(({ release, node }) => [release, node])).toEqual(
-      history.map(() => [manifest.version, versions["Node"]]),
+    expect(history.map(({ node, commit }) => [node, commit?.length])).toEqual(
+      history.map(() => [versions["Node"], 40]),
+    );
+    const ids = history.flatMap(({ figures }) => Object.keys(figures));
+    expect(ids.filter((id) => new Set(runsOf(id).map(({ release }) => release)).size > 1)).toEqual(
+      [],
     );
     expect(new Set(history.map(({ startedAt }) => startedAt)).size).toBe(history.length);
   });

@@ -4,7 +4,7 @@
  * Invariant: `expected` and `operations` are pure.
  */
 
-import type { Publication } from "../../harness/record.ts";
+import type { Publication, ReadmeRow } from "../../harness/record.ts";
 import {
   count,
   type Workload as Judged,
@@ -95,10 +95,14 @@ function latency(title: string, wait: string): Workload {
 
 const DRAWN: Publication = { rounds: 4, tables: { charts: {} } };
 const AGAINST_GO: Publication = { rounds: 4, tables: { "against-go": {} } };
-const TS_CHAN = {
-  rival: "ts-chan in its fastest mode",
-  pair: ["ours-async", "ts-chan-unsafe"],
-} as const;
+
+/** The README has ts-chan, which is the best known, and the JavaScript library that is the fastest in that row. */
+function againstTsChanAnd(fastest: string): Pick<ReadmeRow, "ours" | "rivals"> {
+  return {
+    ours: "ours-async",
+    rivals: { [fastest]: fastest, "ts-chan-unsafe": "ts-chan in its fastest mode" },
+  };
+}
 
 export const WORKLOADS = {
   "ping-pong": workload("ping-pong", "ping-pong", {
@@ -108,7 +112,13 @@ export const WORKLOADS = {
     start: { ms: 12_000, rounds: 8 },
     published: {
       ...DRAWN,
-      readme: { ...TS_CHAN, at: 1, label: "Ping-pong", short: "Ping-pong", task: "ping-pong" },
+      readme: {
+        ...againstTsChanAnd("csp-ts"),
+        at: 1,
+        label: "Ping-pong",
+        short: "Ping-pong",
+        task: "ping-pong",
+      },
     },
   }),
   "ping-pong-context": workload("use", "ping-pong with a context", {
@@ -137,7 +147,7 @@ export const WORKLOADS = {
     published: {
       ...DRAWN,
       readme: {
-        ...TS_CHAN,
+        ...againstTsChanAnd("medium"),
         at: 2,
         label: "Select over 2 channels",
         short: "Select",

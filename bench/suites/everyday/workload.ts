@@ -105,7 +105,7 @@ export const WORKLOADS = {
     ...against("p-map", "map of 4 items", "a map of 4 items, 2 at a time, that can be cancelled", 500, "maps"),
     published: {
       ...inTasks(4),
-      readme: { at: 3, label: "Map of 4 items", short: "Map of 4 items", task: "short maps", rival: "p-map", pair: ["ours", "p-map"] },
+      readme: { at: 3, label: "Map of 4 items", short: "Map of 4 items", task: "short maps", ours: "ours", rivals: { "p-map": "p-map" } },
     },
   },
   "map-signals": {

@@ -281,7 +281,8 @@ export const ROWS: readonly NamedRow[] = [
   },
   ...[1, 16, 256].map(store),
   ...series({
-    3: { rounds: 4 },
+    // The other conditions are compared with this line, which comes from the same runs as they do.
+    3: condition({ at: 0, label: "The usual cluster" }),
     7: condition({ at: 5, label: "7 nodes" }),
     15: condition({ at: 6, label: "15 nodes" }),
     51: condition({ at: 7, label: "51 nodes" }),

@@ -106,7 +106,7 @@ export function comparatives({ unit, better }: RowResult): { better: string; wor
 
 /** Formats a ratio with two decimals near 1, else with two significant digits: 0.054, 0.95, 1.38, 2.4, 170. */
 export function figure(ratio: number): string {
-  if (ratio >= 0.1 && ratio < 2) return ratio.toFixed(2);
+  if (ratio >= 0.0995 && ratio < 2) return ratio.toFixed(2);
   if (ratio >= 2 && ratio < 9.95) return ratio.toFixed(1);
   return ratio.toLocaleString("en-US", { maximumSignificantDigits: 2 });
 }
