@@ -25,12 +25,33 @@ export interface WeightRow extends RowRecord {
   readonly maxBytes?: number;
   /** By package, ours first. */
   readonly programs: Readonly<Record<string, Sample>>;
+  /** The titles of further programs, which use one of those packages in another way. */
+  readonly variants?: Readonly<Record<string, string>>;
 }
 
 const IN_COSTS: Publication = { rounds: 4, tables: { costs: {} } };
 const IN_TOOLS: Publication = { rounds: 4, tables: { tools: {} } };
 
-/** The tool of the guide to worker threads, without chunks, beside p-map over a piscina that has no signals. */
+/** Our tool, in which `run` may use the parallel function `job`. */
+function ourTool(jobs: number, operator: string, run: string): Sample {
+  return wholeTool(
+    jobs,
+    `import { GOMAXPROCS } from "goroutine-kit/parallel";
+    import { ${operator} } from "goroutine-kit/pipeline";
+    import { job } from "./hash.mjs";
+    GOMAXPROCS(2);`,
+    run,
+    `import { parallel } from "goroutine-kit/parallel";
+    export const job = parallel(import.meta.url, function job(path, ctx) { return ctx.err() ?? digest(path); });`,
+  );
+}
+
+const WITH_PISCINA = `import pMap from "p-map";
+  import { Piscina } from "piscina";
+  const filename = new URL("hash.mjs", import.meta.url).href;
+  const pool = new Piscina({ filename, minThreads: 2, maxThreads: 2, concurrentTasksPerWorker: 16 });`;
+
+/** A tool whose `map` calls a worker for each file, beside p-map over a piscina that has no signals. */
 function tool(name: string, jobs: number): WeightRow {
   return {
     name,
@@ -39,24 +60,35 @@ function tool(name: string, jobs: number): WeightRow {
     clock: "processor",
     roundMs: 1_000 + jobs / 10,
     programs: {
-      [OURS]: wholeTool(
-        jobs,
-        `import { GOMAXPROCS } from "goroutine-kit/parallel";
-        import { map } from "goroutine-kit/pipeline";
-        import { job } from "./hash.mjs";
-        GOMAXPROCS(2);`,
-        "map(paths, (path, ctx) => job(path, ctx), { limit: 32 })",
-        `import { parallel } from "goroutine-kit/parallel";
-        export const job = parallel(import.meta.url, function job(path, ctx) { return ctx.err() ?? digest(path); });`,
-      ),
+      [OURS]: ourTool(jobs, "map", "map(paths, (path, ctx) => job(path, ctx), { limit: 32 })"),
       piscina: wholeTool(
         jobs,
-        `import pMap from "p-map";
-        import { Piscina } from "piscina";
-        const filename = new URL("hash.mjs", import.meta.url).href;
-        const pool = new Piscina({ filename, minThreads: 2, maxThreads: 2, concurrentTasksPerWorker: 16 });`,
+        WITH_PISCINA,
         "pMap(paths, (path) => pool.run(path), { concurrency: 32 })",
         "export default digest;",
+      ),
+    },
+  };
+}
+
+const CHUNKED = { "piscina-chunks": "piscina with hand-made chunks" };
+
+/** The same tool with `mapParallel`, which makes its own chunks. piscina also gets chunks, of 128 files each. */
+function chunkedTool(name: string, jobs: number): WeightRow {
+  const row = tool(name, jobs);
+  return {
+    ...row,
+    title: `${row.title}, with mapParallel`,
+    variants: CHUNKED,
+    programs: {
+      ...row.programs,
+      [OURS]: ourTool(jobs, "mapParallel", "mapParallel(paths, job)"),
+      "piscina-chunks": wholeTool(
+        jobs,
+        `${WITH_PISCINA}
+        function* chunksOf(all) { for (let at = 0; at < all.length; at += 128) yield all.slice(at, at + 128); }`,
+        "pMap(chunksOf(paths), (chunk) => pool.run(chunk), { concurrency: 4 }).then((chunks) => chunks.flat())",
+        "export default (chunk) => chunk.map(digest);",
       ),
     },
   };
@@ -112,6 +144,8 @@ export const WEIGHT_ROWS: readonly WeightRow[] = [
     },
   },
   { ...tool("short-tool", 4_000), published: IN_TOOLS },
+  chunkedTool("map-parallel", 40_000),
+  chunkedTool("short-map-parallel", 4_000),
   {
     name: "bundle-select",
     title: "bundle of channels and select",
@@ -249,5 +283,9 @@ export const WEIGHT_ROWS: readonly WeightRow[] = [
 
 /** The other packages that the rows load. */
 export const RIVALS: readonly string[] = [
-  ...new Set(WEIGHT_ROWS.flatMap(({ programs }) => Object.keys(programs))),
+  ...new Set(
+    WEIGHT_ROWS.flatMap(({ programs, variants = {} }) =>
+      Object.keys(programs).filter((name) => !(name in variants)),
+    ),
+  ),
 ].filter((name) => name !== OURS);
