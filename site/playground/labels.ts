@@ -43,6 +43,9 @@ export function claimOf({ isReal, failed }: Counted, { isNodeCertain }: Search):
 
 const MOST_DOUBTS = 2;
 
+/** Begins a doubt that is a plain mistake, in Node as well. */
+export const LACKS_IMPORT = "has not imported";
+
 /** Says why Node may print something else, and which seeds gave no outcome; empty if there is nothing to say. */
 export function noticeOf({ doubts, leftOut }: Search): string {
   const sentences = Object.entries(REASONS).flatMap(([key, reason]) => {
@@ -51,7 +54,9 @@ export function noticeOf({ doubts, leftOut }: Search): string {
   });
   if (sentences.length > 0)
     sentences.push("The program may have other outcomes, which explore() can look for in Node.");
-  if (doubts.length > 0) {
+  const mistake = doubts.find((doubt) => doubt.startsWith(LACKS_IMPORT));
+  if (mistake !== undefined) sentences.unshift(`The program ${mistake}.`);
+  else if (doubts.length > 0) {
     const reasons = doubts.slice(0, MOST_DOUBTS).join(". It also ");
     sentences.unshift(
       `This is the output of a simulation, and Node may print something else. The program ${reasons}.`,

@@ -18,6 +18,7 @@ import type { ReadyProgram } from "./programs.ts";
 import type { Recorded } from "./run.ts";
 import { runInSandbox } from "./sandbox.ts";
 import type { Counted, Search } from "./search.ts";
+import { LONG_SEARCH, mayHaveMissed, USUAL_SEARCH } from "./search-lengths.ts";
 import { fromHash, toHash } from "./share.ts";
 import { drawTimeline, MAX_DRAWN } from "./timeline.ts";
 import type { Answer } from "./worker.ts";
@@ -25,14 +26,16 @@ import type { Answer } from "./worker.ts";
 /** Defined by the build: the programs that a URL can name. */
 declare const PROGRAMS: readonly ReadyProgram[];
 
-const SEEDS = 100;
 const TYPING_MS = 350;
 
 /** The state of a history entry whose program the reader has written or run. A reload keeps it, but a link cannot set it. */
 const OWN = "own";
+/** The state of any other entry while it has a draft. A link to the same address has none, and so gets its own program. */
+const EDITED = "edited";
 
 /** The ids of the elements that show the results of a program. */
 const RESULTS = ["outcomes", "output", "timeline"];
+const NOTICES = ["left-out", "rare"];
 
 /** Scrolls to an element unless it starts in the upper three quarters of the window. */
 function reveal(element: HTMLElement): void {
@@ -51,6 +54,21 @@ function failedText(text: string): HTMLElement {
   return html("span", { class: "failed" }, text);
 }
 
+/** The printed lines scroll, and show their first error or what came just before the failure. Its report stands in full. */
+function showOutput(lines: readonly string[], failure: string): void {
+  const printed = html("span", { class: "printed", tabindex: "0" });
+  for (const line of lines)
+    printed.append(line.startsWith(THREAD_FAILED) ? failedText(`${line}\n`) : `${line}\n`);
+  const output = byId("output");
+  output.replaceChildren();
+  if (lines.length > 0) output.append(printed);
+  if (failure !== "") output.append(failedText(failure));
+  if (lines.length === 0 && failure === "") output.append("(prints nothing)");
+  const error = printed.querySelector<HTMLElement>(".failed");
+  if (error !== null) printed.scrollTop = error.offsetTop - printed.clientHeight / 3;
+  else if (failure !== "") printed.scrollTop = printed.scrollHeight;
+}
+
 class Playground {
   readonly #editor = new Editor(byId("editor"), {
     typed: () => this.#typed(),
@@ -62,6 +80,8 @@ class Playground {
   #recorded: Recorded | null = null;
   /** The program whose run is shown; null if there is none. */
   #shownSource: string | null = null;
+  /** The program for which the reader has asked for a long search. */
+  #searchedLong: string | null = null;
   #stopRun = (): void => {};
   #typing = 0;
   /** Set by the Run button. On a phone, the answer is below the first screen. */
@@ -73,6 +93,10 @@ class Playground {
       this.#scrollsToAnswer = true;
     });
     byId("next").addEventListener("click", () => this.#show(this.#seed + 1));
+    byId("more").addEventListener("click", () => {
+      this.#searchedLong = this.#editor.text;
+      this.#runAgain();
+    });
     byId("share").addEventListener("click", () => {
       this.#share().catch(reportError);
     });
@@ -92,7 +116,8 @@ class Playground {
 
   async #readAddress(): Promise<void> {
     const shared = await fromHash(location.hash);
-    const code = recall(draftKey()) ?? (shared?.example === "" ? shared.code : undefined);
+    const draft = history.state === null ? undefined : recall(draftKey());
+    const code = draft ?? (shared?.example === "" ? shared.code : undefined);
     if (code !== undefined) {
       this.#load(code, shared?.seed ?? 0, shared?.lesson ?? shared?.example);
       if (history.state === OWN) return this.#show(this.#seed);
@@ -102,7 +127,9 @@ class Playground {
     }
     const known = shared ? PROGRAMS.find(({ id }) => id === shared.example) : PROGRAMS[0];
     if (known === undefined) {
-      throw new Error(`There is no example "${shared?.example}". The link may be truncated.`);
+      throw new Error(
+        `There is no example "${shared?.example}". Choose a program above, or open one from the Examples page.`,
+      );
     }
     this.#load(known.source, shared?.seed ?? known.seed ?? 0, known.id);
     this.#show(this.#seed);
@@ -150,12 +177,13 @@ class Playground {
     for (const id of RESULTS) byId(id).ariaBusy = null;
     byId("sum").textContent = "Outcomes";
     byId("run").textContent = `Seed ${this.#seed}`;
-    byId("left-out").hidden = true;
+    for (const id of NOTICES) byId(id).hidden = true;
   }
 
   #typed(): void {
     this.#stop();
     remember(draftKey(), this.#editor.text);
+    if (history.state === null) history.replaceState(EDITED, "");
     this.#typing = window.setTimeout(() => {
       if (byId("shared").hidden) this.#show(this.#seed);
       else this.#writeAddress().catch(reportError);
@@ -180,13 +208,14 @@ class Playground {
     byId("shared").hidden = true;
     byId("results").hidden = false;
     this.#writeAddress().catch(reportError);
-    const order = { source: this.#editor.text, seed, seeds: SEEDS };
+    const source = this.#editor.text;
+    const order = { source, seed, ...(source === this.#searchedLong ? LONG_SEARCH : USUAL_SEARCH) };
     if (order.source !== this.#shownSource) {
       this.#shownSource = order.source;
       this.#refuse("");
       byId("sum").textContent = "Running…";
       if (this.#recorded !== null) byId("run").textContent = "Previous run";
-      byId("left-out").hidden = true;
+      for (const id of NOTICES) byId(id).hidden = true;
       for (const id of RESULTS) byId(id).ariaBusy = "true";
     }
     this.#stopRun = runInSandbox(order, (answer) => this.#take(answer));
@@ -222,6 +251,7 @@ class Playground {
     const notice = byId("left-out");
     notice.textContent = noticeOf(search);
     notice.hidden = notice.textContent === "";
+    byId("rare").hidden = this.#shownSource === this.#searchedLong || !mayHaveMissed(outcomes);
   }
 
   #outcome(outcome: Counted, search: Search): HTMLElement {
@@ -250,14 +280,7 @@ class Playground {
     this.#refuse("");
     this.#editor.mark(failure || "An exception ended a thread here.", failedAt);
     byId("run").textContent = `Seed ${seed}`;
-    const output = byId("output");
-    output.replaceChildren();
-    for (const line of lines)
-      output.append(line.startsWith(THREAD_FAILED) ? failedText(`${line}\n`) : `${line}\n`);
-    if (failure !== "") output.append(failedText(failure));
-    if (lines.length === 0 && failure === "") output.append("(prints nothing)");
-    const error = output.querySelector<HTMLElement>(".failed");
-    output.scrollTop = error === null ? 0 : error.offsetTop - output.clientHeight / 3;
+    showOutput(lines, failure);
     this.#draw();
   }
 

@@ -338,6 +338,57 @@ describe.runIf(hasBrowser)("the playground", () => {
     await page.close();
   });
 
+  it("opens a chosen program afresh, although it was left before an edit was saved", async () => {
+    const { page } = await site.open("playground.html#example=worker-pool");
+    await outcomes(page, /outcomes?$/);
+    await page.evaluate("void (setTimeout = () => 0)");
+    const choose = async (title: string) => {
+      await page.click(`.programs a:has-text("${title}")`);
+      await page.waitForSelector(`.programs a[aria-current]:has-text("${title}")`);
+    };
+    await type(page, "// mine");
+    await choose("Philosophers");
+    await choose("Worker pool");
+    expect(await page.textContent("#code")).toContain("goroutine-kit");
+    expect(await page.isVisible("#shared")).toBe(false);
+    await page.close();
+  });
+
+  it.for([390, 1280])("shows a whole report after a long output, at %d px", async (width) => {
+    const page = await runIn(
+      site,
+      `import { Mutex } from "goroutine-kit";
+      main(async () => {
+        for (let n = 0; n < 100; n++) console.log(n);
+        const [a, b, both] = [new Mutex(), new Mutex(), new WaitGroup()];
+        for (const [x, y] of [[a, b], [b, a]]) both.go(async () => { await x.lock(); await sleep(1); await y.lock(); });
+        await both.wait();
+      });`,
+    );
+    await page.setViewportSize({ width, height: 800 });
+    await outcomes(page, /outcomes?$/);
+    expect(await page.textContent("#output .failed")).toMatch(/took it at.*took it at/s);
+    const hidden = await page.$eval("#output", (box) => [
+      box.scrollHeight - box.clientHeight,
+      box.scrollWidth - box.clientWidth,
+    ]);
+    expect(hidden).toEqual([0, 0]);
+    expect((await page.locator("#output .printed").boundingBox())?.height).toBeLessThan(260);
+  });
+
+  it.for([
+    [
+      "new Mutex()",
+      /^The program has not imported Mutex\. Write import { Mutex } from "goroutine-kit"\.$/,
+    ],
+    ["batch([], 2)", /^The program has not imported batch\. .* "goroutine-kit\/pipeline"\.$/],
+    ["new Event().wait()", /For the package's Event, write .* "goroutine-kit\/threading"\.$/],
+  ] as const)("names the import that %s lacks", async ([code, advice]) => {
+    const page = await runIn(site, code);
+    await outcomes(page, /one outcome$/);
+    expect(await page.textContent("#left-out")).toMatch(advice);
+  });
+
   it("runs shared code only after Run, even if it is edited", async () => {
     const hash = await toHash({ example: "", code: program("console.log(6 * 7);"), seed: 5 });
     const { page } = await site.open(`playground.html${hash}`);
@@ -552,11 +603,14 @@ describe.runIf(hasBrowser)("the playground", () => {
     for (const [hash, reason] of [
       [whole.slice(0, -8), "truncated or damaged"],
       ["#example=philo", "no example"],
+      ["#example=27-raft", "Choose a program above"],
       ["#code=", "truncated or damaged"],
       [`${whole}&seed=-1`, "not a whole number"],
     ]) {
       await page.goto(`${site.address}playground.html${hash}`);
       await page.waitForSelector(`#refused:has-text("${reason}")`);
+      if (hash?.includes("example"))
+        expect(await page.textContent("#refused")).not.toContain("truncated");
       expect([new URL(page.url()).hash, await page.textContent("#code")]).toEqual([hash, ""]);
     }
     await page.close();
