@@ -52,8 +52,8 @@ export function eventLogOf(
     const advice = addsNodeWithoutPower(action, moments) ? ` ${POWER_FIRST}` : "";
     events.push({ t: action.atMs, node: action.node, mark: "click", text: text + advice });
   }
-  for (const { t, action, obstacle } of unanswered)
-    events.push({ t, node: action.node, mark: null, text: givingUpOf(action, obstacle) });
+  for (const each of unanswered)
+    events.push({ t: each.t, node: each.action.node, mark: null, text: givingUpOf(each) });
   return events.sort((one, other) => one.t - other.t);
 }
 
@@ -201,17 +201,20 @@ function addsNodeWithoutPower({ kind, node, atMs }: Action, moments: readonly Mo
   return latest?.role === "down" && !latest.isRemoved;
 }
 
-function givingUpOf({ kind, node, text }: Action, obstacle: Obstacle): string {
+function givingUpOf({ action, obstacle, mayTakeEffect }: Unanswered): string {
+  const { kind, node, text } = action;
   const reasons: Record<Obstacle, string> = {
     "no power": `node ${node} has no power`,
     "no leader": "no node leads",
     "not the leader": "the node that it asked is not the leader",
     "not caught up": `node ${node} did not catch up with the log`,
+    "last member": "the last member cannot be removed",
     refused: "the leader refused",
     "no answer": "no answer came in time",
   };
   const request = kind === "write" ? `write “${text}”` : `${kind} node ${node}`;
-  return `The client that asked to ${request} gives up without a confirmation: ${reasons[obstacle]}. It cannot know whether its request will still take effect.`;
+  const doubt = mayTakeEffect ? " It cannot know whether its request will still take effect." : "";
+  return `The client that asked to ${request} gives up: ${reasons[obstacle]}.${doubt}`;
 }
 
 function labelOf({ kind, node, peer, text }: Action): string {

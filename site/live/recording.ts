@@ -95,7 +95,15 @@ export interface Unanswered {
   readonly action: Action;
   /** What stood in the way of its last attempt. */
   readonly obstacle: Obstacle;
+  /** False if every attempt was refused, or none reached a node. */
+  readonly mayTakeEffect: boolean;
 }
 
 export type Obstacle =
-  "no power" | "no leader" | "not the leader" | "not caught up" | "refused" | "no answer";
+  | "no power"
+  | "no leader"
+  | "not the leader"
+  | "not caught up"
+  | "last member"
+  | "refused"
+  | "no answer";

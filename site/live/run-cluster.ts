@@ -12,6 +12,7 @@ import { observe } from "../../src/observe/index.ts";
 import { newNode as newGoroutineNode } from "../../src/raft/csp/index.ts";
 import { CatchUpError } from "../../src/raft/node/errors.ts";
 import {
+  ConfigurationError,
   currentConfiguration,
   type Message,
   NotLeaderError,
@@ -258,6 +259,7 @@ class ClusterRun {
     const node = action.kind === "write" ? action.node : 0;
     const endMs = monotonicNow() + CLIENT_MS;
     let obstacle: Obstacle = "no leader";
+    let mayTakeEffect = false;
     for (let ms = action.atMs; ms < endMs; ms += RETRY_MS) {
       if (ms < Math.floor(monotonicNow())) continue;
       await pauseUntil(ms);
@@ -267,14 +269,16 @@ class ClusterRun {
           await within(ANSWER_MS, (signal) => question(asked, signal));
           return;
         } catch (error) {
-          obstacle = obstacleOf(error);
+          obstacle = obstacleOf(error, action);
+          mayTakeEffect ||= obstacle === "no answer";
           // The node may have lost its leadership or its majority. Only a request to the leader is retried.
-          if (node > 0) break;
+          if (node > 0 || obstacle === "last member") break;
         }
       }
     }
     const isDown = action.kind !== "remove" && this.#down.has(action.node);
-    this.#unanswered.push({ t: monotonicNow(), action, obstacle: isDown ? "no power" : obstacle });
+    if (isDown) obstacle = "no power";
+    this.#unanswered.push({ t: monotonicNow(), action, obstacle, mayTakeEffect });
   }
 
   // ------------------------------------------------------------------------------- what is recorded
@@ -361,7 +365,8 @@ function pauseUntil(ms: number): Promise<void> {
   return pause(Math.max(ms - monotonicNow(), 0));
 }
 
-function obstacleOf(error: unknown): Obstacle {
+function obstacleOf(error: unknown, { kind }: Action): Obstacle {
+  if (error instanceof ConfigurationError) return kind === "remove" ? "last member" : "refused";
   if (error instanceof NotLeaderError) return "not the leader";
   if (error instanceof CatchUpError) return "not caught up";
   return error instanceof RefusedError ? "refused" : "no answer";

@@ -66,6 +66,16 @@ describe.runIf(hasBrowser)("the clusters page", () => {
     await page.close();
   });
 
+  it("says that the last member cannot be removed, and leaves no doubt about it", async () => {
+    const { page } = await site.open(
+      "clusters.html#7/700x1/900x2/1100x4/1300x5/1600x3/1800w/@6000",
+    );
+    const refusal = page.getByText("the last member cannot be removed").first();
+    await refusal.waitFor({ state: "attached" });
+    expect(await refusal.textContent()).not.toContain("take effect");
+    await page.close();
+  });
+
   it("says that it is computing, and acts on no node until it knows the leader", async () => {
     const { page } = await site.open("about:blank");
     // The workers get their orders only while the test allows it.
