@@ -58,6 +58,7 @@ it.each([
   [0.949, "0.95"],
   [1.04, "1.04"],
   [12.3, "12"],
+  [0.0996, "0.10"],
   [168, "170"],
 ])("a ratio of %d is shown as %s", (ratio, shown) => {
   expect(figure(ratio)).toBe(shown);
