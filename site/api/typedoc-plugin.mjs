@@ -2,7 +2,14 @@
 // object types as a whole, gives modules the names that users import, and groups their exports by topic.
 
 import { readFileSync } from "node:fs";
-import { Comment, Converter, ReferenceType, ReflectionGroup, ReflectionKind } from "typedoc";
+import {
+  Comment,
+  CommentTag,
+  Converter,
+  ReferenceType,
+  ReflectionGroup,
+  ReflectionKind,
+} from "typedoc";
 
 /** Members that the language, or the documentation of their class, already explains. */
 const SAME_EVERYWHERE = new Map([
@@ -54,6 +61,7 @@ export function load(app) {
       delete reflection.comment;
     }
     for (const { comment } of all) if (comment !== undefined) moveExamplesUp(comment);
+    for (const { comment } of all) if (comment !== undefined) completeSummary(comment);
     for (const { comment } of all) if (comment !== undefined) listErrors(comment);
     for (const reflection of all) {
       const text = SAME_EVERYWHERE.get(reflection.name);
@@ -104,6 +112,15 @@ function moveExamplesUp(comment) {
     comment.summary.push({ kind: "text", text: "\n\n" }, ...content);
   }
   comment.removeTags("@example");
+}
+
+/** A list shows only the first paragraph. If that introduces an example, it ends there with a full stop. */
+function completeSummary(comment) {
+  const parts = Comment.cloneDisplayParts(comment.getShortSummary(true));
+  const last = parts.at(-1);
+  if (!/:\s*$/.test(last?.text)) return;
+  last.text = last.text.replace(/:\s*$/, ".");
+  comment.blockTags.push(new CommentTag("@summary", parts));
 }
 
 /** Merges the `@throws` tags, each of which would get a heading, into one list. An item begins with the error's class. */

@@ -16,10 +16,15 @@ function pathConclusion(ourPaper: string): string {
   return `His conclusion asks about code length and complexity, which [our own paper measures](${ourPaper}#the-amount-of-code-stays-about-the-same).`;
 }
 
+/** The terminal and the paper refer to an example by its number. */
+export function numberedTitle({ number, title }: Example): string {
+  return `${number}. ${title}`;
+}
+
 export function contentsPage(examples: readonly Example[]): Page {
   const itemOf = (example: Example): string => {
     const section = sectionOf(example);
-    return `<li><a href="${example.folder}.html"><b>${inline(example.title)}</b><span>${inline(example.shows)}${section ? ` <small>${escapeHtml(section)}</small>` : ""}</span></a></li>`;
+    return `<li><a href="${example.folder}.html"><b>${inline(numberedTitle(example))}</b><span>${inline(example.shows)}${section ? ` <small>${escapeHtml(section)}</small>` : ""}</span></a></li>`;
   };
   const chapters = chaptersOf(examples).map(({ title, examples: own }, i) => {
     const list = `<ol>${own.map(itemOf).join("\n")}</ol>`;
@@ -37,7 +42,7 @@ ${chapters.join("\n")}`,
 }
 
 export function contentsReadme(examples: readonly Example[]): string {
-  const linkTo = ({ title, folder }: Example): string => `[${title}](${folder})`;
+  const linkTo = (example: Example): string => `[${numberedTitle(example)}](${example.folder})`;
   const pathOf = (own: readonly Example[]): string => `${PATH_INTRODUCTION}
 
 | Example | What it shows | Kiederle's section |
@@ -55,6 +60,8 @@ ${pathConclusion("../docs/paper.md")}`;
 ${LEAD}
 To see the two styles side by side, type \`npm run examples -- operation-done\`. There are [more commands](#running-an-example) below.
 
+The examples of the first chapter and the classic problems end with an exercise: make a small edit, predict the result, and check it with \`--explore\`.
+
 ${chapters.join("\n\n")}
 
 ## Running an example
@@ -63,6 +70,7 @@ ${chapters.join("\n\n")}
 |---|---|
 | run an example, and print both styles side by side | \`npm run examples -- election\` |
 | choose the columns, from \`ts\`, \`threads\`, \`go\` and \`py\` | \`npm run examples -- election --lang ts,go\` |
+| list the ways in which it can end, under many schedules | \`npm run examples -- lock --explore\` |
 | compare the length and complexity of its programs | \`npm run metrics -- examples/10-raft\` |
 | search by keyword | \`npm run examples -- philosophers\` |
 

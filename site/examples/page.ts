@@ -17,6 +17,7 @@ import {
 } from "../../src/tools/cli/examples/paper-path.ts";
 import { openingOf, type Step } from "../../src/tools/cli/examples/steps.ts";
 import type { Links } from "../guides/links.ts";
+import { colouredDiff } from "../guides/markdown.ts";
 import { choice } from "../layout/choice.ts";
 import { languageOf } from "../layout/languages.ts";
 import { escapeHtml, inline, type Page } from "../layout/layout.ts";
@@ -25,7 +26,7 @@ import { TIMELINE_LEGEND } from "../playground/page.ts";
 import { EXAMPLE_SEED, playable, whyUnplayable } from "../playground/programs.ts";
 import type { Still } from "../playground/still.ts";
 import { MAX_DRAWN } from "../playground/timeline.ts";
-import { PAPER_URL } from "./contents.ts";
+import { numberedTitle, PAPER_URL } from "./contents.ts";
 import { shownOutput } from "./output.ts";
 
 export interface ExamplePageOptions {
@@ -71,8 +72,8 @@ export function examplePage(options: ExamplePageOptions): Page {
     kind: "example",
     scripts: ["examples.js"],
     body: `<div class="intro">
-<p class="chapter"><a href="index.html">Learn by example</a> · ${escapeHtml(chapter)}</p>
-<h1>${inline(title)}</h1>
+<p class="chapter"><a href="index.html">Learn by example</a> · ${escapeHtml(chapter)} · Example ${example.number}</p>
+<h1>${inline(numberedTitle(example))}</h1>
 <p class="lead">${inline(shows)}</p>
 ${advice.map(remarkOf).join("")}${isLong ? contentsOf(sections) : ""}
 </div>
@@ -123,15 +124,20 @@ function remarkOf(note: string): string {
   return `<p class="remark">${inline(note)}</p>`;
 }
 
-function exerciseOf({ exercise, name }: Example): string {
+function exerciseOf(example: Example): string {
+  const { exercise, name, programs } = example;
   if (exercise === undefined) return "";
   const { task, diff, answer, endings } = exercise;
-  const block = (text: string) =>
-    `<pre tabindex="0"><code>${escapeHtml(text.trimEnd())}</code></pre>`;
+  const edited = programs.find(({ file }) => task.includes(`\`${file}\``));
+  const id = edited && playable(example, edited)?.id;
+  if (id === undefined)
+    throw new Error(`the exercise of ${name} names no program of the playground`);
+  const block = (html: string) => `<pre class="wraps"><code>${html.trimEnd()}</code></pre>`;
+  const inClone = inline(`in a clone and run \`npm run examples -- ${name} --explore\``);
   return `<section class="notes"><h2 id="exercise">Exercise</h2>
-${remarkOf(task)}${block(diff)}
-${remarkOf(`To check your prediction, make the edit in the playground, or in a clone and run \`npm run examples -- ${name} --explore\`.`)}
-<details><summary>Answer</summary>${remarkOf(answer)}${block(endings)}</details></section>
+${remarkOf(task)}${block(colouredDiff(diff))}
+<p class="remark">To check your prediction, <a href="${playgroundLink(id)}">make the edit in the playground</a>, or ${inClone}.</p>
+<details><summary>Answer</summary>${remarkOf(answer)}${block(escapeHtml(endings))}</details></section>
 `;
 }
 
@@ -235,5 +241,5 @@ function outputOf({ language, recorded }: Program): string {
 }
 
 function neighbourOf(example: Example | undefined): Neighbour | undefined {
-  return example && { href: `${example.folder}.html`, title: example.title };
+  return example && { href: `${example.folder}.html`, title: numberedTitle(example) };
 }

@@ -1,4 +1,4 @@
-/** Generates the code, the output and the link to our paper in the README of an example, for readers of a clone or a git host. */
+/** Generates the code, the output, the link to our paper and the exercise's command in the README of an example, for readers of a clone or a git host. */
 
 import {
   EXERCISE_SECTION,
@@ -55,7 +55,9 @@ export function exampleReadme(
     parts.push(
       `Our paper discusses this example in [${citation.title}](../../docs/paper.md#${citation.anchor}).`,
     );
-  return `${[...parts, exercise].join("\n\n").trimEnd()}\n`;
+  const check = `To check your prediction, run \`npm run examples -- ${example.name} --explore\`.`;
+  parts.push(exercise.replace(/(?:To check .*\n\n)?(?=<details>)/, `${check}\n\n`));
+  return `${parts.join("\n\n").trimEnd()}\n`;
 }
 
 function isTypeScript({ file }: Program): boolean {

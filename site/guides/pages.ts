@@ -8,7 +8,7 @@ import { readText } from "../../src/tools/root.ts";
 import { REFERENCE_PAGES } from "../api/pages.ts";
 import { inline, type Page } from "../layout/layout.ts";
 import { type Neighbour, pager } from "../layout/pager.ts";
-import { tutorialPrograms } from "../playground/programs.ts";
+import { tutorialListings } from "../playground/programs.ts";
 import type { SiteLinks } from "./links.ts";
 import { renderMarkdown } from "./markdown.ts";
 
@@ -74,7 +74,7 @@ export function guidePages(root: string, links: SiteLinks, charts: readonly Char
     .concat(Object.keys(OTHERS).filter((path) => existsSync(join(root, path))))
     .map((path) => guideOf(path, readText(join(root, path))))
     .sort((a, b) => placeOf(a) - placeOf(b));
-  const programs = tutorialPrograms(
+  const programs = tutorialListings(
     (path) => guides.find((guide) => guide.path === path)?.text ?? "",
   );
   const render = ({ path, text }: Guide): string =>

@@ -48,16 +48,19 @@ export function firstProgram(source: (path: string) => string): ReadyProgram {
   return { id: "first", title: "Batches", source: source("site/front/first.ts") };
 }
 
-/** The programs of the tutorial that can run in the playground. `source` reads a file of the repository. */
-export function tutorialPrograms(source: (path: string) => string): ReadyProgram[] {
+/** All programs of the tutorial. `source` reads a file of the repository. */
+export function tutorialListings(source: (path: string) => string): ReadyProgram[] {
   const blocks = source(TUTORIAL_SOURCE).matchAll(/^```ts(?: leaks)?\n(.*?)^```$/gms);
-  return [...blocks]
-    .map(([, code = ""], i) => ({
-      id: `tutorial-${i + 1}`,
-      title: "Tutorial",
-      source: code,
-    }))
-    .filter((program) => whyUnplayable(program.source) === undefined);
+  return [...blocks].map(([, code = ""], i) => ({
+    id: `tutorial-${i + 1}`,
+    title: "Tutorial",
+    source: code,
+  }));
+}
+
+/** Those that can run in the playground. */
+export function tutorialPrograms(source: (path: string) => string): ReadyProgram[] {
+  return tutorialListings(source).filter((each) => whyUnplayable(each.source) === undefined);
 }
 
 /** What the playground lacks, by the code that needs it in our examples and tutorial. The first match counts. */

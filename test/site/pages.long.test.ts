@@ -378,6 +378,39 @@ describe.runIf(hasBrowser)("the site", () => {
     expect((await page.locator(".outline").boundingBox())?.y).toBe(0);
   });
 
+  it("marks the entry of the outline that was clicked, not the one under the pointer", async () => {
+    const { page } = await site.open("paper.html", { ...SCREENS[0], reducedMotion: "reduce" });
+    const entry = page.locator(".outline a", { hasText: "etcd" }).first();
+    await entry.click();
+    const inInk = () =>
+      page.$$eval(".outline a", (links) => {
+        const ink = getComputedStyle(document.body).color;
+        return links.filter((a) => getComputedStyle(a).color === ink).map((a) => a.textContent);
+      });
+    await expect.poll(inInk, { timeout: 10_000 }).toEqual([await entry.textContent()]);
+    await page.close();
+  });
+
+  it("numbers the examples as the terminal does", async () => {
+    const { page } = await site.open("examples/index.html");
+    const titles = await page.locator("li b").allTextContents();
+    expect(titles.map((title) => Number.parseInt(title, 10))).toEqual(
+      readExamples().map(({ number }) => number),
+    );
+    await page.click('li a:has-text("23. ")');
+    expect(await page.textContent("h1")).toBe("23. Bounded buffer");
+    await page.close();
+  });
+
+  it("gives each program of the tutorial a link to the playground, or a reason", async () => {
+    const { page } = await site.open("guides/tutorial.html");
+    const reasons = await page.locator(".actions + .unplayable").allTextContents();
+    expect(reasons).toEqual([/worker threads/, /parts of Node/].map(expect.stringMatching));
+    const programs = (await readFile("docs/tutorial.md", "utf8")).match(/^```ts( leaks)?$/gm);
+    expect(programs).toHaveLength((await page.locator(".actions a").count()) + reasons.length);
+    await page.close();
+  });
+
   it("hides the answer to an exercise until it is opened", async () => {
     const { page } = await site.open("guides/raft-exercises.html", SCREENS[0]);
     const details = page.locator("details", { hasText: /^Answer/ }).first();

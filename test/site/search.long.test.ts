@@ -1,6 +1,6 @@
 // The site's search, sidebar and footer in a real browser: from a server, below a path prefix, and from disk.
 
-import { symlink } from "node:fs/promises";
+import { readdir, symlink } from "node:fs/promises";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import type { Page } from "playwright-core";
@@ -34,11 +34,24 @@ describe.runIf(hasBrowser)("the site", { timeout: 120_000 }, () => {
   }, 300_000);
   afterAll(() => site.close());
 
+  it("ends no summary of the API with a colon", async () => {
+    const { page } = await site.open("about:blank");
+    const summaries: string[] = [];
+    for (const name of await readdir(join(site.folder, "api/modules"))) {
+      await page.goto(`${site.address}api/modules/${name}`);
+      summaries.push(...(await page.locator("dd.tsd-member-summary").allTextContents()));
+    }
+    expect(summaries).toContainEqual(expect.stringContaining("the results of the goroutines"));
+    expect(summaries.filter((text) => text.trim().endsWith(":"))).toEqual([]);
+    await page.close();
+  });
+
   it("finds guides, examples, the paper and the API, also after a typo", async () => {
     const { page, faults } = await site.open("search.html", LAPTOP);
     for (const [query, address] of [
       ["program hangs", "guides/observing.html#my-program-hangs"],
       ["prime sieve", "examples/28-prime-sieve.html"],
+      ["example 23", "examples/23-bounded-buffer.html"],
       ["philosofers deadlock", "examples/25-dining-philosophers-deadlock.html"],
       ["Kiederle conclusions", "paper.html#kiederles-conclusions-partly-hold"],
       ["ThreadPoolExecutor", "guides/api-threading.html#threadpoolexecutor-class"],

@@ -180,7 +180,7 @@ type Description = Pick<Example, "title" | "shows" | "paper" | "notes" | "exerci
 
 /** The last section of a README, if it has an exercise. */
 export const EXERCISE_SECTION: RegExp =
-  /^## Exercise\n\n(?<task>.*?)\n\n```diff\n(?<diff>.*?)```\n\n<details>\n<summary>Answer<\/summary>\n\n(?<answer>.*?)\n\n```text\n(?<endings>.*?)```\n\n<\/details>\n?/ms;
+  /^## Exercise\n\n(?<task>.*?)\n\n```diff\n(?<diff>.*?)```\n\n(?:To check .*?\n\n)?<details>\n<summary>Answer<\/summary>\n\n(?<answer>.*?)\n\n```text\n(?<endings>.*?)```\n\n<\/details>\n?/ms;
 
 /**
  * Parses a README: a heading, what the example shows, `Paper: section` if it belongs to one, and any number
