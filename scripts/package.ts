@@ -20,6 +20,7 @@ const alsoCommonJs = [
   "run-smoke",
   "parallel",
   "threads",
+  "mapping",
   "deadlock",
   "one-runtime",
   "fake-timers",

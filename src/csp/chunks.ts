@@ -10,7 +10,7 @@ import type { Context } from "./context/context.ts";
 /** The key of a parallel function's {@link ChunkCaller}. */
 export const CHUNKS: unique symbol = Symbol.for(nameForCopies("chunks"));
 
-/** The size of the items, or of the results, that fill a chunk. A value that `copy` declines counts as this much. */
+/** The size of the results that fill a chunk. A value that `copy` declines counts as this much. */
 export const CHUNK_BYTES: number = 256 * 1024;
 
 /** How a chunk has ended. The jobs after the last one have not begun, unless that has failed. */

@@ -36,3 +36,16 @@ it.each(entries)("%s can be imported without any platform APIs", async (_name, t
   runInContext(outputFiles[0]?.text ?? "", realm);
   expect(runInContext("Object.keys(imported).length", realm)).toBeGreaterThan(0);
 });
+
+it("the pipeline imports none of the code for worker threads", async () => {
+  const { metafile } = await build({
+    entryPoints: [join(root, "src/csp/pipeline/index.ts")],
+    bundle: true,
+    format: "esm",
+    metafile: true,
+    write: false,
+  });
+  const files = Object.keys(metafile.inputs);
+  expect(files.some((file) => file.endsWith("map-parallel.ts"))).toBe(true);
+  expect(files.filter((file) => /src\/(workers|csp\/parallel)\//.test(file))).toEqual([]);
+});

@@ -3,9 +3,13 @@
 
 import { go, recv, select, sleep } from "goroutine-kit";
 import { GOMAXPROCS, parallel, sharedChan, shutdown, transfer } from "goroutine-kit/parallel";
+import { map, mapParallel } from "goroutine-kit/pipeline";
 import { OsThread, portable, SharedLock, SharedQueue } from "goroutine-kit/threading/os";
+import { compareMaps, perform } from "./mapping.mjs";
 
 const square = parallel(import.meta.url, (n) => n * n);
+
+const job = parallel(import.meta.url, perform);
 
 const relay = parallel(import.meta.url, async (from, to) => {
   for (let next = await from.recvOk(); next.ok; next = await from.recvOk()) {
@@ -104,6 +108,7 @@ const checks = {
     for await (const n of naturals(ended)) if (seen.push(n) === 3) break;
     equal(`${seen.join()} ${ended.tryRecv()}`, "1,2,3 true");
   },
+  "mapParallel agrees with map": () => compareMaps(map, mapParallel, job),
   "a Blob can be an argument": async () => equal(await read(new Blob(["text"])), "text"),
   "a SharedArrayBuffer is shared, as an argument and as a result": async () => {
     const words = new Int32Array(new SharedArrayBuffer(4));

@@ -6,7 +6,7 @@
  *
  * Invariants:
  * - An item is copied when it is read, since the source may reuse its objects.
- * - A job waits for its chunk to fill only while there is a running chunk for each worker.
+ * - No job waits for its chunk to fill. Jobs gather only while the workers have all the chunks that they may have.
  * - The jobs between the source and the receiver are limited in number and in bytes.
  * - No job is sent after an earlier one has failed, so none runs twice. The earlier ones still run.
  * - The run ends only after its chunks have.
@@ -78,8 +78,9 @@ export class ChunkedMapping<T, R> {
     const isDue = () => this.#jobs.at(0)?.hasEnded ?? !this.#isReading;
     const due = this.#until(isDue, this.#ctx);
     try {
-      do while (!isDue()) yield* due;
-      while (yield* this.#deliver());
+      do {
+        while (!isDue()) yield* due;
+      } while (yield* this.#deliver());
     } catch (error) {
       this.#out.fail(error);
       this.#cancel();
@@ -105,7 +106,7 @@ export class ChunkedMapping<T, R> {
   }
 
   #startReading(): void {
-    const hasRoom = () => this.#hasRoomFor(1);
+    const hasRoom = () => this.#hasRoom();
     const [reader, ctx, room] = [this.#reader, this.#ctx, this.#until(hasRoom, this.#ctx)];
     const emit = (item: T) => {
       this.#add(item);
@@ -118,24 +119,24 @@ export class ChunkedMapping<T, R> {
       this.#isReading = false;
       this.#waiting.drain(ready);
     };
+    // The source's error takes the place of the next job.
     const threw = (error: unknown) => {
-      if (error !== ctx.err())
-        Object.assign(this.#queue(undefined, 0), { hasEnded: true, failure: { error } });
+      const job = this.#queue(undefined, 0);
+      job.hasEnded = true;
+      job.failure = { error };
       returned();
     };
     goWithCompletion(reading, [], { returned, threw });
   }
 
-  #hasRoomFor(count: number): boolean {
+  #hasRoom(): boolean {
     const maxJobs = this.#workers * Math.max(MIN_JOBS_AHEAD, MAX_CHUNKS * this.#chunkSize);
-    const isFull =
-      this.#jobs.length + count > maxJobs || this.#bytes >= this.#workers * MAX_BYTES_AHEAD;
+    const isFull = this.#jobs.length >= maxJobs || this.#bytes >= this.#workers * MAX_BYTES_AHEAD;
     return !isFull && this.#nextIndex <= this.#firstFailed;
   }
 
   #add(item: T): void {
     countCall(); // the source may be a user's iterator
-    if (this.#nextIndex === 0) this.#workers = this.#caller.workers();
     const copy = this.#caller.copy(item);
     if (copy === undefined) return this.#runChunk([this.#queue(item, CHUNK_BYTES)]);
     this.#unsent.push(this.#queue(copy.value, copy.bytes));
@@ -153,7 +154,6 @@ export class ChunkedMapping<T, R> {
     while (this.#chunks < this.#workers * MAX_CHUNKS) {
       const next = this.#unsent[0];
       if (next === undefined || next.index > this.#firstFailed) return;
-      if (this.#unsent.length < this.#chunkSize && this.#chunks >= this.#workers) return;
       // Small items may turn out to have large results. The receiver must then take some, unless it waits for this very job.
       if (this.#bytes >= 2 * this.#workers * MAX_BYTES_AHEAD && next !== this.#jobs.at(0)) return;
       if (this.#ctx.err() !== undefined) return;
@@ -164,15 +164,15 @@ export class ChunkedMapping<T, R> {
   #runChunk(jobs: Job[]): void {
     const ctx = new CallContext(this.#contexts);
     const items = jobs.map((job) => job.value);
+    this.#workers = this.#caller.workers();
     this.#chunks++;
     this.#caller.call(items, ctx).then((end) => this.#chunkEnded(jobs, ctx, end), throwUncaught);
   }
 
   #chunkEnded(jobs: Job[], ctx: CallContext, { results, last, bytes, fit }: ChunkEnd): void {
     this.#chunks--;
-    const itemsFit = (jobs.length * CHUNK_BYTES) / jobs.reduce((sum, job) => sum + job.bytes, 0);
     // Growing by steps limits the items that are sent in vain if a few jobs are much longer than the rest.
-    this.#chunkSize = Math.ceil(Math.min(fit, itemsFit, 2 * this.#chunkSize, MAX_CHUNK_JOBS));
+    this.#chunkSize = Math.ceil(Math.min(fit, 2 * this.#chunkSize, MAX_CHUNK_JOBS));
     const unbegun = jobs.splice(results.length + 1);
     if (unbegun.length > 0)
       this.#unsent = unbegun.concat(this.#unsent).sort((a, b) => a.index - b.index);
@@ -204,7 +204,7 @@ export class ChunkedMapping<T, R> {
     this.#jobs.shift();
     this.#bytes -= job.bytes;
     this.#send();
-    if (this.#hasRoomFor(this.#chunkSize)) this.#waiting.drain(ready);
+    this.#waiting.drain(ready);
     return true;
   }
 }

@@ -2,6 +2,9 @@
 
 import { parallel } from "goroutine-kit/parallel";
 import { portable } from "goroutine-kit/threading/os";
+import { perform } from "./mapping.mjs";
+
+export const job = parallel("#job", perform);
 
 export const double = parallel("#double", async (from, to) => {
   for await (const n of from) await to.send(n * 2);

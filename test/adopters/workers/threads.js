@@ -2,9 +2,11 @@
 
 import { go } from "goroutine-kit";
 import { sharedChan } from "goroutine-kit/parallel";
+import { map, mapParallel } from "goroutine-kit/pipeline";
 import { OsThread, SharedQueue } from "goroutine-kit/threading/os";
 import { workersFrom } from "goroutine-kit/worker";
-import { count, double } from "./jobs.js";
+import { count, double, job } from "./jobs.js";
+import { compareMaps } from "./mapping.mjs";
 
 async function goroutines() {
   const [from, to] = [sharedChan(), sharedChan(1)];
@@ -26,14 +28,19 @@ async function osThreads() {
   return (await sums.get()) === 5050;
 }
 
-/** Runs both checks. Returns a line for each, and the number of failures. */
+async function mapping() {
+  await compareMaps(map, mapParallel, job);
+  return true;
+}
+
+/** Runs all checks. Returns a line for each, and the number of failures. */
 export async function threads() {
   workersFrom(
     ({ name }) => new Worker(new URL("./workers.js", import.meta.url), { type: "module", name }),
   );
   const lines = [];
   let failed = 0;
-  for (const check of [goroutines, osThreads]) {
+  for (const check of [goroutines, osThreads, mapping]) {
     const outcome = await check().catch((error) => error?.stack ?? error);
     if (outcome !== true) failed++;
     lines.push(`${outcome === true ? "ok      " : "FAILED  "}${check.name}: ${outcome}`);
