@@ -128,6 +128,9 @@ it.each([
     return readFlags(command.slice(command.indexOf("--idiom"))).settings.copies;
   };
   expect(Object.fromEntries(ours.map((each) => [each.name, copiesOf(each)]))).toEqual(expected);
+  expect(row.pairs.map(({ isSameJob }) => isSameJob)).toEqual(
+    row.programs.slice(1).map(() => true),
+  );
   expect(Buffer.isBuffer(commandOf(0, 1, 16, row.config.allocation))).toBe(name !== "deployed");
 });
 

@@ -22,7 +22,7 @@ const PAIRS: readonly Pair[] = [
   { one: "etcd-raft", other: "csp-event-loop", hasOtherEncoding: true, isClose: true },
   { one: "etcd-raft", other: "threads-event-loop", hasOtherEncoding: true, isClose: true },
   { one: "csp-event-loop", other: "csp-event-loop-sharing" },
-  { one: "csp-tcp", other: "csp-tcp-sharing", isSameJob: true, isClose: true },
+  { one: "csp-tcp", other: "csp-tcp-sharing", isClose: true },
   { one: "csp-worker-threads", other: "csp-ports", isSameJob: true },
   { one: "etcd-server", other: "csp-processes", isSameJob: true },
 ];
@@ -46,9 +46,11 @@ export function namedRows(runLength: RunLength, variants: VariantSet): readonly 
     const programs = programsOf(spec.config)
       .filter(({ name }) => only?.includes(name) ?? name !== "csp-ports")
       .filter((program) => !isShort || isUsual(program, record, variants));
+    // Beside a Raft that is several times slower, the rounds are long, so heartbeats change the messages per commit.
+    const hasSharing = programs.some(({ name }) => name.endsWith("-sharing"));
     const pairs = PAIRS.filter(
       (pair) => spec.name !== "failover" || !FULL_RAFT_PAIRS.includes(pair),
-    );
+    ).map((pair) => (hasSharing ? { ...pair, isSameJob: true as const } : pair));
     const hasEtcd = programs.some(({ name }) => name === "etcd-raft");
     const note = [spec.note, hasEtcd && ETCD_NOTE].filter(Boolean).join(" ");
     // `npm start` and a plain run have no time for the longest warm-up.
