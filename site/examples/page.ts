@@ -72,7 +72,7 @@ export function examplePage(options: ExamplePageOptions): Page {
     kind: "example",
     scripts: ["examples.js"],
     body: `<div class="intro">
-<p class="chapter"><a href="index.html">Learn by example</a> · ${escapeHtml(chapter)} · Example ${example.number}</p>
+<p class="chapter"><a href="index.html">Learn by example</a> · ${escapeHtml(chapter)}</p>
 <h1>${inline(numberedTitle(example))}</h1>
 <p class="lead">${inline(shows)}</p>
 ${advice.map(remarkOf).join("")}${isLong ? contentsOf(sections) : ""}

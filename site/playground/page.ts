@@ -46,7 +46,7 @@ export function playgroundPage(programs: readonly ReadyProgram[]): Page {
 <p id="refused" role="alert" hidden></p>
 <p id="shared" class="notice" role="status" hidden>This program came with the link. Read it, then press Run. Programs can reach neither the network nor this site's storage.</p>
 <div id="results">
-<section aria-labelledby="sum"><h2 id="sum">Outcomes</h2><p class="hint seeds">A seed is a number that fixes the order in which the goroutines run.</p><p class="hint">Each row is one output, with the number of seeds that produced it. Long outputs show only where they differ.</p><ol id="outcomes"></ol><p id="left-out" class="notice" role="status" hidden></p><p id="rare" hidden>One seed alone found an outcome, so there may be more. <button type="button" id="more">Try more seeds</button></p></section>
+<section aria-labelledby="sum"><h2 id="sum">Outcomes</h2><p class="hint seeds">A seed is a number that fixes the order in which the goroutines run.</p><p class="hint">Each row is one output, with the number of seeds that produced it. Long outputs show only where they differ.</p><ol id="outcomes"></ol><p id="left-out" class="notice" role="status" hidden></p><p id="rare" hidden>Rare outcomes may be missing. <button type="button" id="more">Try more seeds</button></p></section>
 <section aria-labelledby="run"><div class="head"><h2 id="run">Seed 0</h2><button type="button" id="next">Next seed</button></div>
 <pre id="output" role="log" aria-label="Output"></pre>
 <div id="timeline" class="timeline" tabindex="0" role="region" aria-label="What each goroutine did"></div>

@@ -251,7 +251,7 @@ class Playground {
     const notice = byId("left-out");
     notice.textContent = noticeOf(search);
     notice.hidden = notice.textContent === "";
-    byId("rare").hidden = this.#shownSource === this.#searchedLong || !mayHaveMissed(outcomes);
+    byId("rare").hidden = this.#shownSource === this.#searchedLong || !mayHaveMissed(search);
   }
 
   #outcome(outcome: Counted, search: Search): HTMLElement {

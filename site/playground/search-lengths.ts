@@ -1,6 +1,6 @@
 /** How long the playground searches: briefly after each edit, and longer if the reader asks for it. */
 
-import type { Counted } from "./search.ts";
+import type { Search } from "./search.ts";
 import type { WorkerRequest } from "./worker.ts";
 
 type Length = Pick<WorkerRequest, "seeds" | "timeoutMs">;
@@ -10,7 +10,7 @@ export const USUAL_SEARCH: Length = { seeds: 100 };
 /** About as many runs as the command `explore` makes. */
 export const LONG_SEARCH: Length = { seeds: 700, timeoutMs: 10_000 };
 
-/** If a search has met an outcome only once, it could as easily have missed one. */
-export function mayHaveMissed(outcomes: readonly Counted[]): boolean {
-  return outcomes.length > 1 && outcomes.some(({ count }) => count === 1);
+/** True if the time has run out, or if an outcome was met only once, since another may be just as rare. */
+export function mayHaveMissed({ outcomes, leftOut }: Search): boolean {
+  return leftOut.late > 0 || (outcomes.length > 1 && outcomes.some(({ count }) => count === 1));
 }

@@ -41,11 +41,13 @@ export function entriesOf(page: Page): Entry[] {
   return page.kind === "source" ? entriesOfSource(page) : sectionsOf(page).map(withNames);
 }
 
-/** Adds the other words for an entry. A whole page also goes by the last part of its address. */
+/** Adds the other words for an entry. A whole page also goes by the last part of its address, and an example by its number. */
 function withNames(entry: Entry): Entry {
   const { href } = entry;
   const links = SITE_LINKS.filter((link) => link.getAttribute("href") === href);
+  const number = /^examples\/(\d+)-[^#]*$/.exec(href)?.[1];
   const names = [
+    ...(number === undefined ? [] : [`example ${Number(number)}`]),
     ...(NAMES[href] ?? []),
     ...links.map(({ textContent }) => textContent),
     ...(href.match(/[\w-]+(?=(?:\/index)?\.html$)/) ?? []),

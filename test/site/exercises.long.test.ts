@@ -27,8 +27,7 @@ it.for(examples)("the playground agrees with the answer of $folder", async (exam
   // The runs that go on to the limit or form a cluster are slow, and all alike.
   const isSlow = /\(stopped\)|all nodes/.test(endings);
   let found = await search(program, isSlow ? 2 : USUAL_SEARCH.seeds, Infinity);
-  if (!isSlow && mayHaveMissed(found.outcomes))
-    found = await search(program, LONG_SEARCH.seeds, Infinity);
+  if (!isSlow && mayHaveMissed(found)) found = await search(program, LONG_SEARCH.seeds, Infinity);
 
   const stated = endings.trimEnd().split("\n(or)\n");
   const longestFirst = stated.toSorted((a, b) => b.length - a.length);

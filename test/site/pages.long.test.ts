@@ -405,7 +405,10 @@ describe.runIf(hasBrowser)("the site", () => {
   it("gives each program of the tutorial a link to the playground, or a reason", async () => {
     const { page } = await site.open("guides/tutorial.html");
     const reasons = await page.locator(".actions + .unplayable").allTextContents();
-    expect(reasons).toEqual([/worker threads/, /parts of Node/].map(expect.stringMatching));
+    expect(reasons).toEqual([
+      expect.stringMatching(/worker threads/),
+      expect.stringMatching(/parts of Node/),
+    ]);
     const programs = (await readFile("docs/tutorial.md", "utf8")).match(/^```ts( leaks)?$/gm);
     expect(programs).toHaveLength((await page.locator(".actions a").count()) + reasons.length);
     await page.close();

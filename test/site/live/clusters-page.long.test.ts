@@ -67,9 +67,7 @@ describe.runIf(hasBrowser)("the clusters page", () => {
   });
 
   it("says that the last member cannot be removed, and leaves no doubt about it", async () => {
-    const { page } = await site.open(
-      "clusters.html#7/700x1/900x2/1100x4/1300x5/1600x3/1800w/@6000",
-    );
+    const { page } = await site.open("clusters.html#7/700x1/900x2/1100x4/1300x5/1600x3/@1601");
     const refusal = page.getByText("the last member cannot be removed").first();
     await refusal.waitFor({ state: "attached" });
     expect(await refusal.textContent()).not.toContain("take effect");
