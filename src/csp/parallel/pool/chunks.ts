@@ -1,5 +1,5 @@
 /**
- * Both sides of a call that runs a chunk of the jobs of `mapParallel` (csp/chunks.ts).
+ * Both sides of a call that runs a chunk of the jobs of `mapParallel` (csp/sync/chunks.ts).
  *
  * The call ends with the outcome of the last job that it runs, and a *report* has the results before that. So an error, or a result
  * that is large, transferred or unable to cross, takes the same way as in any call, and affects no other job.
@@ -21,9 +21,9 @@ import {
   SmallCopier,
   warnIfStream,
 } from "../../../workers/index.ts";
-import { CHUNK_BYTES, type ChunkCaller, type ChunkEnd } from "../../chunks.ts";
 import type { Context } from "../../context/context.ts";
 import { callAsync } from "../../sync/call.ts";
+import { CHUNK_BYTES, type ChunkCaller, type ChunkEnd } from "../../sync/chunks.ts";
 import { type SharedChan, sharedChan } from "../shared/chan.ts";
 
 const CHUNK_MS = 10;

@@ -4,8 +4,8 @@
  * A call to a worker costs far more than a tiny job. So one call runs a *chunk* of jobs, one after another.
  */
 
-import { nameForCopies } from "../runtime/copies.ts";
-import type { Context } from "./context/context.ts";
+import { nameForCopies } from "../../runtime/copies.ts";
+import type { Context } from "../context/context.ts";
 
 /** The key of a parallel function's {@link ChunkCaller}. */
 export const CHUNKS: unique symbol = Symbol.for(nameForCopies("chunks"));
