@@ -17,9 +17,11 @@ import {
 } from "../../../src/csp/pipeline/index.ts";
 import {
   background,
+  Canceled,
   type Context,
   errgroup,
   errorIs,
+  go,
   now,
   sleep,
   withCancel,
@@ -168,4 +170,22 @@ it("outside a simulation, it is printed at once and leaves the exit status alone
     console.log("went on");`);
   expect([status, stdout]).toEqual([0, "went on\n"]);
   expect(stderr).toMatch(/after the stream had ended:\nError: commit failed.*later\n$/s);
+});
+
+it("a cancellation ends the reads of all inputs, after any number of earlier reads", async () => {
+  async function* stallingAfter(count: number) {
+    for (let n = 0; n < count; n++) yield sleep(1).then(() => n);
+    await new Promise(() => {});
+  }
+  for (const counts of [
+    [0, 3],
+    [3, 0],
+    [1, 2, 3],
+  ])
+    await simulate(1, async () => {
+      const [ctx, cancel] = withCancel(background());
+      const merged = merge(counts.map(stallingAfter), ctx);
+      go(() => sleep(100).then(cancel));
+      await expect(merged).rejects.toBe(Canceled);
+    });
 });
