@@ -58,7 +58,7 @@ export function pairTable(results: Published, lines: readonly Line[], columns: C
   const clocks = rows.map((row) => (row && quantityInWords(row)) ?? "");
   // The heading takes a clock that most lines have, so that only the others need to name theirs.
   const clock = clocks.find(
-    (one) => 3 * clocks.filter((each) => each === one).length >= 2 * clocks.length,
+    (one) => 2 * clocks.filter((each) => each === one).length > clocks.length,
   );
   const proviso = clocks.some((each) => each && each !== clock) ? ", unless stated" : "";
   const { marks, note } = originsOf(results, lines);
