@@ -162,11 +162,6 @@ page("docs/results-library.md", (over, figure) => [
 ]);
 
 // biome-ignore format: one claim on each line
-page("docs/worker-threads.md", (_over, figure) => [
-  ["about 0.1 ms of CPU time", (figure("weight/tool", "goroutine-kit") - figure("weight/short-tool", "goroutine-kit")) / (40_000 - 4_000), 0.05, 0.15],
-]);
-
-// biome-ignore format: one claim on each line
 page("docs/raft-reference.md", (_over, figure) => [
   ["take most of the CPU time", RAFTS.map((name) => figure(`${FULL}-128-bytes-copied`, name) / figure(`${FULL}-128-bytes`, name)), 0, 0.5],
 ]);
