@@ -19,13 +19,14 @@ export interface Origins {
 
 export function originsOf(results: Published, lines: readonly Line[]): Origins {
   const runs = lines.map((line) => runsOf(results, line));
-  const [usual, ...others] = Map.groupBy(
-    runs.filter(({ length }) => length > 0),
-    (own) => own.map(({ startedAt }) => startedAt).join(),
-  )
-    .values()
-    .toArray()
-    .sort((a, b) => b.flat().length - a.flat().length);
+  const groups = [
+    ...Map.groupBy(
+      runs.filter(({ length }) => length > 0),
+      (own) => own.map(({ startedAt }) => startedAt).join(),
+    ).values(),
+  ];
+  const [usual] = groups.toSorted((a, b) => b.flat().length - a.flat().length);
+  const others = groups.filter((group) => group !== usual);
   const [main] = usual ?? [];
   const keys = others.map(([own = []], i) => `${MARKS[i]} ${runsInWords(own)}`);
   const sentences = [

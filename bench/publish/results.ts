@@ -154,15 +154,18 @@ const SECOND_CORE = {
 
 const RAFTS: Columns = { one: "Goroutines", other: "Threads" };
 
+/** Above this rate, the load generator falls behind even without a Raft, so the latency says little about one. */
+const MAX_RATE = 500_000;
+
 /** A line for each offered rate. */
 function offered(latency: string, id: string): Lines {
   return (results) =>
-    rowsIn(results, [{ id }]).map(([, own, { parameters }]) => [
-      `${latency} at ${amount(Number(parameters?.["rate"]), "1/s")}`,
-      own,
-      GOROUTINES,
-      THREADS,
-    ]);
+    rowsIn(results, [{ id }]).flatMap(([, own, { parameters }]): Line[] => {
+      const rate = Number(parameters?.["rate"]);
+      return rate > MAX_RATE
+        ? []
+        : [[`${latency} at ${amount(rate, "1/s")}`, own, GOROUTINES, THREADS]];
+    });
 }
 
 function method({ history }: Published): string {
