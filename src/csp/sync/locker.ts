@@ -98,6 +98,11 @@ export abstract class Locker implements WaitedOn {
     ready(w);
   }
 
+  /** @internal */
+  blocker(): object {
+    return this;
+  }
+
   /** The lock whose holders this one shares. @internal */
   protected get whole(): Locker {
     return this;

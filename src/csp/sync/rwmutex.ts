@@ -174,7 +174,7 @@ class ReadSide extends Locker {
     return this.#rw;
   }
 
-  blocker(): object {
+  override blocker(): object {
     return (!this.#rw.isWriting && this.#writers.first) || this.#rw;
   }
 

@@ -8,7 +8,7 @@
 import { currentCall } from "../goroutines/concurrent-calls.ts";
 import { currentGoroutine, type Followed } from "../running.ts";
 import { type LockWatch, locks } from "../scheduler/observer.ts";
-import { type WaitedOn, Waiter } from "../scheduler/waiter.ts";
+import { Waiter } from "../scheduler/waiter.ts";
 
 /** A hold of a lock, or the request for one. */
 export interface Claim {
@@ -83,10 +83,9 @@ export function recordHolders(stacks: number): () => void {
   };
 }
 
-/** Returns the claims that `w` waits for; none if it does not wait for a lock, or nothing is recorded. */
-export function obstaclesOf(w: Waiter, on: WaitedOn): Obstacle[] {
+/** Returns the claims that `w` waits for; none if nothing is recorded. `blocker` is that of its lock. */
+export function obstaclesOf(w: Waiter, blocker: object): Obstacle[] {
   const holders = locks.watch as Holders | null;
-  const blocker = on.blocker?.() ?? on;
   if (!holders?.requests.has(w)) return [];
   if (blocker instanceof Waiter) {
     const request = holders.requests.get(blocker);
