@@ -3,7 +3,7 @@
  * the lines that set it apart.
  */
 
-import { THREAD_FAILED } from "../../src/tools/explorer/ending.ts";
+import { THREAD_FAILED } from "./ending.ts";
 import type { Counted, Search } from "./search.ts";
 
 type Output = Pick<Counted, "text" | "failed">;

@@ -9,10 +9,10 @@
  */
 
 import { orderOf } from "../../src/testing/schedules/schedule.ts";
-import { THREAD_FAILED } from "../../src/tools/explorer/ending.ts";
 import { byId, copy, html, keepHashOnSkip } from "../browser/dom.ts";
 import { forget, recall, remember } from "../browser/storage.ts";
 import { Editor } from "./editor.ts";
+import { THREAD_FAILED } from "./ending.ts";
 import { claimOf, labelOf, noticeOf, seedsIn } from "./labels.ts";
 import type { ReadyProgram } from "./programs.ts";
 import type { Recorded } from "./run.ts";

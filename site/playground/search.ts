@@ -6,17 +6,28 @@
  */
 
 import { orderOf } from "../../src/testing/schedules/schedule.ts";
-import { textOf } from "../../src/tools/explorer/ending.ts";
 import * as explorer from "../../src/tools/explorer/search.ts";
+import { hasFailed, textOf } from "./ending.ts";
 import type { Program } from "./program.ts";
 import { type Outcome, run } from "./run.ts";
 
-export interface Counted extends explorer.Counted {
+/** An outcome with the lowest seed that produces it. */
+export interface Counted {
+  readonly text: string;
+  readonly failed: boolean;
+  readonly seed: number;
+  readonly count: number;
   /** Whether Node can produce it. */
   readonly isReal: boolean;
 }
 
-export interface Search extends explorer.Search {
+/** Every seed either counts towards an outcome, or is counted as left out, with the reason. */
+export interface Search {
+  /** The number of seeds that gave an outcome. */
+  readonly seeds: number;
+  /** The numbers of the other seeds, by the reason why they gave none. */
+  readonly leftOut: Readonly<Record<"unfaithful" | "stopped" | "late", number>>;
+  /** The most frequent first. */
   readonly outcomes: readonly Counted[];
   /** Whether the runs in the real order are enough, draw no random number, and all agree, so that Node has one outcome. */
   readonly isNodeCertain: boolean;
@@ -34,9 +45,24 @@ export async function search(
   timeoutMs: number = TIMEOUT_MS,
 ): Promise<Search> {
   const evidence = new Evidence();
-  const runSeed = (seed: number) => evidence.run(program, seed);
-  const found = await explorer.search(runSeed, explorer.seedsOfSearch(seeds), timeoutMs);
-  return { ...found, ...evidence.judge(found.outcomes) };
+  async function runSeed(seed: number) {
+    const ending = await evidence.run(program, seed);
+    const text = textOf(ending);
+    const reason = ending.isFaithful ? "stopped" : "unfaithful";
+    return { key: text === undefined ? reason : `text ${text}`, text, failed: hasFailed(ending) };
+  }
+  const deadline = performance.now() + timeoutMs;
+  const isLate = () => performance.now() >= deadline;
+  const { groups, late } = await explorer.search(runSeed, explorer.seedsOfSearch(seeds), isLate);
+  const listed = groups.flatMap(({ text, failed, seed, count }) =>
+    text === undefined ? [] : { text, failed, seed, count },
+  );
+  const countOf = (reason: string) => groups.find(({ key }) => key === reason)?.count ?? 0;
+  return {
+    seeds: listed.reduce((sum, { count }) => sum + count, 0),
+    leftOut: { unfaithful: countOf("unfaithful"), stopped: countOf("stopped"), late },
+    ...evidence.judge(listed),
+  };
 }
 
 /** The evidence about Node from the runs of a search. */
@@ -68,7 +94,7 @@ class Evidence {
   }
 
   judge(
-    listed: readonly explorer.Counted[],
+    listed: readonly Omit<Counted, "isReal">[],
   ): Pick<Search, "outcomes" | "doubts" | "isNodeCertain"> {
     const doubts = [...this.#doubts];
     if (this.#fastestMs > this.#slackMs)

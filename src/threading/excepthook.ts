@@ -5,7 +5,7 @@
  * `setExcepthook` does that, and `excepthook` is Python's `threading.__excepthook__`.
  */
 
-import { writeReport } from "../runtime/platform/output.ts";
+import { writeFailure } from "../runtime/platform/output.ts";
 import { NotCallableError, SystemExit } from "./errors.ts";
 import { framesOf, traceback } from "./traceback.ts";
 
@@ -37,7 +37,7 @@ export type ExceptHook = (args: ExceptHookArgs) => void;
 export function excepthook(args: ExceptHookArgs): void {
   if (args.excValue instanceof SystemExit) return;
   const name = args.thread?.name ?? "(unknown)";
-  writeReport(`Exception in thread ${name}:\n${traceback(args.excValue)}`);
+  writeFailure(args.excValue, `Exception in thread ${name}:\n${traceback(args.excValue)}`);
 }
 
 let hook: ExceptHook = excepthook;
@@ -61,6 +61,6 @@ export function callExcepthook(error: unknown, thread: Named): void {
       thread,
     });
   } catch (failure) {
-    writeReport(`Exception in threading.excepthook:\n${traceback(failure)}`);
+    writeFailure(failure, `Exception in threading.excepthook:\n${traceback(failure)}`);
   }
 }

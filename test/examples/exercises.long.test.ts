@@ -23,9 +23,10 @@ it.for(examples)("the exercise of $folder", async ({ exercise, programs }) => {
   const found = await exploreFile({ path, runs, maxSteps: USUAL.maxSteps });
   if (found.kind !== "search") throw new Error(JSON.stringify(found));
   const longestFirst = stated.toSorted((a, b) => b.length - a.length);
-  const ends = found.outcomes.map(
-    ({ text }) => longestFirst.find((end) => `\n${text}`.endsWith(`\n${end}`)) ?? text,
-  );
-  if (found.leftOut.stopped > 0) ends.push("(stopped)");
+  const ends = found.outcomes.map(({ lines, failure }) => {
+    if (failure?.verdict === "stopped") return "(stopped)";
+    const text = [...lines, ...(failure?.text.split("\n", 1) ?? [])].join("\n");
+    return longestFirst.find((end) => `\n${text}`.endsWith(`\n${end}`)) ?? text;
+  });
   expect(new Set(ends)).toEqual(new Set(stated));
 });

@@ -9,6 +9,7 @@
 import { liveGoroutines } from "../goroutines/live.ts";
 import { exit, onExitFirst } from "../platform/exit.ts";
 import { writeReport } from "../platform/output.ts";
+import { simulatedProcess } from "../platform/simulated-process.ts";
 import { afterMicrotasks } from "../platform/tasks.ts";
 import { otherThreads } from "../platform/threads.ts";
 import { asDeadlocked, parkedWaits, type Snapshot, snapshot, snapshotOf } from "./report.ts";
@@ -23,8 +24,9 @@ const STATUS_DEADLOCK = 2;
  * @param isBlocked true if this thread is blocked in a synchronous wait, so that it can run no more microtasks.
  */
 export function exitWithDeadlock(format: (all: Snapshot) => string, isBlocked: boolean): void {
-  const write = reportWriter(format, otherThreads.reports(true), asDeadlocked(snapshot()));
-  inspectDeadlock(isBlocked, write);
+  const all = asDeadlocked(snapshot());
+  if (simulatedProcess !== null) simulatedProcess.deadlocked(format(all));
+  else inspectDeadlock(isBlocked, reportWriter(format, otherThreads.reports(true), all));
   exit(STATUS_DEADLOCK);
 }
 

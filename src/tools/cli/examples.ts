@@ -181,7 +181,7 @@ async function exploreBoth({ example, languages }: Show, output: Output): Promis
   for (const [at, { file }] of programs.entries()) {
     if (at > 0) output.out("\n");
     const path = join(ROOT, "examples", example.folder, file);
-    if (!(await exploreAndReport(output, { ...USUAL, path }))) status = 1;
+    status = Math.max(status, await exploreAndReport(output, { ...USUAL, path }));
   }
   return status;
 }

@@ -6,6 +6,7 @@ import { join } from "node:path";
 import { type Browser, chromium, type Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { findBrowser } from "../../../scripts/browser.ts";
+import { THREAD_FAILED } from "../../../site/playground/ending.ts";
 import { claimOf, noticeOf } from "../../../site/playground/labels.ts";
 import { compile } from "../../../site/playground/program.ts";
 import { firstProgram, starters } from "../../../site/playground/programs.ts";
@@ -14,13 +15,13 @@ import type { Counted } from "../../../site/playground/search.ts";
 import type { Answer } from "../../../site/playground/worker.ts";
 import { workerScript } from "../../../site/playground/worker-script.ts";
 import { readExamples } from "../../../src/tools/cli/examples/catalogue.ts";
-import { THREAD_FAILED } from "../../../src/tools/explorer/ending.ts";
 import { ROOT, readText } from "../../../src/tools/root.ts";
 import { compiledRoot } from "../../compiled.ts";
 import { commentExamples } from "../../docs/comments.ts";
 import { pagesIn, snippetsOf } from "../../docs/snippets.ts";
 import { sampled } from "../../sample.ts";
 import { folderWith } from "../../temporary-folder.ts";
+import { PROGRAMS } from "../../tools/explorer/programs.ts";
 import { sourceOf, TRIALS } from "./trials.ts";
 
 const found = await findBrowser();
@@ -174,6 +175,18 @@ describe.runIf(found)("the playground beside Node", { retry: 2 }, () => {
   );
   it.for(sampled(trials, 2))("says %j of %s", async ([says, trial]) => {
     expect(await verdictOn(sourceOf(trial))).toContain(says);
+  });
+
+  // The others need files, Node's modules or CommonJS.
+  const edges = Object.entries(PROGRAMS).filter(
+    ([name, source]) => !name.includes("/") && isAccepted(source),
+  );
+  it("can run many of the programs that try the edges of Node", () => {
+    expect(edges.length).toBeGreaterThan(50);
+  });
+
+  it.for(edges)("is right about %s, or says why it may not be", async ([, source]) => {
+    expect(await verdictOn(source)).toMatch(/Node/);
   });
 
   it("finds the manual's programs", () => {

@@ -10,7 +10,7 @@ import { allowForLag } from "../../../src/tools/checker/remote/runner.ts";
 import { search } from "../../../src/tools/checker/search.ts";
 import { Program } from "../../../src/tools/checker/typescript/program.ts";
 import { runnerOf } from "../../../src/tools/checker/typescript/runner.ts";
-import { SPINNING } from "../../../src/tools/checker/typescript/watchdog.ts";
+import { SPINNING } from "../../../src/tools/supervisor/watchdog.ts";
 import { runSync } from "../../run-program.ts";
 import { copyOf } from "./programs.ts";
 
@@ -93,7 +93,7 @@ describe("a busy machine", () => {
 
   it("does not look like an endless loop, since only CPU time counts", () => {
     const code = `
-      const { startWatchdog } = await import("${new URL("../../../src/tools/checker/typescript/watchdog.ts", import.meta.url)}");
+      const { startWatchdog } = await import("${new URL("../../../src/tools/supervisor/watchdog.ts", import.meta.url)}");
       startWatchdog(500);
       Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 1500);
       (await import("node:fs")).writeSync(1, "waited");

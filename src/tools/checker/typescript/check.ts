@@ -1,11 +1,11 @@
 /** Checks a TypeScript program: starts child.ts, and explains it if that process hangs or dies. */
 
 import { fileURLToPath } from "node:url";
+import { ENDLESS_ADVICE, type Exit, HEAP_MB, supervise } from "../../supervisor/subprocess.ts";
+import { SPIN_LIMIT_MS } from "../../supervisor/watchdog.ts";
 import type { Job, Progress } from "../judge.ts";
 import { tooSlow, Violation } from "../properties/violation.ts";
 import { failureOf, NO_RUNS, type Verdict } from "../report/failure.ts";
-import { ENDLESS_ADVICE, type Exit, HEAP_MB, supervise } from "./subprocess.ts";
-import { SPIN_LIMIT_MS } from "./watchdog.ts";
 
 const TIMEOUT_MS = 120_000;
 

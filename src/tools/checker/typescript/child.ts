@@ -3,6 +3,7 @@
 import { writeFileSync } from "node:fs";
 import process from "node:process";
 import { processorMs } from "../../cpu-time.ts";
+import { startWatchdog } from "../../supervisor/watchdog.ts";
 import type { Execution, Runner } from "../faults/harness.ts";
 import { measureTimeout } from "../faults/run.ts";
 import { type Job, judge } from "../judge.ts";
@@ -10,7 +11,6 @@ import { search } from "../search.ts";
 import type { Update } from "./check.ts";
 import { Program } from "./program.ts";
 import { runnerOf } from "./runner.ts";
-import { startWatchdog } from "./watchdog.ts";
 
 const PAUSES_PER_HEARTBEAT = 50;
 

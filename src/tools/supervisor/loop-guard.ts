@@ -1,6 +1,6 @@
 /** Detects endless loops by counting instead of timing, so that the failure has a line number and can be replayed. */
 
-import { current } from "../../../testing/simulation/run.ts";
+import { current } from "../../testing/simulation/run.ts";
 
 /** The limits for one instant of virtual time. A loop that yields to the scheduler reaches the second one first. */
 const MAX_ITERATIONS = 5_000_000;

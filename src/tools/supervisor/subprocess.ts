@@ -19,6 +19,8 @@ export interface Supervision<Update> {
   /** The time after which a silent child is killed. */
   readonly timeoutMs: number;
   readonly signal?: AbortSignal;
+  /** The child's standard input. */
+  readonly input?: Readable;
   /** Receives each line of JSON on the child's file descriptor 3. If it throws, the child is killed and `supervise` rejects. */
   readonly onUpdate?: (update: Update) => void;
 }
@@ -39,12 +41,13 @@ export interface Exit<Update = unknown> {
 /** Runs Node with `args`. */
 export async function supervise<Update extends object>(
   args: readonly string[],
-  { timeoutMs, signal, onUpdate }: Supervision<Update>,
+  { timeoutMs, signal, input, onUpdate }: Supervision<Update>,
 ): Promise<Exit<Update>> {
   const child = spawn(process.execPath, [`--max-old-space-size=${HEAP_MB}`, ...args], {
-    stdio: ["ignore", "ignore", "pipe", "pipe"],
+    stdio: [input ? "pipe" : "ignore", "ignore", "pipe", "pipe"],
   });
   await once(child, "spawn");
+  if (child.stdin) input?.pipe(child.stdin).on("error", () => {}); // the child has ended
   const closed = once(child, "close");
   const kill = () => void child.kill("SIGKILL");
   let [stderr, idleMs, isStuck] = ["", 0, false];

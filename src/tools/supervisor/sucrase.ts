@@ -18,6 +18,11 @@ export function toCommonJs(source: string): string {
     .code;
 }
 
+/** Removes the types, and the imports that are not used as values, keeping every line in place. */
+export function withoutTypes(source: string): string {
+  return transform(source, { transforms: ["typescript"], disableESTransforms: true }).code;
+}
+
 export interface Token {
   /** The keyword or punctuation itself, or a class such as "name" or "string". */
   readonly type: string;

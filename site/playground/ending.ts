@@ -3,9 +3,6 @@
 /** The start of the line above an error that has ended a thread. */
 export const THREAD_FAILED = "Exception in thread ";
 
-/** For each step that a run may take, its loops may have this many iterations without time passing. */
-export const ITERATIONS_PER_STEP = 250;
-
 /** The fields of `Process` that say how a run has ended. */
 export interface Ending {
   readonly lines: readonly string[];

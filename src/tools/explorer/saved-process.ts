@@ -1,0 +1,69 @@
+/** Undoes what a run has changed in the process, so that the next one starts as a new process would. */
+
+import type { EventEmitter } from "node:events";
+import process from "node:process";
+import { runInNewContext } from "node:vm";
+import { tracing } from "../../runtime/diagnostics/trace.ts";
+import { forgetWarnings } from "../../runtime/errors/warnings.ts";
+import { forgetTimeouts } from "../../runtime/platform/event-loop.ts";
+import { forgetFailures } from "../../runtime/platform/exit.ts";
+import { observed } from "../../runtime/scheduler/observer.ts";
+import { mainActivity } from "../../threading/identity.ts";
+import { excepthook, setExcepthook } from "../../threading/index.ts";
+
+/** Returns whether it has restored everything. */
+type Restore = () => boolean;
+
+/** Saves the globals, the built-ins of JavaScript, the environment and the process's listeners. */
+export function saveProcess(): Restore {
+  const names = runInNewContext("Object.getOwnPropertyNames(globalThis)") as string[];
+  const builtIns = names.map((name) => Reflect.get(globalThis, name));
+  const owners = [process, process.env, ...builtIns, ...builtIns.map((each) => each?.prototype)];
+  const objects = owners.filter((each) => Object(each) === each);
+  const restores = [saveLibrary(), saveListeners(process), ...objects.map(saveProperties)];
+  const folder = process.cwd();
+  return () => {
+    process.chdir(folder);
+    return restores.map((restore) => restore()).every(Boolean);
+  };
+}
+
+/** The state that a simulation leaves to the program around it. Tracing and observers cannot be turned off from here. */
+function saveLibrary(): Restore {
+  const [wasTracing, watch] = [tracing(), observed.watch];
+  return () => {
+    process.exitCode = undefined;
+    mainActivity.ended = false;
+    setExcepthook(excepthook);
+    for (const forget of [forgetFailures, forgetTimeouts, forgetWarnings]) forget();
+    return tracing() === wasTracing && observed.watch === watch;
+  };
+}
+
+function saveListeners(events: EventEmitter): Restore {
+  const old = new Set(events.eventNames().flatMap((name) => events.rawListeners(name)));
+  return () => {
+    for (const name of events.eventNames())
+      for (const each of events.rawListeners(name))
+        if (!old.has(each)) events.off(name, each as () => void);
+    return true;
+  };
+}
+
+function saveProperties(owner: object): Restore {
+  const describe = (key: PropertyKey) => Reflect.getOwnPropertyDescriptor(owner, key);
+  const old = new Map(Reflect.ownKeys(owner).map((key) => [key, describe(key) ?? {}]));
+  // Node's own modules add symbols for good when they are first used, as that of `fetch` does.
+  const remove = (key: PropertyKey) =>
+    Reflect.deleteProperty(owner, key) || typeof key === "symbol";
+  const putBack = ([key, was]: [PropertyKey, PropertyDescriptor]): boolean => {
+    const is = describe(key);
+    const isSame = is !== undefined && Object.is(is.value, was.value) && is.get === was.get;
+    return isSame || Reflect.defineProperty(owner, key, was);
+  };
+  const wasExtensible = Object.isExtensible(owner);
+  return () =>
+    Object.isExtensible(owner) === wasExtensible &&
+    old.entries().every(putBack) &&
+    Reflect.ownKeys(owner).every((key) => old.has(key) || remove(key));
+}

@@ -1,0 +1,49 @@
+/** Removes the types from a program's file, whether that was written for Node or for tsx. Every line keeps its number. */
+
+import { statSync } from "node:fs";
+import { dirname, resolve } from "node:path";
+import { compileFunction } from "node:vm";
+import { attempt } from "../../runtime/platform/host.ts";
+import { readUserText } from "../root.ts";
+import { tokenize, withoutTypes } from "../supervisor/sucrase.ts";
+
+export const IS_TYPESCRIPT: RegExp = /\.[cm]?ts$/;
+
+/** `declared` is the format that the file's extension or its package gives it. */
+export function loadTypeScript(
+  path: string,
+  declared: string | null | undefined,
+): { format: "module" | "commonjs"; source: string } {
+  try {
+    const typed = readUserText(path);
+    withoutTypes(typed); // reports a syntax error at its original column
+    const source = withoutTypes(keepingImports(typed, dirname(path)));
+    // Under tsx, a file of a CommonJS package may have imports too.
+    const isScript = !declared?.startsWith("module") && attempt(() => compileFunction(source));
+    return { format: isScript ? "commonjs" : "module", source };
+  } catch (error) {
+    const { message, loc } = error as Error & { loc?: { line: number; column: number } };
+    if (loc === undefined) throw error;
+    const stack = `SyntaxError: ${message}\n    at ${path}:${loc.line}:${loc.column}`;
+    throw Object.assign(new SyntaxError(message), { stack });
+  }
+}
+
+/**
+ * Like tsx, Sucrase drops an import whose names are not used as values, but Node evaluates that file. So this repeats each import
+ * that names a file exactly, as Node demands, without its names.
+ */
+function keepingImports(source: string, folder: string): string {
+  const tokens = tokenize(source);
+  return tokens.reduceRight((code, { type, text, start }, at) => {
+    const name = text.slice(1, -1);
+    if (type !== "string" || tokens[at - 1]?.text !== "from" || !/^\..*[jt]s$/.test(name))
+      return code;
+    const first = tokens.findLast(
+      (each) => each.start < start && /^(?:im|ex)port$/.test(each.text),
+    );
+    if (!first || /^\w+\s+type\b/.test(source.slice(first.start, start))) return code;
+    if (!statSync(resolve(folder, name), { throwIfNoEntry: false })?.isFile()) return code;
+    return `${code.slice(0, start)}${text};import ${code.slice(start)}`;
+  }, source);
+}

@@ -1,0 +1,258 @@
+// The report of `explore`: its verdict, how it groups failures, what it says of a stopped run, and its options for a course.
+
+import { describe, expect, it } from "vitest";
+import { explore, outcomesOf, projectWith } from "./run.ts";
+
+const KIT = `import assert from "node:assert/strict"; import { background, chan, errgroup, go, Gosched, main, Mutex, sleep, Semaphore, WaitGroup } from "goroutine-kit";\n`;
+const THREADS = `import { Lock, main, sleep, Thread } from "goroutine-kit/threading";\n`;
+const fileWith = (source: string) => projectWith({ "p.ts": source });
+const failuresOf = async (source: string, ...args: string[]) =>
+  (await outcomesOf(fileWith(source), "--runs", "60", ...args)).flatMap(
+    (each) => each.failure ?? [],
+  );
+
+describe("the verdict", () => {
+  const lottery = `${KIT}const ticket = Math.floor(Math.random() * 40);
+    for (let n = 0; n < 30; n++) console.log("ticket", ticket);
+    assert(ticket > 1, \`ticket \${ticket} is void\`);`;
+
+  it("comes first and last, with one failure before at most ten other outcomes", async () => {
+    const { status, out } = await explore(fileWith(lottery), "--runs", "300");
+    const [, failed] = /^p\.ts: \d+ outcomes in 300 runs, of which (\d+) failed\n/.exec(out)!;
+    const headings = out.match(/^\d+ runs? \(.*/gm)!;
+    expect([status, headings.length]).toEqual([1, 12]);
+    expect(headings[0]).toMatch(new RegExp(`^${failed} runs .*, failed:$`));
+    expect(headings[11]).toMatch(/passed with \d\d other outcomes/);
+    expect(out).toMatch(
+      /failed:\n {2}\(20 earlier lines\)\n( {2}ticket [01]\n){10} {2}AssertionError/,
+    );
+    expect(out).toContain("at p.ts:4  assert(ticket > 1");
+    expect(out).toMatch(
+      new RegExp(
+        `--seed ${/seed (\d+)/.exec(headings[0]!)![1]}\n\n${failed} of 300 runs failed\\.\n$`,
+      ),
+    );
+  });
+
+  it("is in the JSON, with the whole output of every outcome", async () => {
+    const { status, out } = await explore(fileWith(lottery), "--runs", "300", "--json");
+    const { runs, failed, stopped, outcomes } = JSON.parse(out);
+    expect([status, runs, failed, stopped]).toEqual([1, 300, outcomes[0].runs, 0]);
+    expect(outcomes.length).toBeGreaterThan(30);
+    expect(outcomes.reduce((sum: number, each: { runs: number }) => sum + each.runs, 0)).toBe(300);
+    expect(new Set(outcomes.map((each: { output: [] }) => each.output.length))).toEqual(
+      new Set([30]),
+    );
+  });
+
+  it("shows the whole output of a program that has one outcome", async () => {
+    const { out } = await explore(
+      fileWith("for (let n = 0; n < 50; n++) console.log(n);"),
+      "--runs",
+      "3",
+    );
+    expect(out).toMatch(/seed 0:\n {2}0\n[^]* {2}49\n[^]*\n0 of 3 runs failed\.\n$/);
+  });
+});
+
+describe("failures", () => {
+  const coin = "const coin = Math.random() < 0.5;\n";
+  it.for([
+    ["two assertions", `${coin}assert.equal(coin, true);\nassert.equal(coin, false);`],
+    [
+      "two calls of one helper",
+      `${coin}function check(ok) { if (!ok) throw new Error("no"); }\ncheck(coin);\ncheck(!coin);`,
+    ],
+    ["two errors of one line", `${coin}throw new Error(coin ? "heads" : "tails");`],
+    [
+      "two errors that the program catches and prints",
+      `${coin}async function run() { assert(coin);\nassert(!coin); }\nrun().catch((e) => { console.error(e); process.exit(1); });`,
+    ],
+    [
+      "two deadlocks",
+      `${coin}main(async () => { if (coin) await chan().recv();\nawait chan().recv(); });`,
+    ],
+  ] as const)("are apart for %s", async ([, source]) => {
+    expect(await failuresOf(KIT + source)).toHaveLength(2);
+  });
+
+  it.for([
+    ["other values", `${KIT}assert.equal(Math.floor(Math.random() * 9), -1);`],
+    [
+      "other callers that await it",
+      `${KIT}async function pay() { await Gosched(); throw new Error("no"); }\ngo(async () => { await pay(); });\ngo(async () => { await pay(); });`,
+    ],
+    [
+      "other threads",
+      `${THREADS}function work() { throw new Error("no"); }\nmain(() => { for (const name of ["ann", "bo"]) new Thread({ target: work, name }).start(); });`,
+    ],
+    [
+      "other waits beside a cycle",
+      `${KIT}const [a, b] = [new Mutex(), new Mutex()];
+      async function both(x, y) { await x.lock(); await sleep(1); await y.lock(); }
+      main(async () => { go(both, a, b); go(both, b, a); if (Math.random() < 0.5) await chan().recv();
+        await chan().recv(); });`,
+    ],
+  ] as const)("are one with %s", async ([, source]) => {
+    expect(await failuresOf(source)).toHaveLength(1);
+  });
+
+  it("quote the line of each wait, and of each holder", async () => {
+    const [failure] = await failuresOf(`${KIT}const [seats, door] = [new Semaphore(1), new Mutex()];
+      main(async () => {
+        await door.lock(); // held
+        go(() => door.lock()); // wanted
+        await seats.acquire(1);
+        await seats.acquire(1); // none left
+      });`);
+    expect(failure).toContain("at p.ts:7  await seats.acquire(1); // none left");
+    expect(failure).toContain("at p.ts:5  go(() => door.lock()); // wanted");
+    expect(failure).toContain("which took it at p.ts:4  await door.lock(); // held");
+  });
+
+  it("keep the name of a thread as it is, also in a replay", async () => {
+    const file = fileWith(`${THREADS}const lock = new Lock();
+      main(async () => { await lock.acquire(); new Thread({ name: "my  goroutine 7", target: () => lock.acquire() }).start(); });`);
+    const { out } = await explore(file, "--seed", "0");
+    expect(out).toContain("thread 1 (my  goroutine 7) starts");
+    expect(out).toContain("thread 1 [Lock.acquire on lock 1]: my  goroutine 7");
+  });
+});
+
+const CYCLE = `${KIT}const [a, b] = [new Mutex(), new Mutex()];
+  async function both(x, y) { await x.lock(); await sleep(1); await y.lock(); }
+  go(both, a, b); go(both, b, a);
+  for (;;) await sleep(100);`;
+const POLL = `${KIT}let isReady = false;
+  go(async () => { await sleep(10); isReady = true; });
+  while (!isReady) await Gosched();`;
+
+describe("a stopped run", () => {
+  it.for([
+    [
+      "a cycle of locks",
+      CYCLE,
+      "failed",
+      /^deadlock: .*these waits form a cycle.*p\.ts:3 {2}async function both/s,
+    ],
+    [
+      "a loop that polls",
+      POLL,
+      "stopped",
+      /--step-ms 0\.05.*still looping:\n +at p\.ts:4 {2}while.*\[sleep.*p\.ts:3/s,
+    ],
+    [
+      "a loop that sleeps",
+      `${KIT}for (;;) await sleep(1);`,
+      "stopped",
+      /--for 2s.*at p\.ts:2 {2}for/s,
+    ],
+    ["a livelock", `${KIT}for (;;) await Gosched();`, "stopped", /livelock.*at p\.ts:2 {2}for/s],
+    [
+      "a loop that never waits",
+      `${KIT}setTimeout(() => {}, 5);\nwhile (true);`,
+      "stopped",
+      /never waits.*at p\.ts:3/s,
+    ],
+    [
+      "ticks",
+      "const again = () => process.nextTick(again); again();",
+      "stopped",
+      /nextTick.*at p\.ts:1/s,
+    ],
+  ] as const)("names its cause: %s", async ([, source, verdict, failure]) => {
+    const outcomes = await outcomesOf(fileWith(source), "--runs", "3", "--max-steps", "5000");
+    expect(outcomes).toMatchObject([{ verdict, failure: expect.stringMatching(failure) }]);
+    expect(outcomes[0]!.failure!.includes("--step-ms")).toBe(source === POLL);
+  });
+
+  it("ends with --step-ms if it polls", async () => {
+    expect(await failuresOf(POLL, "--step-ms", "0.05")).toEqual([]);
+  });
+
+  it("is the last one if it had to be killed", async () => {
+    const { status, out } = await explore(
+      fileWith("const all = [0]; for (const n of all) all.push(new Array(1e6).fill(n));"),
+      "--runs",
+      "50",
+    );
+    expect([status, out]).toEqual([
+      1,
+      expect.stringMatching(/Stopped .*never ends.*49 runs had to be skipped/s),
+    ]);
+  });
+});
+
+describe("--for", () => {
+  it("ends a run at that time, and the replay has all options", async () => {
+    const file = fileWith(
+      `${KIT}for (let s = 0; ; s++) { console.log(process.argv[2], s); await sleep(900); }`,
+    );
+    const { status, out } = await explore(
+      file,
+      "--runs",
+      "8",
+      "--for",
+      "2s",
+      "--",
+      "a b",
+      "--json",
+    );
+    expect([status, out]).toEqual([
+      0,
+      expect.stringContaining("seed 0:\n  a b 0\n  a b 1\n  a b 2\n\n"),
+    ]);
+    expect(out).toContain('--seed 0 --for 2000ms -- "a b" --json\n');
+  });
+
+  it("passes a cycle of locks that a timeout breaks later", async () => {
+    const source = `${THREADS}const [a, b] = [new Lock(), new Lock()];
+      async function both(x, y) { for (;;) { using _ = await x.acquire(); await sleep(1); using __ = (await y.acquire(3000)) || null; } }
+      main(() => { for (const args of [[a, b], [b, a]]) new Thread({ target: both, args }).start(); });`;
+    expect(await failuresOf(source, "--for", "2s")).toEqual([]);
+  });
+
+  it.for([
+    ["a cycle of locks", CYCLE, "deadlock"],
+    [
+      "a cycle that lasts until main returns",
+      CYCLE.replace("for (;;) await sleep(100)", "main(() => sleep(5000))"),
+      "deadlock",
+    ],
+    [
+      "a lock that is taken twice",
+      `${KIT}const m = new Mutex(); go(async () => { await m.lock(); await m.lock(); }); for (;;) await sleep(100);`,
+      "deadlock",
+    ],
+    [
+      "a deadlock before that time",
+      `${KIT}main(() => chan().recv());`,
+      "all goroutines are asleep",
+    ],
+    [
+      "a failure that nobody has read",
+      `${KIT}new errgroup.Group().go(() => null.x); for (;;) await sleep(100);`,
+      "TypeError",
+    ],
+  ] as const)("fails %s", async ([, source, text]) => {
+    const outcomes = await outcomesOf(
+      fileWith(source),
+      "--runs",
+      "8",
+      "--for",
+      "2s",
+      "--max-steps",
+      "5000",
+    );
+    expect(outcomes).toMatchObject([{ verdict: "failed", failure: expect.stringContaining(text) }]);
+  });
+});
+
+it("replays each seed of a search, in a new process", async () => {
+  const file = fileWith(`${KIT}const { sleep: nap } = await import("goroutine-kit/time");
+    for (const name of "abc") go(async () => { await null; await nap(1); console.log(name); });`);
+  for (const { seed, output } of await outcomesOf(file, "--runs", "40"))
+    expect(JSON.parse((await explore(file, "--seed", `${seed}`, "--json")).out).output).toEqual(
+      output,
+    );
+});
