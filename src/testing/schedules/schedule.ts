@@ -71,6 +71,8 @@ export interface Schedule {
   choose(count: number, goroutineAt: (index: number) => number): number;
   /** Chooses the offset after a step; only in the order `"overlap"`. */
   offset?(usesTicks: boolean): number;
+  /** The steps so far that do not count towards `maxSteps`. */
+  readonly freeSteps?: number;
 }
 
 /** Draws the schedule of a seed. Call it first after seeding the random numbers. */

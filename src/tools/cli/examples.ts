@@ -43,7 +43,7 @@ import type { Terminal } from "./terminal.ts";
 const HELP = `usage: goroutine-kit examples [--json] [WORD]
        goroutine-kit examples [--source | --output] [--lang LANG,...]
                               [--json] EXAMPLE
-       goroutine-kit examples --explore [--lang LANG,...] EXAMPLE
+       goroutine-kit examples --explore [--preempt] [--lang LANG,...] EXAMPLE
 
 Lists the paired examples, or those that match a word. Given the number or name
 of an example, runs it and prints the goroutines beside the threads, step by
@@ -59,6 +59,7 @@ ${LANGUAGES.map((each) => `               ${each.name.padEnd(7)} ${titleWithStyl
   --output   print only the title and the output
   --explore  run the TypeScript programs under many schedules, and list their
              outcomes, as the command explore does
+  --preempt  with --explore, also switch where Go and Python can
   --json     print JSON
   --help     print this text
 `;
@@ -79,6 +80,7 @@ const command = {
     source: "boolean",
     output: "boolean",
     explore: "boolean",
+    preempt: "boolean",
     lang: "string",
   },
   positionals: true,
@@ -106,7 +108,7 @@ export function examples(args: readonly string[], output: Output): Promise<numbe
       part: source ? "source" : values.output ? "output" : "all",
       json,
     };
-    return explore ? exploreBoth(request, output) : show(request, output, warn);
+    return explore ? exploreBoth(request, values.preempt, output) : show(request, output, warn);
   });
 }
 
@@ -120,7 +122,7 @@ interface Show {
 }
 
 function checkCombination(
-  { json, source, output, explore, lang }: Values<typeof command.options>,
+  { json, source, output, explore, preempt, lang }: Values<typeof command.options>,
   wanted: string | undefined,
   more: readonly string[],
 ): void {
@@ -132,6 +134,7 @@ function checkCombination(
     );
   if (explore && (source || output || json))
     throw new UsageError("--explore cannot be combined with --source, --output or --json");
+  if (preempt && !explore) throw new UsageError("--preempt needs --explore");
   const given = { source, output, explore, lang: lang !== undefined };
   const [option] = Object.entries(given).find(([, isGiven]) => isGiven) ?? [];
   if (wanted === undefined && option !== undefined)
@@ -165,7 +168,11 @@ function languagesOf(list: string): LanguageName[] {
   return known.filter((name) => wanted.includes(name));
 }
 
-async function exploreBoth({ example, languages }: Show, output: Output): Promise<number> {
+async function exploreBoth(
+  { example, languages }: Show,
+  preempts: boolean,
+  output: Output,
+): Promise<number> {
   const styles = languages ?? ["ts", "threads"];
   const other = styles.find((name) => name !== "ts" && name !== "threads");
   if (other !== undefined)
@@ -181,7 +188,7 @@ async function exploreBoth({ example, languages }: Show, output: Output): Promis
   for (const [at, { file }] of programs.entries()) {
     if (at > 0) output.out("\n");
     const path = join(ROOT, "examples", example.folder, file);
-    status = Math.max(status, await exploreAndReport(output, { ...USUAL, path }));
+    status = Math.max(status, await exploreAndReport(output, { ...USUAL, path, preempts }));
   }
   return status;
 }

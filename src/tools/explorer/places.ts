@@ -5,6 +5,7 @@ import { fileURLToPath, pathToFileURL } from "node:url";
 import { withLongStacks } from "../../runtime/diagnostics/wait-stacks.ts";
 import { attempt } from "../../runtime/platform/host.ts";
 import { readUserText } from "../root.ts";
+import { withoutInserted } from "./switcher.ts";
 
 /** A line of a stack, without the bracket that `inspect` may add. */
 const FRAME = /\n[ \t]+at .*?(?=(?: \{|,)?$)/gm;
@@ -51,9 +52,9 @@ export function placesIn(text: string): string[] {
   return [...new Set(all)];
 }
 
-/** Leaves out the frames of Node and of the library, which vary with the schedule. */
+/** Leaves out the frames of Node and of the library, which vary with the schedule, and the code of switch points. */
 export function withOwnFrames(text: string, format: (frame: string) => string = shortened): string {
-  return text.replace(FRAME, (frame) =>
+  return withoutInserted(text).replace(FRAME, (frame) =>
     isInLibrary(frame) || FRAME_OF_NODE.test(frame) ? "" : format(frame),
   );
 }

@@ -10,9 +10,11 @@ import { seedIn } from "../../testing/schedules/schedule.ts";
 const SEEDS_PER_REAL_RUN = 4;
 
 /** Returns the seeds of a search. They are interleaved, so that a search that runs out of time has still tried each strategy. */
-export function* seedsOfSearch(seeds: number): Generator<number, void> {
+export function* seedsOfSearch(seeds: number, preempts = false): Generator<number, void> {
   for (let seed = 0; seed < seeds; seed++) {
     yield seed;
+    // The further seeds follow the order of JavaScript, which preemption gives up.
+    if (preempts) continue;
     yield* furtherSeeds(seed, seed);
     if (seed % SEEDS_PER_REAL_RUN === 1) yield seedIn("real", seed);
   }
