@@ -41,7 +41,7 @@ import {
   tutorialPrograms,
 } from "../playground/programs.ts";
 import { drawStill } from "../playground/still.ts";
-import { workerScript } from "../playground/worker-script.ts";
+import { parserScript, workerScript } from "../playground/worker-script.ts";
 import { raftPages } from "../raft/pages.ts";
 import { INDEX_FILES, indexScript } from "../search/entry.ts";
 import { searchPage } from "../search/page.ts";
@@ -105,6 +105,7 @@ export async function buildSite(root: string, folder: string): Promise<readonly 
     ...playableExamples(root),
   ]);
   await writeFile(join(assets, "playground.js"), playground);
+  await writeFile(join(assets, "playground-parser.js"), await parserScript(root));
   // Typedoc builds the API reference later.
   const exists = (file: string) => file === "api/index.html" || existsSync(join(folder, file));
   const broken = brokenLinks(texts, exists);

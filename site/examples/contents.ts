@@ -60,7 +60,7 @@ ${pathConclusion("../docs/paper.md")}`;
 ${LEAD}
 To see the two styles side by side, type \`npm run examples -- operation-done\`. There are [more commands](#running-an-example) below.
 
-The examples of the first chapter and the classic problems end with an exercise: make a small edit, predict the result, and check it with \`--explore\`.
+The examples of the first chapter, the classic problems and example 14 end with an exercise: make a small edit, predict the result, and check it with \`--explore\`.
 
 ${chapters.join("\n\n")}
 

@@ -6,6 +6,8 @@ import {
   type Example,
   type Language,
   mapLinks,
+  needsPreemption,
+  optionsOf,
   type Program,
   titleWithStyle,
 } from "../../src/tools/cli/examples/catalogue.ts";
@@ -133,10 +135,12 @@ function exerciseOf(example: Example): string {
   if (id === undefined)
     throw new Error(`the exercise of ${name} names no program of the playground`);
   const block = (html: string) => `<pre class="wraps"><code>${html.trimEnd()}</code></pre>`;
-  const inClone = inline(`in a clone and run \`npm run examples -- ${name} --explore\``);
+  const inClone = inline(
+    `in a clone and run \`npm run examples -- ${name} ${optionsOf(exercise)}\``,
+  );
   return `<section class="notes"><h2 id="exercise">Exercise</h2>
 ${remarkOf(task)}${block(colouredDiff(diff))}
-<p class="remark">To check your prediction, <a href="${playgroundLink(id)}">make the edit in the playground</a>, or ${inClone}.</p>
+<p class="remark">To check your prediction, <a href="${playgroundLink(id)}${needsPreemption(exercise) ? "&amp;preempt" : ""}">make the edit in the playground</a>, or ${inClone}.</p>
 <details><summary>Answer</summary>${remarkOf(answer)}${block(escapeHtml(endings))}</details></section>
 `;
 }

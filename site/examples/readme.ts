@@ -5,6 +5,7 @@ import {
   type Example,
   GENERATED_SECTION,
   type LanguageName,
+  optionsOf,
   type Program,
   titleWithStyle,
 } from "../../src/tools/cli/examples/catalogue.ts";
@@ -55,7 +56,8 @@ export function exampleReadme(
     parts.push(
       `Our paper discusses this example in [${citation.title}](../../docs/paper.md#${citation.anchor}).`,
     );
-  const check = `To check your prediction, run \`npm run examples -- ${example.name} --explore\`.`;
+  const options = example.exercise && optionsOf(example.exercise);
+  const check = `To check your prediction, run \`npm run examples -- ${example.name} ${options}\`.`;
   parts.push(exercise.replace(/(?:To check .*\n\n)?(?=<details>)/, `${check}\n\n`));
   return `${parts.join("\n\n").trimEnd()}\n`;
 }

@@ -39,7 +39,7 @@ export function playgroundPage(programs: readonly ReadyProgram[]): Page {
 <noscript><p class="notice">Programs run in your browser and need JavaScript.</p></noscript>
 <div class="bench">
 <section aria-label="Program">
-<div class="tools"><button type="button" id="start">Run</button><span id="keys"><kbd>Ctrl</kbd> or <kbd>⌘</kbd> + <kbd>Enter</kbd> runs. <kbd>Esc</kbd>, then <kbd>Tab</kbd> leaves the editor.</span></div>
+<div class="tools"><button type="button" id="start">Run</button><label id="preemption" title="Also switch between statements, and between a read and its write"><input type="checkbox" id="preempt" autocomplete="off"> Preempt like Go and Python</label><span id="keys"><kbd>Ctrl</kbd> or <kbd>⌘</kbd> + <kbd>Enter</kbd> runs. <kbd>Esc</kbd>, then <kbd>Tab</kbd> leaves the editor.</span></div>
 <div id="editor" class="editor"><pre id="paint">${first}</pre></div>
 </section>
 <div class="seen">
@@ -49,6 +49,7 @@ export function playgroundPage(programs: readonly ReadyProgram[]): Page {
 <section aria-labelledby="sum"><h2 id="sum">Outcomes</h2><p class="hint seeds">A seed is a number that fixes the order in which the goroutines run.</p><p class="hint">Each row is one output, with the number of seeds that produced it. Long outputs show only where they differ.</p><ol id="outcomes"></ol><p id="left-out" class="notice" role="status" hidden></p><p id="rare" hidden>Rare outcomes may be missing. <button type="button" id="more">Try more seeds</button></p></section>
 <section aria-labelledby="run"><div class="head"><h2 id="run">Seed 0</h2><button type="button" id="next">Next seed</button></div>
 <pre id="output" role="log" aria-label="Output"></pre>
+<p id="preempted" class="hint" hidden></p>
 <div id="timeline" class="timeline" tabindex="0" role="region" aria-label="What each goroutine did"></div>
 <p id="cut" hidden></p>
 ${TIMELINE_LEGEND}</section>

@@ -2,7 +2,7 @@
  * The script of the playground: runs the program under one seed and shows its timeline, then tries many seeds.
  *
  * Invariants:
- * - The URL contains the program and the seed, so a copied link shows the same run.
+ * - The URL contains the program, the seed and the choice of preemption, so a copied link shows the same run.
  * - A reload loses no edit.
  * - While a changed program runs, the previous results say that they are old. If it is refused, they go.
  * - Code from a link does not run, even when edited, until the reader asks for it.
@@ -35,7 +35,7 @@ const EDITED = "edited";
 
 /** The ids of the elements that show the results of a program. */
 const RESULTS = ["outcomes", "output", "timeline"];
-const NOTICES = ["left-out", "rare"];
+const NOTICES = ["left-out", "rare", "preempted"];
 
 /** Scrolls to an element unless it starts in the upper three quarters of the window. */
 function reveal(element: HTMLElement): void {
@@ -74,6 +74,7 @@ class Playground {
     typed: () => this.#typed(),
     run: () => this.#runAgain(),
   });
+  readonly #preempt = byId("preempt") as HTMLInputElement;
   #seed = 0;
   /** The id of the program whose lesson is shown; empty if there is none. */
   #lesson = "";
@@ -97,6 +98,10 @@ class Playground {
       this.#searchedLong = this.#editor.text;
       this.#runAgain();
     });
+    this.#preempt.addEventListener("change", () => {
+      if (byId("shared").hidden) this.#runAgain();
+      else this.#writeAddress().catch(reportError);
+    });
     byId("share").addEventListener("click", () => {
       this.#share().catch(reportError);
     });
@@ -116,6 +121,7 @@ class Playground {
 
   async #readAddress(): Promise<void> {
     const shared = await fromHash(location.hash);
+    this.#preempt.checked = shared?.preempts === true;
     const draft = history.state === null ? undefined : recall(draftKey());
     const code = draft ?? (shared?.example === "" ? shared.code : undefined);
     if (code !== undefined) {
@@ -138,8 +144,9 @@ class Playground {
   async #writeAddress(): Promise<void> {
     const code = this.#editor.text;
     const example = PROGRAMS.find(({ source }) => source === code)?.id ?? "";
-    const hash = await toHash({ example, code, seed: this.#seed, lesson: this.#lesson });
-    if (code !== this.#editor.text) return;
+    const preempts = this.#preempt.checked;
+    const hash = await toHash({ example, code, seed: this.#seed, lesson: this.#lesson, preempts });
+    if (code !== this.#editor.text || preempts !== this.#preempt.checked) return;
     forget(draftKey());
     history.replaceState(byId("shared").hidden ? OWN : null, "", hash);
     this.#markCurrent(example);
@@ -209,7 +216,12 @@ class Playground {
     byId("results").hidden = false;
     this.#writeAddress().catch(reportError);
     const source = this.#editor.text;
-    const order = { source, seed, ...(source === this.#searchedLong ? LONG_SEARCH : USUAL_SEARCH) };
+    const order = {
+      source,
+      seed,
+      preempts: this.#preempt.checked,
+      ...(source === this.#searchedLong ? LONG_SEARCH : USUAL_SEARCH),
+    };
     if (order.source !== this.#shownSource) {
       this.#shownSource = order.source;
       this.#refuse("");
@@ -270,7 +282,7 @@ class Playground {
   }
 
   #showRun(recorded: Recorded): void {
-    const { seed, lines, failure, failedAt } = recorded;
+    const { seed, lines, failure, failedAt, preemptions } = recorded;
     this.#recorded = recorded;
     if (seed !== this.#seed) {
       this.#seed = seed;
@@ -281,6 +293,8 @@ class Playground {
     this.#editor.mark(failure || "An exception ended a thread here.", failedAt);
     byId("run").textContent = `Seed ${seed}`;
     showOutput(lines, failure);
+    byId("preempted").textContent = `This run was ${preemptions.join("; ")}.`;
+    byId("preempted").hidden = preemptions.length === 0;
     this.#draw();
   }
 

@@ -14,6 +14,27 @@ import type { Answer, WorkerRequest } from "./worker.ts";
 /** Defined by the build: the worker's code. */
 declare const PLAYGROUND_WORKER: string;
 
+/** Defined by its own script: the code of parser.ts. */
+declare const PLAYGROUND_PARSER: string;
+
+const PARSER_URL = new URL(
+  "playground-parser.js",
+  (document.currentScript as HTMLScriptElement).src,
+);
+let parser: Promise<string> | undefined;
+
+function loadParser(): Promise<string> {
+  return (parser ??= new Promise((resolve, reject) => {
+    const script = html("script", { src: PARSER_URL.href });
+    script.onload = () => resolve(PLAYGROUND_PARSER);
+    script.onerror = () => {
+      parser = undefined;
+      reject(new Error("The parser for preemption could not be loaded. Press Run to try again."));
+    };
+    document.head.append(script);
+  }));
+}
+
 const FRAME = `<meta http-equiv="Content-Security-Policy" content="default-src 'none'; script-src 'unsafe-inline' 'unsafe-eval'; worker-src blob:">
 <script>
 onmessage = ({ source, data: { code, order }, ports: [port] }) => {
@@ -47,8 +68,13 @@ export function runInSandbox(order: WorkerRequest, take: (answer: Answer) => voi
     take(answer);
   };
   port1.onmessage = ({ data }: MessageEvent<Answer>) => hear(data);
+  // After `stop`, the frame has no window.
   frame.onload = () =>
-    frame.contentWindow?.postMessage({ code: PLAYGROUND_WORKER, order }, "*", [port2]);
+    (order.preempts ? loadParser() : Promise.resolve("")).then(
+      (code) =>
+        frame.contentWindow?.postMessage({ code: code + PLAYGROUND_WORKER, order }, "*", [port2]),
+      (error: Error) => frame.isConnected && hear({ kind: "refused", reason: error.message }),
+    );
   document.body.append(frame);
   return stop;
 }

@@ -53,7 +53,11 @@ export async function search(
   }
   const deadline = performance.now() + timeoutMs;
   const isLate = () => performance.now() >= deadline;
-  const { groups, late } = await explorer.search(runSeed, explorer.seedsOfSearch(seeds), isLate);
+  const { groups, late } = await explorer.search(
+    runSeed,
+    explorer.seedsOfSearch(seeds, program.preempts),
+    isLate,
+  );
   const listed = groups.flatMap(({ text, failed, seed, count }) =>
     text === undefined ? [] : { text, failed, seed, count },
   );

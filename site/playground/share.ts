@@ -1,6 +1,6 @@
 /**
  * The URL of the playground: `#example=philosophers` for a built-in program, `#code=...` for the reader's own in
- * compressed form, both optionally with `&seed=7`. An edited program of the tutorial keeps its step in `&lesson=tutorial-4`.
+ * compressed form, both optionally with `&seed=7` and `&preempt`. An edited program of the tutorial keeps its step in `&lesson=tutorial-4`.
  */
 
 import { streamOf } from "../../src/testing/schedules/schedule.ts";
@@ -12,12 +12,13 @@ export interface Shared {
   readonly seed: number;
   /** The id of the tutorial's program from which `code` was edited. */
   readonly lesson?: string;
+  readonly preempts?: boolean;
 }
 
-export async function toHash({ example, code, seed, lesson }: Shared): Promise<string> {
+export async function toHash({ example, code, seed, lesson, preempts }: Shared): Promise<string> {
   const what = example === "" ? `code=${await pack(code)}` : `example=${example}`;
   const step = example === "" && lesson ? `&lesson=${lesson}` : "";
-  return `#${what}${step}${seed === 0 ? "" : `&seed=${seed}`}`;
+  return `#${what}${step}${seed === 0 ? "" : `&seed=${seed}`}${preempts ? "&preempt" : ""}`;
 }
 
 const LARGEST_SEED = 0xffff_ffff;
@@ -37,7 +38,8 @@ export async function fromHash(hash: string): Promise<Shared | undefined> {
       `The seed in this link is "${digits}", not a whole number from 0 to ${LARGEST_SEED} or a seed that the playground has listed.`,
     );
   }
-  if (example !== "") return { example, code: "", seed };
+  const settings = { seed, ...(fields.has("preempt") && { preempts: true }) };
+  if (example !== "") return { example, code: "", ...settings };
   const code = await unpack(fields.get("code") ?? "").catch((cause: unknown) => {
     throw new Error(
       "This link is truncated or damaged. Ask for the whole link, or choose a program above.",
@@ -45,7 +47,7 @@ export async function fromHash(hash: string): Promise<Shared | undefined> {
     );
   });
   const lesson = fields.get("lesson");
-  return { example, code, seed, ...(lesson && { lesson }) };
+  return { example, code, ...settings, ...(lesson && { lesson }) };
 }
 
 async function pack(text: string): Promise<string> {

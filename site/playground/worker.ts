@@ -2,13 +2,16 @@
 
 import { beforeImmediates } from "./event-loop.ts"; // first, before the library
 import { standardMembers } from "./globals.ts";
-import { compile, HEADER_LINES, lineOf } from "./program.ts";
+import { type AddSwitchPoints, compile, HEADER_LINES, lineOf } from "./program.ts";
 import { failIfUnhandled, watchRejections } from "./rejections.ts";
 import { type Recorded, record } from "./run.ts";
 import { type Search, search } from "./search.ts";
 
 /** Defined by the build: the names of `standardMembers` in Node. */
 declare const NODE_MEMBERS: readonly string[] | undefined;
+
+/** Defined by parser.ts, if the request `preempts`. */
+declare const withSwitchPoints: AddSwitchPoints;
 
 export interface WorkerRequest {
   readonly source: string;
@@ -17,6 +20,7 @@ export interface WorkerRequest {
   readonly seeds: number;
   /** The time limit of the search, if not the usual one. */
   readonly timeoutMs?: number;
+  readonly preempts?: boolean;
 }
 
 export type Answer =
@@ -28,12 +32,18 @@ export type Answer =
 /** The interval at which the worker shows that a long program has not blocked it. */
 const HEARTBEAT_MS = 1000;
 
-async function carryOut({ source, seed, seeds, timeoutMs }: WorkerRequest): Promise<void> {
+async function carryOut({
+  source,
+  seed,
+  seeds,
+  timeoutMs,
+  preempts,
+}: WorkerRequest): Promise<void> {
   const tell = (answer: Answer) => self.postMessage(answer);
   tell({ kind: "alive" });
   setInterval(() => tell({ kind: "alive" }), HEARTBEAT_MS);
   try {
-    const program = compile(source);
+    const program = compile(source, preempts ? withSwitchPoints : undefined);
     tell({ kind: "recorded", recorded: await record(program, seed) });
     tell({ kind: "outcomes", ...(await search(program, seeds, timeoutMs)) });
   } catch (error) {

@@ -2,7 +2,7 @@
 
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { readExamples } from "../../src/tools/cli/examples/catalogue.ts";
+import { needsPreemption, readExamples } from "../../src/tools/cli/examples/catalogue.ts";
 import { exploreFile, USUAL } from "../../src/tools/explorer/explore.ts";
 import { folderWith } from "../temporary-folder.ts";
 
@@ -20,7 +20,12 @@ it.for(examples)("the exercise of $folder", async ({ exercise, programs }) => {
   const stated = endings.trimEnd().split("\n(or)\n");
   // The runs that go on to the limit or form a cluster are slow, and all alike.
   const runs = /\(stopped\)|all nodes/.test(endings) ? 20 : USUAL.runs;
-  const found = await exploreFile({ path, runs, maxSteps: USUAL.maxSteps });
+  const found = await exploreFile({
+    path,
+    runs,
+    maxSteps: USUAL.maxSteps,
+    preempts: needsPreemption(exercise!),
+  });
   if (found.kind !== "search") throw new Error(JSON.stringify(found));
   const longestFirst = stated.toSorted((a, b) => b.length - a.length);
   const ends = found.outcomes.map(({ lines, failure }) => {

@@ -16,10 +16,12 @@ describe("the examples", () => {
     expect(examples.map(({ folder }) => Number(folder.slice(0, 2)))).toEqual(numbers);
   });
 
-  it("have an exercise in the first chapter and among the classic problems", () => {
-    const taught = examples.filter(({ chapter }) => /^(Kiederle|Classic)/.test(chapter));
+  it("have an exercise in the first chapter, among the classic problems, and on preemption", () => {
+    const taught = examples.filter(
+      ({ chapter, name }) => /^(Kiederle|Classic)/.test(chapter) || name === "bounded-concurrency",
+    );
     expect(examples.filter(({ exercise }) => exercise !== undefined)).toEqual(taught);
-    expect(taught).toHaveLength(16);
+    expect(taught).toHaveLength(17);
   });
 
   it("open with a chapter of all those that mirror the student's paper", () => {

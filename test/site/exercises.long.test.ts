@@ -5,7 +5,12 @@ import { claimOf } from "../../site/playground/labels.ts";
 import { compile } from "../../site/playground/program.ts";
 import { search } from "../../site/playground/search.ts";
 import { LONG_SEARCH, mayHaveMissed, USUAL_SEARCH } from "../../site/playground/search-lengths.ts";
-import { type Example, readExamples } from "../../src/tools/cli/examples/catalogue.ts";
+import {
+  type Example,
+  needsPreemption,
+  readExamples,
+} from "../../src/tools/cli/examples/catalogue.ts";
+import { withSwitchPoints } from "../../src/tools/explorer/switch-points.ts";
 import { hasBrowser, openSite, type Site } from "./open-site.ts";
 
 if (!hasBrowser) console.log("not run: the exercises in a browser, since there is no Chromium");
@@ -23,7 +28,10 @@ function sourcesOf({ exercise, programs }: Example): [string, string] {
 
 it.for(examples)("the playground agrees with the answer of $folder", async (example) => {
   const { endings, answer } = example.exercise!;
-  const program = compile(sourcesOf(example)[1]);
+  const program = compile(
+    sourcesOf(example)[1],
+    needsPreemption(example.exercise!) ? withSwitchPoints : undefined,
+  );
   // The runs that go on to the limit or form a cluster are slow, and all alike.
   const isSlow = /\(stopped\)|all nodes/.test(endings);
   let found = await search(program, isSlow ? 2 : USUAL_SEARCH.seeds, Infinity);
@@ -67,7 +75,27 @@ describe.runIf(hasBrowser)("an exercise", { timeout: 120_000 }, () => {
       await link.click();
       const opening = sourcesOf(example)[0].split("\n", 2).join("");
       await expect.poll(() => page.textContent("#code"), { timeout: 30_000 }).toContain(opening);
+      expect(await page.isChecked("#preempt")).toBe(needsPreemption(example.exercise!));
     }
+  });
+
+  it("on preemption loads the parser when the box is ticked, and keeps that in the link", async () => {
+    const page = await open(`playground.html#example=${named("bounded-concurrency").folder}`);
+    const hasParser = () => page.evaluate(() => "PLAYGROUND_PARSER" in globalThis);
+    await page.waitForSelector('#sum:has-text("one outcome")');
+    expect(await hasParser()).toBe(false);
+    await page.check("#preempt");
+    await page.click('#outcomes button:has-text("limit: 9 done")');
+    await page.waitForSelector('#output:has-text("limit: 9 done")');
+    expect(await hasParser()).toBe(true);
+    expect(await page.textContent("#preempted")).toContain("between a read and a write at line 16");
+    await page.waitForSelector('#left-out:has-text("Node switches only at an await")');
+
+    const other = await open(`playground.html${new URL(page.url()).hash}`);
+    await other.waitForSelector('#output:has-text("limit: 9 done")');
+    await other.uncheck("#preempt");
+    await other.waitForSelector('#sum:has-text("one outcome")');
+    expect(other.url()).not.toContain("preempt");
   });
 
   it("with a rare ending offers the search that finds it", async () => {

@@ -1,6 +1,7 @@
 // `explore --preempt` finds the races of textbooks, and clears their corrected programs.
 
 import { expect, it } from "vitest";
+import { readExamples } from "../../../src/tools/cli/examples/catalogue.ts";
 import { explore, outcomesOf, projectWith } from "./run.ts";
 
 /** Runs `work` on `count` threads, and then `check`. */
@@ -126,6 +127,24 @@ it("reaches imported files, also those of CommonJS", async () => {
   const outcomes = await outcomesOf(file, "--preempt", "--runs", "200");
   expect(outcomes.flatMap(({ output }) => output).sort()).toEqual(["1", "2"]);
 });
+
+const UNGUARDED = readExamples()
+  .filter(({ number }) => [8, 14, 21, 23].includes(number))
+  .flatMap(({ programs }) => programs.filter(({ file }) => file.endsWith(".ts")));
+
+it.for(UNGUARDED)(
+  "loses an update in the example $file, as its notes say",
+  async ({ file, source, recorded }) => {
+    const path = projectWith({ [file]: source });
+    const outputs = (await outcomesOf(path, "--preempt", "--runs", "300")).map(
+      ({ output }) => `${output.join("\n")}\n`,
+    );
+    const withoutNumbers = (text: string) => text.replace(/\d+/g, "");
+    expect(outputs.filter((each) => each !== recorded).map(withoutNumbers)).toContain(
+      withoutNumbers(recorded),
+    );
+  },
+);
 
 it("leaves a syntax error to Node", async () => {
   expect(

@@ -29,7 +29,7 @@ describe("the verdict", () => {
     expect(out).toContain("at p.ts:4  assert(ticket > 1");
     expect(out).toMatch(
       new RegExp(
-        `--seed ${/seed (\d+)/.exec(headings[0]!)![1]}\n\n${failed} of 300 runs failed\\.\n$`,
+        `--seed ${/seed (\d+)/.exec(headings[0])![1]}\n\n${failed} of 300 runs failed\\.\n$`,
       ),
     );
   });

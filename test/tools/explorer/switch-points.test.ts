@@ -115,13 +115,13 @@ const programs = fc.array(statement, { minLength: 1, maxLength: 4 }).map(
 async function effectsOf(code: string, switcher: Switcher, countsMicrotasks: boolean) {
   const log: unknown[] = [];
   let isRunning = countsMicrotasks;
+  // oxlint-disable-next-line typescript/no-implied-eval -- running generated code is the test.
   const ended = new Function("log", "switcher", code)(log, switcher).then(
     String,
     (error: Error) => error?.name,
   );
   void ended.then(() => (isRunning = false));
-  // oxlint-disable-next-line no-unmodified-loop-condition -- the end of the code does.
-  while (isRunning) log.push(await "microtask");
+  while (isRunning) log.push(await Promise.resolve("microtask"));
   return [await ended, log].map((each) => withoutInserted(String(each)));
 }
 
@@ -141,8 +141,8 @@ describe("a program with switch points", () => {
     await fc.assert(behavesAlike, { numRuns: 500 });
   });
 
-  it("keeps each line, and gives its source back", () => {
-    fc.assert(
+  it("keeps each line, and gives its source back", async () => {
+    await fc.assert(
       fc.property(programs, (code) => {
         expect(transformed(code).split("\n").map(withoutInserted)).toEqual(code.split("\n"));
       }),

@@ -57,6 +57,16 @@ export interface Exercise {
   readonly endings: string;
 }
 
+/** Reports whether the reader must explore with `--preempt`, which the task then names. */
+export function needsPreemption({ task }: Exercise): boolean {
+  return task.includes("`--preempt`");
+}
+
+/** Returns the options of the command `examples` that check an exercise. */
+export function optionsOf(exercise: Exercise): string {
+  return needsPreemption(exercise) ? "--explore --preempt" : "--explore";
+}
+
 export interface Example {
   readonly number: number;
   readonly name: string;

@@ -8,6 +8,7 @@ import {
   type Example,
   isRecorded,
   mapLinks,
+  optionsOf,
   type Program,
   titleWithStyle,
   withoutLinks,
@@ -140,7 +141,7 @@ function renderExercise(
   return [
     `${paint.label("== Exercise")}\n${wrapText(exercise.task.replaceAll("\n", " "), width)}`,
     exercise.diff,
-    `${wrapText(`To check your prediction, run this. examples/${folder}/README.md has the answer.`, width)}\n${MARGIN}${command} ${number} --explore`,
+    `${wrapText(`To check your prediction, run this. examples/${folder}/README.md has the answer.`, width)}\n${MARGIN}${command} ${number} ${optionsOf(exercise)}`,
   ];
 }
 
