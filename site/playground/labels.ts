@@ -4,6 +4,7 @@
  */
 
 import { THREAD_FAILED } from "./ending.ts";
+import type { Recorded } from "./run.ts";
 import type { Counted, Search } from "./search.ts";
 
 type Output = Pick<Counted, "text" | "failed">;
@@ -63,6 +64,17 @@ export function noticeOf({ doubts, leftOut }: Search): string {
     );
   }
   return sentences.join(" ");
+}
+
+/** Says where a run was preempted, in one sentence for each kind of preemption. */
+export function preemptionsIn({ preemptions }: Recorded): string {
+  const sentences = Array.from(preemptions, ([what, lines]) => {
+    const numbers = new Intl.ListFormat("en-GB").format(
+      [...lines].sort((a, b) => a - b).map(String),
+    );
+    return `It was ${what} at line${lines.size === 1 ? "" : "s"} ${numbers}.`;
+  });
+  return sentences.join(" ").replace(/^It/, "This run");
 }
 
 export function seedsIn(count: number): string {

@@ -13,7 +13,7 @@ import { byId, copy, html, keepHashOnSkip } from "../browser/dom.ts";
 import { forget, recall, remember } from "../browser/storage.ts";
 import { Editor } from "./editor.ts";
 import { THREAD_FAILED } from "./ending.ts";
-import { claimOf, labelOf, noticeOf, seedsIn } from "./labels.ts";
+import { claimOf, labelOf, noticeOf, preemptionsIn, seedsIn } from "./labels.ts";
 import type { ReadyProgram } from "./programs.ts";
 import type { Recorded } from "./run.ts";
 import { runInSandbox } from "./sandbox.ts";
@@ -293,8 +293,8 @@ class Playground {
     this.#editor.mark(failure || "An exception ended a thread here.", failedAt);
     byId("run").textContent = `Seed ${seed}`;
     showOutput(lines, failure);
-    byId("preempted").textContent = `This run was ${preemptions.join("; ")}.`;
-    byId("preempted").hidden = preemptions.length === 0;
+    byId("preempted").textContent = preemptionsIn(recorded);
+    byId("preempted").hidden = preemptions.size === 0;
     this.#draw();
   }
 

@@ -88,7 +88,9 @@ describe.runIf(hasBrowser)("an exercise", { timeout: 120_000 }, () => {
     await page.click('#outcomes button:has-text("limit: 9 done")');
     await page.waitForSelector('#output:has-text("limit: 9 done")');
     expect(await hasParser()).toBe(true);
-    expect(await page.textContent("#preempted")).toContain("between a read and a write at line 16");
+    expect(await page.textContent("#preempted")).toMatch(
+      /a read and a write at lines? [^.]*\b16\b/,
+    );
     await page.waitForSelector('#left-out:has-text("Node switches only at an await")');
 
     const other = await open(`playground.html${new URL(page.url()).hash}`);
