@@ -8,8 +8,8 @@ import { readUserText } from "../root.ts";
 import { withoutInserted } from "./switcher.ts";
 
 /** A line of a stack, without the bracket that `inspect` may add. */
-const FRAME = /\n[ \t]+at .*?(?=(?: \{|,)?$)/gm;
-const FRAME_OF_NODE = /[ (]node:|\(<anonymous>\)|\(index \d+\)/;
+const FRAME = /\n\t? {4,}at .*?(?=(?: \{|,)?$)/gm;
+const FRAME_OF_NODE = /[ (]node:\S+:\d+:\d+\)?$|\((?:<anonymous>|index \d+)\)$/;
 /** Enough to get past the frames of the library. */
 const FRAMES = 30;
 
@@ -46,10 +46,17 @@ export function shortened(text: string): string {
   );
 }
 
-/** Returns the distinct lines of the program that `text` names, such as "shop.ts:7". */
-export function placesIn(text: string): string[] {
-  const all = text.matchAll(place).map(([, file = "", line]) => `${files.get(file)?.name}:${line}`);
-  return [...new Set(all)];
+/**
+ * Identifies the innermost place of the program in a stack; empty if it has none. The synchronous callers count too, since a
+ * program's own `check` fails all its checks at one line. Those that await it come and go with the schedule.
+ */
+export function placeKeyOf(stack: string): string {
+  const lines = stack.split("\n").flatMap((frame) => {
+    const [found] = frame.matchAll(place);
+    return found ? { line: `${found[1]}:${found[2]}`, awaits: /^\s+at async /.test(frame) } : [];
+  });
+  const direct = lines.filter(({ awaits }, at) => at === 0 || !awaits);
+  return [...new Set(direct.map(({ line }) => line))].join();
 }
 
 /** Leaves out the frames of Node and of the library, which vary with the schedule, and the code of switch points. */
@@ -74,10 +81,15 @@ export function quoted(text: string): string {
   return lines.filter((line, at) => line !== lines[at - 1] || !/^\s+at /.test(line)).join("\n");
 }
 
-/** Returns the quoted line of the program that is running; empty if none is. */
-export function caller(): string {
-  const [found] = stackOf(here()).matchAll(place);
+/** Returns the innermost place of the program in a stack, with its line of source; empty if there is none. */
+export function firstPlaceIn(stack: string): string {
+  const [found] = stack.matchAll(place);
   return quoted(found?.[0] ?? "");
+}
+
+/** Returns the place of the program that is running. */
+export function caller(): string {
+  return firstPlaceIn(stackOf(here()));
 }
 
 /** An error formats its stack only when that is read, so it is the cheap way to keep one. */

@@ -32,6 +32,8 @@ export interface Failure {
   readonly text: string;
   /** The same for all failures that have the same error at the same place. */
   readonly key: string;
+  /** The first line of an error's text, in which such failures may differ. */
+  readonly message?: string;
 }
 
 export interface Ending {

@@ -24,6 +24,8 @@ export function saveProcess(): Restore {
   const folder = process.cwd();
   return () => {
     process.chdir(folder);
+    performance.clearMarks();
+    performance.clearMeasures();
     return restores.map((restore) => restore()).every(Boolean);
   };
 }

@@ -2,7 +2,7 @@
  * Puts switch points into JavaScript: places where a thread of Go or Python could be preempted. They are in async functions, and
  * in the top level of a module that awaits there:
  * - before each statement, each loop test, and the right side of `&&`, `||` and `??`;
- * - between the read and the write of `x++`, `x += e` and `x = e`. Local variables count too, since a closure may share them.
+ * - between the read and the write of `x++`, `x += e`, `x = e` and `map.set(k, map.get(k) + 1)`. Local variables count too, since a closure may share them.
  *
  * Invariants:
  * - Every line keeps its number, and `withoutInserted` gives the source back.
@@ -15,7 +15,7 @@ import { inserted, type Point } from "./switcher.ts";
 
 /** The statements that read and write nothing themselves. */
 const IDLE = /^(?:Block|Empty|Try|Break|Continue)Statement$|^(?:Function|Import|Export)/;
-const WORK = /^(?:Assignment|Update|Await)|(?<!Block|Empty)Statement$|Declaration$/;
+const WORK = /^(?:Assignment|Update|Await)|(?<!Block|Empty|Continue)Statement$|Declaration$/;
 /** These read nothing, and in brackets they would not get the name of their variable. */
 const FUNCTION = /FunctionExpression$|^ClassExpression$/;
 
@@ -33,6 +33,7 @@ export function withSwitchPoints(source: string, switcher: string): string {
 
   function aroundPart(node: AnyNode, parent: AnyNode, key: string): Around | undefined {
     const { type, start, end } = node;
+    const beforeWrite: Around = ["[(", `), ${point(end, "write")}][0]`];
     if (key === "test" && /^(?:While|DoWhile|For)Statement$/.test(parent.type))
       return [`(${point(start, isBusyWait(parent) ? "spin" : "loop")}, `, ")"];
     if (key === "body" && parent.type === "ForStatement" && !parent.test)
@@ -42,7 +43,9 @@ export function withSwitchPoints(source: string, switcher: string): string {
     if (key === "right" && parent.type === "AssignmentExpression")
       return FUNCTION.test(type) || (type === "Literal" && parent.operator === "=")
         ? undefined
-        : ["[(", `), ${point(end, "write")}][0]`];
+        : beforeWrite;
+    if (parent.type === "CallExpression" && node === parent.arguments.at(-1))
+      return type !== "SpreadElement" && has(node, isRead) ? beforeWrite : undefined;
     if (!/(?:Statement|Declaration)$/.test(type) || IDLE.test(type)) return undefined;
     if ("directive" in node || /^(?:init|left|declaration)$/.test(key)) return undefined;
     // A label must stay in front of its loop.
@@ -59,12 +62,12 @@ export function withSwitchPoints(source: string, switcher: string): string {
     let [target, parts] = [textOf(argument), ""];
     if (argument.type === "MemberExpression" && argument.object.type !== "Super") {
       const { object, property, computed } = argument;
-      target = computed ? "$owner[$key]" : `$owner.${textOf(property)}`;
+      target = computed ? "__owner$[__key$]" : `__owner$.${textOf(property)}`;
       parts = `(${textOf(object)})${computed ? `, (${textOf(property)})` : ""}`;
     }
-    const update = `${switcher}.update(() => ${target}, ($new) => ${target} = $new, "${operator}", ${prefix})`;
+    const update = `${switcher}.update(() => ${target}, (__value$) => ${target} = __value$, "${operator}", ${prefix})`;
     return [
-      `(${switcher}.takes(${end}, "write") ? await (($owner, $key) => ${update})(${parts}) : `,
+      `(${switcher}.takes(${end}, "write") ? await ((__owner$, __key$) => ${update})(${parts}) : `,
       ")",
     ];
   }
@@ -92,6 +95,7 @@ export function withSwitchPoints(source: string, switcher: string): string {
 }
 
 const isScope = ({ type }: AnyNode): boolean => /Function|^ClassBody$/.test(type);
+const isRead = ({ type }: AnyNode): boolean => /^(?:Member|Call)Expression$/.test(type);
 const isAwait = (node: AnyNode): boolean =>
   node.type === "AwaitExpression" ||
   ("await" in node && node.await) ||

@@ -26,9 +26,9 @@ export abstract class Switcher {
 /** Marks code that is not the program's, since `assert` quotes the running code in its message. */
 export function inserted(code: string): string {
   // The space keeps the mark apart from a slash before it.
-  return code && ` /*<*/${code}/*>*/`;
+  return code && ` /*<switch*/${code}/*switch>*/`;
 }
 
 export function withoutInserted(text: string): string {
-  return text.replace(/ \/\*<\*\/.*?\/\*>\*\//g, "");
+  return text.replace(/ \/\*<switch\*\/.*?\/\*switch>\*\//g, "");
 }

@@ -1,7 +1,8 @@
 /** Removes the types from a program's file, whether that was written for Node or for tsx. Every line keeps its number. */
 
 import { statSync } from "node:fs";
-import { dirname, resolve } from "node:path";
+import { stripTypeScriptTypes } from "node:module";
+import { basename, dirname, resolve } from "node:path";
 import { compileFunction } from "node:vm";
 import { attempt } from "../../runtime/platform/host.ts";
 import { readUserText } from "../root.ts";
@@ -13,13 +14,17 @@ export const IS_TYPESCRIPT: RegExp = /\.[cm]?ts$/;
 export function loadTypeScript(
   path: string,
   declared: string | null | undefined,
+  refuse: (reason: string) => never,
 ): { format: "module" | "commonjs"; source: string } {
   try {
     const typed = readUserText(path);
-    withoutTypes(typed); // reports a syntax error at its original column
+    const asInNode = withoutTypes(typed, true); // reports a syntax error at its original column
+    const syntax = uncompilableIn(typed);
+    if (syntax !== undefined)
+      refuse(`${basename(path)} has ${syntax}, which the command cannot compile.`);
     const source = withoutTypes(keepingImports(typed, dirname(path)));
     // Under tsx, a file of a CommonJS package may have imports too.
-    const isScript = !declared?.startsWith("module") && attempt(() => compileFunction(source));
+    const isScript = !declared?.startsWith("module") && attempt(() => compileFunction(asInNode));
     return { format: isScript ? "commonjs" : "module", source };
   } catch (error) {
     const { message, loc } = error as Error & { loc?: { line: number; column: number } };
@@ -27,6 +32,16 @@ export function loadTypeScript(
     const stack = `SyntaxError: ${message}\n    at ${path}:${loc.line}:${loc.column}`;
     throw Object.assign(new SyntaxError(message), { stack });
   }
+}
+
+/** Sucrase leaves decorators in place, and drops a namespace as if it had only types. Node knows whether it has. */
+function uncompilableIn(source: string): string | undefined {
+  const tokens = tokenize(source);
+  if (tokens.some(({ type }) => type === "@")) return "a decorator";
+  const isDropped = (at: number) => !tokens.some(({ start, end }) => start <= at && at < end);
+  const heads = source.matchAll(/(?<!declare\s+)\b(?:namespace|module)\s+[\w$.]+\s*\{/g);
+  const hasNamespace = heads.some(({ index }) => isDropped(index));
+  return hasNamespace && !attempt(() => stripTypeScriptTypes(source)) ? "a namespace" : undefined;
 }
 
 /**

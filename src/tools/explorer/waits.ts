@@ -18,45 +18,65 @@ import { current } from "../../testing/simulation/run.ts";
 import { Activity } from "../../threading/activity.ts";
 import { mainActivity } from "../../threading/identity.ts";
 import { OF_THREADS } from "../../threading/main.ts";
-import { here, placesIn, quoted, stackOf } from "./places.ts";
+import { firstPlaceIn, here, placeKeyOf, quoted, stackOf } from "./places.ts";
 import type { Failure } from "./protocol.ts";
 
 const MOST_BLOCKS = 12;
 
-/** Something that a goroutine has done, with the step and, if places are recorded, the stack. */
-interface Event {
+/** The beginning of a wait. It has a stack only if places are recorded. */
+interface Beginning {
   readonly step: number;
+  readonly timeMs: number;
   readonly error: Error | undefined;
 }
 
 export class Waits implements Observer {
   readonly #locates: boolean;
-  readonly #begun = new WeakMap<Waiter, Event>();
-  /** The first iteration of each goroutine's latest step, which is one of the loop that it has waited in. */
-  readonly #loops = new Map<AnyGoroutine | null, Event>();
+  readonly #begun = new WeakMap<Waiter, Beginning>();
+  /** The stack of each goroutine's loop. */
+  readonly #loops = new Map<AnyGoroutine | null, Error | undefined>();
 
   constructor(locates: boolean) {
     this.#locates = locates;
   }
 
-  #now(): Event {
-    return { step: current()?.steps ?? 0, error: this.#locates ? here() : undefined };
-  }
-
   parked(wait: WaitInfo): void {
-    this.#begun.set((wait as Wait).waiter, this.#now());
+    const { steps: step = 0, elapsedMs: timeMs = 0 } = current() ?? {};
+    const error = this.#locates ? here() : undefined;
+    this.#begun.set((wait as Wait).waiter, { step, timeMs, error });
   }
 
-  /** Notes an iteration of a loop. */
-  looped(step: number): void {
-    const goroutine = currentGoroutine();
-    if (this.#loops.get(goroutine)?.step !== step) this.#loops.set(goroutine, this.#now());
+  /** Call it at the first iteration of a step, which is one of the loop that the goroutine has waited in. */
+  looped(): void {
+    this.#loops.set(currentGoroutine(), here());
+  }
+
+  #begunBy(unit: "step" | "timeMs", latest: number): FoundWait[] {
+    return parkedWaits().filter(({ waiter }) => (this.#begun.get(waiter)?.[unit] ?? 0) <= latest);
   }
 
   /** Reports whether waits for locks that began by `step` form a cycle. One that is younger may yet time out. */
   hasCycleSince(step: number): boolean {
-    const old = parkedWaits().filter(({ waiter }) => (this.#begun.get(waiter)?.step ?? 0) <= step);
-    return old.some(isOwnObstacle) || snapshotOf([], old, false).cycle !== undefined;
+    return snapshotOf([], this.#begunBy("step", step), false).cycle !== undefined;
+  }
+
+  /** Like `hasCycleSince`, but a wait also counts if its own goroutine holds the lock, or one that has ended. */
+  isLockedOutSince(step: number): boolean {
+    const live = new Set(liveGoroutines().map(({ id }) => id));
+    const isHopeless = ({ goroutine, wait: { holders = [] } }: FoundWait) =>
+      holders.some(({ id }) => id !== undefined && (id === goroutine?.id || !live.has(id)));
+    return this.hasCycleSince(step) || this.#begunBy("step", step).some(isHopeless);
+  }
+
+  /** Returns a line for each place where a wait that needs a partner has lasted since `timeMs`. It may be idle, or deadlocked. */
+  notesOnBlocked(timeMs: number): string {
+    const places = this.#begunBy("timeMs", timeMs)
+      .filter(({ waiter }) => needsPartner(waiter))
+      .flatMap(({ waiter }) => firstPlaceIn(stackOf(this.#begun.get(waiter)?.error)) || []);
+    const lines = [...new Set(places)]
+      .sort()
+      .map((place) => `(blocked for most of the run at ${place})\n`);
+    return lines.join("");
   }
 
   /** Deadlocks are the same if their waits are at the same lines. Beside a cycle, other waits do not count. */
@@ -71,13 +91,7 @@ export class Waits implements Observer {
   }
 
   /** `stacks` are those of the loops that are to blame; by default, of all that were noted. */
-  stopped(
-    advice: string,
-    stacks = this.#loops
-      .values()
-      .map(({ error }) => stackOf(error))
-      .toArray(),
-  ): Failure {
+  stopped(advice: string, stacks = this.#loops.values().map(stackOf).toArray()): Failure {
     const frames = new Set(stacks.map((stack) => quoted(stack).split("\n", 2).join("\n")));
     const loops = [...frames].sort().join("");
     const blocks = [advice, ...(loops === "" ? [] : [`still looping:${loops}`])];
@@ -93,16 +107,19 @@ export class Waits implements Observer {
       const stack = stackOf(this.#begun.get(found.waiter)?.error).slice(1);
       return { ...found, wait: { ...found.wait, seconds: 0, stack } };
     });
-    return snapshotOf(liveGoroutines(), waits, false);
+    const all = snapshotOf(liveGoroutines(), waits, false);
+    // The library's own waits, such as that of `main` for the threads, say nothing.
+    const unattributed = all.unattributed.filter(({ stack }) => quoted(`\n${stack}`).trim() !== "");
+    return { ...all, unattributed };
   }
 }
 
-function isOwnObstacle({ goroutine, obstacles = [] }: FoundWait): boolean {
-  return goroutine !== null && obstacles.some(({ actor }) => actor === goroutine);
+function needsPartner(waiter: Waiter): boolean {
+  return canBlockForever(waiter, [waiter.queue ?? []].flat());
 }
 
 function keyOf(stacks: readonly string[]): string {
-  return [...new Set(stacks.flatMap((stack) => placesIn(stack).slice(0, 1)))].sort().join();
+  return [...new Set(stacks.map(placeKeyOf))].sort().join();
 }
 
 function textOf(first: readonly string[], all: Snapshot): string {
@@ -125,7 +142,7 @@ export function leftAtEnd(): { readonly isStuck: boolean; readonly note: string 
   const waits = parkedWaits().filter(({ goroutine }) => !isDaemon(goroutine));
   const isStuck =
     waits.some(({ obstacles }) => obstacles) || left.some((each) => each instanceof Activity);
-  const stray = waits.filter(({ waiter }) => canBlockForever(waiter, [waiter.queue ?? []].flat()));
+  const stray = waits.filter(({ waiter }) => needsPartner(waiter));
   const [count, noun] =
     left.length > 0 ? [left.length, "goroutine"] : [stray.length, "async function"];
   const note = `(ended with ${count} ${noun}${count === 1 ? "" : "s"} still waiting)\n`;

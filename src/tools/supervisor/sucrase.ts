@@ -18,9 +18,13 @@ export function toCommonJs(source: string): string {
     .code;
 }
 
-/** Removes the types, and the imports that are not used as values, keeping every line in place. */
-export function withoutTypes(source: string): string {
-  return transform(source, { transforms: ["typescript"], disableESTransforms: true }).code;
+/** Removes the types, keeping every line in place. Like tsx, it drops the imports that are not used as values, unless told not to. */
+export function withoutTypes(source: string, keepUnusedImports = false): string {
+  return transform(source, {
+    transforms: ["typescript"],
+    disableESTransforms: true,
+    keepUnusedImports,
+  }).code;
 }
 
 export interface Token {

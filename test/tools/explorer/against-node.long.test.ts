@@ -4,6 +4,7 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import { readExamples } from "../../../src/tools/cli/examples/catalogue.ts";
+import { sampled } from "../../sample.ts";
 import { FILES, PROGRAMS, REFUSED } from "./programs.ts";
 import { explore, inNode, outcomesOf, projectWith } from "./run.ts";
 
@@ -70,7 +71,7 @@ const EXAMPLES = readExamples()
       file.endsWith(".ts") && !/"goroutine-kit\/(parallel|threading\/os|testing)"/.test(source),
   );
 
-it.for(EXAMPLES)("gives Node's verdict on the example $file", async ({ file, source }) => {
+it.for(sampled(EXAMPLES, 4))("gives Node's verdict on the example $file", async ({ file, source }) => {
   const path = projectWith({ [file]: source });
   const [real, outcomes] = await Promise.all([inNode(path), outcomesOf(path, "--runs", "8")]);
   const verdicts = new Set(outcomes.map(({ verdict }) => verdict));

@@ -33,6 +33,16 @@ const RACES: Record<string, [(part: string) => string, broken: string, correct: 
     "",
     LOCKED,
   ],
+  "a lost update in a Map": [
+    (part) =>
+      program(
+        "const m = new Map([[0, 0]]);",
+        `${part} m.set(0, m.get(0) + 1);`,
+        "assert(m.get(0) === 2);",
+      ),
+    "",
+    LOCKED,
+  ],
   "a check before an act": [
     (part) =>
       program("let seats = 1;", `${part} if (seats > 0) seats -= 1;`, "assert(seats === 0);", 3),
@@ -75,7 +85,7 @@ const RACES: Record<string, [(part: string) => string, broken: string, correct: 
         `${part} inside++; await sleep(5); assert(inside-- === 1); if (lock.locked()) lock.release();`,
       ),
     "while (lock.locked()); lock.tryAcquire();",
-    "while (!lock.tryAcquire());",
+    "while (!lock.tryAcquire()) continue;",
   ],
   "a race after a hot loop": [
     (part) =>
@@ -150,6 +160,12 @@ it("leaves a syntax error to Node", async () => {
   expect(
     await outcomesOf(projectWith({ "p.js": "let = = 1;" }), "--preempt", "--runs", "1"),
   ).toMatchObject([{ failure: expect.stringMatching(/^p\.js:1\nlet = = 1;.*SyntaxError/s) }]);
+});
+
+it("says that a busy wait in an ordinary function stays atomic", async () => {
+  const file = program("function spin() { while (true); }", "spin();");
+  const [outcome] = await outcomesOf(file, "--preempt", "--runs", "3", "--max-steps", "500");
+  expect(outcome!.failure).toContain("Only async functions are preempted");
 });
 
 it("stops busy waits that wait for each other, and names their line", async () => {

@@ -143,6 +143,13 @@ export const PROGRAMS = {
     "const draw = Math.random; console.log(draw() === 0.5); Math.random = () => 0.5;",
   "changes-folder.js":
     'const before = process.cwd(); process.chdir("lib"); console.log(process.cwd().slice(before.length + 1));',
+  "lines-like-frames.js": 'console.log("Schedule:\\n  at noon (index 1)\\n    at node:3 we stop");',
+  "plain/strict.ts":
+    'import { join } from "node:path"; Object.freeze({ n: 1 } as { n: number }).n = 2;',
+  "namespace-of-types.ts":
+    "namespace Shop { export type Price = number } const tea: Shop.Price = 2; console.log(tea);",
+  "marks.js":
+    'performance.mark("start"); console.log(performance.getEntriesByType("mark").length);',
   "no-line-break.js": 'process.stdout.write("half");',
   "exit-code-text.js": 'process.exitCode = "0"; console.log("fine");',
   "rejects-undefined.js": "Promise.reject();",
@@ -178,6 +185,8 @@ export const REFUSED = {
     'try { await fetch("http://127.0.0.1:1"); } catch {}',
     "at fetch.js:1  try { await fetch(",
   ],
+  "namespace.ts": ['namespace Shop { throw new Error("always"); }', "namespace.ts has a namespace"],
+  "decorator.ts": ["const log = (f: unknown) => f; class A { @log run() {} }", "has a decorator"],
   "gzip.js": [
     'import { gzip } from "node:zlib"; await new Promise((done) => gzip("x", done));',
     "real I/O",

@@ -63,7 +63,18 @@ describe("failures", () => {
       "two calls of one helper",
       `${coin}function check(ok) { if (!ok) throw new Error("no"); }\ncheck(coin);\ncheck(!coin);`,
     ],
-    ["two errors of one line", `${coin}throw new Error(coin ? "heads" : "tails");`],
+    [
+      "two calls of a helper that exits",
+      `${coin}function check(ok) { if (!ok) process.exit(1); }\ncheck(coin);\ncheck(!coin);`,
+    ],
+    [
+      "two complaints with a status",
+      `${coin}console.error(coin ? "heads" : "tails"); process.exitCode = 1;`,
+    ],
+    [
+      "two deadlocks in one helper",
+      `${coin}async function down() { await chan().recv(); }\nmain(async () => { if (coin) await down();\nawait down(); });`,
+    ],
     [
       "two errors that the program catches and prints",
       `${coin}async function run() { assert(coin);\nassert(!coin); }\nrun().catch((e) => { console.error(e); process.exit(1); });`,
@@ -77,6 +88,7 @@ describe("failures", () => {
   });
 
   it.for([
+    ["other orders", `${KIT}assert.deepEqual([..."abcd"].sort(() => Math.random() - 0.5), []);`],
     ["other values", `${KIT}assert.equal(Math.floor(Math.random() * 9), -1);`],
     [
       "other callers that await it",
@@ -95,6 +107,17 @@ describe("failures", () => {
     ],
   ] as const)("are one with %s", async ([, source]) => {
     expect(await failuresOf(source)).toHaveLength(1);
+  });
+
+  it("of one line show their other messages", async () => {
+    const { out } = await explore(
+      fileWith(`${coin}throw new Error(coin ? "heads" : "tails");`),
+      "--runs",
+      "30",
+    );
+    expect(out).toMatch(
+      /1 outcome.*Error: (heads|tails)\n.*\(in other runs: Error: (?!\1)(heads|tails)\)/s,
+    );
   });
 
   it("quote the line of each wait, and of each holder", async () => {
@@ -146,6 +169,12 @@ describe("a stopped run", () => {
       `${KIT}for (;;) await sleep(1);`,
       "stopped",
       /--for 2s.*at p\.ts:2 {2}for/s,
+    ],
+    [
+      "two long calls that share a lock",
+      `${KIT}const m = new Mutex();\nasync function job() { using _ = await m.lock(); for (;;) await sleep(1); }\nmain(() => Promise.all([job(), job()]));`,
+      "stopped",
+      /raise --max-steps/,
     ],
     ["a livelock", `${KIT}for (;;) await Gosched();`, "stopped", /livelock.*at p\.ts:2 {2}for/s],
     [
@@ -205,6 +234,16 @@ describe("--for", () => {
     expect(out).toContain('--seed 0 --for 2000ms -- "a b" --json\n');
   });
 
+  it("lists the waits that have lasted, since they may be a deadlock", async () => {
+    const file = fileWith(`${KIT}go(() => chan().recv());\nmain(() => sleep(60_000));`);
+    expect(await outcomesOf(file, "--runs", "8", "--for", "2s")).toMatchObject([
+      {
+        verdict: "passed",
+        output: ["(blocked for most of the run at p.ts:2  go(() => chan().recv());)"],
+      },
+    ]);
+  });
+
   it("passes a cycle of locks that a timeout breaks later", async () => {
     const source = `${THREADS}const [a, b] = [new Lock(), new Lock()];
       async function both(x, y) { for (;;) { using _ = await x.acquire(); await sleep(1); using __ = (await y.acquire(3000)) || null; } }
@@ -222,6 +261,11 @@ describe("--for", () => {
     [
       "a lock that is taken twice",
       `${KIT}const m = new Mutex(); go(async () => { await m.lock(); await m.lock(); }); for (;;) await sleep(100);`,
+      "deadlock",
+    ],
+    [
+      "a forgotten unlock",
+      `${KIT}const m = new Mutex(); for (const _ of [1, 2]) go(() => m.lock()); main(() => sleep(9000));`,
       "deadlock",
     ],
     [

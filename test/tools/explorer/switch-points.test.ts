@@ -33,7 +33,7 @@ const { statement } = fc.letrec<Record<"expression" | "target" | "statement", st
   return {
     target: fc.oneof(
       depth,
-      fc.constantFrom("x", "big", "text", "o.n", "this.#n", "super.n", "own().n", "o\n.n"),
+      fc.constantFrom("x", "big", "text", "o.n", "this.#n", "super.n", "own().n", "$key", "o\n.n"),
       forms([e], "o[%]"),
     ),
     expression: fc.oneof(
@@ -64,6 +64,7 @@ const { statement } = fc.letrec<Record<"expression" | "target" | "statement", st
       forms(
         [e],
         "note(%)",
+        "note?.(...[%])",
         "(await %)",
         "typeof %",
         "(await (async (p = x++) => %)())",
@@ -101,13 +102,13 @@ const { statement } = fc.letrec<Record<"expression" | "target" | "statement", st
 });
 
 const programs = fc.array(statement, { minLength: 1, maxLength: 4 }).map(
-  (all) => `let [x, y, big, text, fuel] = [1, null, 5n, "7", 6];
+  (all) => `let [x, y, big, text, fuel, $key] = [1, null, 5n, "7", 6, 0];
     const note = (value) => (log.push(typeof value === "function" ? "function" : value), value);
     const o = new Proxy({ n: 2 }, { get: (all, key) => (note("get"), all[key]), set: (all, key, n) => (note("set"), all[key] = n, true) });
     const own = () => (note("own"), o);
     return new (class extends Object {
       #n = 3;
-      async run() { "use strict"; try { ${all.join("\n")} } finally { [x, big, text, o.n, this.#n, this.n].map(note) } }
+      async run() { "use strict"; try { ${all.join("\n")} } finally { [x, big, text, $key, o.n, this.#n, this.n].map(note) } }
     })().run();`,
 );
 
@@ -172,6 +173,7 @@ it.for([
   ["x = x + 1", ["statement", "write"]],
   ["x = 1", ["statement"]],
   ["[{ n: 0 }].at(0).n++", ["statement", "write"]],
+  ["Math.abs(Math.abs(x))", ["statement", "write"]],
   ["x && x", ["statement", "statement"]],
   ["while (!x);", ["statement", "spin"]],
   ["while (!x) x = 1", ["statement", "loop"]],
