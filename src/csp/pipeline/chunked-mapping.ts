@@ -7,7 +7,7 @@
  * Invariants:
  * - An item is copied when it is read, since the source may reuse its objects.
  * - No job waits for its chunk to fill. Jobs gather only while the workers have all the chunks that they may have.
- * - The jobs between the source and the receiver are limited in number and in bytes.
+ * - The jobs between the source and the receiver are limited in number and in bytes. A large value counts as CHUNK_BYTES.
  * - No job is sent after an earlier one has failed, so none runs twice. The earlier ones still run.
  * - The run ends only after its chunks have.
  */
@@ -137,6 +137,7 @@ export class ChunkedMapping<T, R> {
 
   #add(item: T): void {
     countCall(); // the source may be a user's iterator
+    if (this.#nextIndex > this.#firstFailed) return;
     const copy = this.#caller.copy(item);
     if (copy === undefined) return this.#runChunk([this.#queue(item, CHUNK_BYTES)]);
     this.#unsent.push(this.#queue(copy.value, copy.bytes));

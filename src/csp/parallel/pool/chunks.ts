@@ -35,7 +35,12 @@ export interface CalledPlace extends Place {
 
 type Report = Omit<ChunkEnd, "last">;
 /** It begins like the arguments of a plain call, for the sake of `transfer` and of error messages. */
-type Chunk = [first: unknown, ctx: Context, others: unknown[], reports: SharedChan<Report>];
+type Chunk = [
+  first: unknown,
+  ctx: Context,
+  others: unknown[],
+  reports: SharedChan<Report> | undefined,
+];
 
 const NO_REPORT: Report = { results: [], bytes: 0, fit: 1 };
 const inGenerator = new WaitQueue("mapParallel", { describe: () => "" });
@@ -58,12 +63,17 @@ export function chunkCaller(
       return copyOf(item);
     },
     async call([first, ...others], ctx) {
-      let reports: SharedChan<Report> | undefined;
-      const [last] = await Promise.allSettled([
-        Promise.try(() => start([first, ctx, others, (reports = sharedChan<Report>(1))])),
-      ]);
-      // A worker that dies while it reports breaks the channel, and its call fails.
-      return { ...(attempt(() => reports?.tryRecv()) ?? NO_REPORT), last };
+      // While shared memory is full, a single job needs no report, and its call waits for room like any other.
+      const reports = attempt(() => sharedChan<Report>(1));
+      const chunk: Chunk = [first, ctx, reports ? others : [], reports];
+      const [last] = await Promise.allSettled([Promise.try(start, chunk)]);
+      try {
+        return { ...(reports?.tryRecv() ?? NO_REPORT), last };
+      } catch (reason) {
+        // The worker has died while it reported, or a result cannot be read here. Nobody knows which jobs have run.
+        const failure = { status: "rejected", reason } as const;
+        return { ...NO_REPORT, last: last.status === "rejected" ? last : failure };
+      }
     },
   };
 }
@@ -90,7 +100,9 @@ export function chunkRunner(fn: PortableFunction): PortableFunction {
         results.push(copy.value);
       }
     } finally {
-      reports.trySend({ results, bytes, fit: (results.length + 1) / fullness });
+      const report = { results, bytes, fit: (results.length + 1) / fullness };
+      // It waits only for memory, since another job could meanwhile reuse the last result.
+      if (reports && !attempt(() => reports.trySend(report))) await reports.send(report);
     }
   }
   return Object.defineProperty(run, "name", { value: fn.name });
