@@ -68,21 +68,13 @@ describe("a goroutine that spins", () => {
     go(() => turn());
     expect(await verdictOf(check)).toBe("passes");
   });
-
-  it("does not hold a later check up", async () => {
-    spin();
-    let verdict: unknown;
-    const verified = verdictOf(leakCheck()).then((given) => (verdict = given));
-    for (let n = 0; n < 200; n++) await turn();
-    expect(verdict).toBe("passes");
-    await verified;
-  });
 });
 
 it.each([
   [true, "passes"],
   [false, "leaks"],
 ])("waits for a plain function that is still sending; it closes: %s", async (closes, verdict) => {
+  go(() => {}); // a fixture that is still starting
   const [check, rows] = [leakCheck(), chan()];
   let isSending = true;
   block(rows);

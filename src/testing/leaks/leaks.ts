@@ -49,9 +49,6 @@ const LONGEST_MS = 3000;
 const QUICK_ITERATIONS = 1024;
 const REST_MS = 5;
 
-/** A plain function that is still running may yet block. It gets only this many beside a neighbour that may never rest. */
-const ITERATIONS_BESIDE_BUSY_NEIGHBOUR = 64;
-
 const BUSY_ADVICE = `\nGoroutines were still running after ${LONGEST_MS / 1000} s. Look for a loop that never blocks, or await their work in the test.`;
 
 const AWAITING_ADVICE = `\nThe check has waited ${LONGEST_MS / 1000} s for a goroutine that awaits an ordinary promise. Await its work in the test, or cancel it.`;
@@ -72,7 +69,6 @@ export class LeakCheck implements AsyncDisposable {
   /** Executors with a lower number are older than the check. */
   readonly #executorNumber = nextNumber("executor");
   readonly #pendingWork = new PendingWork();
-  readonly #busyIterations = isIdle() ? Number.POSITIVE_INFINITY : ITERATIONS_BESIDE_BUSY_NEIGHBOUR;
   readonly #olderWaits: WeakSet<Waiter>;
   readonly #olderCount: number;
   readonly #olderLengths: WeakMap<WaitQueue, number>;
@@ -133,8 +129,9 @@ export class LeakCheck implements AsyncDisposable {
       const rests = n > QUICK_ITERATIONS;
       await nextLoopIteration(rests);
       const [isBusy, isLast] = [!isIdle(), realMs() >= endMs];
-      // Finding the goroutine of each wait (wait-stacks.ts) is too slow to do in every iteration.
-      const looks = (isPowerOfTwo(n) || rests) && (!isBusy || n >= this.#busyIterations);
+      // A plain function that is still running may yet block. Finding the goroutine of each wait (wait-stacks.ts) is too slow to do
+      // in every iteration.
+      const looks = (isPowerOfTwo(n) || rests) && !isBusy;
       if (!isLast && !looks) continue;
       const leaks = await this.#leaks();
       if (isLast || leaks === null) return { leaks, isBusy };
