@@ -368,7 +368,11 @@ for (const [style, { newNode }] of Object.entries({ goroutines: cspRaft, threads
     await node.start();
     return node;
   };
-  const ends = { stop: (node: Node) => node.stop(), ended: (node: Node) => node.ended() };
+  const ends = {
+    stop: (node: Node) => node.stop(),
+    ended: (node: Node) => node.ended(),
+    "[Symbol.asyncDispose]": (node: Node) => node[Symbol.asyncDispose](),
+  };
   for (const [name, call] of Object.entries({ ...requests, ...ends }))
     ofRaft[`RaftNode#${name}, stopped, with ${style}`] = async () => {
       const node = await started();

@@ -138,7 +138,8 @@ const exempt = {
   "has no parameters": "background stacks todo Mutex Once RWMutex singleflight.Group",
   "is tested with the other mistakes": "Cond errgroup.Group newCond WaitGroup",
   "takes any value there": "go withDeadlineCause withTimeoutCause",
-  "is not for programs to call": "abandoned Guard Locker offer Permit poll receiveFor sendFor",
+  "is not for programs to call":
+    "abandoned blocker Guard Locker offer Permit poll receiveFor sendFor",
 };
 
 const [ended, end] = kit.withCancel(live);
