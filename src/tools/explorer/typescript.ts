@@ -38,10 +38,13 @@ export function loadTypeScript(
 function uncompilableIn(source: string): string | undefined {
   const tokens = tokenize(source);
   if (tokens.some(({ type }) => type === "@")) return "a decorator";
-  const isDropped = (at: number) => !tokens.some(({ start, end }) => start <= at && at < end);
-  const heads = source.matchAll(/(?<!declare\s+)\b(?:namespace|module)\s+[\w$.]+\s*\{/g);
-  const hasNamespace = heads.some(({ index }) => isDropped(index));
-  return hasNamespace && !attempt(() => stripTypeScriptTypes(source)) ? "a namespace" : undefined;
+  // The texts between the tokens have the comments and all that is dropped.
+  const gaps = [...tokens, undefined].map((next, at) =>
+    source.slice(tokens[at - 1]?.end, next?.start),
+  );
+  const suspects = gaps.filter((gap) => /\b(?:namespace|module)\s+[\w$.]+\s*\{/.test(gap));
+  const nodeRefuses = (code: string) => attempt(() => stripTypeScriptTypes(code)) === undefined;
+  return suspects.some(nodeRefuses) && nodeRefuses(source) ? "a namespace" : undefined;
 }
 
 /**

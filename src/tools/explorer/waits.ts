@@ -60,14 +60,6 @@ export class Waits implements Observer {
     return snapshotOf([], this.#begunBy("step", step), false).cycle !== undefined;
   }
 
-  /** Like `hasCycleSince`, but a wait also counts if its own goroutine holds the lock, or one that has ended. */
-  isLockedOutSince(step: number): boolean {
-    const live = new Set(liveGoroutines().map(({ id }) => id));
-    const isHopeless = ({ goroutine, wait: { holders = [] } }: FoundWait) =>
-      holders.some(({ id }) => id !== undefined && (id === goroutine?.id || !live.has(id)));
-    return this.hasCycleSince(step) || this.#begunBy("step", step).some(isHopeless);
-  }
-
   /** Returns a line for each place where a wait that needs a partner has lasted since `timeMs`. It may be idle, or deadlocked. */
   notesOnBlocked(timeMs: number): string {
     const places = this.#begunBy("timeMs", timeMs)

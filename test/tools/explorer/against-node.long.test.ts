@@ -53,7 +53,7 @@ it.for(["module", "commonjs", undefined])(
       let stats: Stats;
       console.log(State[State.Eating], twice(new Seat(await prices.tea++).id), ctx.err(), import.meta.main);`,
       "state/index.ts":
-        "export enum State { Thinking, Eating }\nexport class Seat { constructor(readonly id: number) {} }",
+        "// Ported from namespace Shop { State }\ndeclare global { namespace NodeJS { interface Seat {} } }\nexport enum State { Thinking, Eating }\nexport class Seat { constructor(readonly id: number) {} }",
       "twice.ts": "\uFEFFexport const twice = (n: number): number => 2 * n;\r\n",
       "prices.json": '{ "tea": 21 }',
       "package.json": JSON.stringify({ type }),
@@ -71,9 +71,12 @@ const EXAMPLES = readExamples()
       file.endsWith(".ts") && !/"goroutine-kit\/(parallel|threading\/os|testing)"/.test(source),
   );
 
-it.for(sampled(EXAMPLES, 4))("gives Node's verdict on the example $file", async ({ file, source }) => {
-  const path = projectWith({ [file]: source });
-  const [real, outcomes] = await Promise.all([inNode(path), outcomesOf(path, "--runs", "8")]);
-  const verdicts = new Set(outcomes.map(({ verdict }) => verdict));
-  expect([...verdicts]).toEqual([real.status === 0 ? "passed" : "failed"]);
-});
+it.for(sampled(EXAMPLES, 4))(
+  "gives Node's verdict on the example $file",
+  async ({ file, source }) => {
+    const path = projectWith({ [file]: source });
+    const [real, outcomes] = await Promise.all([inNode(path), outcomesOf(path, "--runs", "8")]);
+    const verdicts = new Set(outcomes.map(({ verdict }) => verdict));
+    expect([...verdicts]).toEqual([real.status === 0 ? "passed" : "failed"]);
+  },
+);

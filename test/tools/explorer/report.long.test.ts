@@ -234,13 +234,15 @@ describe("--for", () => {
     expect(out).toContain('--seed 0 --for 2000ms -- "a b" --json\n');
   });
 
-  it("lists the waits that have lasted, since they may be a deadlock", async () => {
-    const file = fileWith(`${KIT}go(() => chan().recv());\nmain(() => sleep(60_000));`);
+  // Another goroutine may yet send, or unlock.
+  it.for([
+    "go(() => chan().recv());",
+    "go(async () => { const m = new Mutex(); await m.lock(); await m.lock(); });",
+    "const m = new Mutex(); for (const _ of [1, 2]) go(() => m.lock());",
+  ])("lists a wait that has lasted, since it may be a deadlock: %s", async (line) => {
+    const file = fileWith(`${KIT}${line}\nmain(() => sleep(60_000));`);
     expect(await outcomesOf(file, "--runs", "8", "--for", "2s")).toMatchObject([
-      {
-        verdict: "passed",
-        output: ["(blocked for most of the run at p.ts:2  go(() => chan().recv());)"],
-      },
+      { verdict: "passed", output: [`(blocked for most of the run at p.ts:2  ${line})`] },
     ]);
   });
 
@@ -256,16 +258,6 @@ describe("--for", () => {
     [
       "a cycle that lasts until main returns",
       CYCLE.replace("for (;;) await sleep(100)", "main(() => sleep(5000))"),
-      "deadlock",
-    ],
-    [
-      "a lock that is taken twice",
-      `${KIT}const m = new Mutex(); go(async () => { await m.lock(); await m.lock(); }); for (;;) await sleep(100);`,
-      "deadlock",
-    ],
-    [
-      "a forgotten unlock",
-      `${KIT}const m = new Mutex(); for (const _ of [1, 2]) go(() => m.lock()); main(() => sleep(9000));`,
       "deadlock",
     ],
     [
