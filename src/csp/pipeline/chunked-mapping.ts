@@ -172,8 +172,7 @@ export class ChunkedMapping<T, R> {
 
   #chunkEnded(jobs: Job[], ctx: CallContext, { results, last, bytes, fit }: ChunkEnd): void {
     this.#chunks--;
-    // Growing by steps limits the items that are sent in vain if a few jobs are much longer than the rest.
-    this.#chunkSize = Math.ceil(Math.min(fit, 8 * this.#chunkSize, MAX_CHUNK_JOBS));
+    this.#chunkSize = Math.ceil(Math.min(fit, MAX_CHUNK_JOBS));
     const unbegun = jobs.splice(results.length + 1);
     if (unbegun.length > 0)
       this.#unsent = unbegun.concat(this.#unsent).sort((a, b) => a.index - b.index);
