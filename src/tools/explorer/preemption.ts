@@ -52,7 +52,7 @@ export class Preemption extends Switcher implements Schedule {
   #usual = drawSchedule("steps");
   /** The share of the sites at which this run preempts. */
   readonly #share = 2 ** -(1 + randomBelow(4));
-  readonly #sites = new Map<number, Site>();
+  readonly #sites: Site[] = [];
   /** The step at which each hold ends. */
   readonly #held = new Map<Wakeable, number>();
   readonly #spinning = new Set<Wakeable>();
@@ -68,16 +68,16 @@ export class Preemption extends Switcher implements Schedule {
     this.#onPreempt = onPreempt;
   }
 
-  takes(position: number, point: Point): boolean {
+  takes(number: number, point: Point): boolean {
     this.#taken = undefined;
     if (point === "loop" && ++this.#iterations > SLICE) return true;
     if (point === "spin" && (this.#iterations += SPIN) > SLICE) return true;
     if (this.freeSteps === this.#maxSteps) return false;
-    const site = this.#sites.getOrInsertComputed(position, this.#drawSite);
+    const site = (this.#sites[number] ??= this.#drawSite());
     if (site.quota === 0) return false;
     this.#taken = site;
     // If no goroutine is ready, only the function's caller or a microtask can go on. Such visits must not use up the quota.
-    const isAlone = postponedCount() + (current()?.clock.dueCount ?? 0) === 0;
+    const isAlone = postponedCount() === 0 && current()?.clock.dueCount === 0;
     return isAlone
       ? randomUnit() * ++site.loneVisits < 1
       : randomUnit() * ++site.visits < site.quota;

@@ -54,18 +54,25 @@ function saveListeners(events: EventEmitter): Restore {
 
 function saveProperties(owner: object): Restore {
   const describe = (key: PropertyKey) => Reflect.getOwnPropertyDescriptor(owner, key);
-  const old = new Map(Reflect.ownKeys(owner).map((key) => [key, describe(key) ?? {}]));
-  // Node's own modules add symbols for good when they are first used, as that of `fetch` does.
-  const remove = (key: PropertyKey) =>
-    Reflect.deleteProperty(owner, key) || typeof key === "symbol";
-  const putBack = ([key, was]: [PropertyKey, PropertyDescriptor]): boolean => {
-    const is = describe(key);
-    const isSame = is !== undefined && Object.is(is.value, was.value) && is.get === was.get;
+  const keys = Reflect.ownKeys(owner);
+  const old = keys.map((key) => ({ key, was: describe(key) as PropertyDescriptor }));
+  const putBack = ({ key, was }: (typeof old)[number]): boolean => {
+    // Reading a value is much faster than getting its descriptor.
+    const isSame =
+      "value" in was
+        ? Object.is(Reflect.get(owner, key), was.value)
+        : describe(key)?.get === was.get;
     return isSame || Reflect.defineProperty(owner, key, was);
   };
+  // Node's own modules add symbols for good when they are first used, as that of `fetch` does.
+  const removeIfNew = (key: string | symbol, at: number): boolean =>
+    key === keys[at] ||
+    keys.includes(key) ||
+    Reflect.deleteProperty(owner, key) ||
+    typeof key === "symbol";
   const wasExtensible = Object.isExtensible(owner);
   return () =>
     Object.isExtensible(owner) === wasExtensible &&
-    old.entries().every(putBack) &&
-    Reflect.ownKeys(owner).every((key) => old.has(key) || remove(key));
+    old.every(putBack) &&
+    Reflect.ownKeys(owner).every(removeIfNew);
 }

@@ -27,37 +27,38 @@ type Around = readonly [before: string, after: string];
  * @throws {SyntaxError} if the source is invalid.
  */
 export function withSwitchPoints(source: string, switcher: string): string {
+  let sites = 0;
   const textOf = ({ start, end }: AnyNode): string => source.slice(start, end);
-  const point = (at: number, kind: Point = "statement"): string =>
-    `${switcher}.takes(${at}, "${kind}") && await ${switcher}.pause("${kind}")`;
+  const point = (kind: Point = "statement"): string =>
+    `${switcher}.takes(${sites++}, "${kind}") && await ${switcher}.pause("${kind}")`;
 
   function aroundPart(node: AnyNode, parent: AnyNode, key: string): Around | undefined {
-    const { type, start, end } = node;
-    const beforeWrite: Around = ["[(", `), ${point(end, "write")}][0]`];
+    const { type } = node;
+    const beforeWrite = (): Around => ["[(", `), ${point("write")}][0]`];
     if (key === "test" && /^(?:While|DoWhile|For)Statement$/.test(parent.type))
-      return [`(${point(start, isBusyWait(parent) ? "spin" : "loop")}, `, ")"];
+      return [`(${point(isBusyWait(parent) ? "spin" : "loop")}, `, ")"];
     if (key === "body" && parent.type === "ForStatement" && !parent.test)
-      return [`{${point(start, "loop")};`, "}"];
-    if (key === "right" && parent.type === "LogicalExpression") return [`(${point(start)}, `, ")"];
+      return [`{${point("loop")};`, "}"];
+    if (key === "right" && parent.type === "LogicalExpression") return [`(${point()}, `, ")"];
     // JavaScript reads the left side of `+=` before it evaluates the right side.
     if (key === "right" && parent.type === "AssignmentExpression")
       return FUNCTION.test(type) || (type === "Literal" && parent.operator === "=")
         ? undefined
-        : beforeWrite;
+        : beforeWrite();
     if (parent.type === "CallExpression" && node === parent.arguments.at(-1))
-      return type !== "SpreadElement" && has(node, isRead) ? beforeWrite : undefined;
+      return type !== "SpreadElement" && has(node, isRead) ? beforeWrite() : undefined;
     if (!/(?:Statement|Declaration)$/.test(type) || IDLE.test(type)) return undefined;
     if ("directive" in node || /^(?:init|left|declaration)$/.test(key)) return undefined;
     // A label must stay in front of its loop.
     if (parent.type === "LabeledStatement") return undefined;
     // It begins with a keyword, in case the statement before has no semicolon.
-    const before = `void (${point(start)});`;
+    const before = `void (${point()});`;
     const isInList = /^(?:Program|BlockStatement|SwitchCase)$/.test(parent.type);
     return isInList ? [before, ""] : [`{${before}`, "}"];
   }
 
   /** If the point is taken, a copy of the operand is evaluated in place of the original. One of several lines cannot be copied. */
-  function aroundUpdate({ argument, operator, prefix, end }: UpdateExpression): Around | undefined {
+  function aroundUpdate({ argument, operator, prefix }: UpdateExpression): Around | undefined {
     if (/[\n\r\u2028\u2029]/.test(textOf(argument))) return undefined;
     let [target, parts] = [textOf(argument), ""];
     if (argument.type === "MemberExpression" && argument.object.type !== "Super") {
@@ -67,7 +68,7 @@ export function withSwitchPoints(source: string, switcher: string): string {
     }
     const update = `${switcher}.update(() => ${target}, (__value$) => ${target} = __value$, "${operator}", ${prefix})`;
     return [
-      `(${switcher}.takes(${end}, "write") ? await ((__owner$, __key$) => ${update})(${parts}) : `,
+      `(${switcher}.takes(${sites++}, "write") ? await ((__owner$, __key$) => ${update})(${parts}) : `,
       ")",
     ];
   }
@@ -76,7 +77,13 @@ export function withSwitchPoints(source: string, switcher: string): string {
   function visit(parent: AnyNode, mayAwait: boolean): void {
     for (const [key, node] of childrenOf(parent)) {
       const may = isScope(parent) ? "async" in parent && parent.async && key === "body" : mayAwait;
-      const update = may && node.type === "UpdateExpression" ? aroundUpdate(node) : undefined;
+      // A loop's own counter is not shared.
+      const isCounter =
+        key === "update" &&
+        parent.type === "ForStatement" &&
+        parent.init?.type === "VariableDeclaration";
+      const update =
+        may && !isCounter && node.type === "UpdateExpression" ? aroundUpdate(node) : undefined;
       const arounds = [may ? aroundPart(node, parent, key) : undefined, update].filter(
         (each) => !!each,
       );

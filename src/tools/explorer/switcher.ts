@@ -4,8 +4,8 @@
 export type Point = "statement" | "loop" | "spin" | "write";
 
 export abstract class Switcher {
-  /** Reports whether the point at this position of its file is taken. The code then awaits `pause` or `update`. */
-  abstract takes(position: number, point: Point): boolean;
+  /** Reports whether the point with this number in its file is taken. The code then awaits `pause` or `update`. */
+  abstract takes(site: number, point: Point): boolean;
   abstract pause(point: Point): Promise<void>;
 
   /** Does the work of `x++` and its kin, with a pause between the read and the write. */
