@@ -204,6 +204,14 @@ const OTHER_RAFT_SECTIONS: Sections = {
     { one: "Our Raft", other: "etcd's raft" },
     between(GOROUTINES, "etcd-raft", tableLines("raft", "etcd")),
   ),
+  copies: table(
+    { label: "256 clients", one: "Default options", other: "`sharesCommands`" },
+    (results) =>
+      rowsIn(results, tableLines("raft", "copies")).map(([label, id, { programs }]) => {
+        const [copying = "", sharing = ""] = programs.map(({ name }) => name);
+        return [label, id, copying, sharing];
+      }),
+  ),
   store: table(
     { one: "Our store", other: "etcd" },
     between("csp-processes", "etcd-server", tableLines("raft", "store")),
@@ -266,10 +274,7 @@ const LIBRARY_SECTIONS: Sections = {
     between("ours-async", "piscina", tableLines("parallel", "mapped-calls")),
     between("ours-async", "piscina", tableLines("parallel", "fork-join")),
   ),
-  tools: table(
-    { ...LIBRARY, other: "piscina" },
-    between("goroutine-kit", "piscina", tableLines("weight", "tools")),
-  ),
+  tools: table({ ...LIBRARY, label: "Files hashed" }, againstEach(tableLines("weight", "tools"))),
   weight: table(LIBRARY, againstEach(tableLines("weight", "costs"))),
 };
 

@@ -13,6 +13,7 @@ it("prints one line for each row of the README's table, and needs no other langu
     medium: [2],
     "p-map": [0.5],
     piscina: [1.1],
+    "piscina-chunks": [0.4],
     "ts-chan": [0.25],
   });
   const { screen, findings } = await syntheticRun(session, costs);
@@ -27,6 +28,7 @@ it("prints one line for each row of the README's table, and needs no other langu
     "2.0x faster",
     "0.50x slower",
     "1.10x close",
+    "0.40x slower",
     "4.0x larger",
   ]);
   const ranges = readText("README.md").matchAll(
@@ -37,9 +39,9 @@ it("prints one line for each row of the README's table, and needs no other langu
   );
   expect(screen.replaceAll("\n", " ")).toContain(
     "goroutine-kit beats ts-chan at ping-pong and select, and medium at select. " +
-      "It loses to p-map at short maps, and to ts-chan at bundle size. It is close to csp-ts at ping-pong, and to piscina at small jobs on workers.",
+      "It loses to p-map at short maps, to piscina with hand-made chunks at small jobs on workers, and to ts-chan at bundle size. It is close to csp-ts at ping-pong, and to piscina at small jobs on workers.",
   );
-  expect(screen).toMatch(/\n\d of 7 rows lies? within the published ranges\.\n/);
+  expect(screen).toMatch(/\n\d of 8 rows lies? within the published ranges\.\n/);
   expect(screen).not.toMatch(/.{81}/);
   for (const { programs, pairs } of session.rows)
     expect(programs.map(({ side }) => side)).toEqual(["ours", ...pairs.map(() => "library")]);
@@ -51,11 +53,12 @@ it("ends with three sentences, even if it has all four verdicts", async () => {
     "csp-ts": [2],
     medium: [2],
     piscina: [0.5, 2],
+    "piscina-chunks": [0.5],
     "p-map": [0.5],
   });
   const { screen } = await syntheticRun(await sessionOf("libraries", {}), costs);
   expect(screen.trimEnd().split("\n\n").at(-2)?.replaceAll("\n", " ")).toBe(
-    "goroutine-kit beats csp-ts at ping-pong, ts-chan at ping-pong and select, and medium at select. It loses to p-map at short maps. " +
+    "goroutine-kit beats csp-ts at ping-pong, ts-chan at ping-pong and select, and medium at select. It loses to p-map at short maps, and to piscina with hand-made chunks at small jobs on workers. " +
       "It is close to ts-chan at bundle size, and has no clear result against piscina at small jobs on workers.",
   );
 });

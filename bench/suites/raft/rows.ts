@@ -78,6 +78,16 @@ function withDefaults(commandBytes: number): NamedRow {
     ),
     note: "Commands come from Buffer.allocUnsafe, or from make in Go. By default, our nodes copy each one for the log and for apply.",
     only: ["csp-event-loop", "csp-event-loop-sharing", "etcd-raft"],
+    published: {
+      rounds: 4,
+      tables: {
+        etcd: {
+          at: 0,
+          label: `Commits, 256 clients, default options, ${commandBytes}-byte Buffers`,
+        },
+        copies: { label: `In memory, ${commandBytes}-byte Buffers` },
+      },
+    },
   };
 }
 
@@ -231,6 +241,7 @@ export const ROWS: readonly NamedRow[] = [
       "default options, JSON commands over TCP, logs on disk",
     ),
     only: ["csp-tcp", "csp-tcp-sharing"],
+    published: { rounds: 3, tables: { copies: { label: "TCP and disk, JSON commands" } } },
   },
   {
     ...tuned("commit-throughput-tuned-gc", 256),

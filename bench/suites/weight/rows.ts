@@ -30,7 +30,7 @@ export interface WeightRow extends RowRecord {
 }
 
 const IN_COSTS: Publication = { rounds: 4, tables: { costs: {} } };
-const IN_TOOLS: Publication = { rounds: 4, tables: { tools: {} } };
+const inTools = (label: string): Publication => ({ rounds: 4, tables: { tools: { label } } });
 
 /** Our tool, in which `run` may use the parallel function `job`. */
 function ourTool(jobs: number, operator: string, run: string): Sample {
@@ -130,22 +130,23 @@ export const WEIGHT_ROWS: readonly WeightRow[] = [
     },
   },
   {
-    ...tool("tool", 40_000),
+    ...chunkedTool("map-parallel", 40_000),
     published: {
-      ...IN_TOOLS,
+      ...inTools("40,000 with `mapParallel`"),
       readme: {
         at: 4,
-        label: "Whole tool with 40,000 small jobs on 2 workers",
+        label: "Whole tool with 40,000 small jobs in `mapParallel`",
         short: "Tool on workers",
         task: "small jobs on workers",
         ours: OURS,
-        rivals: { piscina: "piscina" },
+        rivals: { piscina: "piscina", ...CHUNKED },
       },
     },
   },
-  { ...tool("short-tool", 4_000), published: IN_TOOLS },
-  chunkedTool("map-parallel", 40_000),
-  chunkedTool("short-map-parallel", 4_000),
+  { ...chunkedTool("short-map-parallel", 4_000), published: inTools("4,000 with `mapParallel`") },
+  { ...tool("tool", 40_000), published: inTools("40,000 with `map`") },
+  // Its difference from the row above is the cost of the jobs alone.
+  { ...tool("short-tool", 4_000), published: { rounds: 4 } },
   {
     name: "bundle-select",
     title: "bundle of channels and select",

@@ -21,6 +21,7 @@ const STYLES: readonly Pair[] = [GO, TS, PYTHON];
 const LOCKS: Pair = ["go-mutex", "python"];
 const LANGUAGES: readonly Pair[] = [["go", "python-queue"], LOCKS];
 const ETCD: Pair = ["csp", "etcd-raft"];
+const DEFAULTS = "raft/commit-throughput-defaults";
 const [LESS, MORE, ANY] = [0.97, 1.03, Number.POSITIVE_INFINITY];
 
 /** Returns functions that read one run. Code metrics are the same in all of them. */
@@ -77,7 +78,8 @@ checkClaims(pageData.source(PAPER_SOURCE), (figure) => {
     ["in Python the margin is small", times("small", PYTHON), 0.9, 1],
     ["both full Rafts are close to etcd's", [times("full-256", ETCD), times("tuned-gc", ETCD)], 0.6, 1.6],
     ["up to about 15% more CPU time", ["full-1", "full-16", "full-256"].map((row) => 1 / times(row, ETCD)), 1, 1.17, "mean"],
-    ["at 128 bytes need about five times as much", figure("raft/commit-throughput-128-bytes", "etcd-raft") / figure("raft/commit-throughput-128-bytes-copied", "csp"), 4.5, 5.5, "mean"],
+    ["about twice as much as etcd at 16 bytes", figure(`${DEFAULTS}-16`, "etcd-raft") / figure(`${DEFAULTS}-16`, "csp"), 1.75, 2.25, "mean"],
+    ["At 128 bytes they need about four times as much", figure(`${DEFAULTS}-128`, "etcd-raft") / figure(`${DEFAULTS}-128`, "csp"), 3.5, 4.5, "mean"],
     ["etcd also needs far less memory", times("memory", ETCD), 3, ANY],
     ["all six programs come close to that limit", STYLES.flat().map((name) => value("small-5ms", name)), 1_200, 1_600],
     ["both the style and the language almost stop mattering", each("small-5ms", [...STYLES, ...LANGUAGES]), 0.8, 1.25],
