@@ -74,7 +74,7 @@ class Playground {
     typed: () => this.#typed(),
     run: () => this.#runAgain(),
   });
-  readonly #preempt = byId("preempt") as HTMLInputElement;
+  readonly #preempt = byId<HTMLInputElement>("preempt");
   #seed = 0;
   /** The id of the program whose lesson is shown; empty if there is none. */
   #lesson = "";
