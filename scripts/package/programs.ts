@@ -22,6 +22,7 @@ export async function* asModules(folder: string, run: Command): AsyncIterable<At
     0,
     "TimeoutError",
   );
+  yield await expectEnd("a panic beside a worker", folder, [...run, "panic.mjs"], 1, "not lost");
   yield await expectEnd("a worker script", folder, [...run, "worker-script.mjs"], 0, "shut down");
 }
 
