@@ -1,4 +1,4 @@
-/** How long the playground searches: briefly after each edit, and longer if the reader asks for it. */
+/** The lengths of the playground's searches: a short one after each edit, and a long one if the reader asks for it. */
 
 import type { Search } from "./search.ts";
 import type { WorkerRequest } from "./worker.ts";

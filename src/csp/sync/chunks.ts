@@ -1,5 +1,5 @@
 /**
- * What `mapParallel` needs of a parallel function. The function brings it along, so the pipeline imports none of the workers' code.
+ * The interface between `mapParallel` and a parallel function. The function brings it along, so the pipeline imports none of the workers' code.
  *
  * A call to a worker costs far more than a tiny job. So one call runs a *chunk* of jobs, one after another.
  */
@@ -13,7 +13,7 @@ export const CHUNKS: unique symbol = Symbol.for(nameForCopies("chunks"));
 /** The size of the results that fill a chunk. A value that `copy` declines counts as this much. */
 export const CHUNK_BYTES: number = 256 * 1024;
 
-/** How a chunk has ended. The jobs after the last one have not begun, unless that has failed. */
+/** The end of a chunk. The jobs after the last one have not begun, unless that has failed. */
 export interface ChunkEnd {
   /** The results of the jobs before the last. */
   readonly results: unknown[];
