@@ -59,7 +59,7 @@ ${LANGUAGES.map((each) => `               ${each.name.padEnd(7)} ${titleWithStyl
   --output   print only the title and the output
   --explore  run the TypeScript programs under many schedules, and list their
              outcomes, as the command explore does
-  --preempt  with --explore, also switch where Go and Python can
+  --preempt  with --explore, also switch between awaits, as Go and Python do
   --json     print JSON
   --help     print this text
 `;

@@ -52,8 +52,8 @@ ${unless}`;
   const isBusy = limit === "iterations" || run.restedAt < run.steps / 2;
   if (isBusy && run.clock.futureCount > 0)
     return `${stopped}
-A timer is pending, but ${stepMs ? "little time passes" : "time stands still"} while a loop polls.
-${stepMs ? "Raise --step-ms or --max-steps." : "Let code take time, as with --step-ms 0.05."}`;
+A timer is pending, but ${stepMs ? "little time passes" : "time stands still"} while code runs.
+If a loop polls for it, ${stepMs ? "raise --step-ms or --max-steps" : "let code take time, as with --step-ms 0.05"}.`;
   if (isBusy) return `${stopped}\nThis may be an endless loop or a livelock.\n${unless}`;
   if (forMs !== undefined) return `${stopped}\nRaise --max-steps, or shorten --for.`;
   return `${stopped}
