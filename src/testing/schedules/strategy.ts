@@ -1,27 +1,10 @@
 /** The source of a run's choices: a seed, a list of switches, or a path of `exploreAll`. */
 
-import type { AnyGoroutine } from "../../runtime/running.ts";
+import type { SimulatedProcess } from "../../runtime/platform/simulated-process.ts";
 import type { Chooser } from "../../runtime/scheduler/random.ts";
 import type { Origin } from "../errors/origin.ts";
 import type { OffsetFinder } from "./offset-finder.ts";
 import type { Caller, Order, Schedule } from "./schedule.ts";
-
-/**
- * The process of a run that is a whole program. Its top level is no goroutine, and the process decides when the run ends, and
- * what an error means.
- */
-export interface Process {
-  threw(error: unknown): void;
-  panicked(goroutine: AnyGoroutine, cause: unknown): void;
-  /** Called when only unreferenced timers are left. `hasTurned` is false if no timer has fired since the last call. */
-  loopIsEmpty(hasTurned: boolean): void;
-  /** Called before the run fails at a limit. */
-  exceeded(unit: "steps" | "ticks"): void;
-  /** Called if the program tries to run a simulation of its own. */
-  simulates(caller: string): void;
-  /** Returns the word for `goroutine` in the transcript. */
-  nounOf(goroutine: AnyGoroutine): string;
-}
 
 export interface Strategy {
   readonly origin: Origin;
@@ -40,7 +23,8 @@ export interface Strategy {
   readonly recordedWaits?: number | undefined;
   /** True to look for real I/O only now and then, and at the end. A check at each jump doubles a short run's cost. */
   readonly defersIOCheck?: boolean;
-  readonly process?: Process;
+  /** Given if the run is a whole program. */
+  readonly process?: SimulatedProcess;
 }
 
 /** The seed of a run's random numbers; 0 for all runs of `exploreAll`. */
