@@ -36,11 +36,8 @@ it("finds the innermost plain function around a loop", () => {
 });
 
 it("lists at most five places, each once, and counts the others", () => {
-  const listed = (places: string) =>
-    atomicNote([...places])
-      .split("\n  ")
-      .slice(1);
+  const listed = (places: string) => atomicNote(places.split("")).split("\n  ").slice(1);
   expect(atomicNote([])).toBe("");
-  expect(listed("aabcde")).toEqual([..."abcde"]);
-  expect(listed("abcdefg")).toEqual([..."abcde", "(and 2 more)"]);
+  expect(listed("aabcde")).toEqual("abcde".split(""));
+  expect(listed("abcdefg")).toEqual([..."abcde".split(""), "(and 2 more)"]);
 });
