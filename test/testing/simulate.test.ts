@@ -457,3 +457,12 @@ describe("simulate rejects", () => {
     expect((failure as Error).message).toContain(name);
   });
 });
+
+it("a report advises tracing only if that would show a line", async () => {
+  const advises = (program: () => unknown) =>
+    simulate(1, program, { maxSteps: 20 }).catch(({ message }) => message.includes("_TRACE"));
+  const lost = () => new Promise(() => {});
+  expect(await advises(lost)).toBe(false);
+  expect(await advises(() => (setInterval(() => {}, 1), lost()))).toBe(false);
+  expect(await advises(() => (go(lost), lost()))).toBe(true);
+});

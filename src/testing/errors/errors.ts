@@ -5,6 +5,7 @@
 
 import {
   asDeadlocked,
+  blocksOf,
   deadlockMessage,
   dumpOf,
   type Snapshot,
@@ -20,6 +21,16 @@ const SAVED_TIMERS =
 const TIMERS_OF_NODE =
   "Node's util.debounce and util.throttle always use real timers, so replace them with a version that calls setTimeout.";
 
+const MAIN_ID = 1;
+
+/** Formats the goroutines of a run. No line starts `main`, so tracing can show only its waits. */
+export function dumpOfRun(all: Snapshot): string {
+  const hasNothingToTrace =
+    all.unattributed.length === 0 &&
+    all.goroutines.every(({ id, waits }) => id === MAIN_ID && waits.length === 0);
+  return hasNothingToTrace ? blocksOf(all).join("\n\n") : dumpOf(all);
+}
+
 /** A simulation could not continue. */
 export abstract class SimulationError extends Error {
   /** The seed of the run; 0 for all runs of `exploreAll`. */
@@ -29,7 +40,7 @@ export abstract class SimulationError extends Error {
 
   /** @internal */
   constructor(origin: Origin, what: string, dump: string, options?: ErrorOptions) {
-    super(`${what}\n\n${dump}\n\n(${replay(origin)})`, options);
+    super([what, dump, `(${replay(origin)})`].filter(Boolean).join("\n\n"), options);
     this.seed = typeof origin === "number" ? origin : 0;
     this.dump = dump;
   }
@@ -49,7 +60,7 @@ export class DeadlockError extends SimulationError {
       requests.length === 0 ? ` ${SAVED_TIMERS}` : `\n${pendingText(requests, shared)}`;
     const hint = notParkedText(goroutines);
     const hints = hint === "" && requests.length === 0 ? "" : `${hint}${pending}`;
-    super(origin, `${deadlockMessage(goroutines)}${hints}`, dumpOf(asDeadlocked(goroutines)));
+    super(origin, `${deadlockMessage(goroutines)}${hints}`, dumpOfRun(asDeadlocked(goroutines)));
   }
 }
 

@@ -4,10 +4,10 @@
  * Invariant: the first failure wins, also over a value that the program has returned before it, until the verdict is closed.
  */
 
-import { dump } from "../../runtime/diagnostics/report.ts";
+import { snapshot, withLeaks } from "../../runtime/diagnostics/report.ts";
 import { PanicError } from "../../runtime/goroutines/panic.ts";
 import type { AnyGoroutine } from "../../runtime/running.ts";
-import { UnhandledRejectionError } from "../errors/errors.ts";
+import { dumpOfRun, UnhandledRejectionError } from "../errors/errors.ts";
 import { type Origin, replay } from "../errors/origin.ts";
 import type { Texts } from "./result-texts.ts";
 import { CancelSites } from "./sites.ts";
@@ -50,7 +50,7 @@ export class Verdict<T> {
   /** Like `fail`, with a dump of the goroutines as they are now. */
   failWithDump(error: (origin: Origin, dump: string) => unknown): void {
     if (this.isFinal) return;
-    const text = dump();
+    const text = withLeaks(dumpOfRun(snapshot(false)));
     this.fail((origin) => error(origin, text));
   }
 
