@@ -90,6 +90,12 @@ export class EventLoop {
     return this.#hasOnly((timeout) => !timeout.hasRef());
   }
 
+  /** True if no callback is due, and neither an immediate nor a timer would keep a process alive. */
+  get wouldLetProcessEnd(): boolean {
+    if (this.hasDueTimeouts || this.isInBatch) return false;
+    return this.#immediates.values().every((each) => !each.hasRef()) && this.isUnreferenced;
+  }
+
   /** Estimates how often intervals have fired while only intervals would have kept a process alive. */
   countIdleFirings(): number {
     const intervalFirings = this.intervalFirings - this.#checkedFirings;

@@ -162,7 +162,14 @@ export const PROGRAMS = {
     'import { EventEmitter } from "node:events"; new EventEmitter().emit("error", new Error("unheard"));',
   "future-unread.js": `${PY}main(async () => { await using pool = new ThreadPoolExecutor(); pool.submit(() => { throw new Error("disk full"); }); });`,
   "future-read-at-exit.js": `${GO}const [g] = errgroup.withContext(background()); g.go(() => { throw new Error("x"); }); process.once("beforeExit", () => g.wait().catch((e) => console.log(e.message)));`,
-  "unref-immediate.js": 'setTimeout(() => console.log("never"), 5).unref(); console.log("end");',
+  "unref-immediate.js": 'setImmediate(() => console.log("never")).unref(); console.log("end");',
+  "unref-immediate-after-timer.js":
+    'setTimeout(() => setImmediate(() => console.log("never")).unref(), 50);',
+  "unref-immediate-beside-others.js":
+    'setImmediate(() => setImmediate(() => console.log("never")).unref()); setImmediate(() => console.log("runs")).unref();',
+  "unref-immediate-before-timer.js":
+    'setImmediate(() => console.log("runs")).unref(); setTimeout(() => {}, 50);',
+  "unref-timeout.js": 'setTimeout(() => console.log("never"), 5).unref(); console.log("end");',
   "web-streams.js":
     "for await (const n of ReadableStream.from([1, 2]).pipeThrough(new TransformStream())) console.log(n);",
   "structured-clone.js":
