@@ -34,7 +34,7 @@ import { DeadlockError } from "../errors/errors.ts";
 import type { Options } from "../options.ts";
 import { firedAtEnd, type Timeout } from "../platform/event-loop.ts";
 import { seeded } from "../schedules/switches.ts";
-import { type Attempt, attempt } from "../simulation/run.ts";
+import { type EndedRun, runToEnd } from "../simulation/run.ts";
 
 /**
  * Deals with the dropped timers of one exploration. After each run, the caller first asks `hasMissed`. If so, it calls
@@ -64,12 +64,12 @@ export class DroppedTimers {
   }
 
   /** Reports whether the run that has `ended` has missed a timeout of an earlier run. */
-  hasMissed(ended: Attempt<unknown>): boolean {
+  hasMissed(ended: EndedRun<unknown>): boolean {
     return this.#unreached.size > 0 && this.#missedBy(ended).length > 0;
   }
 
   /** Fires the timeouts that a run has missed. They should have fired during that run, so the caller repeats it. */
-  async fireMissed(ended: Attempt<unknown>): Promise<void> {
+  async fireMissed(ended: EndedRun<unknown>): Promise<void> {
     for (const [timer, { name, serial }] of this.#missedBy(ended)) {
       this.#unreached.delete(timer);
       const atMs = Math.max(timer.dueMs, ended.elapsedMs);
@@ -80,7 +80,7 @@ export class DroppedTimers {
   }
 
   /** Reports whether a run has dropped a kind of timer that needs a `check`. */
-  hasNewKind(ended: Attempt<unknown>): boolean {
+  hasNewKind(ended: EndedRun<unknown>): boolean {
     return this.#uncheckedOf(ended).length > 0;
   }
 
@@ -90,8 +90,8 @@ export class DroppedTimers {
    */
   async check(
     name: string,
-    ended: Attempt<unknown>,
-    replay: () => Promise<Attempt<unknown>>,
+    ended: EndedRun<unknown>,
+    replay: () => Promise<EndedRun<unknown>>,
   ): Promise<void> {
     const unchecked = this.#uncheckedOf(ended);
     for (const { kind } of unchecked) this.#checked.add(kind);
@@ -105,15 +105,15 @@ export class DroppedTimers {
 
   /** Like `check` for the timers without a kind. It repeats one run for each number of them, and notes if that drops fewer. */
   async checkOthers(
-    { droppedOthers }: Attempt<unknown>,
-    replay: () => Promise<Attempt<unknown>>,
+    { droppedOthers }: EndedRun<unknown>,
+    replay: () => Promise<EndedRun<unknown>>,
   ): Promise<void> {
     if (this.#checkedCounts.has(droppedOthers)) return;
     this.#checkedCounts.add(droppedOthers);
     if ((await replay()).droppedOthers < droppedOthers) this.#hasLostTimer = true;
   }
 
-  #missedBy(ended: Attempt<unknown>) {
+  #missedBy(ended: EndedRun<unknown>) {
     // A run that is in a deadlock would have waited for any referenced timer.
     const isWaiting = "error" in ended && ended.error instanceof DeadlockError;
     return [...this.#unreached].filter(
@@ -122,7 +122,7 @@ export class DroppedTimers {
     );
   }
 
-  #uncheckedOf({ dropped }: Attempt<unknown>): Timeout[] {
+  #uncheckedOf({ dropped }: EndedRun<unknown>): Timeout[] {
     return dropped.filter(({ kind }) => kind !== "" && !this.#checked.has(kind));
   }
 
@@ -153,7 +153,7 @@ export class DroppedTimers {
       if (atMs > 0) await new Promise<void>((resolve) => startTimer(atMs, resolve));
       timer.fire();
     };
-    const ended = await attempt(seeded(0), fire, this.#options);
+    const ended = await runToEnd(seeded(0), fire, this.#options);
     const hasRestartedItself = timer.isPending || ended.dropped.some((each) => each.kind === kind);
     if (hasRestartedItself || "error" in ended) this.#giveUp(name, timer);
     else firedAtEnd.set(kind, longestDelayMs);

@@ -18,7 +18,7 @@ import {
 import { type Options, optionsText } from "../options.ts";
 import type { Strategy } from "../schedules/strategy.ts";
 import { following, seeded } from "../schedules/switches.ts";
-import { type Attempt, attempt, type Program } from "../simulation/run.ts";
+import { type EndedRun, type Program, runToEnd } from "../simulation/run.ts";
 import { yieldBetweenRuns } from "../simulation/simulation-lock.ts";
 import { hasCancellation } from "../simulation/sites.ts";
 import { kindOf, summaryOf } from "./repeat.ts";
@@ -31,7 +31,7 @@ const SHOWN_STEPS = 40;
 const ALL_LINES = { recordedWaits: Number.POSITIVE_INFINITY };
 const CHANNEL_NUMBER = /(?<=\bchan )\d+(?= \(cap )/g;
 
-type Ended = Attempt<unknown>;
+type Ended = EndedRun<unknown>;
 
 interface Explanation {
   /** The end of the message. */
@@ -66,13 +66,13 @@ export async function explainSeed(
     maxSteps: Math.min(options.maxSteps, 2 * failed.steps + 100),
   };
   const all: string[] = [];
-  const again = await attempt(following(seed, null, all), fn, bounded);
+  const again = await runToEnd(following(seed, null, all), fn, bounded);
   if (kindOf(again) !== kindOf(failed)) return { text: notRepeated(again) };
   const runs = Math.min(SHRINK_RUNS, SHRINK_STEPS / failed.steps);
   const few = await shrink(all, runs, async (some) => {
     await yieldBetweenRuns();
     const taken: string[] = [];
-    const ended = await attempt(following(seed, some, taken), fn, bounded);
+    const ended = await runToEnd(following(seed, some, taken), fn, bounded);
     return kindOf(ended) === kindOf(failed) ? taken : null;
   });
   const switches = few.join(" ");
@@ -99,7 +99,7 @@ export async function explainSchedule(
   const lines: string[] = [];
   const transcript = (line: string) => void lines.push(line);
   const explaining = { ...strategy, ...ALL_LINES, explains: true };
-  const again = await attempt(explaining, fn, { ...options, transcript });
+  const again = await runToEnd(explaining, fn, { ...options, transcript });
   if (kindOf(again) !== kindOf(failed)) return { text: notRepeated(again) };
   const hidden = lines.length - SHOWN_STEPS;
   if (hidden > 0) lines.splice(0, hidden, `(the option transcript shows the first ${hidden} too)`);
@@ -119,7 +119,7 @@ export async function causeOf(
 ): Promise<unknown> {
   const hasWaits = error instanceof LeakError || error instanceof DeadlockError;
   if (!(hasWaits || hasCancellation(error))) return error;
-  const again = await attempt({ ...strategy, ...ALL_LINES }, fn, { ...options, transcript: null });
+  const again = await runToEnd({ ...strategy, ...ALL_LINES }, fn, { ...options, transcript: null });
   return "error" in again && kindOf(again) === kindOf({ error }) ? again.error : error;
 }
 

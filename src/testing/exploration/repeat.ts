@@ -5,10 +5,10 @@
 
 import { textOf } from "../../runtime/errors/error-text.ts";
 import { NotRepeatableError } from "../errors/errors.ts";
-import type { Attempt } from "../simulation/run.ts";
+import type { EndedRun } from "../simulation/run.ts";
 
 /** Identifies a failure by the first line of its message. Numbers are left out, since they vary with the schedule. */
-export function kindOf(ended: Attempt<unknown> | { readonly error: unknown }): string | undefined {
+export function kindOf(ended: EndedRun<unknown> | { readonly error: unknown }): string | undefined {
   return "error" in ended
     ? textOf(ended.error)
         .split("\n", 1)[0]
@@ -17,7 +17,7 @@ export function kindOf(ended: Attempt<unknown> | { readonly error: unknown }): s
 }
 
 /** Describes the end of a run, for comparison with a replay. */
-export function summaryOf(ended: Attempt<unknown>): string {
+export function summaryOf(ended: EndedRun<unknown>): string {
   const result = "error" in ended ? textOf(ended.error).split("\n", 1)[0] : ended.texts.exact;
   return `${result} after ${ended.steps} steps and ${ended.elapsedMs} ms`;
 }
@@ -30,7 +30,7 @@ export function summaryOf(ended: Attempt<unknown>): string {
 export async function checkReplay(
   name: string,
   first: string,
-  replay: () => Promise<Attempt<unknown>>,
+  replay: () => Promise<EndedRun<unknown>>,
 ): Promise<void> {
   const ended = await replay();
   const second = summaryOf(ended);
@@ -46,8 +46,8 @@ export async function checkReplay(
  */
 export async function checkBlame(
   name: string,
-  failed: Attempt<unknown> & { readonly error: unknown },
-  replay: () => Promise<Attempt<unknown>>,
+  failed: EndedRun<unknown> & { readonly error: unknown },
+  replay: () => Promise<EndedRun<unknown>>,
 ): Promise<void> {
   if (kindOf(await replay()) !== kindOf(failed)) return;
   throw new NotRepeatableError(

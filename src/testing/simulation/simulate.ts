@@ -13,13 +13,13 @@ import { installWrappers } from "../platform/install.ts";
 import { asExternal } from "../platform/wrappers.ts";
 import { following, parseSwitches, seeded } from "../schedules/switches.ts";
 import {
-  attempt,
   checkProgram,
   checkSeed,
   current,
   exclusively,
   type Program,
   type Run,
+  runToEnd,
 } from "./run.ts";
 
 /** A single run is not repeated to find the lines of its leaks, so it records them as it goes. */
@@ -117,7 +117,7 @@ export async function checkAndRun<T>(
   const { switches } = options;
   const chosen = switches === undefined ? seeded(seed) : following(seed, parseSwitches(switches));
   const strategy = { ...chosen, recordedWaits };
-  const ended = await exclusively(caller, seed, checked, () => attempt(strategy, fn, checked));
+  const ended = await exclusively(caller, seed, checked, () => runToEnd(strategy, fn, checked));
   if ("error" in ended) throw ended.error;
   return { value: ended.value, steps: ended.steps, elapsedMs: ended.elapsedMs };
 }

@@ -4,6 +4,7 @@
  * `--nodes 3,5 --loss 0,5%` is a sweep of four settings. This file declares, parses and labels parameters.
  */
 
+import { withUnits } from "../units.ts";
 import type { RowPlan, Setting, Value } from "./row.ts";
 
 export interface Parameter {
@@ -67,22 +68,6 @@ export function choice({
     phrase: (value) => `${own.option} ${value}`,
     ...own,
   });
-}
-
-/**
- * Returns a parser for a number with a unit. `units` maps each unit, in lower case, to its factor. Zero needs no unit.
- */
-export function withUnits(
-  units: Readonly<Record<string, number>>,
-  accepts: (value: number) => boolean,
-): Parameter["read"] {
-  return (text, lastUnit) => {
-    const [, number, unit = "?"] = /^(\d+\.?\d*|\.\d+)\s*(\S*)$/.exec(text.toLowerCase()) ?? [];
-    const implied = Number(number) === 0 ? 1 : units[lastUnit.toLowerCase()];
-    const factor = units[unit] ?? (unit === "" ? implied : undefined);
-    const value = Number((Number(number) * Number(factor)).toPrecision(12));
-    return !Number.isNaN(value) && accepts(value) ? value : undefined;
-  };
 }
 
 /** A duration in milliseconds, whose key is the option followed by "Ms". The default may lie outside the range. */

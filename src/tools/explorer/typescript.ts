@@ -5,8 +5,8 @@ import { stripTypeScriptTypes } from "node:module";
 import { basename, dirname, resolve } from "node:path";
 import { compileFunction } from "node:vm";
 import { attempt } from "../../runtime/platform/host.ts";
+import { tokenize, withoutTypes } from "../compiler/sucrase.ts";
 import { readUserText } from "../root.ts";
-import { tokenize, withoutTypes } from "../supervisor/sucrase.ts";
 
 export const IS_TYPESCRIPT: RegExp = /\.[cm]?ts$/;
 

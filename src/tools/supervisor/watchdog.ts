@@ -7,7 +7,7 @@ import { Worker } from "node:worker_threads";
 
 export const SPIN_LIMIT_MS = 10_000;
 /** The text that the process writes to standard error before it kills itself. */
-export const SPINNING = "@raft-checker spinning";
+export const SPINNING = "@watchdog spinning";
 
 const WATCH = `
 const { workerData: { progress, limitMs } } = require("node:worker_threads");

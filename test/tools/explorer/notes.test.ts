@@ -1,9 +1,9 @@
 // The notes on the functions that preemption leaves atomic.
 
 import { expect, it } from "vitest";
+import { withoutTypes } from "../../../src/tools/compiler/sucrase.ts";
 import { atomicNote, loopingAt } from "../../../src/tools/explorer/notes.ts";
 import { plainFunctionsIn } from "../../../src/tools/explorer/plain-functions.ts";
-import { withoutTypes } from "../../../src/tools/supervisor/sucrase.ts";
 
 it.for([
   ["function visit() { count++; }", 1],

@@ -6,9 +6,9 @@ import { compile } from "../../../site/playground/program.ts";
 import { record } from "../../../site/playground/run.ts";
 import { seedIn } from "../../../src/testing/schedules/schedule.ts";
 import { readExamples } from "../../../src/tools/cli/examples/catalogue.ts";
+import { withoutTypes } from "../../../src/tools/compiler/sucrase.ts";
 import { withSwitchPoints } from "../../../src/tools/explorer/switch-points.ts";
 import { type Point, Switcher, withoutInserted } from "../../../src/tools/explorer/switcher.ts";
-import { withoutTypes } from "../../../src/tools/supervisor/sucrase.ts";
 
 class Always extends Switcher {
   readonly points: Point[] = [];

@@ -1,6 +1,7 @@
 /** The parameters of a Raft cluster, and the measurement that a setting of them asks for. */
 
-import { choice, count, duration, type Parameter, parameter, withUnits } from "../parameters.ts";
+import { withUnits } from "../../units.ts";
+import { choice, count, duration, type Parameter, parameter } from "../parameters.ts";
 import type { Setting, Value } from "../row.ts";
 import { type ClusterConfig, USUAL } from "./rows.ts";
 

@@ -2,8 +2,11 @@
 
 import { type Token, tokenize } from "./sucrase.ts";
 
-/** The name under which a program expects its helpers. Their method `loop` is the guard of loop-guard.ts. */
-export const HELPERS = "__simulate";
+/**
+ * The name under which a program expects its helpers. Their method `loop` is the guard of
+ * supervisor/loop-guard.ts.
+ */
+export const HELPERS = "__helpers";
 
 /** Begins the condition of each loop with a call of the guard, and takes `import.meta` from the expression `ownerOfMeta`. */
 export function addHelpers(source: string, ownerOfMeta: string): string {
