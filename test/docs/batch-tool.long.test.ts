@@ -73,14 +73,14 @@ const treeOf = (paths: readonly string[]): string =>
 const hashesOf = (paths: readonly string[]) =>
   Object.fromEntries(paths.map((path) => [path, hash("sha256", path)]));
 
-/** Both wider and deeper than the walk has permits, with more files than its channel holds. */
+/** A wide and deep tree, with files for several chunks and transactions. */
 const MANY = Array.from({ length: 2500 }, (_, n) =>
   join("tree", `${n % 20}`, "sub/".repeat(n % 13), `${n}.txt`),
 );
 
-it("compiles, and has at most 70 lines", async () => {
+it("compiles, and has at most 60 lines", async () => {
   expect([source.includes("main("), await typeErrors(project)]).toEqual([true, ""]);
-  expect(source.trimEnd().split("\n").length).toBeLessThanOrEqual(70);
+  expect(source.trimEnd().split("\n").length).toBeLessThanOrEqual(60);
 });
 
 it("stores the hash of every file in a tree", async () => {
