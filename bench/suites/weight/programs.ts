@@ -76,21 +76,56 @@ export function firstCall(imports: string, call: string, task: string): Sample {
     numberFrom(project, { "call.mjs": imports + timed(checked), "task.mjs": task });
 }
 
+/** The jobs of a whole tool, as pieces of its source. */
+export interface Work {
+  /** An expression for the items. */
+  readonly items: string;
+  /** The function that hashes an item. */
+  readonly digest: string;
+  /** An expression that is true if `hashes` has the right answer for `items`. */
+  readonly isRight: string;
+  /** An expression for the milliseconds that the process has taken. */
+  readonly ms: string;
+}
+
+/** Hashes a small file `jobs` times, and counts CPU time. */
+export const smallFiles = (jobs: number): Work => ({
+  items: `Array(${jobs}).fill(import.meta.filename)`,
+  digest: `(path) => hash("sha256", readFileSync(path))`,
+  isRight: "new Set([digest(items[0]), ...hashes]).size === 1",
+  ms: "(process.cpuUsage().user + process.cpuUsage().system) / 1000",
+});
+
 /**
- * The CPU time of a whole process that hashes a small file `jobs` times on two workers, including Node's start and V8's warm-up.
- * `run` is an expression for the hashes of `paths`. The module `hash.mjs` ends with `task`, which can call `digest`.
+ * Hashes 600 inputs of zeros, each hundredth of 1,000 MiB and the others of 3 MiB. It counts wall
+ * time, since an idle worker uses no CPU time.
  */
-export function wholeTool(jobs: number, imports: string, run: string, task: string): Sample {
+export const MIXED_SIZES: Work = {
+  items: "Array.from({ length: 600 }, (_, n) => (n % 100 === 0 ? 1000 : 3))",
+  digest: `(mebibytes) => {
+    const [sum, block] = [createHash("sha256"), Buffer.alloc(1 << 20)];
+    while (mebibytes-- > 0) sum.update(block);
+    return sum.digest("hex");
+  }`,
+  isRight: `hashes[1] === digest(3) && hashes[0] !== hashes[1] &&
+    hashes.every((each, n) => each === hashes[n % 100 === 0 ? 0 : 1])`,
+  ms: "performance.now()",
+};
+
+/**
+ * The time of a whole process that does `work` on two workers, including Node's start and V8's warm-up.
+ * `run` is an expression for the hashes of `items`. The module `hash.mjs` ends with `task`, which can call `digest`.
+ */
+export function wholeTool(work: Work, imports: string, run: string, task: string): Sample {
   const tool = `import { digest } from "./hash.mjs";
     ${imports}
-    const paths = Array(${jobs}).fill(import.meta.filename);
+    const items = ${work.items};
     const hashes = await ${run};
-    if (hashes.length !== ${jobs} || new Set([digest(paths[0]), ...hashes]).size !== 1) throw new Error("wrong answer");
-    const { user, system } = process.cpuUsage();
-    process.stdout.write(String((user + system) / 1000), () => process.exit());`;
-  const module = `import { hash } from "node:crypto";
+    if (hashes.length !== items.length || !(${work.isRight})) throw new Error("wrong answer");
+    process.stdout.write(String(${work.ms}), () => process.exit());`;
+  const module = `import { createHash, hash } from "node:crypto";
     import { readFileSync } from "node:fs";
-    export const digest = (path) => hash("sha256", readFileSync(path));
+    export const digest = ${work.digest};
     ${task}`;
   return (project) => numberFrom(project, { "tool.mjs": tool, "hash.mjs": module });
 }

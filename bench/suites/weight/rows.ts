@@ -7,8 +7,11 @@ import {
   downloadOf,
   firstCall,
   loading,
+  MIXED_SIZES,
   OURS,
   type Sample,
+  smallFiles,
+  type Work,
   wholeTool,
 } from "./programs.ts";
 
@@ -33,16 +36,16 @@ const IN_COSTS: Publication = { rounds: 4, tables: { costs: {} } };
 const inTools = (label: string): Publication => ({ rounds: 4, tables: { tools: { label } } });
 
 /** Our tool, in which `run` may use the parallel function `job`. */
-function ourTool(jobs: number, operator: string, run: string): Sample {
+function ourTool(work: Work, operator: string, run: string): Sample {
   return wholeTool(
-    jobs,
+    work,
     `import { GOMAXPROCS } from "goroutine-kit/parallel";
     import { ${operator} } from "goroutine-kit/pipeline";
     import { job } from "./hash.mjs";
     GOMAXPROCS(2);`,
     run,
     `import { parallel } from "goroutine-kit/parallel";
-    export const job = parallel(import.meta.url, function job(path, ctx) { return ctx.err() ?? digest(path); });`,
+    export const job = parallel(import.meta.url, function job(item, ctx) { return ctx.err() ?? digest(item); });`,
   );
 }
 
@@ -51,8 +54,18 @@ const WITH_PISCINA = `import pMap from "p-map";
   const filename = new URL("hash.mjs", import.meta.url).href;
   const pool = new Piscina({ filename, minThreads: 2, maxThreads: 2, concurrentTasksPerWorker: 16 });`;
 
-/** A tool whose `map` calls a worker for each file, beside p-map over a piscina that has no signals. */
+/** p-map over a piscina that has no signals. */
+const piscinaTool = (work: Work): Sample =>
+  wholeTool(
+    work,
+    WITH_PISCINA,
+    "pMap(items, (item) => pool.run(item), { concurrency: 32 })",
+    "export default digest;",
+  );
+
+/** A tool whose `map` calls a worker for each file. */
 function tool(name: string, jobs: number): WeightRow {
+  const work = smallFiles(jobs);
   return {
     name,
     title: `whole tool that hashes ${count(jobs)} small files on 2 workers`,
@@ -60,38 +73,35 @@ function tool(name: string, jobs: number): WeightRow {
     clock: "processor",
     roundMs: 1_000 + jobs / 10,
     programs: {
-      [OURS]: ourTool(jobs, "map", "map(paths, (path, ctx) => job(path, ctx), { limit: 32 })"),
-      piscina: wholeTool(
-        jobs,
-        WITH_PISCINA,
-        "pMap(paths, (path) => pool.run(path), { concurrency: 32 })",
-        "export default digest;",
-      ),
+      [OURS]: ourTool(work, "map", "map(items, (item, ctx) => job(item, ctx), { limit: 32 })"),
+      piscina: piscinaTool(work),
     },
   };
 }
 
 const CHUNKED = { "piscina-chunks": "piscina with hand-made chunks" };
 
-/** The same tool with `mapParallel`, which makes its own chunks. piscina also gets chunks, of 128 files each. */
-function chunkedTool(name: string, jobs: number): WeightRow {
-  const row = tool(name, jobs);
+/** `mapParallel`, which makes its own chunks, beside piscina without chunks and with chunks of 128 items. */
+function chunkedPrograms(work: Work): Pick<WeightRow, "programs" | "variants"> {
   return {
-    ...row,
-    title: `${row.title}, with mapParallel`,
     variants: CHUNKED,
     programs: {
-      ...row.programs,
-      [OURS]: ourTool(jobs, "mapParallel", "mapParallel(paths, job)"),
+      [OURS]: ourTool(work, "mapParallel", "mapParallel(items, job)"),
+      piscina: piscinaTool(work),
       "piscina-chunks": wholeTool(
-        jobs,
+        work,
         `${WITH_PISCINA}
         function* chunksOf(all) { for (let at = 0; at < all.length; at += 128) yield all.slice(at, at + 128); }`,
-        "pMap(chunksOf(paths), (chunk) => pool.run(chunk), { concurrency: 4 }).then((chunks) => chunks.flat())",
+        "pMap(chunksOf(items), (chunk) => pool.run(chunk), { concurrency: 4 }).then((chunks) => chunks.flat())",
         "export default (chunk) => chunk.map(digest);",
       ),
     },
   };
+}
+
+function chunkedTool(name: string, jobs: number): WeightRow {
+  const row = tool(name, jobs);
+  return { ...row, title: `${row.title}, with mapParallel`, ...chunkedPrograms(smallFiles(jobs)) };
 }
 
 export const WEIGHT_ROWS: readonly WeightRow[] = [
@@ -144,6 +154,13 @@ export const WEIGHT_ROWS: readonly WeightRow[] = [
     },
   },
   { ...chunkedTool("short-map-parallel", 4_000), published: inTools("4,000 with `mapParallel`") },
+  {
+    name: "skewed",
+    title: "whole tool that hashes 600 inputs of mixed sizes on 2 workers, with mapParallel",
+    unit: "ms",
+    roundMs: 16_000,
+    ...chunkedPrograms(MIXED_SIZES),
+  },
   { ...tool("tool", 40_000), published: inTools("40,000 with `map`") },
   // Its difference from the row above is the cost of the jobs alone.
   { ...tool("short-tool", 4_000), published: { rounds: 4 } },
