@@ -6,6 +6,7 @@
  */
 
 import { writeFailure } from "../runtime/platform/output.ts";
+import { perProcess } from "../runtime/platform/simulated-process.ts";
 import { NotCallableError, SystemExit } from "./errors.ts";
 import { framesOf, traceback } from "./traceback.ts";
 
@@ -40,19 +41,20 @@ export function excepthook(args: ExceptHookArgs): void {
   writeFailure(args.excValue, `Exception in thread ${name}:\n${traceback(args.excValue)}`);
 }
 
-let hook: ExceptHook = excepthook;
+const installed = /* @__PURE__ */ perProcess<{ hook: ExceptHook }>(() => ({ hook: excepthook }));
 
 /** Sets the hook for errors that escape threads, and returns the previous one. The default is `excepthook`. */
 export function setExcepthook(next: ExceptHook): ExceptHook {
   if (typeof next !== "function") throw new NotCallableError("excepthook", next);
-  const before = hook;
-  hook = next;
+  const before = installed().hook;
+  installed().hook = next;
   return before;
 }
 
 /** Calls the hook with `error`, which escaped `thread`. If the hook throws, that error is reported too. */
 export function callExcepthook(error: unknown, thread: Named): void {
   const isObject = typeof error === "object" && error !== null;
+  const { hook } = installed();
   try {
     hook({
       excType: isObject ? error.constructor : undefined,

@@ -12,20 +12,34 @@ import { writeReport } from "../platform/output.ts";
 import { simulatedProcess } from "../platform/simulated-process.ts";
 import { afterMicrotasks } from "../platform/tasks.ts";
 import { otherThreads } from "../platform/threads.ts";
-import { asDeadlocked, parkedWaits, type Snapshot, snapshot, snapshotOf } from "./report.ts";
+import {
+  asDeadlocked,
+  type DeadlockReport,
+  parkedWaits,
+  type Snapshot,
+  snapshot,
+  snapshotOf,
+} from "./report.ts";
 import { locatedSnapshot, stacksReport } from "./stacks.ts";
 import { locateWaits } from "./wait-stacks.ts";
 
 const STATUS_DEADLOCK = 2;
 
 /**
- * Writes this thread's report as formatted by `format`, then those of the other threads, and exits.
+ * Writes this thread's report from `reportOf`, then those of the other threads, and exits.
  *
  * @param isBlocked true if this thread is blocked in a synchronous wait, so that it can run no more microtasks.
  */
-export function exitWithDeadlock(format: (all: Snapshot) => string, isBlocked: boolean): void {
+export function exitWithDeadlock(
+  reportOf: (all: Snapshot) => DeadlockReport,
+  isBlocked: boolean,
+): void {
+  const format = (all: Snapshot): string => {
+    const { heading, details } = reportOf(all);
+    return `${heading}\n\n${details}`;
+  };
   const all = asDeadlocked(snapshot());
-  if (simulatedProcess !== null) simulatedProcess.deadlocked(format(all));
+  if (simulatedProcess !== null) simulatedProcess.deadlocked(format(all), reportOf(all).heading);
   else inspectDeadlock(isBlocked, reportWriter(format, otherThreads.reports(true), all));
   exit(STATUS_DEADLOCK);
 }

@@ -25,8 +25,8 @@ export interface SimulatedProcess {
   onLoopEmpty(listener: (isBlocked: boolean) => void): () => void;
   /** Called instead of printing an error that nobody has handled. */
   failed(error: unknown, report?: string): void;
-  /** Called instead of printing the report of a deadlock. */
-  deadlocked(report: string): void;
+  /** Called instead of printing the report of a deadlock, whose first line is `heading`. */
+  deadlocked(report: string, heading: string): void;
 
   // The simulation calls these in place of reaching a verdict.
 
@@ -51,4 +51,13 @@ export let simulatedProcess: SimulatedProcess | null = null;
 
 export function setSimulatedProcess(process: SimulatedProcess | null): void {
   simulatedProcess = process;
+}
+
+/**
+ * Returns a function that returns the current process's own value. Keep any state of a process so,
+ * or it reaches the next simulated one.
+ */
+export function perProcess<T>(make: () => T): () => T {
+  const values = new WeakMap<object, T>();
+  return () => values.getOrInsertComputed(simulatedProcess ?? globalThis, make);
 }

@@ -74,9 +74,13 @@ function notParkedText(all: Snapshot): string {
 /** Virtual time would have passed while real I/O was pending; see "Real I/O" in docs/api-testing.md. */
 export class RealIOError extends SimulationError {
   override readonly name = "RealIOError";
+  /** @internal The kinds of the pending requests, such as "Zlib". */
+  readonly kinds: readonly string[];
+
   /** @internal */
   constructor(origin: Origin, kinds: readonly string[], dump: string, shared?: string) {
     super(origin, pendingText(kinds, shared), dump);
+    this.kinds = kinds;
   }
 }
 

@@ -5,6 +5,7 @@ import { fileURLToPath, pathToFileURL } from "node:url";
 import { withLongStacks } from "../../runtime/diagnostics/wait-stacks.ts";
 import { attempt } from "../../runtime/platform/host.ts";
 import { readUserText } from "../root.ts";
+import { loopingAt, type PlainFunction } from "./notes.ts";
 import { withoutInserted } from "./switcher.ts";
 
 /** A line of a stack, without the bracket that `inspect` may add. */
@@ -24,8 +25,15 @@ export function isInLibrary(text: string): boolean {
   return LIBRARY.some((folder) => text.includes(folder) && !text.includes(`${folder}examples`));
 }
 
+interface OwnFile {
+  readonly name: string;
+  readonly lines: readonly string[];
+  /** Known only under preemption. */
+  plainFunctions: readonly PlainFunction[];
+}
+
 /** The program's own files, by each spelling. */
-const files = new Map<string, { readonly name: string; readonly lines: readonly string[] }>();
+const files = new Map<string, OwnFile>();
 /** The folder of the first file, to which the names are relative. */
 let home: string | undefined;
 /** Its groups are the spelling, the line and the column. */
@@ -33,10 +41,33 @@ let place = /(?!)/g;
 
 export function addOwnFile(path: string): void {
   home ??= dirname(path);
-  const file = { name: relative(home, path), lines: readUserText(path).split("\n") };
+  const file = {
+    name: relative(home, path),
+    lines: readUserText(path).split("\n"),
+    plainFunctions: [],
+  };
   for (const each of spellingsOf(path)) files.set(each, file);
   const spellings = [...files.keys()].map((each) => RegExp.escape(each)).join("|");
   place = new RegExp(`(${spellings})(?:[?&]\\w+=\\w+)*:(\\d+)(:\\d+)?`, "g");
+}
+
+/** Returns the name, the number and the text of a line of the program. */
+function placeAt(spelling: string, line: number): string {
+  const { name, lines } = files.get(spelling) ?? {};
+  return `${name}:${line}  ${lines?.[line - 1]?.trim() ?? ""}`;
+}
+
+/** Notes the plain functions of one of the program's own files, and returns their places. */
+export function addPlainFunctions(path: string, functions: readonly PlainFunction[]): string[] {
+  (files.get(path) as OwnFile).plainFunctions = functions;
+  return functions.map(({ line }) => placeAt(path, line));
+}
+
+/** Returns the place of the plain function whose loop is at the top of a stack, if there is one. */
+export function plainFunctionAt(stack: string): string | undefined {
+  const [[, spelling = "", line] = []] = stack.matchAll(place);
+  const found = loopingAt(files.get(spelling)?.plainFunctions ?? [], Number(line));
+  return found && placeAt(spelling, found.line);
 }
 
 export function shortened(text: string): string {
@@ -73,9 +104,8 @@ export function quoted(text: string): string {
     .map((line) => {
       const [found] = line.matchAll(place);
       if (found?.[3] === undefined) return shortened(line);
-      const { name, lines } = files.get(found[1] ?? "") ?? {};
       const before = /^\s+at /.exec(line)?.[0] ?? line.slice(0, found.index);
-      return `${before}${name}:${found[2]}  ${lines?.[Number(found[2]) - 1]?.trim() ?? ""}`;
+      return before + placeAt(found[1] ?? "", Number(found[2]));
     });
   // A recursion repeats its frame, and so does a function that is called on its own line.
   return lines.filter((line, at) => line !== lines[at - 1] || !/^\s+at /.test(line)).join("\n");

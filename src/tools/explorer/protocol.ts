@@ -32,8 +32,15 @@ export interface Failure {
   readonly text: string;
   /** The same for all failures that have the same error at the same place. */
   readonly key: string;
-  /** The first line of an error's text, in which such failures may differ. */
-  readonly message?: string;
+  /** The first line of an error's text, or else the last of the output. Such failures may differ in it. */
+  readonly message?: string | undefined;
+  /** True if the program has set its status without an error, so that only its output tells why. */
+  readonly isToldByOutput?: boolean;
+}
+
+/** The texts of one failure may differ in their numbers. */
+export function withoutNumbers(text: string): string {
+  return text.replace(/-?\d[\d.]*/g, "0");
 }
 
 export interface Ending {
@@ -48,6 +55,8 @@ export interface Ending {
 export interface Reply extends Ending {
   /** The reason why the program cannot be explored. */
   readonly refusal?: string | undefined;
+  /** The places of the plain functions (notes.ts) in the files that this run was the first to load. */
+  readonly plainFunctions: readonly string[];
   /** False if the next run needs a new child. */
   readonly isClean: boolean;
 }

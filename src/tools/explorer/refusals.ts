@@ -1,7 +1,6 @@
-/** The imports with which a program cannot be explored. */
+/** The reasons why a program cannot be explored, apart from those of only-tsx.ts. */
 
-export const USE_A_FAKE =
-  "A simulation has only virtual time, so replace that with a fake which sleeps.";
+const USE_A_FAKE = "A simulation has only virtual time, so replace that with a fake which sleeps.";
 
 const REFUSED: readonly (readonly [names: RegExp, why: string])[] = [
   [
@@ -17,6 +16,10 @@ const REFUSED: readonly (readonly [names: RegExp, why: string])[] = [
     "A test runner works in real time. In a test, call the function explore of goroutine-kit/testing.",
   ],
 ];
+
+export function realIO(what: string): string {
+  return `it does real I/O (${what}). ${USE_A_FAKE}`;
+}
 
 /** Returns the reason why a program may not import `name`, if there is one. */
 export function objectionTo(name: string): string | undefined {

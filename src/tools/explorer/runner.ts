@@ -22,6 +22,8 @@ export class Refusal extends Error {}
 export class Runner implements AsyncDisposable {
   /** True once a run had to be killed. That takes seconds, so no other should follow. */
   hasKilled = false;
+  /** The places of the plain functions (notes.ts) in all files that the runs have loaded. */
+  readonly plainFunctions: Set<string> = new Set();
   readonly #settings: Settings;
   #child: { readonly input: PassThrough; readonly exit: Promise<Exit> } | undefined;
   #reply = Promise.withResolvers<Reply>();
@@ -42,7 +44,8 @@ export class Runner implements AsyncDisposable {
       return { lines: [], steps: [], failure: { verdict: "stopped", text, key: text } };
     }
     if (reply.refusal !== undefined) throw new Refusal(reply.refusal);
-    if (!reply.isClean) await this[Symbol.asyncDispose]();
+    for (const place of reply.plainFunctions) this.plainFunctions.add(place);
+    if (!reply.isClean) await this.endChild();
     return reply;
   }
 
@@ -53,8 +56,12 @@ export class Runner implements AsyncDisposable {
     return { input, exit: supervise(args, { timeoutMs: SILENCE_LIMIT_MS, input, onUpdate }) };
   }
 
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.endChild();
+  }
+
   /** Ends the child. The next run starts another. */
-  async [Symbol.asyncDispose](): Promise<void> {
+  async endChild(): Promise<void> {
     this.#child?.input.end();
     await this.#child?.exit;
     this.#child = undefined;

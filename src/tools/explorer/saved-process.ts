@@ -4,12 +4,8 @@ import type { EventEmitter } from "node:events";
 import process from "node:process";
 import { runInNewContext } from "node:vm";
 import { tracing } from "../../runtime/diagnostics/trace.ts";
-import { forgetWarnings } from "../../runtime/errors/warnings.ts";
-import { forgetTimeouts } from "../../runtime/platform/event-loop.ts";
-import { forgetFailures } from "../../runtime/platform/exit.ts";
 import { observed } from "../../runtime/scheduler/observer.ts";
 import { mainActivity } from "../../threading/identity.ts";
-import { excepthook, setExcepthook } from "../../threading/index.ts";
 
 /** Returns whether it has restored everything. */
 type Restore = () => boolean;
@@ -30,14 +26,15 @@ export function saveProcess(): Restore {
   };
 }
 
-/** The state that a simulation leaves to the program around it. Tracing and observers cannot be turned off from here. */
+/**
+ * The library keeps its state with `perWorld` or `perProcess`, apart from the record of the main
+ * thread. Tracing and observers cannot be turned off from here.
+ */
 function saveLibrary(): Restore {
   const [wasTracing, watch] = [tracing(), observed.watch];
   return () => {
     process.exitCode = undefined;
     mainActivity.ended = false;
-    setExcepthook(excepthook);
-    for (const forget of [forgetFailures, forgetTimeouts, forgetWarnings]) forget();
     return tracing() === wasTracing && observed.watch === watch;
   };
 }

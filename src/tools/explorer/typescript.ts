@@ -7,6 +7,7 @@ import { compileFunction } from "node:vm";
 import { attempt } from "../../runtime/platform/host.ts";
 import { tokenize, withoutTypes } from "../compiler/sucrase.ts";
 import { readUserText } from "../root.ts";
+import { guardingCommonJs } from "./only-tsx.ts";
 
 export const IS_TYPESCRIPT: RegExp = /\.[cm]?ts$/;
 
@@ -24,8 +25,10 @@ export function loadTypeScript(
       refuse(`${basename(path)} has ${syntax}, which the command cannot compile.`);
     const source = withoutTypes(keepingImports(typed, dirname(path)));
     // Under tsx, a file of a CommonJS package may have imports too.
-    const isScript = !declared?.startsWith("module") && attempt(() => compileFunction(asInNode));
-    return { format: isScript ? "commonjs" : "module", source };
+    const isModule = declared?.startsWith("module") === true;
+    const isScript = !isModule && attempt(() => compileFunction(asInNode));
+    if (isScript) return { format: "commonjs", source };
+    return { format: "module", source: isModule ? source : guardingCommonJs(source, path) };
   } catch (error) {
     const { message, loc } = error as Error & { loc?: { line: number; column: number } };
     if (loc === undefined) throw error;

@@ -165,7 +165,35 @@ it("leaves a syntax error to Node", async () => {
 it("says that a busy wait in an ordinary function stays atomic", async () => {
   const file = program("function spin() { while (true); }", "spin();");
   const [outcome] = await outcomesOf(file, "--preempt", "--runs", "3", "--max-steps", "500");
-  expect(outcome!.failure).toContain("Only async functions are preempted");
+  expect(outcome!.failure).toMatch(/Only async functions are preempted.*make it async.*p\.ts:2 /s);
+});
+
+it("lists the plain functions of all files, unless a run has failed", async () => {
+  const file = projectWith({
+    "p.ts": `import { go } from "goroutine-kit"; import { visit } from "./visit.ts";
+      go(() => visit());
+      if (process.argv[2]) throw new Error("no");`,
+    "visit.ts": "let count: number = 0;\nexport function visit(): void {\n  count++;\n}",
+  });
+  const reportWith = async (...args: string[]) => (await explore(file, "--runs", "2", ...args)).out;
+  const listed = /make them async.*:\n {2}visit\.ts:2 {2}export function visit\(\): void \{\n\n/;
+  const [passed, timed, failed] = await Promise.all([
+    reportWith("--preempt"),
+    reportWith("--preempt", "--step-ms", "1"),
+    reportWith("--preempt", "--", "fail"),
+  ]);
+  expect([passed, timed, failed].map((out) => listed.test(out))).toEqual([true, true, false]);
+  expect([passed, timed].map((out) => out.includes("A sleep overtakes"))).toEqual([true, false]);
+});
+
+it("lets a sleep overtake a goroutine only with --step-ms", async () => {
+  const file = program(
+    "let half = false;",
+    "if (me === 0) { half = true; half = false; } else { await sleep(1); assert(!half); }",
+  );
+  const statusWith = async (...args: string[]) =>
+    (await explore(file, "--preempt", "--runs", "200", ...args)).status;
+  expect(await Promise.all([statusWith(), statusWith("--step-ms", "1")])).toEqual([0, 1]);
 });
 
 it("stops busy waits that wait for each other, and names their line", async () => {

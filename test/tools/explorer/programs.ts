@@ -198,6 +198,11 @@ export const REFUSED = {
     'import { gzip } from "node:zlib"; await new Promise((done) => gzip("x", done));',
     "real I/O",
   ],
+  "capture.js": ["process.addUncaughtExceptionCaptureCallback(() => true);", "captures uncaught"],
+  "domain.js": [
+    'import domain from "node:domain"; domain.create().on("error", () => {}).run(() => setTimeout(() => null.x));',
+    "a domain",
+  ],
   "simulation.js": [
     'import { simulate } from "goroutine-kit/testing"; try { await simulate(1, () => 1); } catch {}',
     "at simulation.js:1",

@@ -80,6 +80,18 @@ describe("failures", () => {
       `${coin}async function run() { assert(coin);\nassert(!coin); }\nrun().catch((e) => { console.error(e); process.exit(1); });`,
     ],
     [
+      "two causes that one line wraps",
+      `${coin}function job() { if (coin) throw new Error("no");\nthrow new Error("no"); }\ntry { job(); } catch (cause) { throw new Error("failed", { cause }); }`,
+    ],
+    [
+      "two errors that one line joins",
+      `${coin}throw new AggregateError([coin ? new TypeError("no") : new RangeError("no")]);`,
+    ],
+    [
+      "two checks that are printed before a summary",
+      `${coin}console.log("FAIL", coin ? "heads" : "tails"); console.error("1 check failed"); process.exit(1);`,
+    ],
+    [
       "two deadlocks",
       `${coin}main(async () => { if (coin) await chan().recv();\nawait chan().recv(); });`,
     ],
@@ -89,6 +101,14 @@ describe("failures", () => {
 
   it.for([
     ["other orders", `${KIT}assert.deepEqual([..."abcd"].sort(() => Math.random() - 0.5), []);`],
+    [
+      "other numbers and orders of the same causes",
+      `${KIT}const causes = [new TypeError("a"), new RangeError("b")].sort(() => Math.random() - 0.5);\nthrow new AggregateError(Math.random() < 0.5 ? causes : [...causes, ...causes]);`,
+    ],
+    [
+      "a printed check, after lines that vary in passing runs too",
+      `${coin}console.log(Math.random() < 0.5 ? "ann" : "bo"); if (coin) { console.log("FAIL at", Math.random()); process.exitCode = 1; }`,
+    ],
     ["other values", `${KIT}assert.equal(Math.floor(Math.random() * 9), -1);`],
     [
       "other callers that await it",
@@ -281,6 +301,33 @@ describe("--for", () => {
       "5000",
     );
     expect(outcomes).toMatchObject([{ verdict: "failed", failure: expect.stringContaining(text) }]);
+  });
+});
+
+describe("state that outlasts a run", () => {
+  it.for([
+    [
+      "a subscriber",
+      'import { channel, subscribe } from "node:diagnostics_channel"; subscribe("a", () => console.log("once")); channel("a").publish();',
+    ],
+    [
+      "state that makes later runs fail",
+      'import util from "node:util"; if (util.isUsed) throw new Error("used"); util.isUsed = true; console.log("once");',
+    ],
+  ] as const)("gives no false outcome: %s", async ([, source]) => {
+    const { status, out } = await explore(fileWith(source), "--runs", "3");
+    expect([status, out]).toEqual([
+      0,
+      expect.stringMatching(/1 outcome in 3 runs\n\n.*\n {2}once\n\nState outlasted a run/),
+    ]);
+  });
+
+  it("does not hide a failure of the first run", async () => {
+    const source = `import util from "node:util"; const isFirst = !util.isUsed; util.isUsed = true;
+      throw isFirst ? new RangeError("real") : new TypeError("false");`;
+    expect(await outcomesOf(fileWith(source), "--runs", "2")).toMatchObject([
+      { failure: expect.stringContaining("RangeError: real") },
+    ]);
   });
 });
 
