@@ -93,6 +93,37 @@ describe.each(bothRafts)("a node in %s", (_name, makeNode) => {
       await expect(block()).rejects.toBe(error);
     }));
 
+  it.each(["start", "ended", "stop"] as const)(
+    "throws no failure again that %s has thrown",
+    (method) =>
+      simulate(1, async () => {
+        const error = new Error("from the node");
+        const storage = new MemoryStorage(new MemoryDisk());
+        if (method === "start") storage.load = () => Promise.reject(error);
+        const block = async () => {
+          await using node = nodeOf(1, undefined, {
+            storage,
+            bootstrap: configurationOf([1]),
+            onLeaderChange({ isLeader }) {
+              if (isLeader) throw error;
+            },
+          });
+          await node.start();
+          await sleep(3000);
+          await node[method]();
+        };
+        await expect(block()).rejects.toBe(error);
+      }),
+  );
+
+  it("throws the failure to close a node that has never run", () =>
+    simulate(1, async () => {
+      const error = new Error("from the storage");
+      const storage = new MemoryStorage(new MemoryDisk());
+      storage.close = () => Promise.reject(error);
+      await expect(nodeOf(1, undefined, { storage })[Symbol.asyncDispose]()).rejects.toBe(error);
+    }));
+
   it("leaves its block quietly after a removal", () =>
     simulate(1, async () => {
       const network = new MemoryNetwork();
