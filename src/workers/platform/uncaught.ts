@@ -7,7 +7,7 @@
  */
 
 import { afterMicrotasks } from "../../runtime/platform/tasks.ts";
-import { node } from "./node.ts";
+import { isNode, node } from "./node.ts";
 
 export function endOnUncaughtErrors(): void {
   const process = node;
@@ -17,8 +17,10 @@ export function endOnUncaughtErrors(): void {
   process.on("uncaughtExceptionMonitor", (error) => {
     // A domain that listens for errors captures them while it is active.
     if (Reflect.get(process, "domain") && process.hasUncaughtExceptionCaptureCallback?.()) return;
+    // A callback of `addUncaughtExceptionCaptureCallback` cannot be removed. But if this listener
+    // throws, Node ends the thread with that error before it asks any callback.
+    if (wasRaisedAgain && isNode) throw error;
     afterMicrotasks(() => {
-      // A callback of `addUncaughtExceptionCaptureCallback` cannot be removed.
       if (wasRaisedAgain) process.exit(1);
       wasRaisedAgain = true;
       process.removeAllListeners("uncaughtException").setUncaughtExceptionCaptureCallback?.(null);
