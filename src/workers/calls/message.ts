@@ -50,8 +50,10 @@ export const LOADED = 15;
 export const NOT_LOADED = 16;
 /** To a worker: stops waiting for the import of a function's module, whose calls have been taken back. No body. */
 export const ABANDON = 17;
-/** From a worker: it has done its work, and the program's `beforeExit` listeners are due; see flush.ts. No body. */
+/** From a worker: the program's `beforeExit` listeners are about to run; see flush.ts. No body. */
 export const FLUSHING = 18;
+/** From an OsThread: its target has ended, and it has such listeners. No body. */
+export const FLUSH_PENDING = 19;
 
 /** The largest call number. */
 export const MAX_CALLS = 0x7fff_ffff;
