@@ -13,7 +13,7 @@ import { diedError } from "./errors.ts";
 import type { MonitorAddress, Outcome } from "./memory/addresses.ts";
 import { withinGate } from "./memory/gate.ts";
 import type { Kind } from "./memory/object-head.ts";
-import { attempt, type Step, setRequest } from "./sync/monitor.ts";
+import { type Step, setRequest, tryStep } from "./sync/monitor.ts";
 import { currentAgent } from "./threads/current-agent.ts";
 import { DIED, entryOf } from "./waiting/shared-waiter.ts";
 import { ADDRESS, type Handle, registerKind } from "./wire/handles.ts";
@@ -131,7 +131,7 @@ export class ImmediateOp {
     const { thread } = this.#agent;
     const waiter = thread.waiter();
     setRequest(thread.words, entryOf(waiter), requester, amount, goroutine);
-    const outcome = attempt(thread, this.#monitor, this.#step, entryOf(waiter));
+    const outcome = tryStep(thread, this.#monitor, this.#step, entryOf(waiter));
     thread.putBack(waiter);
     if (outcome === DIED) throw diedError();
     return outcome;

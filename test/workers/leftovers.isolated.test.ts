@@ -18,7 +18,7 @@ import {
 import { REFERENCES_WORD } from "../../src/workers/memory/object-head.ts";
 import { Segments } from "../../src/workers/memory/segments.ts";
 import { firstRecord } from "../../src/workers/memory/thread-records.ts";
-import { attempt } from "../../src/workers/sync/monitor.ts";
+import { tryStep } from "../../src/workers/sync/monitor.ts";
 import { isHeld, recoverFromDeath } from "../../src/workers/threads/recovery.ts";
 import { collectGarbage } from "../runtime/garbage.ts";
 
@@ -72,7 +72,7 @@ it("frees the buffer of a closed queue of calls whose last message a dead thread
     const calls = makeChannel(there, 64, MESSAGE_SLOTS);
     const handle = there.handles.hold({}, calls);
     new Outbox(there, calls).post(message(PING, 0, null));
-    attempt(there.thread, calls, close, 0);
+    tryStep(there.thread, calls, close, 0);
     // The thread never gets to the task in which it would handle the message.
     listen(there, calls, ignore, ignore, ignore);
     return handle;

@@ -32,7 +32,7 @@ import { withinGate } from "../memory/gate.ts";
 import { KIND } from "../memory/object-head.ts";
 import { canTakeMessages } from "../platform/node.ts";
 import { BlockingOp, type OpRules } from "../sync/blocking-op.ts";
-import { attempt, begin, DONE, enter, leave, type Step } from "../sync/monitor.ts";
+import { begin, DONE, enter, leave, type Step, tryStep } from "../sync/monitor.ts";
 import { DIED, entryOf, VALUE } from "../waiting/shared-waiter.ts";
 import { ADDRESS, registerKind } from "../wire/handles.ts";
 import { copySlot } from "../wire/slot-layout.ts";
@@ -87,10 +87,10 @@ function disposeChannel(agent: Agent, address: number): void {
   const { words } = thread;
   const waiter = thread.waiter();
   const entry = entryOf(waiter);
-  let outcome = attempt(thread, address, close, entry);
+  let outcome = tryStep(thread, address, close, entry);
   freeBuffer(agent, outcome);
   while (outcome !== DIED && countOf(words, address) > 0) {
-    outcome = attempt(thread, address, receive, entry);
+    outcome = tryStep(thread, address, receive, entry);
     slots.discard(words, entry + VALUE);
     freeBuffer(agent, outcome);
   }
@@ -287,7 +287,7 @@ export class SharedChannel<T> implements WaitedOn, CrossThreadChannel<T> {
 
   close(): void {
     withinGate(() => {
-      const outcome = attempt(this.agent.thread, this.address, close, 0);
+      const outcome = tryStep(this.agent.thread, this.address, close, 0);
       if (outcome === DIED) throw diedError();
       if (outcome === CLOSED) throw new CloseOfClosedError();
       freeBuffer(this.agent, outcome);

@@ -13,7 +13,7 @@ import type { Agent } from "../agent.ts";
 import type { HolderAddress, MonitorAddress } from "../memory/addresses.ts";
 import { withinGate } from "../memory/gate.ts";
 import { isRecovered } from "../memory/thread-records.ts";
-import { attempt, DONE } from "./monitor.ts";
+import { DONE, tryStep } from "./monitor.ts";
 
 const NEXT = 0;
 const THREAD = 1;
@@ -101,7 +101,7 @@ function findOrAddHolder(
 ): HolderAddress {
   const fresh = heap.allocateZeroed(HOLDER_WORDS);
   let holder = 0;
-  attempt(
+  tryStep(
     thread,
     monitor,
     (words) => {

@@ -150,7 +150,7 @@ export function leave(words: Int32Array, monitor: MonitorAddress): void {
 /**
  * Runs a step if that is possible without waiting. Returns its outcome, or WAITS if it would have to wait.
  */
-export function attempt(
+export function tryStep(
   t: Thread,
   monitor: MonitorAddress,
   step: Step,

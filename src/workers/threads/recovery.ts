@@ -29,7 +29,7 @@ import {
   recordOf,
   startedBy,
 } from "../memory/thread-records.ts";
-import { attempt, DONE, outcomeOf } from "../sync/monitor.ts";
+import { DONE, outcomeOf, tryStep } from "../sync/monitor.ts";
 import { IS_POISONED } from "../sync/poison.ts";
 import { deliverNotice, forwardDeliveries } from "../waiting/parker.ts";
 import {
@@ -98,7 +98,7 @@ function recoverAt(
     rule.recover?.(words, monitor, dead, removed.length);
     return DONE;
   };
-  const isIntact = attempt(agent.thread, monitor, step, 0) === DONE;
+  const isIntact = tryStep(agent.thread, monitor, step, 0) === DONE;
   for (const [entry, offset] of removed)
     if (!parked.has(words[entry + WAITER] as number)) rule.discard?.(agent, entry, offset);
   return isIntact;
@@ -162,7 +162,7 @@ export function isHeld({ thread }: Agent, address: number): boolean {
   if (test === undefined) return false;
   const step = (words: Int32Array): number =>
     test(words, address, thread.threadNumber) ? DONE : DONE - 1;
-  return attempt(thread, address, step, 0) === DONE;
+  return tryStep(thread, address, step, 0) === DONE;
 }
 
 /**

@@ -233,7 +233,7 @@ function performSingle(
 ): Result {
   const ch = layout.channelAt[command.on] as number;
   if (command.kind === "close") {
-    const outcome = p.attempt(t, ch, p.close, 0);
+    const outcome = p.tryStep(t, ch, p.close, 0);
     return { on: command.on, sent: null, received: null, outcome, closes: outcome !== p.CLOSED };
   }
   const value = "value" in command ? command.value : null;
@@ -252,7 +252,7 @@ function outcomeFor(
   waiter: number,
 ): number {
   const step = kind === "send" || kind === "trySend" ? p.send : p.receive;
-  if (kind.startsWith("try")) return p.attempt(t, ch, step, p.entryOf(waiter));
+  if (kind.startsWith("try")) return p.tryStep(t, ch, step, p.entryOf(waiter));
   const begun = p.begin(t, ch, step, waiter);
   if (begun !== p.WAITS) return begun;
   if (kind === "recvOrCancel" && p.withdraw(t, ch, waiter)) return p.WAITS;

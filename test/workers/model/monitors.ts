@@ -221,7 +221,7 @@ export function attempt(
   const { p, t } = actor;
   const waiter = request(actor, by, amount);
   const entry = p["shared-waiter"].entryOf(waiter);
-  return ended(actor, waiter, p.monitor.attempt(t, monitor, step, entry));
+  return ended(actor, waiter, p.monitor.tryStep(t, monitor, step, entry));
 }
 
 /** Increments the guarded word. */
