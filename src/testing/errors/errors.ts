@@ -3,16 +3,11 @@
  * runs the same way.
  */
 
-import {
-  asDeadlocked,
-  blocksOf,
-  deadlockMessage,
-  dumpOf,
-  type Snapshot,
-} from "../../runtime/diagnostics/report.ts";
+import { asDeadlocked, deadlockMessage, type Snapshot } from "../../runtime/diagnostics/report.ts";
 import { mustBe, mustBeInteger } from "../../runtime/errors/arguments.ts";
 import { setting } from "../../runtime/errors/describe.ts";
 import { textOf, wrappedLines } from "../../runtime/errors/error-text.ts";
+import { dumpOfRun } from "./dump.ts";
 import { STRAY_WAITS } from "./hints.ts";
 import { type Origin, replay } from "./origin.ts";
 
@@ -20,16 +15,6 @@ const SAVED_TIMERS =
   'A timer function that was saved before the run stays real. If a package saves one at its import, as bluebird does, import it with preload(() => import("package")).';
 const TIMERS_OF_NODE =
   "Node's util.debounce and util.throttle always use real timers, so replace them with a version that calls setTimeout.";
-
-const MAIN_ID = 1;
-
-/** Formats the goroutines of a run. No line starts `main`, so tracing can show only its waits. */
-export function dumpOfRun(all: Snapshot): string {
-  const hasNothingToTrace =
-    all.unattributed.length === 0 &&
-    all.goroutines.every(({ id, waits }) => id === MAIN_ID && waits.length === 0);
-  return hasNothingToTrace ? blocksOf(all).join("\n\n") : dumpOf(all);
-}
 
 /** A simulation could not continue. */
 export abstract class SimulationError extends Error {

@@ -7,7 +7,8 @@
 import { snapshot, withLeaks } from "../../runtime/diagnostics/report.ts";
 import { PanicError } from "../../runtime/goroutines/panic.ts";
 import type { AnyGoroutine } from "../../runtime/running.ts";
-import { dumpOfRun, UnhandledRejectionError } from "../errors/errors.ts";
+import { dumpOfRun } from "../errors/dump.ts";
+import { UnhandledRejectionError } from "../errors/errors.ts";
 import { type Origin, replay } from "../errors/origin.ts";
 import type { Texts } from "./result-texts.ts";
 import { CancelSites } from "./sites.ts";
