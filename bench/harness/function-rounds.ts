@@ -8,6 +8,7 @@
 import { join } from "node:path";
 import { onOneCore } from "../../src/tools/benchmark/processes/cores.ts";
 import { type Ended, runInterleaved } from "../../src/tools/benchmark/processes/group.ts";
+import { probeCores } from "../../src/tools/benchmark/processes/probe.ts";
 import type { Measured, Outcome, ProgramPlan, Setting } from "../../src/tools/benchmark/row.ts";
 import type { Suite } from "../../src/tools/benchmark/suite.ts";
 import { workOf } from "../../src/tools/benchmark/work.ts";
@@ -75,7 +76,7 @@ export function measureFunctions(
       }
       return { tried, right };
     });
-    const outcomeIn = (round: Round, program: ProgramPlan): Outcome => {
+    const outcomeIn = (round: Round, program: ProgramPlan, coreShare?: number): Outcome => {
       const right = trial.right.get(versionOf(program));
       const others = due
         .filter((each) => each !== program && each.tree === program.tree)
@@ -83,12 +84,17 @@ export function measureFunctions(
         .filter((each): each is Witness & { name: string } => "answers" in each);
       const ended = round.get(keyOf(program)) as Ended<FunctionLine>;
       const { hasChildren = false } = resultOf(trial.tried.get(keyOf(program))) ?? {};
-      return outcomeOf(ended, right ? [{ answers: right }] : others, hasChildren);
+      return outcomeOf(ended, right ? [{ answers: right }] : others, hasChildren, coreShare);
     };
     const passed = due.filter((each) => outcomeIn(trial.tried, each).kind === "measured");
     // The trial has checked the answers, which is all that a quick run does.
-    const found = await run(runLength === "quick" ? [] : passed, trial.tried);
-    return due.map((each) => outcomeIn(found.has(keyOf(each)) ? found : trial.tried, each));
+    const timed = runLength === "quick" ? [] : passed;
+    // A function may wait, so its own share of the core says nothing about the machine.
+    const coreShare = timed.length > 0 ? await probeCores([lane], signal) : undefined;
+    const found = await run(timed, trial.tried);
+    return due.map((each) =>
+      outcomeIn(found.has(keyOf(each)) ? found : trial.tried, each, coreShare),
+    );
   };
 }
 
@@ -112,11 +118,12 @@ function sizeAfter(tried: Round, program: ProgramPlan): number {
 
 const WITH_CHILDREN = "it starts child processes, which CPU time would leave out";
 
-/** Returns the wall time, and the CPU time as a shared result. A function may wait, so it gives no share of its core. */
+/** Returns the wall time, and the CPU time as a shared result. `coreShare` is that of the probe. */
 export function outcomeOf(
   ended: Ended<FunctionLine>,
   witnesses: readonly Witness[],
   hasChildren: boolean,
+  coreShare?: number,
 ): Outcome {
   const [[first, second], result] = [ended.lines, resultOf(ended)];
   if (first && "failure" in first) return { kind: "failed", reason: first.failure };
@@ -136,6 +143,7 @@ export function outcomeOf(
     kind: "measured",
     samples: [sample],
     work: [workOf(OPERATIONS, result.size)],
+    ...(coreShare !== undefined && { coreShares: [coreShare] }),
     ...(shares && { fixedShares: [shares[clock]] }),
     ...(clock === "wall" && shares?.hasWaited && shares.processor < 0.5 && { hasWaited: true }),
     ...(ended.hasPrinted && { hasPrinted: true }),

@@ -1,7 +1,8 @@
 /**
  * Finds out whether other processes compete for a core. A program that only computes shows this by itself, as the ratio
  * of its CPU time to its wall time. A Raft does not: it may wait, and on a busy machine its slices get too short to be
- * interrupted. So a short busy loop takes its place between rounds.
+ * interrupted. A user's function may wait too. So a short busy loop takes their place between
+ * rounds.
  */
 
 import { execFile } from "node:child_process";
