@@ -2,9 +2,11 @@
 
 import { isAbsolute, join, relative, sep } from "node:path";
 import { pathToFileURL } from "node:url";
+import { captionInPaper } from "../bench/report/captions.ts";
 import { type Chart, standalone } from "../bench/report/charts/draw.ts";
 import { chartsOf, type Document } from "../bench/report/document/document.ts";
 import { toMarkdown } from "../bench/report/document/markdown.ts";
+import type { ResultSet } from "../src/tools/benchmark/results.ts";
 import { readExamples } from "../src/tools/cli/examples/catalogue.ts";
 import { stepsOf } from "../src/tools/cli/examples/steps.ts";
 import { ROOT } from "../src/tools/root.ts";
@@ -23,10 +25,37 @@ export async function reportFiles(folder: string, pageData: PageData): Promise<F
   const script = await clustersScript(ROOT, pageData.source);
   const html = standalonePaper(paper, await inlinedStyle("paper"), script);
   return new Map([
-    ...markdownFiles(folder, paper),
+    ...markdownFiles(folder, withCaptions(paper, pageData.results)),
     ["paper.html", html],
     ...linkedExamples(html, await inlinedStyle("example"), pageData),
   ]);
+}
+
+/** The suites of the charts whose names do not begin with theirs. */
+const SUITE_OF: Readonly<Record<string, string>> = {
+  "cores-raft": "small-raft",
+  "latency-p99-by-throughput": "load",
+};
+
+const RANGES = "A figure is the mean of the published runs, and its interval is their range.";
+
+/** Gives each chart its title and caption, and those of the reader's run its conditions and warnings too. */
+function withCaptions(paper: Document, results: ResultSet): Document {
+  const captioned = (chart: Chart, legend: string): Chart => {
+    const prefix = `${SUITE_OF[chart.name] ?? chart.name}-`;
+    const suite = results.suites.find(({ name }) => prefix.startsWith(`${name}-`));
+    const ranges = chart.name.startsWith("published-") ? RANGES : "";
+    const caption = suite
+      ? captionInPaper(results, suite, chart.title, legend)
+      : { title: chart.title, setting: [], warnings: [], notes: [legend, ranges] };
+    return { ...chart, caption };
+  };
+  const blocks = paper.blocks.map((block) =>
+    block.kind === "charts"
+      ? { ...block, charts: block.charts.map((chart) => captioned(chart, block.caption)) }
+      : block,
+  );
+  return { ...paper, blocks };
 }
 
 /** Returns `paper.md`, its charts and those of other pages. */

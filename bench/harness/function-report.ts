@@ -39,9 +39,10 @@ export function presentFunctions(lists: Readonly<Record<string, readonly Value[]
     parameters: [...own, SIZE],
     // The first CSV columns are the same for every file.
     leadingColumns: {},
+    hasSweepTable: true,
     metrics: {
       [WALL_ROW]: { title: "Wall time", isFirst: true, legend: sizesInWords, csvFigures: {} },
-      [CPU_ROW]: { title: "CPU time", csvFigures: {} },
+      [CPU_ROW]: { title: "CPU time", legend: sizesInWords, csvFigures: {} },
     },
   };
 }
@@ -76,7 +77,7 @@ function parameterOf(key: string, values: readonly Value[]): Parameter {
 function sizesInWords(row: RowResult): string {
   if (row.parameters?.[SIZE.key] !== undefined) return "";
   if (row.name !== metricOf(row))
-    return "The harness found a size for each setting, so give --size unless the time is proportional to the size.";
+    return "Without --size, each setting has its own size, so a curve holds only if the time is proportional to the size.";
   const sizes = row.programs
     .filter((each) => each.summary)
     .map((each) => measuredOf(each)?.work.find(({ what }) => what === OPERATIONS)?.samples[0]);

@@ -11,8 +11,8 @@ import {
 } from "../../src/tools/benchmark/report/findings.ts";
 import { derivedSettings, originOf } from "../../src/tools/benchmark/report/origin.ts";
 import type { LineChart } from "../../src/tools/benchmark/report/presentation.ts";
-import { resultInWords } from "../../src/tools/benchmark/report/result.ts";
-import { renderFailures, renderWarnings } from "../../src/tools/benchmark/report/summary.ts";
+import { resultInWords, talliesOf } from "../../src/tools/benchmark/report/result.ts";
+import { renderFailures } from "../../src/tools/benchmark/report/summary.ts";
 import { layoutOf, type Table } from "../../src/tools/benchmark/report/table.ts";
 import { tablesOf } from "../../src/tools/benchmark/report/tables.ts";
 import {
@@ -27,6 +27,7 @@ import type { RowResult } from "../../src/tools/benchmark/results.ts";
 import { isPerOperation } from "../../src/tools/benchmark/row.ts";
 import { isPlainRun } from "../suites/raft/two-rafts.ts";
 import { besidePublished } from "./beside-published.ts";
+import { captionOf, type Subject, settingOfRun, warningsOf } from "./captions.ts";
 import { barsChart } from "./charts/bars.ts";
 import { type Chart, standalone, withSentences } from "./charts/draw.ts";
 import { colour } from "./charts/palette.ts";
@@ -53,6 +54,9 @@ import { reportSheet, wholeStyle } from "./style.ts";
 const DOTS =
   "A dot is a speed ratio, and its bar is the confidence interval. An undecided ratio is a diamond on a dashed line.";
 
+/** The labels in the chart of a plain run have no room for this. */
+const CLOCKS = "Throughput on one event loop is by CPU time, and all else by wall time.";
+
 /** Without this, a reader of a plain run would take its finding to be about OS threads. */
 const ABOUT_THREADS = paragraph(
   "These threads are async functions, like the goroutines, and not OS threads.",
@@ -64,9 +68,12 @@ export async function writeRunPage(report: readonly Findings[], runFile: string)
   const folder = existsSync(stem) ? mkdtempSync(`${stem}-`) : stem;
   const document = runDocument(report);
   mkdirSync(folder, { recursive: true });
-  for (const { name, svg, footnote } of chartsOf(document))
-    writeFileSync(join(folder, `${name}.svg`), standalone({ svg }, footnote));
-  const { title } = document;
+  for (const chart of chartsOf(document))
+    writeFileSync(
+      join(folder, `${chart.name}.svg`),
+      standalone({ ...chart, narrowSvg: chart.svg }),
+    );
+  const title = [document.title, document.subtitle?.replace(/\.$/, "")].filter(Boolean).join(" · ");
   const assets = inlinedAssets(
     await wholeStyle((["paper", "charts", "run", "tables"] as const).map(reportSheet)),
   );
@@ -78,15 +85,18 @@ export async function writeRunPage(report: readonly Findings[], runFile: string)
 
 export function runDocument(report: readonly Findings[]): Document {
   const { suite, results } = report[0] as Findings;
-  const warnings = [
-    ...renderWarnings(results, (_suite, { title }) => `“${title}”`),
-    ...renderFailures(results),
-  ].map((text) => notice(escaped(text)));
+  const warnings = [...warningsOf(results), ...renderFailures(results)].map((text) =>
+    notice(escaped(text)),
+  );
   if (report.length === 1) {
     const [result, ...rest] = suiteBlocks(report[0] as Findings, 2);
     const about = isPlainRun(suite) ? [ABOUT_THREADS] : [];
     const blocks = [result, ...about, ...warnings, ...rest];
-    return { title: capitalized(suite.title), blocks };
+    return {
+      title: capitalized(suite.title),
+      subtitle: settingOfRun(report[0] as Findings),
+      blocks,
+    };
   }
   return {
     title: "Benchmark results",
@@ -128,7 +138,11 @@ function suiteBlocks(findings: Findings, level: 2 | 3): readonly [Block, ...Bloc
       ...(hasOneRatioChart ? ratioChart(findings, metrics, "ratios") : []),
       ...withLink(
         findings,
-        `${DOTS} A ring is the mean of the published runs.`,
+        {
+          title: `Speed of ${sides?.join(" relative to ")}`,
+          legend: `${DOTS} A ring is the mean of the published runs.${isPlainRun(findings.suite) ? ` ${CLOCKS}` : ""}`,
+          metrics: speedsAmong(findings.metrics),
+        },
         withQuantityBelow(
           ratiosChart(
             "ratios",
@@ -142,7 +156,9 @@ function suiteBlocks(findings: Findings, level: 2 | 3): readonly [Block, ...Bloc
     ]),
     ...section(
       "Overview",
-      (presentation.charts?.(rows) ?? []).flatMap((chart) => lineChart(findings, chart)),
+      (presentation.charts?.(rows) ?? []).flatMap((chart) =>
+        lineChart(findings, chart, findings.metrics),
+      ),
     ),
     ...metrics.flatMap((metric) =>
       section(metric.label, [
@@ -177,24 +193,34 @@ function coloursOf(findings: Findings): ReturnType<typeof distinctColours> {
 }
 
 function withLink(
-  { results, suite, cores, programNotes }: Findings,
-  caption: string,
+  findings: Findings,
+  subject: Subject,
   chart: Chart | undefined,
 ): readonly Block[] {
+  const { results, suite } = findings;
   const name = `${results.suites.length > 1 ? `${slug(suite.name)}-` : ""}${chart?.name}`;
-  return charts(`${escaped(caption)} [SVG file](${name}.svg)`, [
-    chart && { ...chart, name, footnote: [cores, ...programNotes].join(" ") },
+  return charts(`${escaped(subject.legend)} [SVG file](${name}.svg)`, [
+    chart && { ...chart, name, caption: captionOf(findings, subject) },
   ]);
 }
 
-function lineChart(findings: Findings, data: LineChart): readonly Block[] {
+function lineChart(
+  findings: Findings,
+  data: LineChart,
+  metrics: readonly Metric[],
+): readonly Block[] {
   const colourOf = coloursOf(findings);
   const series = data.series.map((each) =>
     typeof each.colour === "string" ? each : { ...each, colour: colourOf(each.colour) },
   );
   const chart = sweepChart({ ...data, series });
+  const title = data.isCumulative ? data.title : `${data.title}, by ${data.x.label}`;
   // The drawing has its own title.
-  return withLink(findings, data.caption, chart && { ...chart, title: "" });
+  return withLink(
+    findings,
+    { title, legend: data.caption, metrics },
+    chart && { ...chart, title: "" },
+  );
 }
 
 function figureCharts(findings: Findings, metric: Metric): readonly Block[] {
@@ -203,7 +229,9 @@ function figureCharts(findings: Findings, metric: Metric): readonly Block[] {
   const omissions = omissionsIn(findings, metric.rows);
   if (metric.rows.length > 1)
     return sweepCharts(findings, metric, what).flatMap((chart) =>
-      lineChart(findings, { ...chart, verdicts: [...(chart.verdicts ?? []), ...omissions] }),
+      lineChart(findings, { ...chart, verdicts: [...(chart.verdicts ?? []), ...omissions] }, [
+        metric,
+      ]),
     );
   const programs = first.programs.map((program) => ({
     ...program,
@@ -216,7 +244,8 @@ function figureCharts(findings: Findings, metric: Metric): readonly Block[] {
   const setUp = programs.some(({ hasSetUp }) => hasSetUp) ? [findings.setUp] : [];
   const verdicts = [...verdictsInWords(findings, [first]), ...setUp, ...omissions];
   // The heading of the section is its title.
-  return withLink(findings, what, bars && withSentences({ ...bars, title: "" }, verdicts));
+  const subject = { title: metric.label, legend: what, metrics: [metric] };
+  return withLink(findings, subject, bars && withSentences({ ...bars, title: "" }, verdicts));
 }
 
 /** Names the programs without a figure, because a chart's file is read apart from the table. */
@@ -236,7 +265,15 @@ function ratioChart(
   metrics: readonly Metric[],
   name: string,
 ): readonly Block[] {
-  const { matches, sides = ["the first program", "the second"] } = findings.sideBySide ?? {};
+  const tallies = talliesOf(
+    findings,
+    metrics.flatMap(({ rows }) => rows),
+  );
+  // The title names a single pair, which leaves more room for the ratios.
+  const names =
+    tallies.length === 1 ? tallies.flatMap(({ one, other }) => [one, other]) : undefined;
+  const { matches, sides = names ?? ["the first program", "the second"] } =
+    findings.sideBySide ?? {};
   const colourOf = coloursOf(findings);
   const lines = metrics.flatMap(({ rows, axes, label: title }) =>
     rows
@@ -254,7 +291,7 @@ function ratioChart(
               : match
                 ? title
                 : clockInWords(row),
-            match?.label ?? `${one.title} against ${other?.title}`,
+            match?.label ?? (names ? "" : `${one.title} against ${other?.title}`),
           ];
           return [
             {
@@ -267,8 +304,20 @@ function ratioChart(
         }),
       ),
   );
-  const chart = ratiosChart(name, `Speed of ${sides[0]} relative to ${sides[1]}`, lines);
-  return withLink(findings, DOTS, withQuantityBelow(chart, metrics));
+  const speed = `speed of ${sides[0]} relative to ${sides[1]}`;
+  const chart = ratiosChart(name, capitalized(speed), lines);
+  const drawn = speedsAmong(metrics);
+  // The lines of several metrics are labelled with them.
+  const title = drawn.length === 1 ? `${drawn[0]?.label}: ${speed}` : capitalized(speed);
+  const subject = { title, legend: DOTS, metrics: drawn };
+  return withLink(findings, subject, withQuantityBelow(chart, metrics));
+}
+
+/** Returns the metrics that a chart of ratios shows. */
+function speedsAmong(metrics: readonly Metric[]): readonly Metric[] {
+  return metrics.filter(({ rows }) =>
+    rows.some(({ unit, comparisons }) => isSpeed(unit) && comparisons.length > 0),
+  );
 }
 
 /** A ratio has no unit that could say that its times are per operation. */

@@ -2,7 +2,9 @@
 
 import { join } from "node:path";
 import { sessionOf } from "../../bench/cli/options.ts";
+import { CPU_ROW, presentFunctions, WALL_ROW } from "../../bench/harness/function-report.ts";
 import { besidePublished } from "../../bench/report/beside-published.ts";
+import { productOf, sweep } from "../../src/tools/benchmark/parameters.ts";
 import type { CommitsLine } from "../../src/tools/benchmark/raft/load.ts";
 import { Findings } from "../../src/tools/benchmark/report/findings.ts";
 import type {
@@ -11,12 +13,15 @@ import type {
   ProgramPlan,
   RowPlan,
   SideBySide,
+  Value,
 } from "../../src/tools/benchmark/row.ts";
 import { withCurrentNames } from "../../src/tools/benchmark/saved-names.ts";
+import type { Suite } from "../../src/tools/benchmark/suite.ts";
 import { ONE_OPERATION } from "../../src/tools/benchmark/work.ts";
 import { runSession, type Session } from "../../src/tools/cli/compare/session.ts";
 import { runCaptured } from "../run-captured.ts";
 import { folderWith } from "../temporary-folder.ts";
+import { suitesOf } from "../tools/benchmark/suites.ts";
 
 export const GOROUTINES = "csp-event-loop";
 
@@ -101,6 +106,24 @@ export async function ownFiles(
       ...renamed({ title: suite.title, sideBySide: suite.sideBySide as SideBySide }),
       versions: () => Object.fromEntries(names.map((name) => [name, "sha256:0"])),
     },
+  };
+}
+
+/** Returns a session of functions with these names, in each combination of the lists. */
+export function ownFunctions(
+  names: readonly string[],
+  lists: Readonly<Record<string, readonly Value[]>>,
+): Session {
+  const presentation = presentFunctions(lists);
+  const { parameters = [] } = presentation;
+  const [plain] = suitesOf({
+    [`mine/${WALL_ROW}`]: Object.fromEntries(names.map((name) => [name, []])),
+  }) as [Suite];
+  const wall = plain.plan("brief", "all")[0] as RowPlan;
+  const both = [wall, { ...wall, name: CPU_ROW, clock: "processor", sameAs: wall } as const];
+  return {
+    suite: { ...plain, ...presentation },
+    rows: sweep(parameters, productOf(parameters, lists), () => both),
   };
 }
 

@@ -38,10 +38,15 @@ for (const folder of [
   });
 rmSync(join(root, "examples/09-election/election.py"));
 
+const BUSY = "The machine was busy.";
 const warnings: string[] = [];
 const files = await reportFiles(
   root,
-  await gatherPageData(readReferenceRun(), (text) => warnings.push(text), root),
+  await gatherPageData(
+    { ...readReferenceRun(), notices: [BUSY] },
+    (text) => warnings.push(text),
+    root,
+  ),
 );
 
 it.each([
@@ -72,6 +77,16 @@ it("lists an unfinished example with the program that it has", () => {
 
 it("has only files that are checked before the run", () => {
   expect(reportPaths(SUITES)).toEqual(expect.arrayContaining([...files.keys()]));
+});
+
+it("gives each chart of the reader's run its title, conditions and warnings", () => {
+  const ofOthers = /\/(published|timeline|complexity)-/;
+  for (const [path, svg] of [...files].filter(([each]) => each.endsWith(".svg"))) {
+    const text = svg.toString().replace(/(<[^>]*>)+/g, " ");
+    expect(svg, path).toContain('font-size="14"');
+    for (const words of [`Warning: ${BUSY}`, "Machine: "])
+      expect(text.includes(words), `${path}: ${words}`).toBe(!ofOthers.test(path));
+  }
 });
 
 it("has no CSS variable in a chart", () => {

@@ -1,7 +1,8 @@
 // The page of one `npm run bench`: its first sentence, its order, its colours, and its layout in a browser.
 
+import { readdirSync, readFileSync } from "node:fs";
 import { createRequire } from "node:module";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { parseHTML } from "linkedom";
 import { chromium } from "playwright-core";
@@ -19,10 +20,12 @@ import {
   GOROUTINES,
   type Invent,
   ownFiles,
+  ownFunctions,
   raft,
   syntheticRun,
 } from "../bench/synthetic-run.ts";
 import { folderWith } from "../temporary-folder.ts";
+import { faultsOf } from "./label-faults.ts";
 
 const browser = await findBrowser();
 const AXE = createRequire(import.meta.url).resolve("axe-core/axe.min.js");
@@ -116,6 +119,37 @@ it.each([
   expect(new Set(first).size).toBe(programs);
   for (const colours of others) expect(colours).toEqual(first);
 });
+
+it.skipIf(browser === undefined)(
+  "keeps the labels of each chart's file apart, and inside it",
+  async () => {
+    const long = "a long category that needs several lines";
+    const sessions = [
+      await raft({ nodes: "5", delay: "1ms", loss: "1%" }),
+      ownFunctions(["lookUpInAHashArrayMappedTrie".repeat(2), "b"], {
+        kind: [long, `${long}!`, "c"],
+        note: [long.repeat(4)],
+      }),
+      ownFunctions(["a", "b"], { work: [0, 1_000, 20_000, 1e9] }),
+    ];
+    const running = await chromium.launch({
+      executablePath: browser?.program ?? "",
+      args: ["--no-sandbox", "--disable-gpu"],
+    });
+    onTestFinished(() => running.close());
+    const page = await running.newPage();
+    for (const session of sessions) {
+      const { results, suite, presentation } = (await syntheticRun(session)).findings;
+      const notices = ["The machine was busy. ".repeat(9), "NODE_OPTIONS was set."];
+      const report = [new Findings({ ...results, notices }, suite, presentation)];
+      const folder = dirname(await writeRunPage(report, join(folderWith({}), "run.json")));
+      const files = readdirSync(folder).filter((name) => name.endsWith(".svg"));
+      expect(files).toHaveLength(4);
+      await page.setContent(files.map((name) => readFileSync(join(folder, name), "utf8")).join(""));
+      expect(await faultsOf(page, "DejaVu Sans, Verdana")).toEqual([]);
+    }
+  },
+);
 
 it.skipIf(browser === undefined)(
   "shows every verdict without scrolling, and passes axe",

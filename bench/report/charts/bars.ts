@@ -3,8 +3,8 @@
 import * as Plot from "@observablehq/plot";
 import { caveatsOf } from "../../../src/tools/benchmark/judge.ts";
 import {
-  figureInterval,
   figureOf,
+  intervalOfFigure,
   isSpeed,
   narrowInterval,
   withQuantity,
@@ -47,13 +47,14 @@ export function barsChart(
   const { programs, unit, better } = row;
   // The intervals and the verdicts are those of one run, so they do not apply to the means of several.
   const isOneRun = !programs.some(({ isMeanOfRuns }) => isMeanOfRuns);
+  const hasNoVerdict = row.comparisons.length === 0;
   const reach = MAX_REACH * Math.max(...programs.map(({ summary }) => summary?.mean ?? 0));
   const bars = programs.flatMap((program) => {
     // Bars with the same rounded figure get the same length.
     const mean = programs.find((each) => figureOf(row, each) === figureOf(row, program))?.summary
       ?.mean;
     if (mean === undefined) return [];
-    const interval = isOneRun ? figureInterval(row, program) : undefined;
+    const interval = isOneRun ? intervalOfFigure(row, program) : undefined;
     const runs = program.isMeanOfRuns && program.summary;
     const range = interval
       ? { min: interval.low, max: Math.min(interval.high, reach, longest) }
@@ -70,7 +71,7 @@ export function barsChart(
       value: interval ? `${figure} ${interval.text}` : figure,
       brief: interval ? `${figure}\n${narrowInterval(interval.text)}` : figure,
       hasInterval: interval !== undefined,
-      isPale: isOneRun && isUndecided(row, program),
+      isPale: isOneRun && (hasNoVerdict || isUndecided(row, program)),
       colour: colourFor(program),
     };
   });
@@ -81,7 +82,7 @@ export function barsChart(
   const reading = [
     withQuantity(direction, row).replace(" (", isPerOperation(row) ? "\n(" : " ("),
     bars.some(({ hasInterval }) => hasInterval) && "Whiskers: 95% confidence intervals",
-    hasPale && "Pale bars: undecided",
+    hasPale && `Pale bars: ${hasNoVerdict ? "no verdict" : "undecided"}`,
   ]
     .filter(Boolean)
     .join("\n");

@@ -33,8 +33,17 @@ export interface Chart {
   readonly svg: string;
   /** The same for a phone, if `svg` would be too small there. */
   readonly narrowSvg?: string;
-  /** A condition of the measurement. It is drawn into the chart's SVG file, which is viewed without the page. */
-  readonly footnote?: string;
+  readonly caption?: Caption;
+}
+
+/** The text that a chart's file needs, since it is viewed without the page. Empty texts are left out. */
+export interface Caption {
+  /** Above the drawing: the metric, and then what was measured in which setting. */
+  readonly title: string;
+  readonly setting: readonly string[];
+  /** Below the drawing. */
+  readonly warnings: readonly string[];
+  readonly notes: readonly string[];
 }
 
 /** Draws a plot with the settings that all charts share. */
@@ -80,32 +89,92 @@ export function drawTwice(
 /** Writes sentences below both drawings of a chart, and adds them to its description. */
 export function withSentences(chart: Chart, sentences: readonly string[] = []): Chart {
   if (sentences.length === 0) return chart;
-  const description = [chart.description, ...sentences].join(" ");
-  const extended = (svg: string): string =>
-    withLines(svg, sentences, "ink").replace(
-      / aria-label="[^"]*"/,
-      () => ` aria-label="${escapeHtml(printable(description))}"`,
-    );
+  const extended = (svg: string): string => withTexts(svg, [], [[sentences, "sentence"]]);
   const { svg, narrowSvg = svg } = chart;
+  const description = [chart.description, ...sentences].join(" ");
   return { ...chart, description, svg: extended(svg), narrowSvg: extended(narrowSvg) };
 }
 
-/** Extends a drawing by some texts, each of which starts a line. */
-function withLines(svg: string, sentences: readonly string[], fill: ColourName): string {
-  const [, width, height] = / viewBox="0 0 ([\d.]+) ([\d.]+)"/.exec(svg) ?? [];
-  const lines = sentences.flatMap((text) =>
-    wrapLine(printable(text), Math.floor(Number(width) / CHARACTER_PX), ""),
+function withCaption(svg: string, { title, setting, warnings, notes }: Caption): string {
+  return withTexts(
+    svg,
+    [
+      [[title], "title"],
+      [setting, "setting"],
+    ],
+    [
+      [warnings.map((text) => text.replace(/^(Warning: )?/, "Warning: ")), "warning"],
+      [notes, "note"],
+    ],
   );
-  const yOf = (line: number): number => Number(height) + 1.25 * FONT_SIZE * (line + 1);
-  const texts = lines.map(
-    (line, i) =>
-      `<text x="${Number(width) / 2}" y="${yOf(i)}" fill="${colour(fill)}">${escapeHtml(line)}</text>`,
-  );
-  const taller = yOf(lines.length - 0.5);
-  return svg
-    .replace(/ height="[^"]*"/, ` height="${taller}"`)
-    .replace(/ viewBox="[^"]*"/, ` viewBox="0 0 ${width} ${taller}"`)
-    .replace(/<\/svg>$/, () => `${texts.join("")}</svg>`);
+}
+
+interface TextStyle {
+  readonly size: number;
+  readonly fill: ColourName;
+  readonly isBold?: true;
+  readonly isCentred?: true;
+}
+
+const TEXT_STYLES = {
+  title: { size: 14, fill: "ink", isBold: true },
+  setting: { size: 11, fill: "ink" },
+  sentence: { size: FONT_SIZE, fill: "ink", isCentred: true },
+  warning: { size: 11, fill: "candidate" },
+  note: { size: 10, fill: "faint" },
+} as const satisfies Record<string, TextStyle>;
+
+/** Texts of one style, each of which starts a line. */
+type Texts = readonly [texts: readonly string[], style: keyof typeof TEXT_STYLES];
+
+/** The space around a group of texts. */
+const PADDING = 6;
+/** The factor by which bold text is wider. */
+const BOLD = 1.12;
+
+/** Extends a drawing and its description by texts above and below it. */
+function withTexts(svg: string, above: readonly Texts[], below: readonly Texts[]): string {
+  const [width = 0, height = 0] = (/ viewBox="0 0 (.*?)"/.exec(svg)?.[1] ?? "")
+    .split(" ")
+    .map(Number);
+  const head = laidOut(above, width, 0);
+  const foot = laidOut(below, width, head.end + height);
+  const tag = rootTagOf(svg);
+  const drawing = svg.slice(tag.length, -"</svg>".length);
+  const root = tag
+    .replace(/ height="[^"]*"/, ` height="${foot.end}"`)
+    .replace(/ viewBox="[^"]*"/, ` viewBox="0 0 ${width} ${foot.end}"`)
+    .replace(/(?<= aria-label=")[^"]*/, (own) =>
+      [head.words, own, foot.words].filter(Boolean).join(" "),
+    );
+  const moved = head.end > 0 ? `<g transform="translate(0,${head.end})">${drawing}</g>` : drawing;
+  return `${root}${head.elements}${moved}${foot.elements}</svg>`;
+}
+
+/** Wraps texts into lines from `top` down to `end`. `words` is all of them, escaped. */
+function laidOut(groups: readonly Texts[], width: number, top: number) {
+  let [elements, end] = ["", top];
+  const words: string[] = [];
+  for (const [all, name] of groups) {
+    const { size, fill, isBold, isCentred }: TextStyle = TEXT_STYLES[name];
+    const texts = all.filter(Boolean).map(printable);
+    const characterPx = CHARACTER_PX * (size / FONT_SIZE) * (isBold ? BOLD : 1);
+    const cells = Math.floor((width - (isCentred ? 0 : 2 * PADDING)) / characterPx);
+    const style = isCentred ? "" : ` text-anchor="start" font-size="${size}"`;
+    const weight = isBold ? ' font-weight="600"' : "";
+    for (const line of texts.flatMap((text) => wrapLine(text, cells, ""))) {
+      end += 1.25 * size;
+      const place = `x="${isCentred ? width / 2 : PADDING}" y="${end}"`;
+      elements += `<text ${place} fill="${colour(fill)}"${style}${weight}>${escapeHtml(line)}</text>`;
+    }
+    if (texts.length > 0) end += isCentred ? 0.625 * size : PADDING;
+    words.push(...texts);
+  }
+  return { elements, end, words: escapeHtml(words.join(" ")) };
+}
+
+function rootTagOf(svg: string): string {
+  return /^<svg(?:"[^"]*"|[^">])*>/.exec(svg)?.[0] ?? "";
 }
 
 /** A file is this much larger than its drawing, where the screen has room. */
@@ -117,12 +186,13 @@ const ENLARGEMENT = 1.25;
  * Inkscape and librsvg do not resolve CSS variables, so the light colours are plain attributes. Browsers override
  * them in dark mode.
  */
-export function standalone(
-  { svg, narrowSvg = svg }: Pick<Chart, "svg" | "narrowSvg">,
-  footnote = "",
-): string {
-  const drawing = footnote === "" ? narrowSvg : withLines(narrowSvg, [footnote], "faint");
-  const [tag = ""] = /^<svg(?:"[^"]*"|[^">])*>/.exec(drawing) ?? [];
+export function standalone({
+  svg,
+  narrowSvg = svg,
+  caption,
+}: Pick<Chart, "svg" | "narrowSvg" | "caption">): string {
+  const drawing = caption ? withCaption(narrowSvg, caption) : narrowSvg;
+  const tag = rootTagOf(drawing);
   const root = tag
     .replace(
       / (width|height)="([\d.]+)"/g,

@@ -90,7 +90,7 @@ export function ratiosChart(
     const shown = rows.flatMap(
       ({ heading, label, key, value, brief, verdict }, i): LabelledRow[] => [
         ...(heading && heading !== rows[i - 1]?.heading
-          ? [{ label: heading, value: "", isHeading: true } as const]
+          ? [{ label: heading, key: `${i}`, value: "", isHeading: true } as const]
           : []),
         { label, key, value: rings.length > 0 ? verdict : isNarrow ? brief : value },
       ],

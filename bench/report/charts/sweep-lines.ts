@@ -13,7 +13,13 @@ import {
 } from "../../../src/tools/benchmark/report/findings.ts";
 import type { LineChart } from "../../../src/tools/benchmark/report/presentation.ts";
 import { talliesOf } from "../../../src/tools/benchmark/report/result.ts";
-import { listed, NO_WINNER, slug } from "../../../src/tools/benchmark/report/words.ts";
+import {
+  listed,
+  NO_WINNER,
+  ratioText,
+  shownRatio,
+  slug,
+} from "../../../src/tools/benchmark/report/words.ts";
 import type { ProgramResult, RowResult } from "../../../src/tools/benchmark/results.ts";
 import type { Value } from "../../../src/tools/benchmark/row.ts";
 import { lineCharts } from "../figures/lines.ts";
@@ -34,7 +40,7 @@ export function sweepCharts(
   const chart = {
     name: slug(`${name} by ${axis.option}`),
     title,
-    caption: `${what} Error bars are 95% confidence intervals.`,
+    caption: `${what} Error bars are 95% confidence intervals.`.trim(),
     x: { label: axis.label ?? axis.option, text: axis.text },
     y: { label: `${better} is better`, unit },
   };
@@ -64,11 +70,14 @@ export function verdictsInWords(findings: Findings, rows: readonly RowResult[]):
       if (length === rows.length) return length === 1 ? kind : `${kind} in every setting`;
       return `${kind} in ${length}${i === 0 ? ` of ${rows.length} settings` : ""}`;
     });
-    return { one, other, verdict: counts.join(", ") };
+    return { one, other, verdict: counts.join(", "), ratio: comparisons[0]?.ratio };
   });
+  // The intervals of two figures may overlap although that of their paired ratio excludes 1.
+  const [row, only] = [rows[0] as RowResult, rows.length === 1 && lines.length === 1 && lines[0]];
+  const ratio = only && only.ratio ? `, ${ratioText(shownRatio(row, only.ratio))}` : "";
   const groups = Map.groupBy(lines, ({ one, verdict }) => JSON.stringify([one, verdict]));
   return [...groups.values()].map(
     (group) =>
-      `${group[0]?.one} against ${listed(group.map(({ other }) => other))}: ${group[0]?.verdict}.`,
+      `${group[0]?.one} against ${listed(group.map(({ other }) => other))}: ${group[0]?.verdict}${ratio}.`,
   );
 }

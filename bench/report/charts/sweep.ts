@@ -8,10 +8,11 @@ import type {
 } from "../../../src/tools/benchmark/report/presentation.ts";
 import { amount, NO_WINNER } from "../../../src/tools/benchmark/report/words.ts";
 import type { Value } from "../../../src/tools/benchmark/row.ts";
+import { sum } from "../../../src/tools/benchmark/statistics.ts";
 import { cellsOf } from "../../../src/tools/cells.ts";
 import { printable } from "../../../src/tools/escape.ts";
 import { wrapLine } from "../../../src/tools/wrap.ts";
-import { CHARACTER_PX, type Chart, drawTwice, withSentences } from "./draw.ts";
+import { CHARACTER_PX, type Chart, drawTwice, FONT_SIZE, withSentences } from "./draw.ts";
 import { colour } from "./palette.ts";
 import { colourOf } from "./programs.ts";
 
@@ -25,6 +26,11 @@ const KEY_PX = 48;
 const LINEAR_SPAN = 20;
 /** The scale reaches at most this factor beyond the figures, so that one very wide interval does not flatten all lines. */
 const MAX_REACH = 3;
+
+/** Neighbouring values are crowded if they are closer than this share of the axis. */
+const MIN_GAP = 0.1;
+/** A category's label is wrapped to its share of the axis, but to no fewer cells than this. */
+const MIN_LABEL_CELLS = 5;
 
 /** Dashes tell apart the lines of one colour, and symbols all lines, even in greyscale. */
 const DASHES = ["none", "6 4", "1.5 3.5", "9 3 1.5 3"];
@@ -47,6 +53,11 @@ interface Scale {
   readonly ticks: readonly Value[];
 }
 
+/** True for numbers that are spaced evenly, like categories. */
+function isOutOfScale({ type, domain }: Scale): boolean {
+  return type === "point" && domain.every((value) => typeof value === "number");
+}
+
 /** The title and the legend are part of the drawing, so that its file is complete. Undefined if there are no points. */
 export function sweepChart(chart: LineChart): Chart | undefined {
   const { name, title, x, isCumulative } = chart;
@@ -65,35 +76,35 @@ export function sweepChart(chart: LineChart): Chart | undefined {
   const points = lines.flatMap((line) => line.points);
   const across = horizontalScale(x, [...new Set(points.map((point) => point.x))]);
   const up = scaleOf(isCumulative ? [{ y: 0 }, { y: 1 }] : points);
-  const labelOf = ({ label }: ChartAxis, { type }: Scale): string =>
-    type === "log" ? `${label}, log scale` : label;
   const heading = `${title} (${labelOf(y, up)})`;
   const drawn = drawTwice(description, (width) => {
     const { marginTop, marks } = headingOf(heading, lines, width, !isCumulative);
+    const labels = tickLabels(x, across, width);
+    const extraPx = FONT_SIZE * Math.max(0, ...labels.values().map(({ length }) => length - 1));
     return {
-      height: marginTop + 240,
+      height: marginTop + 240 + extraPx,
       marginTop,
       marginLeft: MARGIN_LEFT,
       marginRight: MARGIN_RIGHT,
-      marginBottom: 42,
-      x: { type: across.type, domain: across.domain, inset: INSET },
+      marginBottom: 42 + extraPx,
+      x: { type: across.type, domain: across.domain, ...spacingOf(across) },
       y: { type: up.type, domain: up.domain },
       marks: [
         Plot.gridY(up.ticks),
         Plot.axisY(up.ticks, { text: (tick: number) => textOn(y, tick), label: null }),
-        Plot.axisX(spacedTicks(x, across, width), {
-          text: (tick: Value) => textOn(x, tick),
+        Plot.axisX([...labels.keys()], {
+          text: (tick: Value) => labels.get(tick)?.join("\n"),
           label: labelOf(x, across),
           labelAnchor: "center",
           labelArrow: "none",
-          labelOffset: 36,
+          labelOffset: 36 + extraPx,
         }),
         ...marks,
         ...lines.flatMap((line, i) => {
           const path = { x: "x", y: "y", ...line.style };
           if (isCumulative) return Plot.line(line.points, { ...path, curve: "step-after" });
           // Nothing lies between two categories, so their points stand side by side without a line.
-          if (across.type === "point")
+          if (across.type === "point" && !isOutOfScale(across))
             return pointMarks(line, up, 10 * (i - (lines.length - 1) / 2));
           return [Plot.line(line.points, path), ...pointMarks(line, up, 0)];
         }),
@@ -101,6 +112,11 @@ export function sweepChart(chart: LineChart): Chart | undefined {
     };
   });
   return withSentences({ name, title, description, ...drawn }, chart.verdicts);
+}
+
+function labelOf({ label }: ChartAxis, scale: Scale): string {
+  if (isOutOfScale(scale)) return `${label}, not to scale`;
+  return scale.type === "log" ? `${label}, log scale` : label;
 }
 
 function textOn({ text, unit = "" }: ChartAxis, value: Value): string {
@@ -204,28 +220,48 @@ function horizontalScale({ text }: ChartAxis, values: readonly Value[]): Scale {
   if (!values.every((value) => typeof value === "number"))
     return { type: "point", domain: values, ticks: values };
   const scale = scaleOf(values.map((y) => ({ y })));
+  if (text === undefined) return scale;
   const ticks = values.toSorted((a, b) => a - b);
-  return text === undefined
-    ? scale
-    : { type: scale.type, domain: [ticks[0] ?? 0, ticks.at(-1) ?? 0], ticks };
+  const [first = 0, last = 0] = [ticks[0], ticks.at(-1)];
+  const types = scale.type === "log" ? (["log", "linear"] as const) : (["linear", "log"] as const);
+  const type = types.find((each) =>
+    each === "log" ? first > 0 && !isCrowded(ticks.map(Math.log)) : !isCrowded(ticks),
+  );
+  return type ? { type, domain: [first, last], ticks } : { type: "point", domain: ticks, ticks };
 }
 
-/** Leaves out each tick whose label would touch the one before. */
-function spacedTicks(
+/** `places` ascend. Many of them are crowded only if a gap is below a third of the mean gap. */
+function isCrowded(places: readonly number[]): boolean {
+  const gaps = places.slice(1).map((place, i) => place - (places[i] as number));
+  return Math.min(...gaps) < sum(gaps) * Math.min(MIN_GAP, 1 / (3 * gaps.length));
+}
+
+function spacingOf(scale: Scale): Plot.ScaleOptions {
+  return { inset: INSET, ...(isOutOfScale(scale) && { padding: 0 }) };
+}
+
+/** Returns the lines of each tick's label, but leaves out a label that would touch the one before. */
+function tickLabels(
   axis: ChartAxis,
-  { type, domain, ticks }: Scale,
+  across: Scale,
   width: number,
-): readonly Value[] {
-  const scale = Plot.scale({
-    x: { type, domain, range: [MARGIN_LEFT + INSET, width - MARGIN_RIGHT - INSET] },
-  });
+): ReadonlyMap<Value, readonly string[]> {
+  const { type, domain, ticks } = across;
+  const [left, right] = [MARGIN_LEFT + INSET, width - MARGIN_RIGHT - INSET];
+  const scale = Plot.scale({ x: { type, domain, ...spacingOf(across), range: [left, right] } });
+  const cells = Math.floor(((right - left) / ticks.length - 6) / CHARACTER_PX);
+  const labels = new Map<Value, readonly string[]>();
   let freePx = 0;
-  return ticks.filter((tick) => {
-    const halfPx = 2 + (CHARACTER_PX * textOn(axis, tick).length) / 2;
-    if (scale.apply(tick) - halfPx < freePx) return false;
+  for (const tick of ticks) {
+    const text = printable(textOn(axis, tick));
+    const lines =
+      typeof tick === "string" ? wrapLine(text, Math.max(MIN_LABEL_CELLS, cells), "") : [text];
+    const halfPx = 2 + (CHARACTER_PX * Math.max(...lines.map(cellsOf))) / 2;
+    if (scale.apply(tick) - halfPx < freePx) continue;
     freePx = scale.apply(tick) + halfPx;
-    return true;
-  });
+    labels.set(tick, lines);
+  }
+  return labels;
 }
 
 function scaleOf(points: readonly Omit<Series["points"][number], "x">[]): Scale {

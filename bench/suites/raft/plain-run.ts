@@ -74,6 +74,8 @@ export const plainSuite: Suite = {
   fixed: USUAL_SETTING,
   defaultRows: () => undefined,
   conditions: (settings) => [...(sweep.conditions?.(settings) ?? []), CONDITIONS],
+  settingInWords: () =>
+    `${USUAL_SETTING["nodes"]} nodes on one event loop, on worker threads, and over TCP with a disk.`,
   plan: (runLength) =>
     [
       ...sweep.plan(runLength, "usual").filter(({ name }) => LOOP_ROWS.includes(name)),

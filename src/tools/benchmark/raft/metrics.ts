@@ -41,6 +41,7 @@ export const METRICS: Readonly<Record<string, MetricStyle>> = {
   "latency-one-client": {
     title: "Latency, 1 client",
     meanTitle: "Mean latency, 1 client",
+    ignores: ["clients"],
     csvFigures: {
       [P99_LATENCY]: { metric: "latency-one-client-p99", unit: "ms" },
       [MESSAGES]: { metric: "messages-per-commit-one-client" },

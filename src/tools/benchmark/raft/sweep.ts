@@ -7,7 +7,8 @@
  * - All rows of a metric use the same clock, so they can share a chart.
  */
 
-import { productOf, settingText, sweep, sweptIn, valueIn } from "../parameters.ts";
+import { type Parameter, productOf, settingText, sweep, valueIn } from "../parameters.ts";
+import { commonSetting } from "../report/findings.ts";
 import type { Cost, Pair, ProgramPlan, RowPlan, Setting } from "../row.ts";
 import type { Suite } from "../suite.ts";
 import { caveatOf, METRICS } from "./metrics.ts";
@@ -60,6 +61,8 @@ const MAX_SWEEP_ROUNDS = 12;
 /** Logs on disk go into a temporary folder within the working directory. */
 export function raftSweep(rafts: RaftPrograms): Suite {
   const clusters = { ...rafts, scratch: process.cwd() };
+  const settingInWords: Required<Suite>["settingInWords"] = (settings, fixed) =>
+    clusterInWords(rafts, settings, fixed);
   return {
     defaultRows: () => Object.keys(COSTS),
     metrics: METRICS,
@@ -80,11 +83,12 @@ export function raftSweep(rafts: RaftPrograms): Suite {
       withoutRepeats(rafts, rowsOf(rafts, settings)),
     measure: (runLength, rows) => measureClusters(rows, { ...clusters, runLength }),
     roundMs: (row, rows, runLength) => estimateRoundMs(row, rows, { ...clusters, runLength }),
+    settingInWords,
     conditions(settings, rows) {
       // Some rows have one client, whatever the setting.
       const lone = rows?.every((row) => configIn(row).clients === 1) && { clients: 1 };
       const stated = settings.map((setting) => ({ ...setting, ...lone }));
-      return [...rafts.caveats(settings), conditionsOf(rafts, stated)];
+      return [...rafts.caveats(settings), commonSetting({ ...rafts, settingInWords }, stated)];
     },
     ...rafts,
   };
@@ -204,17 +208,20 @@ function withoutRepeats(
 const ALWAYS_STATED = ["clients", "bytes", "storage"];
 
 /** For example "3 nodes run in one process: 256 clients, 16 B commands, logs in memory." */
-function conditionsOf(rafts: RaftPrograms, settings: readonly Setting[]): string {
-  const [first = {}, swept] = [settings[0], sweptIn(settings, rafts.parameters)];
-  const fixed = rafts.parameters.filter(
+function clusterInWords(
+  rafts: RaftPrograms,
+  settings: readonly Setting[],
+  fixed: readonly Parameter[],
+): string {
+  const [first = {}] = settings;
+  const stated = fixed.filter(
     (each) =>
       each.key !== "nodes" &&
-      !swept.includes(each) &&
       (ALWAYS_STATED.includes(each.key) || valueIn(first, each) !== each.default),
   );
-  const nodes = swept.some(({ key }) => key === "nodes") ? "All" : first["nodes"];
+  const nodes = fixed.some(({ key }) => key === "nodes") ? first["nodes"] : "All";
   const where = settings.some((setting) => isSpread(rafts, setting))
     ? "on this machine"
     : "in one process";
-  return `${[`${nodes} ${nodes === 1 ? "node runs" : "nodes run"} ${where}`, settingText(first, fixed)].filter(Boolean).join(": ")}.`;
+  return `${[`${nodes} ${nodes === 1 ? "node runs" : "nodes run"} ${where}`, settingText(first, stated)].filter(Boolean).join(": ")}.`;
 }

@@ -65,7 +65,7 @@ function headingOf(row: Row): string {
 }
 
 /** The size of the work, if it is the same whole number for all programs and rounds. */
-function sizeOf(row: Row): string {
+export function sizeOf(row: Row): string {
   const figures = measuredIn([row]).flatMap(({ work }) => work);
   const [figure] = figures;
   const sizes = figures.flatMap(({ what, samples }) => (what === figure?.what ? samples : []));

@@ -22,6 +22,7 @@ import {
   capitalized,
   comparatives,
   figureInterval,
+  isClockTitle,
   isSpeed,
   listed,
   NO_WINNER,
@@ -88,7 +89,12 @@ export class Findings {
       title,
       label: withQuantity(title, first),
       // A latency is always wall time, so only a rate is ambiguous without its clock.
-      shortLabel: first.unit === "1/s" ? withClock(short, first).replace(/ time\)$/, ")") : short,
+      shortLabel:
+        first.unit === "1/s"
+          ? withClock(short, first).replace(/ time\)$/, ")")
+          : isClockTitle(short, first)
+            ? withQuantity(short, first)
+            : short,
       name,
       axes,
       rows,
@@ -119,7 +125,7 @@ export class Findings {
       return "A quick run only checks correctness. Do not quote its figures.";
     const caveat = this.hasUsualReport && this.swept.length > 0 && SWEEP_CAVEAT;
     const metrics = this.metrics.map(({ legend, rows }) => legend?.(rows[0] as RowResult));
-    return [this.ratioLegend, caveat, ...metrics].filter(Boolean).join(" ");
+    return [this.ratioLegend, caveat, ...new Set(metrics)].filter(Boolean).join(" ");
   }
 
   /** Explains the ratio, the intervals and the verdicts. */
@@ -128,8 +134,7 @@ export class Findings {
     const compared = this.hasUsualReport
       ? this.rows.filter(({ comparisons }) => comparisons.length > 0)
       : [];
-    const rivals = compared.flatMap((row) => row.comparisons.map((pair) => rivalIn(row, pair)));
-    const rival = rivals.find((each) => each !== "peer") ?? rivals[0];
+    const rule = ruleIn(compared);
     const hasIntervals = this.rows.some((row) =>
       row.programs.some((each) => figureInterval(row, each)),
     );
@@ -139,7 +144,7 @@ export class Findings {
         `The ratio is the speed of ${one} relative to ${other}: above 1x is faster.`,
       compared.some(({ unit }) => !isSpeed(unit)) &&
         `A size ratio is that of ${one} to ${other}: above 1x is larger.`,
-      rival && `In parentheses is its ${RULES[rival]}.`,
+      rule && `In parentheses is its ${rule}.`,
       this.hasUsualReport && this.advice,
     ]
       .filter(Boolean)
@@ -239,8 +244,15 @@ export class Findings {
   }
 }
 
+/** Returns the rule for the winners of these rows, in words that follow "its". */
+export function ruleIn(rows: readonly RowResult[]): string | undefined {
+  const rivals = rows.flatMap((row) => row.comparisons.map((pair) => rivalIn(row, pair)));
+  const rival = rivals.find((each) => each !== "peer") ?? rivals[0];
+  return rival && RULES[rival];
+}
+
 function withMeanIfUneven(median: Metric): readonly Metric[] {
-  const { name, title, meanTitle = `${title}, mean`, narrow, axes, rows } = median;
+  const { name, title, meanTitle = `${title}, mean`, narrow, ignores, axes, rows } = median;
   if (!rows.some(({ programs }) => programs.some(({ isUneven }) => isUneven))) return [median];
   const mean: Metric = {
     name: `${name}-mean`,
@@ -248,6 +260,7 @@ function withMeanIfUneven(median: Metric): readonly Metric[] {
     label: withClock(meanTitle, rows[0] as RowResult),
     shortLabel: "Mean latency",
     ...(narrow && { narrow }),
+    ...(ignores && { ignores }),
     legend: () =>
       "The mean latency is the number of clients divided by the throughput (Little's law).",
     axes,
@@ -285,16 +298,24 @@ export function verdictText(
 
 /** Describes what all settings have in common. */
 export function conditionsOf(
-  { conditions, setting = "", parameters = [] }: Presentation,
+  presentation: Presentation,
   settings: readonly Setting[],
   rows?: readonly RowPlan[],
 ): readonly string[] {
-  const swept = sweptIn(settings, parameters);
-  const fixed = settingText(
-    settings[0],
-    parameters.filter((each) => !swept.includes(each)),
-  );
   return (
-    conditions?.(settings, rows) ?? [setting, fixed && `${capitalized(fixed)}.`].filter(Boolean)
+    presentation.conditions?.(settings, rows) ??
+    [presentation.setting ?? "", commonSetting(presentation, settings)].filter(Boolean)
   );
+}
+
+/** States the parameters with one value, apart from the `ignored` keys. May be empty. */
+export function commonSetting(
+  { parameters = [], settingInWords }: Presentation,
+  settings: readonly Setting[],
+  ignored: readonly string[] = [],
+): string {
+  const swept = sweptIn(settings, parameters);
+  const fixed = parameters.filter((each) => !swept.includes(each) && !ignored.includes(each.key));
+  const text = settingText(settings[0], fixed);
+  return settingInWords?.(settings, fixed) ?? (text && `${capitalized(text)}.`);
 }

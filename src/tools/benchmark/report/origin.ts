@@ -1,7 +1,7 @@
 /** The facts that a reader needs to repeat a run: its command, sources, rounds, machine and derived settings. */
 
 import { settingText } from "../parameters.ts";
-import type { ResultSet, RowResult } from "../results.ts";
+import type { Machine, ResultSet, RowResult } from "../results.ts";
 import { type Figure, measuredIn, roundCounts } from "../row.ts";
 import type { Findings, Metric } from "./findings.ts";
 import { capitalized, listed } from "./words.ts";
@@ -11,7 +11,7 @@ const MAX_FILES = 5;
 /** With more metrics, the rounds are given as one range. The CSV and JSON files have those of each. */
 const MAX_METRICS = 6;
 
-export function roundsInWords(findings: Findings): string {
+export function roundsInWords(findings: Pick<Findings, "rows" | "metrics">): string {
   const roundsOf = ({ rows }: Pick<Metric, "rows">): string => rangeText(rows.flatMap(roundCounts));
   const { metrics } = findings;
   const rounds = metrics.length > MAX_METRICS ? roundsOf(findings) : byMetric(metrics, roundsOf);
@@ -29,12 +29,16 @@ export function originOf(findings: Findings): readonly string[] {
     baseline ? `Baseline: ${baseline}.` : "",
     roundsInWords(findings),
     `Measured at ${startedAt}.`,
-    `Machine: ${machine.cpu}, ${machine.cores} core${machine.cores === 1 ? "" : "s"} (${machine.platform} ${machine.arch}).`,
+    machineInWords(machine),
     pinned ? `CPUs for pinning: ${pinned}.` : "",
     `Versions: ${Object.entries(versions)
       .map((entry) => entry.join(" "))
       .join(", ")}.`,
   ].filter(Boolean);
+}
+
+export function machineInWords({ cpu, cores, platform, arch }: Machine): string {
+  return `Machine: ${cpu}, ${cores} core${cores === 1 ? "" : "s"} (${platform} ${arch}).`;
 }
 
 function commitText({ commit, dirty, changedFiles = [] }: ResultSet): string {
@@ -47,7 +51,10 @@ function commitText({ commit, dirty, changedFiles = [] }: ResultSet): string {
 }
 
 /** For example "Election timeout: 200 ms; for “Failover”, 150 ms at 1 ms delay, 500 ms at 50 ms delay." */
-export function derivedSettings({ rows, metrics }: Findings): readonly string[] {
+export function derivedSettings({
+  rows,
+  metrics,
+}: Pick<Findings, "rows" | "metrics">): readonly string[] {
   const kinds = new Map(rows.flatMap(derivedIn).map(({ what, unit }) => [what, unit]));
   return [...kinds].map(([what, unit]) => {
     const valueOf = (row: RowResult): string =>

@@ -28,7 +28,11 @@ export interface Presentation {
     settings: readonly Setting[],
     rows?: readonly RowPlan[],
   ) => readonly string[];
+  /** Returns the sentence that states these parameters, which do not vary. Default: their list. */
+  readonly settingInWords?: (settings: readonly Setting[], fixed: readonly Parameter[]) => string;
   readonly metrics?: Readonly<Record<string, MetricStyle>>;
+  /** Set if the terminal shows a sweep as one table, with a line for each pair and setting. */
+  readonly hasSweepTable?: true;
   /** In a terminal, the heading of the metrics that have none of their own. */
   readonly mainHeading?: string;
   /** The first CSV columns, with their values where no parameter supplies one. Default: those of the parameters. */
@@ -102,7 +106,10 @@ export interface LineChart {
   readonly verdicts?: readonly string[];
 }
 
-/** A numeric axis is to scale, and logarithmic if its values span more than a factor of 20. */
+/**
+ * A numeric axis is to scale, and logarithmic if its values span more than a factor of 20. Labelled
+ * values that would crowd on both scales are spaced evenly.
+ */
 export interface ChartAxis {
   readonly label: string;
   readonly unit?: Unit;

@@ -1,5 +1,6 @@
 /** The tables of a suite's results. */
 
+import { cellsOf } from "../../cells.ts";
 import { caveatsOf, reasonForNoRatio } from "../judge.ts";
 import { type Parameter, settingText, valueIn } from "../parameters.ts";
 import type { Comparison, ProgramResult, RowResult } from "../results.ts";
@@ -36,6 +37,33 @@ export function tablesOf(
     ...(presentation.tables?.(rows) ?? []),
     ...profileTables(findings),
   ].filter((table) => table.rows.length > 0);
+}
+
+/** Two longer names would not fit into 80 columns as the headings of a table. */
+const MAX_SIDE_CELLS = 16;
+
+/** Returns the figures of a sweep without `sideBySide`, with both programs of a pair on a line. */
+export function sweepTable(findings: Findings): Table {
+  const pairs = findings.rows.flatMap((row) =>
+    row.pairs.map((pair) => {
+      const names = programsOf(row, pair).map((each) => findings.nameOf(each));
+      // Without quotes, a heading would capitalize the first name.
+      const label = names.map((name) => `“${name}”`).join(" against ");
+      return { pair, names: names as [string, string], label };
+    }),
+  );
+  const matches = [...new Map(pairs.map((each) => [each.label, each])).values()];
+  const [first, second] = matches;
+  // A single program, or one whose rival was not selected, is in no pair.
+  const isPaired = ({ name }: ProgramResult): boolean =>
+    matches.some(({ pair }) => pair.one === name || pair.other === name);
+  if (!first || !findings.rows.every(({ programs }) => programs.every(isPaired))) {
+    const list = listTable(findings);
+    return { ...list, folds: [[0], ...(list.folds ?? [])] };
+  }
+  return !second && first.names.every((name) => cellsOf(name) <= MAX_SIDE_CELLS)
+    ? pairedTable(findings, { sides: first.names, matches: [{ ...first, label: "" }] })
+    : pairedTable(findings, { sides: ["first", "second"], matches });
 }
 
 export function cellOf(setting: Setting | undefined, parameter: Parameter): Cell {
@@ -109,7 +137,7 @@ function pairedTable(findings: Findings, { sides, verdicts, matches }: SideBySid
   const { mainHeading } = findings.presentation;
   const linesOf = (
     metric: Metric,
-    cellsOf: (row: RowResult, pair: Pair) => readonly Cell[] | undefined,
+    cellsFor: (row: RowResult, pair: Pair) => readonly Cell[] | undefined,
   ): readonly (readonly Cell[])[] =>
     [...new Set(matches.map(({ label }) => label))].flatMap((label) =>
       metric.rows.flatMap((row) => {
@@ -123,15 +151,16 @@ function pairedTable(findings: Findings, { sides, verdicts, matches }: SideBySid
             !isRivalElsewhere(each) &&
             programsOf(row, each.pair).some((program) => program?.summary),
         );
-        const cells = match && cellsOf(row, match.pair);
+        const cells = match && cellsFor(row, match.pair);
         if (cells === undefined) return [];
         const name = {
           text: metric.label,
           phrase: metric.label,
           short: metric.shortLabel,
-          shortHeading: isPerOperation(row)
-            ? "time per operation"
-            : (metric.narrow?.heading ?? mainHeading),
+          shortHeading:
+            isPerOperation(row) && metric.shortLabel !== metric.label
+              ? "time per operation"
+              : (metric.narrow?.heading ?? mainHeading),
         };
         return [[name, label, ...settingCells(findings, metric, row), ...cells]];
       }),

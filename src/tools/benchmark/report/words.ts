@@ -195,20 +195,25 @@ export function figureOf(
     : estimateOf(program.outcome.samples.slice(0, rounds), unit);
 }
 
+/** Returns the interval that a table shows beside a figure. Only a time per operation has one. */
+export const figureInterval: typeof intervalOfFigure = (row, program) =>
+  isPerOperation(row) ? intervalOfFigure(row, program) : undefined;
+
 /**
- * Returns the 95% confidence interval of a time per operation. Its text is in the unit of the figure: "446 ns" is
- * followed by "(155 to 1,280)". Undefined for any other figure, and for a single round.
+ * Returns the 95% confidence interval of a figure. Its text is in the unit of the figure: "446 ns"
+ * is followed by "(155 to 1,280)". Undefined for a single round.
  */
-export function figureInterval(
+export function intervalOfFigure(
   row: Pick<RowResult, "unit" | "comparisons">,
   program: ProgramResult | undefined,
 ): { readonly low: number; readonly high: number; readonly text: string } | undefined {
-  if (!isPerOperation(row) || program?.outcome.kind !== "measured") return undefined;
+  if (program?.outcome.kind !== "measured") return undefined;
   const interval = intervalAround(program.outcome.samples.slice(0, program.summary?.rounds));
   if (interval === undefined) return undefined;
-  const { low, high } = interval;
-  const figure = figureOf(row, program);
-  const { from = 1 } = TIME.find(({ suffix }) => figure.endsWith(suffix)) ?? {};
+  const { mean, low, high } = interval;
+  const shown = Number.parseFloat(figureOf(row, program).replaceAll(",", ""));
+  // The figure's unit is a power of ten times the row's.
+  const from = 10 ** Math.round(Math.log10(mean / shown));
   const ends = [low, high].map((end) => digits(Number((end / from).toPrecision(3))));
   return { low, high, text: high / low >= WIDEST_INTERVAL ? TOO_WIDE : `(${ends.join(" to ")})` };
 }
