@@ -10,7 +10,7 @@ export interface PlainFunction {
 const MOST_LISTED = 5;
 
 export const SLEEP_NOTE =
-  "Code took no time, so no sleep ended while a goroutine was preempted. A sleep overtakes a\ngoroutine only with the command's option --step-ms.";
+  "Code took no time. A sleep overtakes a goroutine only with the command's option --step-ms.";
 
 /**
  * Returns the note for a search without a failure; empty if there are no `places`. Each names a

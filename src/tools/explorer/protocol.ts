@@ -14,7 +14,7 @@ export interface Settings {
   readonly stepMs?: number | undefined;
   /** The virtual time at which a run ends, and passes. */
   readonly forMs?: number | undefined;
-  /** True to switch goroutines between awaits too. */
+  /** True to switch goroutines where there is no await too. */
   readonly preempts?: boolean | undefined;
 }
 
