@@ -7,8 +7,8 @@ import { pathToFileURL } from "node:url";
 import { buildSync } from "esbuild";
 import { compiledRoot } from "./compiled.ts";
 
-/** The commit of 0.20.0. */
-const LAST_RELEASE = "6601b4b8";
+/** The commit of 0.21.0. */
+const LAST_RELEASE = "df032ea7";
 
 /** Calls `use` with a temporary folder that has the release's `src`. */
 export async function withLastRelease<T>(use: (folder: string) => Promise<T>): Promise<T> {

@@ -95,6 +95,8 @@ const withBackups = [
   "fadacbb2/restored-data",
   "6601b4b8/data",
   "6601b4b8/restored-data",
+  "df032ea7/data",
+  "df032ea7/restored-data",
 ];
 
 it.each(["6f71040/data", "6f71040/marked-data", ...withBackups])(
