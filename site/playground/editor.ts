@@ -62,12 +62,14 @@ export class Editor {
     this.#view.setState(EditorState.create({ doc: text, extensions: this.#extensions }));
   }
 
-  /** Underlines the lines with these numbers, counted from 1, if the program has them. */
+  /**
+   * Underlines the lines with these numbers, counted from 1. A missing bracket is noticed only after
+   * the end of the program, so the last line with any text stands for all that follow.
+   */
   mark(message: string, numbers: readonly number[]): void {
     const { state } = this.#view;
-    const lines = numbers
-      .filter((n) => n >= 1 && n <= state.doc.lines)
-      .map((n) => state.doc.line(n));
+    const last = state.doc.lineAt(this.text.trimEnd().length).number;
+    const lines = numbers.filter((n) => n >= 1).map((n) => state.doc.line(Math.min(n, last)));
     const marks = lines.map(({ to, text }) => ({
       from: to - text.trimStart().length,
       to,

@@ -3,7 +3,10 @@
 /** The start of the line above an error that has ended a thread. */
 export const THREAD_FAILED = "Exception in thread ";
 
-/** The fields of `Process` that say how a run has ended. */
+/** The start of a doubt that is a plain mistake, in Node as well. */
+export const LACKS_IMPORT = "has not imported";
+
+/** The fields of `BrowserProcess` that say how a run has ended. */
 export interface Ending {
   readonly lines: readonly string[];
   readonly failure: string;

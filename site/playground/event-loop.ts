@@ -16,10 +16,9 @@ export function beforeImmediates(callback: () => void): void {
 }
 
 port2.onmessage = () => port2.postMessage(null);
-port1.onmessage = () => {
-  listener();
-  immediates.shift()?.();
-};
+// Microtasks run between two listeners, so the first can end the run before its next step.
+port1.addEventListener("message", () => listener());
+port1.onmessage = () => immediates.shift()?.();
 
 Object.assign(self, {
   setImmediate(immediate: () => void): void {

@@ -3,7 +3,7 @@
  * the lines that set it apart.
  */
 
-import { THREAD_FAILED } from "./ending.ts";
+import { LACKS_IMPORT, THREAD_FAILED } from "./ending.ts";
 import type { Recorded } from "./run.ts";
 import type { Counted, Search } from "./search.ts";
 
@@ -31,7 +31,7 @@ export function labelOf({ text, failed }: Output, all: readonly Output[]): strin
 const REASONS: Readonly<Record<keyof Search["leftOut"], string>> = {
   unfaithful:
     "could not run here: an RLock, a Condition or a local asked which thread was calling, and a browser cannot tell in that order",
-  stopped: "ran into the playground's limit on steps",
+  stopped: "ran into the playground's limit on steps, loops or output",
   late: "had to be skipped, because the time ran out",
 };
 
@@ -44,9 +44,6 @@ export function claimOf({ isReal, failed }: Counted, { isNodeCertain }: Search):
 
 const MOST_DOUBTS = 2;
 
-/** Begins a doubt that is a plain mistake, in Node as well. */
-export const LACKS_IMPORT = "has not imported";
-
 /** Says why Node may print something else, and which seeds gave no outcome; empty if there is nothing to say. */
 export function noticeOf({ doubts, leftOut }: Search): string {
   const sentences = Object.entries(REASONS).flatMap(([key, reason]) => {
@@ -54,7 +51,7 @@ export function noticeOf({ doubts, leftOut }: Search): string {
     return count === 0 ? [] : `${seedsIn(count)} ${reason}.`;
   });
   if (sentences.length > 0)
-    sentences.push("The program may have other outcomes, which explore() can look for in Node.");
+    sentences.push("The program may have other outcomes, which the command explore can look for.");
   const mistake = doubts.find((doubt) => doubt.startsWith(LACKS_IMPORT));
   if (mistake !== undefined) sentences.unshift(`The program ${mistake}.`);
   else if (doubts.length > 0) {
@@ -68,12 +65,16 @@ export function noticeOf({ doubts, leftOut }: Search): string {
 
 /** Says where a run was preempted, in one sentence for each kind of preemption. */
 export function preemptionsIn({ preemptions }: Recorded): string {
-  const sentences = Array.from(preemptions, ([what, lines]) => {
-    const numbers = new Intl.ListFormat("en-GB").format(
-      [...lines].sort((a, b) => a - b).map(String),
-    );
-    return `It was ${what} at line${lines.size === 1 ? "" : "s"} ${numbers}.`;
-  });
+  const sentences = Array.from(
+    Map.groupBy(preemptions, ({ what }) => what),
+    ([what, all]) => {
+      const lines = new Set(all.map(({ line }) => line));
+      const numbers = new Intl.ListFormat("en-GB").format(
+        [...lines].sort((a, b) => a - b).map(String),
+      );
+      return `It was ${what} at line${lines.size === 1 ? "" : "s"} ${numbers}.`;
+    },
+  );
   return sentences.join(" ").replace(/^It/, "This run");
 }
 

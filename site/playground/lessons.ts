@@ -33,9 +33,9 @@ export function withLessons(
   return steps.flatMap(({ title, text, program, inTutorial }, i) => {
     if (program === undefined) return [];
     const [before = "", ...after] = text.split(/^```.*?^```$/ms);
-    const lesson = `<div><p class="chapter"><a href="${inTutorial}">Tutorial</a></p><h1>${inline(title)}</h1>${render(before)}</div>
+    const html = `<div><p class="chapter"><a href="${inTutorial}">Tutorial</a></p><h1>${inline(title)}</h1>${render(before)}</div>
 <div>${render(after.join(""))}</div>
 ${pager("Steps of the tutorial", steps[i - 1]?.link, steps[i + 1]?.link)}`;
-    return { ...program, lesson };
+    return { ...program, lesson: { id: program.id, html } };
   });
 }

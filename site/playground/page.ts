@@ -10,6 +10,7 @@ const KINDS = [
   ["sleep", "sleeps"],
   ["lock", "waits for a lock or a group"],
   ["ready", "ready, waiting for its turn"],
+  ["preempted", "is preempted"],
 ] as const;
 
 const items = KINDS.map(([kind, text]) => `<li><i class="${kind}"></i>${text}</li>`);
@@ -39,14 +40,14 @@ export function playgroundPage(programs: readonly ReadyProgram[]): Page {
 <noscript><p class="notice">Programs run in your browser and need JavaScript.</p></noscript>
 <div class="bench">
 <section aria-label="Program">
-<div class="tools"><button type="button" id="start">Run</button><label id="preemption" title="Also switch between statements, and between a read and its write"><input type="checkbox" id="preempt" autocomplete="off"> Preempt like Go and Python</label><span id="keys"><kbd>Ctrl</kbd> or <kbd>⌘</kbd> + <kbd>Enter</kbd> runs. <kbd>Esc</kbd>, then <kbd>Tab</kbd> leaves the editor.</span></div>
+<div class="tools"><button type="button" id="start">Run</button><label id="preemption" title="In async functions, also switch between statements, and between a read and its write, as Go and Python may"><input type="checkbox" id="preempt" autocomplete="off"> Preempt async functions</label><span id="keys"><kbd>Ctrl</kbd> or <kbd>⌘</kbd> + <kbd>Enter</kbd> runs. <kbd>Esc</kbd>, then <kbd>Tab</kbd> leaves the editor.</span></div>
 <div id="editor" class="editor"><pre id="paint">${first}</pre></div>
 </section>
 <div class="seen">
 <p id="refused" role="alert" hidden></p>
 <p id="shared" class="notice" role="status" hidden>This program came with the link. Read it, then press Run. Programs can reach neither the network nor this site's storage.</p>
 <div id="results">
-<section aria-labelledby="sum"><h2 id="sum">Outcomes</h2><p class="hint seeds">A seed is a number that fixes the order in which the goroutines run.</p><p class="hint">Each row is one output, with the number of seeds that produced it. Long outputs show only where they differ.</p><ol id="outcomes"></ol><p id="left-out" class="notice" role="status" hidden></p><p id="rare" hidden>Rare outcomes may be missing. <button type="button" id="more">Try more seeds</button></p></section>
+<section aria-labelledby="sum"><h2 id="sum">Outcomes</h2><p class="hint seeds">A seed is a number that fixes the order in which the goroutines run.</p><p class="hint">Each row is one output, with the number of seeds that produced it. Long outputs show only where they differ.</p><ol id="outcomes"></ol><p id="left-out" class="notice" role="status" hidden></p><div id="notes" hidden></div><p id="rare" hidden>Rare outcomes may be missing. <button type="button" id="more">Try more seeds</button></p></section>
 <section aria-labelledby="run"><div class="head"><h2 id="run">Seed 0</h2><button type="button" id="next">Next seed</button></div>
 <pre id="output" role="log" aria-label="Output"></pre>
 <p id="preempted" class="hint" hidden></p>

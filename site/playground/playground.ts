@@ -18,13 +18,18 @@ import type { ReadyProgram } from "./programs.ts";
 import type { Recorded } from "./run.ts";
 import { runInSandbox } from "./sandbox.ts";
 import type { Counted, Search } from "./search.ts";
-import { LONG_SEARCH, mayHaveMissed, USUAL_SEARCH } from "./search-lengths.ts";
-import { fromHash, toHash } from "./share.ts";
+import { lengthOfSearch, mayHaveMissed } from "./search-lengths.ts";
+import { fromHash, PREEMPTS, toHash } from "./share.ts";
 import { drawTimeline, MAX_DRAWN } from "./timeline.ts";
 import type { Answer } from "./worker.ts";
 
 /** Defined by the build: the programs that a URL can name. */
 declare const PROGRAMS: readonly ReadyProgram[];
+
+/** The HTML that stands above a program: a step of the tutorial, or an exercise. */
+const LESSONS = new Map(
+  PROGRAMS.flatMap(({ lesson }) => (lesson ? [[lesson.id, lesson.html]] : [])),
+);
 
 const TYPING_MS = 350;
 
@@ -35,7 +40,7 @@ const EDITED = "edited";
 
 /** The ids of the elements that show the results of a program. */
 const RESULTS = ["outcomes", "output", "timeline"];
-const NOTICES = ["left-out", "rare", "preempted"];
+const NOTICES = ["left-out", "notes", "rare", "preempted"];
 
 /** Scrolls to an element unless it starts in the upper three quarters of the window. */
 function reveal(element: HTMLElement): void {
@@ -69,6 +74,17 @@ function showOutput(lines: readonly string[], failure: string): void {
   else if (failure !== "") printed.scrollTop = printed.scrollHeight;
 }
 
+/** A note is wrapped for a terminal, and may end with an indented list of places. */
+function noteOf(note: string): HTMLElement {
+  const [text = "", ...places] = note.split("\n  ");
+  return html(
+    "p",
+    {},
+    text.replaceAll("\n", " "),
+    ...places.map((place) => html("code", {}, place)),
+  );
+}
+
 class Playground {
   readonly #editor = new Editor(byId("editor"), {
     typed: () => this.#typed(),
@@ -76,7 +92,7 @@ class Playground {
   });
   readonly #preempt = byId<HTMLInputElement>("preempt");
   #seed = 0;
-  /** The id of the program whose lesson is shown; empty if there is none. */
+  /** The id of the lesson that is shown; empty if there is none. */
   #lesson = "";
   #recorded: Recorded | null = null;
   /** The program whose run is shown; null if there is none. */
@@ -99,6 +115,7 @@ class Playground {
       this.#runAgain();
     });
     this.#preempt.addEventListener("change", () => {
+      this.#searchedLong = null;
       if (byId("shared").hidden) this.#runAgain();
       else this.#writeAddress().catch(reportError);
     });
@@ -137,7 +154,7 @@ class Playground {
         `There is no example "${shared?.example}". Choose a program above, or open one from the Examples page.`,
       );
     }
-    this.#load(known.source, shared?.seed ?? known.seed ?? 0, known.id);
+    this.#load(known.source, shared?.seed ?? known.seed ?? 0, shared?.lesson ?? known.id);
     this.#show(this.#seed);
   }
 
@@ -149,10 +166,15 @@ class Playground {
     if (code !== this.#editor.text || preempts !== this.#preempt.checked) return;
     forget(draftKey());
     history.replaceState(byId("shared").hidden ? OWN : null, "", hash);
-    this.#markCurrent(example);
+    this.#updateLinks(example);
   }
 
-  #markCurrent(example: string): void {
+  /** Marks the link to the program that is shown, and lets all links keep the choice of preemption. */
+  #updateLinks(example: string): void {
+    for (const link of document.querySelectorAll<HTMLAnchorElement>('a[href^="#example="]')) {
+      const hash = link.hash.replace(PREEMPTS, "");
+      link.href = this.#preempt.checked ? hash + PREEMPTS : hash;
+    }
     for (const link of document.querySelectorAll<HTMLAnchorElement>(".programs a")) {
       const isShown = link.hash.split("&")[0] === `#example=${example}`;
       link.ariaCurrent = isShown ? "true" : null;
@@ -164,15 +186,14 @@ class Playground {
     await copy(location.href, byId("share"), "Copy it from the address bar");
   }
 
-  /** Shows a program without running it, below the lesson of the built-in program `origin` if that has one. */
-  #load(code: string, seed: number, origin = ""): void {
+  /** Shows a program without running it, below the lesson with the id `lesson` if there is one. */
+  #load(code: string, seed: number, lesson = ""): void {
     this.#stop();
-    const lesson = PROGRAMS.find(({ id }) => id === origin)?.lesson;
-    this.#lesson = lesson === undefined ? "" : origin;
-    byId("lesson").innerHTML = lesson ?? "";
+    this.#lesson = LESSONS.has(lesson) ? lesson : "";
+    byId("lesson").innerHTML = LESSONS.get(lesson) ?? "";
     this.#editor.load(code);
     this.#seed = seed;
-    this.#markCurrent("");
+    this.#updateLinks("");
     this.#refuse("");
     this.#clearResults();
     for (const id of ["shared", "results"]) byId(id).hidden = true;
@@ -216,11 +237,12 @@ class Playground {
     byId("results").hidden = false;
     this.#writeAddress().catch(reportError);
     const source = this.#editor.text;
+    const preempts = this.#preempt.checked;
     const order = {
       source,
       seed,
-      preempts: this.#preempt.checked,
-      ...(source === this.#searchedLong ? LONG_SEARCH : USUAL_SEARCH),
+      preempts,
+      ...lengthOfSearch(source === this.#searchedLong, preempts),
     };
     if (order.source !== this.#shownSource) {
       this.#shownSource = order.source;
@@ -263,7 +285,20 @@ class Playground {
     const notice = byId("left-out");
     notice.textContent = noticeOf(search);
     notice.hidden = notice.textContent === "";
-    byId("rare").hidden = this.#shownSource === this.#searchedLong || !mayHaveMissed(search);
+    const notes = [
+      ...search.deadlocks.map((each) => this.#deadlock(each)),
+      ...search.notes.map(noteOf),
+    ];
+    byId("notes").replaceChildren(...notes);
+    byId("notes").hidden = notes.length === 0;
+    const isLong = this.#shownSource === this.#searchedLong;
+    byId("rare").hidden = isLong || !mayHaveMissed(search, this.#preempt.checked);
+  }
+
+  #deadlock({ heading, seed }: Search["deadlocks"][number]): HTMLElement {
+    const button = html("button", { type: "button" }, `Show seed ${seed}`);
+    button.addEventListener("click", () => this.#show(seed));
+    return html("p", {}, failedText(`${heading}. `), button);
   }
 
   #outcome(outcome: Counted, search: Search): HTMLElement {
@@ -282,7 +317,8 @@ class Playground {
   }
 
   #showRun(recorded: Recorded): void {
-    const { seed, lines, failure, failedAt, preemptions } = recorded;
+    const { seed, lines, deadlock, failedAt, preemptions } = recorded;
+    const failure = [recorded.failure, deadlock?.text].filter(Boolean).join("\n\n");
     this.#recorded = recorded;
     if (seed !== this.#seed) {
       this.#seed = seed;
@@ -294,7 +330,7 @@ class Playground {
     byId("run").textContent = `Seed ${seed}`;
     showOutput(lines, failure);
     byId("preempted").textContent = preemptionsIn(recorded);
-    byId("preempted").hidden = preemptions.size === 0;
+    byId("preempted").hidden = preemptions.length === 0;
     this.#draw();
   }
 

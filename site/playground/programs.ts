@@ -1,6 +1,7 @@
 /** The programs available in the playground: its own, those of the tutorial, and the examples that can run in it. */
 
 import type { Example, Program } from "../../src/tools/cli/examples/catalogue.ts";
+import { editedBy, exerciseLesson } from "../examples/exercise.ts";
 
 export interface ReadyProgram {
   /** The name in the URL. */
@@ -9,19 +10,24 @@ export interface ReadyProgram {
   readonly source: string;
   /** The initial seed, chosen to show what the program is about. */
   readonly seed?: number;
-  /** The HTML of its step in the tutorial. */
-  readonly lesson?: string;
+  /** Its step in the tutorial, which has the program's id, or its exercise, which a link must name. */
+  readonly lesson?: { readonly id: string; readonly html: string };
 }
 
 export const TUTORIAL_SOURCE = "docs/tutorial.md";
 
 const STARTERS: readonly (Omit<ReadyProgram, "source"> & { readonly path?: string })[] = [
   { id: "two-tellers", title: "Two tellers", seed: 1 },
-  { id: "first-answer", title: "First answer wins" },
+  { id: "first-answer", title: "First answer wins", seed: 2 },
   { id: "philosophers", title: "Philosophers", seed: 1 },
-  { id: "worker-pool", title: "Worker pool" },
+  { id: "worker-pool", title: "Worker pool", seed: 2 },
   { id: "lost-update", title: "Threads" },
-  { id: "paper", title: "Kiederle’s first listing", path: "examples/01-goroutine/goroutine.ts" },
+  {
+    id: "paper",
+    title: "Kiederle’s first listing",
+    seed: 1,
+    path: "examples/01-goroutine/goroutine.ts",
+  },
 ];
 
 /** The programs linked on the page. `source` reads a file of the repository. */
@@ -82,12 +88,15 @@ export function whyUnplayable(source: string): string | undefined {
 }
 
 /** Under many seeds, goroutines rarely overlap: one worker takes every job, and nobody waits for a lock. */
-export const EXAMPLE_SEED = 6;
+export const EXAMPLE_SEED = 1;
 
 /** The program of an example for the playground; undefined if it cannot run there. */
 export function playable(example: Example, program: Program): ReadyProgram | undefined {
   const { language, source } = program;
   if (!program.file.endsWith(".ts") || whyUnplayable(source) !== undefined) return undefined;
   const id = language.name === "ts" ? example.folder : `${example.folder}.${language.name}`;
-  return { id, title: example.title, source, seed: EXAMPLE_SEED };
+  const ready = { id, title: example.title, source, seed: EXAMPLE_SEED };
+  const { exercise } = example;
+  if (exercise === undefined || program !== editedBy(exercise, example)) return ready;
+  return { ...ready, lesson: exerciseLesson(exercise, example) };
 }

@@ -64,8 +64,10 @@ export function runInSandbox(order: WorkerRequest, take: (answer: Answer) => voi
   const hear = (answer: Answer): void => {
     clearTimeout(guard);
     if (answer.kind === "outcomes" || answer.kind === "refused") stop();
-    else guard = window.setTimeout(() => hear({ kind: "refused", reason: STUCK }), SILENCE_MS);
     take(answer);
+    // The time that the page has taken to show the answer is no silence of the worker.
+    if (frame.isConnected)
+      guard = window.setTimeout(() => hear({ kind: "refused", reason: STUCK }), SILENCE_MS);
   };
   port1.onmessage = ({ data }: MessageEvent<Answer>) => hear(data);
   // After `stop`, the frame has no window.

@@ -6,6 +6,12 @@
  */
 
 import { orderOf } from "../../src/testing/schedules/schedule.ts";
+import {
+  atomicNote,
+  loopingAt,
+  SLEEP_NOTE,
+  stoppedInNote,
+} from "../../src/tools/explorer/notes.ts";
 import * as explorer from "../../src/tools/explorer/search.ts";
 import { hasFailed, textOf } from "./ending.ts";
 import type { Program } from "./program.ts";
@@ -33,6 +39,10 @@ export interface Search {
   readonly isNodeCertain: boolean;
   /** The reasons why Node may print something that is not listed; see `Output.doubt`. */
   readonly doubts: readonly string[];
+  /** The deadlocks that Node would not report, each with the first seed that has it. */
+  readonly deadlocks: readonly { readonly heading: string; readonly seed: number }[];
+  /** The notes of the command `explore` on what preemption has not tried. */
+  readonly notes: readonly string[];
 }
 
 /** No further seeds are tried after this time. */
@@ -45,8 +55,12 @@ export async function search(
   timeoutMs: number = TIMEOUT_MS,
 ): Promise<Search> {
   const evidence = new Evidence();
+  const stoppedAt = new Set<number>();
+  const deadlocks = new Map<string, number>();
   async function runSeed(seed: number) {
     const ending = await evidence.run(program, seed);
+    if (ending.stoppedAt !== undefined) stoppedAt.add(ending.stoppedAt);
+    if (ending.deadlock && ending.isFaithful) deadlocks.getOrInsert(ending.deadlock.heading, seed);
     const text = textOf(ending);
     const reason = ending.isFaithful ? "stopped" : "unfaithful";
     return { key: text === undefined ? reason : `text ${text}`, text, failed: hasFailed(ending) };
@@ -66,7 +80,22 @@ export async function search(
     seeds: listed.reduce((sum, { count }) => sum + count, 0),
     leftOut: { unfaithful: countOf("unfaithful"), stopped: countOf("stopped"), late },
     ...evidence.judge(listed),
+    deadlocks: Array.from(deadlocks, ([heading, seed]) => ({ heading, seed })),
+    notes: program.preempts && deadlocks.size === 0 ? notesOn(program, listed, stoppedAt) : [],
   };
+}
+
+/** `stoppedAt` has the lines of the loops in which runs were stopped. */
+function notesOn(
+  { plainFunctions }: Program,
+  outcomes: readonly Pick<Counted, "failed">[],
+  stoppedAt: ReadonlySet<number>,
+): string[] {
+  const looping = new Set([...stoppedAt].flatMap((line) => loopingAt(plainFunctions, line) ?? []));
+  if (looping.size > 0) return Array.from(looping, ({ place }) => stoppedInNote(place));
+  if (outcomes.length === 0 || outcomes.some(({ failed }) => failed)) return [];
+  const atomic = atomicNote(plainFunctions.map(({ place }) => place));
+  return atomic === "" ? [SLEEP_NOTE] : [atomic, SLEEP_NOTE];
 }
 
 /** The evidence about Node from the runs of a search. */

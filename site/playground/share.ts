@@ -1,6 +1,7 @@
 /**
  * The URL of the playground: `#example=philosophers` for a built-in program, `#code=...` for the reader's own in
- * compressed form, both optionally with `&seed=7` and `&preempt`. An edited program of the tutorial keeps its step in `&lesson=tutorial-4`.
+ * compressed form, both optionally with `&seed=7` and `&preempt`.
+ * `&lesson=tutorial-4` names the text above the program, unless that has the id of the example.
  */
 
 import { streamOf } from "../../src/testing/schedules/schedule.ts";
@@ -10,15 +11,17 @@ export interface Shared {
   readonly example: string;
   readonly code: string;
   readonly seed: number;
-  /** The id of the tutorial's program from which `code` was edited. */
+  /** The id of the step of the tutorial, or of the exercise, that the reader is working on. */
   readonly lesson?: string;
   readonly preempts?: boolean;
 }
 
+export const PREEMPTS = "&preempt";
+
 export async function toHash({ example, code, seed, lesson, preempts }: Shared): Promise<string> {
   const what = example === "" ? `code=${await pack(code)}` : `example=${example}`;
-  const step = example === "" && lesson ? `&lesson=${lesson}` : "";
-  return `#${what}${step}${seed === 0 ? "" : `&seed=${seed}`}${preempts ? "&preempt" : ""}`;
+  const step = lesson && lesson !== example ? `&lesson=${lesson}` : "";
+  return `#${what}${step}${seed === 0 ? "" : `&seed=${seed}`}${preempts ? PREEMPTS : ""}`;
 }
 
 const LARGEST_SEED = 0xffff_ffff;
@@ -38,7 +41,12 @@ export async function fromHash(hash: string): Promise<Shared | undefined> {
       `The seed in this link is "${digits}", not a whole number from 0 to ${LARGEST_SEED} or a seed that the playground has listed.`,
     );
   }
-  const settings = { seed, ...(fields.has("preempt") && { preempts: true }) };
+  const lesson = fields.get("lesson");
+  const settings = {
+    seed,
+    ...(lesson && { lesson }),
+    ...(fields.has("preempt") && { preempts: true }),
+  };
   if (example !== "") return { example, code: "", ...settings };
   const code = await unpack(fields.get("code") ?? "").catch((cause: unknown) => {
     throw new Error(
@@ -46,8 +54,7 @@ export async function fromHash(hash: string): Promise<Shared | undefined> {
       { cause },
     );
   });
-  const lesson = fields.get("lesson");
-  return { example, code, ...settings, ...(lesson && { lesson }) };
+  return { example, code, ...settings };
 }
 
 async function pack(text: string): Promise<string> {

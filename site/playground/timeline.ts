@@ -1,7 +1,8 @@
 /** Draws a recorded run: a row for each goroutine, a column for each step, and an arrow for each value passed. */
 
 import { svg } from "../browser/dom.ts";
-import type { Doing, Pass, Recorded, Stretch } from "./run.ts";
+import type { Doing, Pass, Stretch } from "./recorder.ts";
+import type { Recorded } from "./run.ts";
 
 /** The most steps drawn. */
 export const MAX_DRAWN = 160;
@@ -76,6 +77,7 @@ export function drawTimeline(recorded: Recorded, room: number): SVGSVGElement {
     svg("g", {}, ...recorded.stretches.flatMap((one) => stretchOf(one, names, grid))),
     svg("g", {}, ...recorded.passes.flatMap((pass) => arrowOf(pass, grid))),
     svg("g", {}, ...runs(recorded, names, grid)),
+    svg("g", {}, ...preemptionsOf(recorded, names, grid)),
     svg("g", {}, ...valuesOf(recorded.passes, grid)),
   );
 }
@@ -157,6 +159,21 @@ function runs({ ran, ended }: Recorded, names: readonly string[], grid: Grid): S
     return [svg("path", { d: `M${grid.x(step) + 8} ${grid.y(row) - 6}v12`, class: "end" })];
   });
   return [...dots, ...ends];
+}
+
+/** A wedge above each step that a preemption has cut short. */
+function preemptionsOf(
+  { preemptions, ran }: Recorded,
+  names: readonly string[],
+  grid: Grid,
+): SVGElement[] {
+  return preemptions.flatMap(({ step, what, line }) => {
+    const row = ran[step - 1] ?? -1;
+    if (step > grid.steps || row < 0) return [];
+    const title = svg("title", {}, `step ${step}: ${names[row]} is ${what} at line ${line}`);
+    const d = `M${grid.x(step) + 6} ${grid.y(row) - 3}l-4.5 -10h9z`;
+    return [svg("path", { d, class: "preempted" }, title)];
+  });
 }
 
 interface Line {

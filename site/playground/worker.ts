@@ -2,7 +2,14 @@
 
 import { beforeImmediates } from "./event-loop.ts"; // first, before the library
 import { standardMembers } from "./globals.ts";
-import { type AddSwitchPoints, compile, HEADER_LINES, lineOf } from "./program.ts";
+import { startHeartbeat } from "./heartbeat.ts";
+import {
+  type AddSwitchPoints,
+  compile,
+  type FindPlainFunctions,
+  HEADER_LINES,
+  lineOf,
+} from "./program.ts";
 import { failIfUnhandled, watchRejections } from "./rejections.ts";
 import { type Recorded, record } from "./run.ts";
 import { type Search, search } from "./search.ts";
@@ -12,6 +19,7 @@ declare const NODE_MEMBERS: readonly string[] | undefined;
 
 /** Defined by parser.ts, if the request `preempts`. */
 declare const withSwitchPoints: AddSwitchPoints;
+declare const plainFunctionsIn: FindPlainFunctions;
 
 export interface WorkerRequest {
   readonly source: string;
@@ -29,9 +37,6 @@ export type Answer =
   | ({ readonly kind: "outcomes" } & Search)
   | { readonly kind: "refused"; readonly reason: string; readonly line?: number | undefined };
 
-/** The interval at which the worker shows that a long program has not blocked it. */
-const HEARTBEAT_MS = 1000;
-
 async function carryOut({
   source,
   seed,
@@ -40,10 +45,14 @@ async function carryOut({
   preempts,
 }: WorkerRequest): Promise<void> {
   const tell = (answer: Answer) => self.postMessage(answer);
-  tell({ kind: "alive" });
-  setInterval(() => tell({ kind: "alive" }), HEARTBEAT_MS);
+  startHeartbeat(
+    () => tell({ kind: "alive" }),
+    (reason) => tell({ kind: "refused", reason }),
+  );
   try {
-    const program = compile(source, preempts ? withSwitchPoints : undefined);
+    const program = preempts
+      ? compile(source, withSwitchPoints, plainFunctionsIn)
+      : compile(source);
     tell({ kind: "recorded", recorded: await record(program, seed) });
     tell({ kind: "outcomes", ...(await search(program, seeds, timeoutMs)) });
   } catch (error) {

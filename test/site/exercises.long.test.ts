@@ -3,8 +3,9 @@
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
 import { claimOf } from "../../site/playground/labels.ts";
 import { compile } from "../../site/playground/program.ts";
+import { EXAMPLE_SEED } from "../../site/playground/programs.ts";
 import { search } from "../../site/playground/search.ts";
-import { LONG_SEARCH, mayHaveMissed, USUAL_SEARCH } from "../../site/playground/search-lengths.ts";
+import { lengthOfSearch, mayHaveMissed } from "../../site/playground/search-lengths.ts";
 import {
   type Example,
   needsPreemption,
@@ -28,14 +29,14 @@ function sourcesOf({ exercise, programs }: Example): [string, string] {
 
 it.for(examples)("the playground agrees with the answer of $folder", async (example) => {
   const { endings, answer } = example.exercise!;
-  const program = compile(
-    sourcesOf(example)[1],
-    needsPreemption(example.exercise!) ? withSwitchPoints : undefined,
-  );
+  const preempts = needsPreemption(example.exercise!);
+  const program = compile(sourcesOf(example)[1], preempts ? withSwitchPoints : undefined);
   // The runs that go on to the limit or form a cluster are slow, and all alike.
   const isSlow = /\(stopped\)|all nodes/.test(endings);
-  let found = await search(program, isSlow ? 2 : USUAL_SEARCH.seeds, Infinity);
-  if (!isSlow && mayHaveMissed(found)) found = await search(program, LONG_SEARCH.seeds, Infinity);
+  let found = await search(program, isSlow ? 2 : lengthOfSearch(false, preempts).seeds, Infinity);
+  // With preemption the button is always there, but the usual search must do.
+  if (!isSlow && !preempts && mayHaveMissed(found, preempts))
+    found = await search(program, lengthOfSearch(true, preempts).seeds, Infinity);
 
   const stated = endings.trimEnd().split("\n(or)\n");
   const longestFirst = stated.toSorted((a, b) => b.length - a.length);
@@ -65,7 +66,7 @@ describe.runIf(hasBrowser)("an exercise", { timeout: 120_000 }, () => {
     return page;
   }
 
-  it("links to the program that it edits", async () => {
+  it("links to the program that it edits, below its task and its edit", async () => {
     const page = await open("playground.html");
     for (const example of examples) {
       await page.goto(`${site.address}examples/${example.folder}.html`);
@@ -76,7 +77,24 @@ describe.runIf(hasBrowser)("an exercise", { timeout: 120_000 }, () => {
       const opening = sourcesOf(example)[0].split("\n", 2).join("");
       await expect.poll(() => page.textContent("#code"), { timeout: 30_000 }).toContain(opening);
       expect(await page.isChecked("#preempt")).toBe(needsPreemption(example.exercise!));
+      const { task, diff } = example.exercise!;
+      expect(await page.textContent("#lesson")).toContain(task.replaceAll("`", ""));
+      expect(await page.textContent("#lesson pre")).toBe(diff.trimEnd());
     }
+  });
+
+  it("stays in the playground through a run, an edit and a reload", async () => {
+    const page = await open(`examples/${named("lock").folder}.html`);
+    await page.click("#exercise ~ p a");
+    await page.click("#next");
+    await page.waitForURL(new RegExp(`seed=${EXAMPLE_SEED + 1}`));
+    await page.reload();
+    await page.waitForSelector("#lesson ins, #lesson del");
+    await page.press("#code", "Enter");
+    await page.waitForURL(/#code=/);
+    await page.reload();
+    await page.waitForSelector("#lesson ins, #lesson del");
+    expect(await page.isVisible("#outcomes")).toBe(true);
   });
 
   it("on preemption loads the parser when the box is ticked, and keeps that in the link", async () => {
@@ -107,7 +125,7 @@ describe.runIf(hasBrowser)("an exercise", { timeout: 120_000 }, () => {
     await page.click("#more");
     await page.waitForSelector('#sum:has-text("7 outcomes")');
     expect(await page.isVisible("#rare")).toBe(false);
-    await page.click("#outcomes li:last-child button");
+    await page.click('#outcomes button:has-text("4 paid, 1 refused, 40 left")');
     await page.waitForSelector('#output:has-text("4 paid, 1 refused, 40 left")');
     expect(await page.locator("#outcomes li").count()).toBe(7);
   });

@@ -452,6 +452,51 @@ describe.runIf(hasBrowser)("the playground", () => {
     await page.close();
   });
 
+  it.for([
+    ["main(() => {\n  go(() => {});\n\n", "main(() => {"],
+    ["function f() {\n  if (f) {\n    f();\n}\nf(); // last\n", "f(); // last"],
+    ["async function f() {\n  await sleep(1);\n\n\n", "await sleep(1);"],
+  ] as const)("marks a line if a closing brace is missing: %j", async ([body, line]) => {
+    const page = await runIn(site, body);
+    await page.waitForSelector('#refused:has-text("SyntaxError")');
+    expect((await page.locator(".cm-lintRange-error").allTextContents()).join("")).toBe(line);
+  });
+
+  it("ends the main thread's row of a deadlock in its wait for a join", async () => {
+    const { page } = await site.open(
+      "playground.html#example=25-dining-philosophers-deadlock.threads&seed=6",
+    );
+    await outcomes(page, /one outcome$/);
+    const waits = await page.locator("#timeline .stretch").allTextContents();
+    expect(waits.findLast((text) => text.startsWith("main "))).toContain("Thread.join");
+    expect(await page.locator("#timeline .end").count()).toBe(0);
+    await page.close();
+  });
+
+  it("knows that the top level is the main thread, also beside other threads", async () => {
+    const page = await runIn(
+      site,
+      `await null; new Thread({ target: () => sleep(5) }).start();
+      await null; console.log(currentThread().name);
+      await sleep(1); console.log(currentThread().name);`,
+    );
+    await outcomes(page, /outcomes?$/);
+    expect(await page.textContent("#output")).toBe("MainThread\nMainThread\n");
+  });
+
+  it("names a deadlock that Node would not report, and shows its waits", async () => {
+    const page = await runIn(
+      site,
+      `import { Mutex } from "goroutine-kit"; const [a, b] = [new Mutex(), new Mutex()];
+      for (const [x, y] of [[a, b], [b, a]]) go(async () => { await x.lock(); await sleep(1); await y.lock(); });
+      main(() => sleep(100));`,
+    );
+    expect(await outcomes(page, /one outcome$/)).toEqual(["prints nothing"]);
+    expect(await page.innerText("#notes")).toContain("has ended, and left a cycle of locks");
+    await page.click("#notes button");
+    await page.waitForSelector('#output .failed:has-text("these waits form a cycle")');
+  });
+
   it("marks a misspelt import", async () => {
     const page = await runIn(site, 'import { slep } from "goroutine-kit";');
     await page.waitForSelector(`#refused:has-text("export named 'slep'")`);

@@ -9,6 +9,7 @@ import { describe, expect, it } from "vitest";
 import { compile } from "../../../site/playground/program.ts";
 import { starters } from "../../../site/playground/programs.ts";
 import { record, run } from "../../../site/playground/run.ts";
+import { HEADINGS } from "../../../src/tools/explorer/deadlocks.ts";
 
 const programs = starters((path) => readFileSync(path, "utf8"));
 
@@ -147,6 +148,7 @@ describe("a program of the playground", () => {
   it.for([
     ["await chan().recv();", /^fatal error: all goroutines are asleep - deadlock!\n\ngoroutine 1 /],
     [`throw new RangeError("too far");`, /^RangeError: too far$/],
+    [`Promise.reject(new Error("lost")); await sleep(1);`, /^Error: lost$/],
     ["setTimeout(() => {}, 5);", /^ProgramError: setTimeout: .* use sleep\(ms\)/],
     [`await fetch("/");`, /^ProgramError: fetch: .* simulate the response/],
     ["console.log(process.argv);", /^ProgramError: process: /],
@@ -155,10 +157,49 @@ describe("a program of the playground", () => {
     expect((await run(main(body), 0)).failure).toMatch(failure);
   });
 
+  it("leaves Node's process as it was", async () => {
+    const state = () => [
+      process.exitCode,
+      process.eventNames().map((name) => process.listenerCount(name)),
+    ];
+    const before = state();
+    await run(main("await chan().recv();"), 0);
+    expect(state()).toEqual(before);
+  });
+
   it("is refused if it imports a module that the playground lacks", () => {
     expect(() => compile(`import { x } from "left-pad"; x();`)).toThrow(
       /no module left-pad in the playground/,
     );
+  });
+});
+
+describe("a cycle of locks that Node does not report", () => {
+  /** The goroutines wait for each other at line 4. */
+  const withCycle = (rest: string) =>
+    compile(`import { go, main, Mutex, sleep } from "goroutine-kit";
+      const [a, b] = [new Mutex(), new Mutex()];
+      for (const [x, y] of [[a, b], [b, a]]) go(async () => { await x.lock(); await sleep(1);
+        await y.lock(); });
+      ${rest}`);
+  const late = "go(async () => { for (;;) { await sleep(200); console.log('late'); } });";
+
+  it.for([
+    ["", HEADINGS.withoutMain],
+    ["main(() => sleep(100));", HEADINGS.leftCycle],
+    [`${late} main(() => sleep(100));`, HEADINGS.leftCycle],
+    ["main(async () => { for (;;) await sleep(1); });", HEADINGS.lastingCycle],
+  ] as const)("is found as by the command: %s", async ([rest, heading]) => {
+    const { deadlock, lines, failedAt } = await record(withCycle(rest), 0);
+    expect([deadlock?.heading, lines, failedAt[0]]).toEqual([heading, [], 4]);
+  });
+
+  it("is none if another goroutine would still unlock, and nothing after the end shows", async () => {
+    const program = withCycle(`main(() => sleep(100));
+      go(async () => { await sleep(200); a.unlock(); console.log("late"); throw new Error("late"); });`);
+    const { times, ...rest } = await record(program, 0);
+    expect(rest).toMatchObject({ deadlock: undefined, lines: [], failure: "" });
+    expect(times.at(-1)).toBe(100);
   });
 });
 
@@ -210,6 +251,26 @@ describe("the recording of a run", () => {
     expect(new Set(waits.map(({ row, doing }) => `${row} ${doing}`))).toEqual(
       new Set(["0 channel", "1 sleep"]),
     );
+  });
+
+  it("has a row for the top level of a program without main", async () => {
+    const program = compile(`import { chan, go, sleep } from "goroutine-kit";
+      const numbers = chan();
+      go(async function sender() { await sleep(5); await numbers.send(7); await sleep(5); });
+      await numbers.recv();`);
+    const { goroutines, ran, ended, passes, stretches } = await record(program, 0);
+    expect(goroutines).toEqual(["main", "sender"]);
+    expect(passes).toEqual([expect.objectContaining({ from: 1, to: 0, text: "7" })]);
+    expect(stretches).toContainEqual(expect.objectContaining({ row: 0, doing: "channel" }));
+    expect([ran[0], ended[0]]).toEqual([0, ran.lastIndexOf(0) + 1]);
+  });
+
+  it("ends the main thread's row after the threads that it waits for", async () => {
+    const program = compile(`import { main, sleep, Thread } from "goroutine-kit/threading";
+      main(() => new Thread({ target: () => sleep(5) }).start());`);
+    const { ended, times, stretches } = await record(program, 0);
+    expect(stretches).toContainEqual(expect.objectContaining({ row: 0, reason: "Thread.join" }));
+    expect(ended[0]).toBe(times.length);
   });
 
   it("connects a buffered value's sender with its receiver", async () => {
