@@ -90,7 +90,7 @@ export class EventLoop {
     return this.#hasOnly((timeout) => !timeout.hasRef());
   }
 
-  /** True if no callback is due, and neither an immediate nor a timer would keep a process alive. */
+  /** True if no callback is due, and no immediate or timer would keep a process alive. */
   get wouldLetProcessEnd(): boolean {
     if (this.hasDueTimeouts || this.isInBatch) return false;
     return this.#immediates.values().every((each) => !each.hasRef()) && this.isUnreferenced;

@@ -37,7 +37,7 @@ export class WaitAges implements Observer {
     return parkedWaits().filter(({ waiter }) => (this.#begun.get(waiter)?.[unit] ?? 0) <= latest);
   }
 
-  /** Reports whether the waits that began by `step` form a cycle. A younger one may yet time out. */
+  /** Reports whether the waits that began by `step` form a cycle. A later one may time out. */
   hasCycleSince(step: number): boolean {
     return snapshotOf([], this.begunBy("step", step), false).cycle !== undefined;
   }

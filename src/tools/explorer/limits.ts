@@ -8,7 +8,7 @@ import { ITERATIONS_PER_STEP, type Settings } from "./protocol.ts";
 
 export type Limit = "steps" | "ticks" | "iterations" | "iterations of one step";
 
-/** With the advised `--step-ms`, the time of `--for` runs out after about a twentieth of the steps. */
+/** With the advised `--step-ms`, the time of `--for` is up after a twentieth of the steps. */
 const TIMES_FOR_IN_MAX_STEPS = 40;
 
 /** Counts the iterations of a program's loops. Create it in the run. */
@@ -43,7 +43,7 @@ export class Iterations {
 
 const IF_LONG = "If the program is only long, raise --max-steps.";
 
-/** Says at which limit a run was stopped, and what would help. `stack` is that of the running loop. */
+/** Says at which limit a run was stopped, and what would help. `stack` is that of the loop. */
 export function adviceAt(
   limit: Limit,
   settings: Settings,

@@ -1,8 +1,8 @@
 /**
  * Recognises TypeScript that only tsx can load, and names the edit that lets Node load it.
  *
- * In a package without `"type": "module"`, tsx compiles a file with imports to CommonJS. The command
- * runs it as an ES module, as Node does.
+ * In a package without `"type": "module"`, tsx compiles a file with imports to CommonJS. The
+ * command runs it as an ES module, as Node does.
  *
  * Invariant: a mistake that fails under tsx too gets no refusal, so its run fails.
  */
@@ -110,7 +110,7 @@ const MISSING_EXPORT = [
   /^Named export '(?<name>.*?)' not found\. The requested module '(?<from>.*?)'/,
 ];
 
-/** Returns the refusal for an error about a missing export, if tsx would have loaded the program. */
+/** Returns the refusal for an error about a missing export, if tsx would load the program. */
 export function objectionToLink(error: unknown): string | undefined {
   if (!(error instanceof SyntaxError)) return undefined;
   const found = MISSING_EXPORT.map((each) => each.exec(error.message)?.groups).find(Boolean);

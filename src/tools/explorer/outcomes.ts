@@ -27,8 +27,9 @@ export type Outcome = Group<Result> & {
 const keyOf = (value: unknown): string => hash("sha256", JSON.stringify(value));
 
 /**
- * A program may print its failed checks, and only set its status. Such runs have the same failure if
- * they print the same lines, apart from the order, the numbers, and lines that a passing run has too.
+ * A program may print its failed checks, and only set its status. Such runs have the same failure
+ * if they print the same lines, apart from their order, their numbers, and any lines that a passing
+ * run prints too.
  */
 export class Grouping {
   /** By the key of a result. */

@@ -32,7 +32,7 @@ export interface Failure {
   readonly text: string;
   /** The same for all failures that have the same error at the same place. */
   readonly key: string;
-  /** The first line of an error's text, or else the last of the output. Such failures may differ in it. */
+  /** The first line of the error, or else the last of the output. Such failures may differ here. */
   readonly message?: string | undefined;
   /** True if the program has set its status without an error, so that only its output tells why. */
   readonly isToldByOutput?: boolean;
@@ -55,7 +55,7 @@ export interface Ending {
 export interface Reply extends Ending {
   /** The reason why the program cannot be explored. */
   readonly refusal?: string | undefined;
-  /** The places of the plain functions (notes.ts) in the files that this run was the first to load. */
+  /** The places of the plain functions (notes.ts) in the files that no earlier run has loaded. */
   readonly plainFunctions: readonly string[];
   /** False if the next run needs a new child. */
   readonly isClean: boolean;

@@ -87,7 +87,7 @@ export function withSwitchPoints(source: string, switcher: string): string {
   return edits.map(([at, text], n) => source.slice(edits[n - 1]?.[0], at) + text).join("");
 }
 
-// ---------------------------------------------------------------------------------------- the rules
+// --------------------------------------------------------------------------------------- the rules
 
 const beforeLoopTest: Rule = ({ parent, key }, code) => {
   if (key !== "test" || !isLoopWithTest(parent)) return undefined;
@@ -128,8 +128,8 @@ const beforeStatement: Rule = (part, code) => {
 };
 
 /**
- * If the point is taken, a copy of the operand is evaluated in place of the original. One of several
- * lines cannot be copied.
+ * If the point is taken, a copy of the operand is evaluated in place of the original. One of
+ * several lines cannot be copied.
  */
 const withinUpdate: Rule = (part, code) => {
   const { node } = part;
@@ -161,7 +161,7 @@ function pausingCopyOf(node: NodeOf<"UpdateExpression">, code: Code): string {
   return `((__owner$, __key$) => ${update})(${parts})`;
 }
 
-// ------------------------------------------------------------------------------- the kinds of nodes
+// ------------------------------------------------------------------------------ the kinds of nodes
 
 const isLoopWithTest = oneOf("WhileStatement", "DoWhileStatement", "ForStatement");
 const isListOfStatements = oneOf("Program", "BlockStatement", "SwitchCase");

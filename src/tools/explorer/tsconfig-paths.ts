@@ -23,7 +23,7 @@ interface Mapping {
   readonly home?: string;
 }
 
-/** Returns the file that `name` stands for in `importer`, if a valid tsconfig.json maps it to one. */
+/** Returns the file that `name` stands for in `importer`, if a valid tsconfig.json maps it. */
 export function mappedByTsconfig(name: string, importer: string): string | undefined {
   const config = nearestConfig(dirname(importer));
   if (config === undefined || name.startsWith(".")) return undefined;
