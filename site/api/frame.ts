@@ -1,6 +1,8 @@
 /** A typedoc plugin that adds the site's header, footer, style and code colours to the API documentation, and links it to the guides. */
 
-import { Application, Converter, JSX } from "typedoc";
+import { readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { Application, Converter, JSX, RendererEvent } from "typedoc";
 import { highlighted } from "../../bench/report/document/highlight.ts";
 import { languageOf } from "../layout/languages.ts";
 import { siteAssets, siteFooter, siteHeader } from "../layout/layout.ts";
@@ -23,6 +25,18 @@ export function load(app: Application): void {
   hooks.on("body.end", ({ page }) => raw(siteFooter(`api/${page.url}`)));
   hooks.on("content.begin", () => raw('<main id="main-content">'));
   hooks.on("content.end", () => raw("</main>"));
+  app.renderer.on(RendererEvent.END, ({ outputDirectory }) =>
+    scrollOnlyOnArrival(join(outputDirectory, "assets/main.js")),
+  );
+}
+
+/** Typedoc's script scrolls to the hash on every load, which after Back or a reload loses the reader's place. */
+function scrollOnlyOnArrival(script: string): void {
+  const method = "scrollToHash(){";
+  const guard = 'if(performance.getEntriesByType("navigation")[0]?.type!=="navigate")return;';
+  const text = readFileSync(script, "utf8");
+  if (!text.includes(method)) throw new Error(`${script} no longer has the method scrollToHash`);
+  writeFileSync(script, text.replace(method, method + guard));
 }
 
 function highlight(code: string, fence: string): string {

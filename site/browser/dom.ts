@@ -53,11 +53,15 @@ export function set(element: Element, name: string, value: string): void {
 export function keepHashOnSkip(): void {
   document.querySelector(".skip")?.addEventListener("click", (event) => {
     event.preventDefault();
-    const main = byId("main-content");
-    main.tabIndex = -1;
-    main.focus();
-    main.addEventListener("blur", () => main.removeAttribute("tabindex"), { once: true });
+    startTabFrom(byId("main-content"));
   });
+}
+
+/** Focuses an element that normally takes no focus, without scrolling. */
+export function startTabFrom(element: HTMLElement): void {
+  element.tabIndex = -1;
+  element.focus({ preventScroll: true });
+  element.addEventListener("blur", () => element.removeAttribute("tabindex"), { once: true });
 }
 
 /** Copies `text`, and tells on the button whether it worked. */

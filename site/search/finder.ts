@@ -80,10 +80,14 @@ function hasTitle({ title }: Entry, name: string): boolean {
   return bare(title) === bare(name);
 }
 
-/** An entry that the query names comes before one that only mentions it, however often. */
+/**
+ * An entry that the query names comes before one that only mentions it, however often. Among namesakes, the manual's
+ * comes before that of a minor entry point, so `Lock` comes before `gen.lock`.
+ */
 function rankOf(entry: Entry, query: string): number {
-  if (entry.names?.some((name) => topicOf(name) === topicOf(query))) return 3;
-  if (entry.area !== "Source" && hasTitle(entry, query)) return 2;
+  if (entry.names?.some((name) => topicOf(name) === topicOf(query))) return 4;
+  if (entry.area !== "Source" && hasTitle(entry, query))
+    return entry.href.startsWith("api/") ? 2 : 3;
   return entry.area === "API" && hasTitle(entry, unqualified(query)) ? 1 : 0;
 }
 

@@ -24,6 +24,16 @@ const KEYWORDS: Readonly<Record<string, string>> = {
 
 /** Queries whose words occur on too many pages to lead anywhere, by the section that answers them. */
 const NAMES: Readonly<Record<string, readonly string[]>> = {
+  "guides/tutorial.html": [
+    "getting started",
+    "get started",
+    "quick start",
+    "quickstart",
+    "first steps",
+    "hello world",
+    "introduction",
+  ],
+  "guides/where-it-works.html#installing": ["download", "tarball", "git clone"],
   "guides/tutorial.html#1-start-a-goroutine": ["go"],
   "guides/results.html": ["goroutines vs threads", "channels vs locks"],
   "guides/cancellation.html#looping-over-a-channel": ["for range"],

@@ -1,17 +1,22 @@
 // The built site in headless Chromium.
 
-import { cp, mkdtemp, rm } from "node:fs/promises";
+import { cp, mkdtemp, rm, symlink } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { pathToFileURL } from "node:url";
 import { type Browser, type BrowserContextOptions, chromium, type Page } from "playwright-core";
+import { onTestFinished } from "vitest";
 import { findBrowser } from "../../scripts/browser.ts";
 import { serveFolder } from "../../site/build/static-server.ts";
+import { folderWith } from "../temporary-folder.ts";
 import { sharedSite } from "./shared-site.ts";
 
 const found = await findBrowser();
 
 /** False if no browser is installed; the test files then print that they were skipped. */
 export const hasBrowser: boolean = found !== undefined;
+
+export const PLACES = ["below a prefix", "from disk"] as const;
 
 export interface Site {
   readonly folder: string;
@@ -23,6 +28,8 @@ export interface Site {
   open(file: string, options?: BrowserContextOptions): Promise<{ page: Page; faults: string[] }>;
   /** For tests of the layout. The fonts are optional, so on a busy machine `open` may keep the wider fallback. */
   openWithFonts: Site["open"];
+  /** Returns the URL of the site in another place, with a trailing slash. It is valid until the test ends. */
+  rootAt(place: (typeof PLACES)[number]): Promise<string>;
   close(): Promise<void>;
 }
 
@@ -61,6 +68,14 @@ export async function openSite(): Promise<Site> {
       await opened.page.goto(new URL(file, address).href);
       await opened.page.evaluate("document.fonts.ready.then(() => {})");
       return opened;
+    },
+    rootAt: async (place) => {
+      if (place === "from disk") return `${pathToFileURL(folder).href}/`;
+      const host = folderWith({});
+      await symlink(folder, join(host, "prefix"), "junction");
+      const server = await serveFolder(host);
+      onTestFinished(server.stop);
+      return `${server.url}prefix/`;
     },
     close: async () => {
       await browser.close();

@@ -1,16 +1,13 @@
 // The site's search, sidebar and footer in a real browser: from a server, below a path prefix, and from disk.
 
-import { readdir, symlink } from "node:fs/promises";
+import { readdir } from "node:fs/promises";
 import { join } from "node:path";
-import { pathToFileURL } from "node:url";
 import type { Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
 import manifest from "../../package.json" with { type: "json" };
 import { buildApi } from "../../site/api/build.ts";
-import { serveFolder } from "../../site/build/static-server.ts";
 import { ROOT } from "../../src/tools/root.ts";
-import { folderWith } from "../temporary-folder.ts";
-import { hasBrowser, openSite, type Site } from "./open-site.ts";
+import { hasBrowser, openSite, PLACES, type Site } from "./open-site.ts";
 
 if (!hasBrowser) console.log("not run: the search in a browser, since there is no Chromium");
 
@@ -72,8 +69,9 @@ describe.runIf(hasBrowser)("the site", { timeout: 120_000 }, () => {
 
   it("lists a page or an export first when the query is its name", async () => {
     const { page } = await site.open("search.html", LAPTOP);
-    const links = await page.$$eval(":is(header, footer).site a:not([href^='api/'])", (all) =>
-      all.map((a) => [a.textContent, a.getAttribute("href") ?? ""] as const),
+    const links = await page.$$eval(
+      ":is(header, footer).site a:not([href^='api/'], [href^='http'])",
+      (all) => all.map((a) => [a.textContent, a.getAttribute("href") ?? ""] as const),
     );
     expect(links.length).toBeGreaterThan(10);
     for (const [query, address] of [
@@ -82,6 +80,11 @@ describe.runIf(hasBrowser)("the site", { timeout: 120_000 }, () => {
       ["clusters", "clusters.html"],
       ["nats", "guides/nats.html"],
       ["range", "guides/api.html#range"],
+      ["getting started", "guides/tutorial.html"],
+      ["Quick start", "guides/tutorial.html"],
+      ["download", "guides/where-it-works.html#installing"],
+      ["lock", "guides/api-threading.html#lock-class"],
+      ["gen.lock", "api/functions/goroutine-kit_gen.lock.html"],
       ["RWMutex", "guides/api.html#rwmutex-class"],
       ["sync.Mutex", "guides/api.html#mutex-class"],
       ["sync.WaitGroup.Add", "guides/api.html#waitgroupadd"],
@@ -214,6 +217,86 @@ describe.runIf(hasBrowser)("the site", { timeout: 120_000 }, () => {
       expect(await placeOf(page)).toEqual({ top: 0, isTyping: true });
       await page.close();
     });
+  });
+
+  describe.each(PLACES)("returns to the place of reading, %s,", (where) => {
+    /** Opens a page, and reads on from the place that its address names. */
+    async function readOn(file: string): Promise<{ page: Page; top: number }> {
+      const address = (await site.rootAt(where)) + file;
+      const { page } = await site.open(address, { ...LAPTOP, reducedMotion: "reduce" });
+      onTestFinished(() => page.close());
+      await settled(page);
+      return { page, top: await page.evaluate(() => (scrollBy(0, 1500), scrollY)) };
+    }
+
+    /** Waits for the fonts, and for typedoc's script, which shows the page last. */
+    async function settled(page: Page): Promise<void> {
+      await page.waitForFunction(
+        () => document.fonts.status === "loaded" && document.body.style.display === "",
+      );
+    }
+
+    async function backTo(page: Page, file: string, top: number): Promise<void> {
+      await page.goBack();
+      await settled(page);
+      expect(page.url()).toContain(file);
+      const distance = async () => Math.abs((await page.evaluate(() => scrollY)) - top);
+      // A busy machine may load the page once with its fonts, and once without.
+      await expect.poll(distance, { timeout: 10_000 }).toBeLessThan(LAPTOP.viewport.height * 0.6);
+    }
+
+    async function shiftByTab(page: Page): Promise<number> {
+      const top = await page.evaluate(() => scrollY);
+      await page.keyboard.press("Tab");
+      return Math.abs((await page.evaluate(() => scrollY)) - top);
+    }
+
+    it.each([
+      ["guides/api.html#range", "range"],
+      ["guides/tutorial.html", "tutorial"],
+    ])("after a result that is the current address: %s", async (file, query) => {
+      const { page, top } = await readOn(file);
+      await page.keyboard.type(`/${query}`);
+      await page.click(`#suggestions a[href$='${file}']`);
+      await page.waitForFunction((from) => scrollY < from - 1000, top);
+      await page.waitForLoadState();
+      await backTo(page, file, top);
+      expect(await shiftByTab(page)).toBeLessThan(LAPTOP.viewport.height);
+    });
+
+    it("after a link of the outline to the current section, which adds one entry at most", async () => {
+      const file = "guides/tutorial.html#4-add-a-buffer";
+      const { page, top } = await readOn(file);
+      await page.click(".outline a[href='#4-add-a-buffer']", { clickCount: 2 });
+      await backTo(page, file, top);
+      expect(await shiftByTab(page)).toBeLessThan(LAPTOP.viewport.height);
+    });
+
+    it.each([
+      "api/classes/goroutine-kit_raft_transport.TcpTransport.html#constructor",
+      "raft/owner.ts.html#threads-Monitor",
+      "guides/api.html#range",
+    ])("after another page: %s", async (file) => {
+      const { page, top } = await readOn(file);
+      await page.goto(page.url().replace(file, "index.html"));
+      await backTo(page, file, top);
+      expect(await shiftByTab(page)).toBeLessThan(LAPTOP.viewport.height);
+    });
+  });
+
+  it("stays at the place after Back, even if typedoc's script finishes after the browser has restored it", async () => {
+    const { page } = await site.open("about:blank", { ...LAPTOP, reducedMotion: "reduce" });
+    // The script waits for the data of its navigation, or else for this timer.
+    await page.route("**/navigation.js", (route) => route.abort());
+    await page.addInitScript("setTimeout = (callback) => { globalThis.finish = callback; }");
+    await page.goto(`${site.address}api/classes/goroutine-kit_threading.Queue.html#get`);
+    await page.evaluate("finish(), scrollTo(0, 500)");
+    await page.goto(`${site.address}index.html`);
+    await page.goBack();
+    await expect.poll(() => page.evaluate("scrollY"), { timeout: 10_000 }).toBeCloseTo(500, -2);
+    expect(await page.evaluate("document.body.style.display")).toBe("none");
+    expect(await page.evaluate("finish(), scrollY")).toBeCloseTo(500, -2);
+    await page.close();
   });
 
   it("returns the focus to the link that had it, after Escape and after Back", async () => {
@@ -354,13 +437,8 @@ describe.runIf(hasBrowser)("the site", { timeout: 120_000 }, () => {
     expect(new Set(areas.map((text) => text.split(" · ")[0]))).toEqual(new Set(["Examples"]));
   });
 
-  it.each(["below a prefix", "from disk"])("can be searched on a phone, %s", async (where) => {
-    const host = folderWith({});
-    await symlink(site.folder, join(host, "prefix"), "junction");
-    const server = await serveFolder(host);
-    onTestFinished(server.stop);
-    const root =
-      where === "from disk" ? `${pathToFileURL(site.folder).href}/` : `${server.url}prefix/`;
+  it.each(PLACES)("can be searched on a phone, %s", async (where) => {
+    const root = await site.rootAt(where);
     for (const from of ["guides/tutorial.html", "api/index.html"]) {
       const { page } = await site.open(root + from, PHONE);
       await page.fill("header.site input", "TcpTransport");
