@@ -1,4 +1,5 @@
-# Builds the site from the main branch and publishes it.
+# Builds the site from the main branch and publishes it, with the packed package. The build takes the repository's address
+# from GITHUB_SERVER_URL and GITHUB_REPOSITORY, which every job has.
 name: pages
 
 on:

@@ -57,7 +57,12 @@ export function instructionsOf(guide: string, clone: string): Instructions {
     if (line === undefined) throw new Error(`${GUIDE} has no command with "${text}"`);
     return line;
   };
-  const tarball = lines.filter((line) => line.endsWith(".tgz")).map(wordsOf);
+  // The guide shows the command for npm, and names the words that replace its first two.
+  const withNpm = lineWith(".tgz");
+  const others = [...guide.matchAll(/`(\w+ add)`/g)].map(([, words = ""]) =>
+    withNpm.replace("npm install", words),
+  );
+  const tarball = [withNpm, ...others].map(wordsOf);
   return {
     pack: lineWith("npm pack").split(" && ").map(wordsOf),
     tarball: new Map(tarball.map((command) => [command[0] as string, command])),

@@ -3,7 +3,7 @@
  *
  * Invariants:
  * - Other files in the folder are kept.
- * - A link without a target fails the build.
+ * - A link without a target fails the build, and so does a tarball of another version.
  */
 
 import { existsSync, statSync } from "node:fs";
@@ -22,6 +22,7 @@ import { linkedProgramPages } from "../examples/linked-programs.ts";
 import { type ExampleRun, examplePage } from "../examples/page.ts";
 import { variantPages } from "../examples/variants.ts";
 import { homePage } from "../front/page.ts";
+import { TARBALL } from "../guides/installing.ts";
 import { type SiteLinks, siteLinks } from "../guides/links.ts";
 import { guidePages } from "../guides/pages.ts";
 import { layout, type Page } from "../layout/layout.ts";
@@ -49,6 +50,7 @@ import { entriesOf } from "../search/sections.ts";
 import { clustersScript } from "./assets.ts";
 import { brokenLinks } from "./broken-links.ts";
 import { bundle } from "./bundle.ts";
+import { packedPackage } from "./tarball.ts";
 
 /** The scripts that need nothing from the build, by their names in `assets`. */
 const SCRIPTS = {
@@ -61,6 +63,12 @@ const SCRIPTS = {
 
 /** Builds the site of the repository at `root` into `folder`, and returns its pages. */
 export async function buildSite(root: string, folder: string): Promise<readonly Page[]> {
+  const [tarball, pages] = await Promise.all([packedPackage(root), writePages(root, folder)]);
+  await writeFile(join(folder, TARBALL), tarball);
+  return pages;
+}
+
+async function writePages(root: string, folder: string): Promise<readonly Page[]> {
   const results = withMeans(readPublished(root));
   const pageData = await gatherPageData(results);
   const { source } = pageData;
@@ -106,8 +114,9 @@ export async function buildSite(root: string, folder: string): Promise<readonly 
   ]);
   await writeFile(join(assets, "playground.js"), playground);
   await writeFile(join(assets, "playground-parser.js"), await parserScript(root));
-  // Typedoc builds the API reference later.
-  const exists = (file: string) => file === "api/index.html" || existsSync(join(folder, file));
+  // The API reference and the tarball are written later.
+  const exists = (file: string) =>
+    ["api/index.html", TARBALL].includes(file) || existsSync(join(folder, file));
   const broken = brokenLinks(texts, exists);
   if (broken.length > 0) throw new Error(`these links have no target:\n${broken.join("\n")}`);
   return pages;

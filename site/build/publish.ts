@@ -1,6 +1,6 @@
 /** Copies a built site into its output folder, which may also hold the user's files. */
 
-import { readdirSync, readFileSync, statSync } from "node:fs";
+import { globSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { join, sep } from "node:path";
 import { OutputFolder } from "./output-folder.ts";
 
@@ -13,5 +13,6 @@ export function publishSite(built: string, folder: string, warn: (message: strin
   );
   const output = new OutputFolder(folder);
   output.check([...files.keys()]);
-  output.write(files, [], warn);
+  // The tarball of an earlier version has another name.
+  output.write(files, globSync("*.tgz", { cwd: folder }), warn);
 }

@@ -5,8 +5,10 @@ import type { Language } from "../../bench/report/document/document.ts";
 import { highlighted } from "../../bench/report/document/highlight.ts";
 import { rowIn } from "../../bench/report/figures/lookup.ts";
 import type { Published } from "../../bench/report/published-runs.ts";
+import { OLDEST_NODE, TARBALL } from "../guides/installing.ts";
 import { choice } from "../layout/choice.ts";
 import { escapeHtml, inline, type Page } from "../layout/layout.ts";
+import { cloneCommands, repositoryAddress } from "../layout/repository.ts";
 import { readmeProgram } from "../playground/programs.ts";
 import { clusterPicture, selectPicture, threadsPicture } from "./pictures.ts";
 
@@ -26,6 +28,8 @@ export function homePage(source: (path: string) => string, results: Published): 
 <div>
 <p class="lead">In Go’s model, communicating sequential processes (CSP), lightweight tasks called <em>goroutines</em> pass values over buffered or unbuffered <em>channels</em>. This library brings that model to async functions and worker threads.</p>
 <nav class="ways" aria-label="Where to start"><a href="guides/tutorial.html">Start the tutorial</a><a href="examples/index.html">Read the examples</a><a href="#faster">Run the benchmark</a></nav>
+<p id="install">The package is not on npm yet. Download <a href="${TARBALL}" download>${TARBALL}</a> into your project, and <a href="guides/where-it-works.html#installing">install it</a> with ${OLDEST_NODE} or later:</p>
+<pre tabindex="0"><code>npm install ./${TARBALL}</code></pre>
 </div>
 <div>${listing(opening.source, "typescript")}
 <p class="caption">It prints <code>${escapeHtml(opening.output)}</code>. <a href="playground.html#example=${opening.id}">Open it in the playground</a></p></div>
@@ -49,10 +53,8 @@ ${listing(source("site/front/first.go"), "go")}
 <p>This program writes rows in batches of three, and flushes a partial batch after 200 ms. With <code>Promise.race</code>, the receive that lost to the timeout would swallow the next row. <code>select</code> performs only the operation that wins.</p>
 <p class="label">Output</p>
 <pre><code>${FIRST_OUTPUT}</code></pre>
-<p class="label"><a href="playground.html#example=first">Open it in the playground</a>, or run it from a clone of the repository</p>
-<pre tabindex="0"><code>npm install
-node site/front/first.ts</code></pre>
-<p class="note">The package is not on npm yet; <a href="guides/where-it-works.html#installing">pack it from a clone</a> to install it.</p>
+<p class="label"><a href="playground.html#example=first">Open it in the playground</a>, or <a href="#install">install the package</a>, save the program as <code>first.mts</code>, and run it:</p>
+<pre tabindex="0"><code>node first.mts</code></pre>
 </div>
 </section>
 <div class="facts">
@@ -68,7 +70,7 @@ node site/front/first.ts</code></pre>
 <h2>Size and support</h2>
 <dl>
 <div><dt>${(gzippedBytes(results) / 1000).toFixed(1)} kB</dt><dd>minified and gzipped, for goroutines, channels and <code>select</code></dd></div>
-<div><dt>0</dt><dd>dependencies</dd></div>
+<div><dt>0</dt><dd>dependencies to install; the commands and Raft’s transport <a href="guides/where-it-works.html#bundled-code">bundle some code</a></dd></div>
 <div><dt>Node 26</dt><dd>Bun, Deno, Chromium, Firefox and WebKit, each tested with the release tarball</dd></div>
 </dl>
 </section>
@@ -90,11 +92,20 @@ function comparison(results: Published): string {
 <div>
 <h2 id="faster">Which is faster?</h2>
 <p><b>${escapeHtml(ANSWER)}</b> ${inline(ADVICE)}</p>
-<p><a href="guides/results.html">These results</a> are for <a href="raft/index.html">our two full Rafts</a>, whose threads are async functions too. The code above is abridged from <a href="examples/10-raft.html">a smaller pair</a>. To measure every row of the chart on your own machine, run this in a clone of the repository:</p>
-<pre tabindex="0"><code>npm install &amp;&amp; npm run bench</code></pre>
+<p><a href="guides/results.html">These results</a> are for <a href="raft/index.html">our two full Rafts</a>, whose threads are async functions too. The code above is abridged from <a href="examples/10-raft.html">a smaller pair</a>.</p>
+${waysToMeasure(repositoryAddress())}
 </div>
 <div>${narrowSvg}<p class="caption">${inline(RAFTS_CAPTION)}</p></div>
 </section>`;
+}
+
+function waysToMeasure(repository: string | undefined): string {
+  const [name, clone] =
+    repository === undefined
+      ? ["the repository", ""]
+      : [`<a href="${repository}">the repository</a>`, `${cloneCommands(repository)}\n`];
+  return `<p>With <a href="#install">the installed package</a>, <code>npx goroutine-kit compare</code> measures both on one event loop. To measure every row of the chart, run this with a clone of ${name}:</p>
+<pre tabindex="0"><code>${clone}npm install &amp;&amp; npm run bench</code></pre>`;
 }
 
 /** Shows a program without its opening comment. */

@@ -4,6 +4,7 @@ import { dirname, join } from "node:path/posix";
 import { LINKED_PROGRAMS } from "../examples/linked-programs.ts";
 import { VARIANTS } from "../examples/variants.ts";
 import { addressOf, sourcePages } from "../raft/sources.ts";
+import { TARBALL } from "./installing.ts";
 
 /** Returns the address for the link `href` of the document `from`, or undefined to show it as plain text. */
 export type Links = (from: string, href: string) => string | undefined;
@@ -19,7 +20,7 @@ const PAGES: readonly (readonly [path: RegExp, page: string])[] = [
   [/^CHANGELOG\.md$/, "guides/changelog.html"],
   [/^examples(\/README\.md)?$/, "examples/index.html"],
   [/^examples\/(\d\d-[\w-]+)(\/.*)?$/, "examples/$1.html"],
-  [/^src\/raft(\/(README\.md|csp|threads))?$/, "raft/index.html"],
+  [/^src\/raft(\/README\.md)?$/, "raft/index.html"],
 ];
 
 /** The addresses are for pages that are one folder below the root of the site. */
@@ -28,6 +29,7 @@ export function siteLinks(root: string): SiteLinks {
   return (from, href) => {
     const [target = "", anchor] = href.split("#");
     const path = join(dirname(from), target).replace(/\/$/, "");
+    if (path === TARBALL) return `../${TARBALL}`;
     // A source has anchors for its declarations, but not for its lines.
     const source = addressOf(sources, path, anchor?.replace(/^L\d.*/, ""));
     if (source !== undefined) return source;

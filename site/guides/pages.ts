@@ -8,7 +8,9 @@ import { readText } from "../../src/tools/root.ts";
 import { REFERENCE_PAGES } from "../api/pages.ts";
 import { inline, type Page } from "../layout/layout.ts";
 import { type Neighbour, pager } from "../layout/pager.ts";
+import { repositoryAddress } from "../layout/repository.ts";
 import { tutorialListings } from "../playground/programs.ts";
+import { forVisitors } from "./installing.ts";
 import type { SiteLinks } from "./links.ts";
 import { renderMarkdown } from "./markdown.ts";
 
@@ -72,7 +74,7 @@ export function guidePages(root: string, links: SiteLinks, charts: readonly Char
     .filter((path) => !path.includes("/.")) // such as the "._" files of macOS
     .filter((path) => path.endsWith(".md") && path !== "docs/paper.md") // the paper has a page of its own
     .concat(Object.keys(OTHERS).filter((path) => existsSync(join(root, path))))
-    .map((path) => guideOf(path, readText(join(root, path))))
+    .map((path) => guideOf(path, forVisitors(readText(join(root, path)), repositoryAddress())))
     .sort((a, b) => placeOf(a) - placeOf(b));
   const programs = tutorialListings(
     (path) => guides.find((guide) => guide.path === path)?.text ?? "",

@@ -7,6 +7,7 @@
 import { framed, inline, inlinedAssets } from "../../bench/report/document/page.ts";
 import manifest from "../../package.json" with { type: "json" };
 import { escapeHtml } from "../../src/tools/escape.ts";
+import { repositoryAddress } from "./repository.ts";
 import type { PageKind } from "./sheets.ts";
 
 export { escapeHtml, inline };
@@ -122,11 +123,13 @@ ${file === SEARCH_PAGE ? "" : search}
 /** The footer of the page `file`. */
 export function siteFooter(file: string): string {
   const { name, version, license } = manifest;
+  const repository = repositoryAddress();
   const parts = [
     `${name} ${version}`,
     `${license} licence`,
     `<a href="${up(file)}guides/changelog.html">Changelog</a>`,
     `<a href="${up(file)}guides/where-it-works.html#installing">Install</a>`,
+    ...(repository === undefined ? [] : [`<a href="${repository}">Repository</a>`]),
   ];
   return `<footer class="site">${parts.join(" · ")}</footer>`;
 }

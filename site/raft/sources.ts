@@ -14,6 +14,12 @@ const SHARED = ["src/raft/rules", "src/raft/node"];
 /** Files pair by their names. These files of the thread Raft have a partner of another name. */
 const PARTNERS: Readonly<Record<string, string>> = { "monitor.ts": "owner.ts" };
 
+/** A link to the folder of a Raft leads to its central file, whose page lists the others. */
+const CENTRAL: Readonly<Record<string, string>> = {
+  [CSP]: `${CSP}/owner.ts`,
+  [THREADS]: `${THREADS}/monitor.ts`,
+};
+
 export interface SourcePage {
   /** The path of the page within the site. */
   readonly file: string;
@@ -57,9 +63,10 @@ export function idOf(path: string, name: string): string {
 /** The address of a file, or of a name in it, for a page one folder below the root; undefined if the file has no page. */
 export function addressOf(
   sources: readonly SourcePage[],
-  path: string,
+  target: string,
   name = "",
 ): string | undefined {
+  const path = CENTRAL[target] ?? target;
   const page = sources.find(({ paths }) => paths.includes(path));
   if (page === undefined) return undefined;
   if (name !== "") return `../${page.file}#${idOf(path, name)}`;

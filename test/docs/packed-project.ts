@@ -7,12 +7,12 @@ import { mkdir, mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { Agent, createServer, get } from "node:http";
 import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
-import { basename, delimiter, join } from "node:path";
-import { spawnSync } from "cross-spawn";
+import { join } from "node:path";
 import { afterAll, beforeAll, onTestFinished } from "vitest";
 import { copyWithBuild } from "../../scripts/build/stamp.ts";
 import { runCommand } from "../../scripts/command.ts";
 import { type Ended, root } from "./programs.ts";
+import { runAsReader } from "./reader.ts";
 import { commandBlocksOf } from "./snippets.ts";
 
 export const tutorial = await readFile(join(root, "docs/tutorial.md"), "utf8");
@@ -36,24 +36,8 @@ export const project = join(scratch, "project");
 /** A folder of ES modules, which leaves the project's own package.json as the tutorial has made it. */
 export const modules = join(project, "modules");
 
-/** Runs a command as a reader would: without the tools and the settings that npm gives to this repository's scripts. */
-export function runInProject([program = "", ...args]: readonly string[]): Ended {
-  const own = Object.entries(process.env).filter(
-    ([name]) => !/^(path|node_path|npm_config_local_prefix)$/i.test(name),
-  );
-  const folders = (process.env["PATH"] ?? "").split(delimiter);
-  const env = {
-    ...Object.fromEntries(own),
-    PATH: folders.filter((folder) => basename(folder) !== ".bin").join(delimiter),
-    npm_config_prefer_offline: "true",
-    npm_config_audit: "false",
-    npm_config_update_notifier: "false",
-    // Warnings about the settings of npm would mix with the output of a step.
-    npm_config_loglevel: "error",
-  };
-  const options = { cwd: project, env, encoding: "utf8", timeout: 120_000 } as const;
-  const { status, stdout, stderr } = spawnSync(program, args, options);
-  return { status: status ?? -1, stdout, stderr };
+export function runInProject(command: readonly string[]): Ended {
+  return runAsReader(command, project);
 }
 
 /** Answers 2 for "EUR", an error for "XXX", and never for anything else. */

@@ -3,7 +3,7 @@
 // The project also serves to check the package's types and `using` for a web page.
 
 import { once } from "node:events";
-import { writeFile } from "node:fs/promises";
+import { glob, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { runInNewContext } from "node:vm";
 import { buildSync } from "esbuild";
@@ -48,6 +48,22 @@ it.for(snippetsOf(tutorial))(
     expect({ ...ended, stderr: portable(ended.stderr) }).toEqual(expected);
   },
 );
+
+it("contains the code of just those packages that the manual lists, each with its licence", async () => {
+  const bundled = new Set<string>();
+  for await (const file of glob(join(project, "node_modules/goroutine-kit/dist/**/*.js")))
+    for (const [, name] of (await readFile(file, "utf8")).matchAll(/^\/\*! (\S+)$/gm)) {
+      const text = await readFile(join(root, `node_modules/${name}/package.json`), "utf8");
+      bundled.add(`${name} ${JSON.parse(text).license}`);
+    }
+  const guide = await readFile(join(root, "docs/where-it-works.md"), "utf8");
+  const [section = ""] = /^### Bundled code.*?^#/ms.exec(guide) ?? [];
+  const listed = [...section.matchAll(/`(\S+)`(?=.* \| (\S+) \|$)/gm)].map(
+    ([, name, licence]) => `${name} ${licence}`,
+  );
+  expect(listed).toContain("acorn MIT");
+  expect(listed.sort()).toEqual([...bundled].sort());
+});
 
 it("compiles the service but rejects a mistake, in the tutorial's set-up", async () => {
   const mistake = `import { type Chan, chan } from "goroutine-kit";

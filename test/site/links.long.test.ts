@@ -84,6 +84,8 @@ describe("a link", () => {
     ["src/raft/README.md", "rules/roles.ts", "../raft/rules-roles.ts.html"],
     ["src/raft/README.md", "rules/unlinked.ts#rule", "../raft/rules-unlinked.ts.html#rule"],
     ["src/raft/README.md", "../../docs/one.md#two", "../guides/one.html#two"],
+    ["src/raft/README.md", "csp", "../raft/owner.ts.html"],
+    ["docs/one.md", "../src/raft/threads", "../raft/owner.ts.html#side-1"],
     ["docs/one.md", "../src/raft/README.md", "../raft/index.html"],
     ["docs/one.md", "../examples/10-raft/raft.go", "../examples/10-raft.html"],
     ["docs/one.md", "../bench/README.md", "../guides/benchmark-method.html"],

@@ -68,6 +68,16 @@ describe("a site folder", () => {
     expect(() => publishSite(folderWith(site), folder, () => {})).toThrow(path);
     expect([readdirSync(folder).length, read(folder, path)]).toEqual([1, "mine"]);
   });
+
+  it("loses the tarball of an earlier build, but not the user's", () => {
+    const folder = folderWith({ "mine.tgz": "mine" });
+    for (const name of ["kit-1.tgz", "kit-2.tgz"])
+      publishSite(folderWith({ [name]: name }), folder, () => {});
+    expect(readdirSync(folder).filter((name) => name.endsWith(".tgz"))).toEqual([
+      "kit-2.tgz",
+      "mine.tgz",
+    ]);
+  });
 });
 
 describe("the history of runs", () => {

@@ -8,6 +8,7 @@ import { gzipSync } from "node:zlib";
 import type { Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { ANSWER } from "../../bench/publish/answer.ts";
+import { forVisitors } from "../../site/guides/installing.ts";
 import { readExamples } from "../../src/tools/cli/examples/catalogue.ts";
 import { hasBrowser, openSite, type Site } from "./open-site.ts";
 
@@ -301,6 +302,20 @@ describe.runIf(hasBrowser)("the site", () => {
     await page.close();
   });
 
+  it.each([
+    ["raft/index.html", "csp", "src/raft/csp/"],
+    ["raft/index.html", "threads", "src/raft/threads/"],
+    ["guides/results.html", "goroutines and channels", "src/raft/csp/"],
+    ["guides/results.html", "threads that share a lock", "src/raft/threads/"],
+  ])("leads from %s by the link %j to that Raft's source", async (file, name, folder) => {
+    const { page } = await site.open(file, SCREENS[1]);
+    await page.getByRole("link", { name, exact: true }).first().click();
+    await expect
+      .poll(() => page.locator(".columns h2:visible").allTextContents(), { timeout: 10_000 })
+      .toEqual([expect.stringContaining(folder)]);
+    await page.close();
+  });
+
   it("shows tables of words on a phone without scrolling", async () => {
     for (const file of ["paper.html", "guides/go-to-typescript.html"]) {
       const { page } = await site.open(file, SCREENS[1]);
@@ -371,7 +386,9 @@ describe.runIf(hasBrowser)("the site", () => {
       await button.click();
       await button.getByText("Copied", { exact: true }).waitFor();
       const copied = await page.evaluate(() => navigator.clipboard.readText());
-      expect(await readFile("docs/tutorial.md", "utf8")).toContain(`\`${fence}\n${copied}\``);
+      expect(forVisitors(await readFile("docs/tutorial.md", "utf8"), undefined)).toContain(
+        `\`${fence}\n${copied}\``,
+      );
     }
     await page.locator(".outline a").nth(5).click();
     await page.waitForFunction(() => scrollY > 1000);
