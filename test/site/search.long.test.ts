@@ -111,6 +111,12 @@ describe.runIf(hasBrowser)("the site", { timeout: 120_000 }, () => {
     await page.close();
   });
 
+  it.each(["preempt", "--preempt"])("finds the option %s in the reference", async (query) => {
+    const { page } = await site.open("search.html?in=API", LAPTOP);
+    expect((await search(page, query))[0]).toMatch(/^guides\/api-testing\.html#/);
+    await page.close();
+  });
+
   it("says that other areas have results, if the chosen one has none", async () => {
     const { page } = await site.open("search.html?in=Paper", LAPTOP);
     expect(await search(page, "errgroup")).toEqual([]);
