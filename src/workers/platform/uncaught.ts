@@ -18,8 +18,12 @@ export function endOnUncaughtErrors(): void {
     // A domain that listens for errors captures them while it is active.
     if (Reflect.get(process, "domain") && process.hasUncaughtExceptionCaptureCallback?.()) return;
     // A callback of `addUncaughtExceptionCaptureCallback` cannot be removed. But if this listener
-    // throws, Node ends the thread with that error before it asks any callback.
-    if (wasRaisedAgain && isNode) throw error;
+    // throws, Node ends the thread with that error before it asks any callback. It then leaves out
+    // the event `exit`, at which loggers flush.
+    if (wasRaisedAgain && isNode) {
+      process.emit("exit", 1);
+      throw error;
+    }
     afterMicrotasks(() => {
       if (wasRaisedAgain) process.exit(1);
       wasRaisedAgain = true;
