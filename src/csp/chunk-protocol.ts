@@ -19,7 +19,8 @@ export const CHUNK_BYTES: number = 256 * 1024;
 export interface ChunkCaller {
   /** Returns the number of workers that can run chunks. */
   workers(): number;
-  newItems(): PackedItems;
+  /** @param countedBuffers the shared buffers that earlier items of the batch have paid for. */
+  newItems(countedBuffers: WeakSet<object>): PackedItems;
   /** Runs the job of an item that cannot be packed. */
   callAlone(item: unknown, ctx: Cancel): Promise<ChunkEnd>;
 }
@@ -48,7 +49,7 @@ export interface PackedItems {
 
 /** The outcomes of the first jobs of a chunk. The jobs after these have not begun. */
 export interface ChunkEnd extends Measures {
-  /** One for each job that has ended; undefined if it has failed. */
+  /** One for each job that has ended. That of a failed job has no meaning. */
   readonly results: readonly unknown[];
   /** The errors of the failed jobs, by their position. */
   readonly errors: ReadonlyMap<number, unknown>;

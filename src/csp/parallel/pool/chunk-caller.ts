@@ -30,16 +30,17 @@ const newReports = () => attempt(() => sharedChan<Report>(1));
 export function chunkCaller(start: Start, workers: () => number): ChunkCaller {
   return {
     workers,
-    newItems: () => new Items(start),
-    callAlone: (item, ctx: Context) => callChunk(start, [item, ctx, newReports()], () => 1),
+    newItems: (countedBuffers) => new Items(start, countedBuffers),
+    callAlone: (item, ctx: Context) =>
+      callChunk(start, [item, ctx, { reports: newReports() }], () => 1),
   };
 }
 
 class Items extends Bundle implements PackedItems {
   readonly #start: Start;
 
-  constructor(start: Start) {
-    super();
+  constructor(start: Start, countedBuffers: WeakSet<object>) {
+    super(countedBuffers);
     this.#start = start;
   }
 
@@ -57,7 +58,7 @@ class Items extends Bundle implements PackedItems {
     const reports = newReports();
     const begun = reports && count > 1 ? attempt(() => new AtomicInt32()) : undefined;
     const items = this.slice(from, from + (begun ? count : 1));
-    const chunk: Chunk = [undefined, ctx, reports, items, begun];
+    const chunk: Chunk = [undefined, ctx, { reports, items, begun }];
     if (begun === undefined) return callChunk(this.#start, chunk, () => 1);
 
     let finalCount: number | undefined;
@@ -78,7 +79,7 @@ class Items extends Bundle implements PackedItems {
 /** Makes the call. `close` lets no further job begin, and returns the number that have begun. */
 async function callChunk(start: Start, chunk: Chunk, close: () => number): Promise<ChunkEnd> {
   const [outcome] = await Promise.allSettled([Promise.try(start, chunk)]);
-  const [, , reports] = chunk;
+  const { reports } = chunk[2];
   try {
     // A report that was sent may still have to wait for its shared buffers.
     const report = reports?.len ? (reports.tryRecv() ?? (await reports.recv())) : undefined;
@@ -93,18 +94,17 @@ async function callChunk(start: Start, chunk: Chunk, close: () => number): Promi
 function endOf(report: Report, last: PromiseSettledResult<unknown>): ChunkEnd {
   const results: unknown[] = [];
   const errors = new Map<number, unknown>();
-  const fail = (error: unknown) => errors.set(results.push(undefined) - 1, error);
   for (const reader = new BundleReader(report.results); !reader.isDone;) {
     try {
       results.push(reader.next());
     } catch (error) {
-      fail(error); // it may be nested too deeply for the stack of this thread
+      // It may be nested too deeply for the stack of this thread.
+      errors.set(results.push(undefined) - 1, error);
     }
   }
-  if (report.hasLast) {
-    if (last.status === "rejected") fail(last.reason);
-    else results.push(last.value);
-  }
+  if (report.hasLast) results.push(last.status === "fulfilled" ? last.value : undefined);
+  // Without such a job, the worker has died after its report. That must not go unnoticed either.
+  if (last.status === "rejected") errors.set(results.length - 1, last.reason);
   return { ...report, results, errors };
 }
 

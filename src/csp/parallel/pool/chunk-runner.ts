@@ -47,16 +47,19 @@ export interface Report extends Measures {
 }
 
 /**
- * The arguments of the call, with either one item or packed ones. They begin like those of a plain
- * call, for the sake of `transfer` and of error messages.
+ * The arguments of the call. They begin like those of a plain call, for the sake of `transfer` and
+ * of error messages. The first is the item if that travels alone.
  */
-export type Chunk = [
-  alone: unknown,
-  ctx: Context,
-  reports: SharedChan<Report> | undefined,
-  items?: Packed,
-  begun?: AtomicInt32 | undefined,
-];
+export type Chunk = [alone: unknown, ctx: Context, parts: ChunkParts];
+
+interface ChunkParts {
+  /** Undefined if shared memory is full. */
+  readonly reports: SharedChan<Report> | undefined;
+  /** The items, unless one travels alone. */
+  readonly items?: Packed;
+  /** The count of the jobs that have begun, if there are several. */
+  readonly begun?: AtomicInt32 | undefined;
+}
 
 /** The wait of a chunk whose job is a generator, which runs as a goroutine of its own. */
 const generatorJobs = new WaitQueue("mapParallel", { describe: () => "a job" });
@@ -66,18 +69,21 @@ const chunks = { begun: 0, ended: 0 };
 
 /** Returns the function that a worker runs for the chunks of `fn`. It has the same name. */
 export function chunkRunner(fn: PortableFunction): PortableFunction {
-  async function run(...[alone, ctx, reports, packed, begun]: Chunk): Promise<unknown> {
+  async function run(...[alone, ctx, parts]: Chunk): Promise<unknown> {
+    const { reports, items: packed, begun } = parts;
     const beganMs = performance.now();
     const endedBefore = chunks.ended;
     chunks.begun++;
     const items = packed && new BundleReader(packed);
-    const results = new Bundle();
+    // A job that returns a shared buffer of its item needs no further memory for it.
+    const results = new Bundle(new WeakSet(packed?.buffers.flatMap((each) => each ?? [])));
+    const claimJob = () => begun === undefined || begun.add(1) > 0;
     let jobs = 0;
     let resultBytes = 0;
     // The chunk is full at 1.
     let fullness = 0;
     try {
-      begun?.add(1);
+      claimJob(); // the caller closes the count only after the first
       do {
         jobs++;
         const error = ctx.err();
@@ -89,7 +95,7 @@ export function chunkRunner(fn: PortableFunction): PortableFunction {
         resultBytes += bytes ?? CHUNK_BYTES;
         fullness = Math.max((performance.now() - beganMs) / CHUNK_MS, resultBytes / CHUNK_BYTES);
         if (bytes === undefined) return result;
-      } while (fullness < 1 && items?.isDone === false && (begun?.add(1) ?? CLOSED) > 0);
+      } while (fullness < 1 && items?.isDone === false && claimJob());
       return undefined;
     } finally {
       const hasLast = jobs > results.length;
