@@ -1,4 +1,4 @@
-/** The parts of an exercise that stand on the page of its example, and above it in the playground. */
+/** An exercise as the playground shows it, above the program that it edits. */
 
 import {
   type Example,
@@ -13,8 +13,8 @@ export function editedBy({ task }: Exercise, { programs }: Example): Program | u
   return programs.find(({ file }) => task.includes(`\`${file}\``));
 }
 
-/** Returns the edit as HTML, in two colours. */
-export function editOf({ diff }: Exercise): string {
+/** Returns the edit as HTML. guides/markdown.ts has a fuller version, but it depends on this file. */
+function editOf({ diff }: Exercise): string {
   const lines = escapeHtml(diff.trimEnd())
     .replace(/^\+.*/gm, "<ins>$&</ins>")
     .replace(/^-.*/gm, "<del>$&</del>");

@@ -19,6 +19,7 @@ import {
 } from "../../src/tools/cli/examples/paper-path.ts";
 import { openingOf, type Step } from "../../src/tools/cli/examples/steps.ts";
 import type { Links } from "../guides/links.ts";
+import { colouredDiff } from "../guides/markdown.ts";
 import { choice } from "../layout/choice.ts";
 import { languageOf } from "../layout/languages.ts";
 import { escapeHtml, inline, type Page } from "../layout/layout.ts";
@@ -28,7 +29,7 @@ import { EXAMPLE_SEED, playable, whyUnplayable } from "../playground/programs.ts
 import type { Still } from "../playground/still.ts";
 import { MAX_DRAWN } from "../playground/timeline.ts";
 import { numberedTitle, PAPER_URL } from "./contents.ts";
-import { editedBy, editOf } from "./exercise.ts";
+import { editedBy } from "./exercise.ts";
 import { shownOutput } from "./output.ts";
 
 export interface ExamplePageOptions {
@@ -129,19 +130,20 @@ function remarkOf(note: string): string {
 function exerciseOf(example: Example): string {
   const { exercise, name } = example;
   if (exercise === undefined) return "";
-  const { task, answer, endings } = exercise;
+  const { task, diff, answer, endings } = exercise;
   const edited = editedBy(exercise, example);
   const ready = edited && playable(example, edited);
   if (ready?.lesson === undefined)
     throw new Error(`the exercise of ${name} names no program of the playground`);
   const link = `${playgroundLink(ready.id)}&amp;lesson=${ready.lesson.id}${needsPreemption(exercise) ? "&amp;preempt" : ""}`;
+  const block = (html: string) => `<pre class="wraps"><code>${html.trimEnd()}</code></pre>`;
   const inClone = inline(
     `in a clone and run \`npm run examples -- ${name} ${optionsOf(exercise)}\``,
   );
   return `<section class="notes"><h2 id="exercise">Exercise</h2>
-${remarkOf(task)}${editOf(exercise)}
+${remarkOf(task)}${block(colouredDiff(diff))}
 <p class="remark">To check your prediction, <a href="${link}">make the edit in the playground</a>, or ${inClone}.</p>
-<details><summary>Answer</summary>${remarkOf(answer)}<pre class="wraps"><code>${escapeHtml(endings.trimEnd())}</code></pre></details></section>
+<details><summary>Answer</summary>${remarkOf(answer)}${block(escapeHtml(endings))}</details></section>
 `;
 }
 

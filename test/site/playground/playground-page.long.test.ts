@@ -141,7 +141,7 @@ describe.runIf(hasBrowser)("the playground", () => {
 
   it("runs the README's program from the home page, and prints what that page says", async () => {
     const { page } = await site.open("index.html");
-    const [code, output] = await page.locator(".hero code").allTextContents();
+    const [code, output] = await page.locator(".hero > div:has(.caption) code").allTextContents();
     expect(await readFile("README.md", "utf8")).toContain(`${code}\n`);
     await page.click(".hero .caption a");
     expect(await outcomes(page, /one outcome$/)).toEqual([output]);

@@ -273,6 +273,12 @@ describe("the recording of a run", () => {
     expect(ended[0]).toBe(times.length);
   });
 
+  it("does not end the main thread's row while it waits for a stuck thread", async () => {
+    const program = compile(`import { Event, main, Thread } from "goroutine-kit/threading";
+      main(() => new Thread({ target: () => new Event().wait() }).start());`);
+    expect((await record(program, 0)).ended).toEqual([0, 0]);
+  });
+
   it("connects a buffered value's sender with its receiver", async () => {
     const program = main(`
       const numbers = chan<number>(2);
