@@ -31,6 +31,7 @@ const allowedIn: Readonly<Record<string, Allowed>> = {
       "Failure",
       "noteFailure",
       "noteHandled",
+      "suppress",
     ],
     "src/runtime/platform/dispose.ts": "all",
     "src/runtime/fifo.ts": "all",
