@@ -17,7 +17,7 @@
  */
 
 /** The version of the package. */
-export const VERSION = "0.21.0";
+export const VERSION = "0.22.0";
 /** The version of the interface between copies. */
 export const PROTOCOL = 1;
 
