@@ -54,8 +54,9 @@ export class CaseError extends TypeError {
 }
 
 /**
- * A `select` combines channels that are coordinated by different systems, such as shared memory and ts-chan. Neither system can stop
- * a case of the other from firing, so the select could perform two.
+ * A `select` combines channels that are coordinated by different systems, such as shared memory and
+ * ts-chan. Neither system can stop a case of the other from firing, so the select could perform
+ * two.
  */
 export class MixedSelectError extends TypeError {
   override readonly name = "MixedSelectError";

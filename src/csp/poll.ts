@@ -1,4 +1,7 @@
-/** The outcomes of a receive that does not wait, other than a value. They are symbols, so that polling allocates nothing. */
+/**
+ * The outcomes of a receive that does not wait, other than a value. They are symbols, so that
+ * polling allocates nothing.
+ */
 
 import { nameForCopies } from "../runtime/copies.ts";
 

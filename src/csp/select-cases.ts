@@ -14,8 +14,8 @@ type SelectCase<Remedy> =
 /**
  * The event of the case `C` with the name `K`. Its shape depends on the case:
  *
- * - A receive from a channel gives `{ case: K, value: T, ok: true }`, or `{ case: K, value: undefined, ok: false }` once the
- *   channel is closed and drained.
+ * - A receive from a channel gives `{ case: K, value: T, ok: true }`, or
+ *   `{ case: K, value: undefined, ok: false }` once the channel is closed and drained.
  * - The event of a send has the type `{ case: K }`.
  * - A promise or an AbortSignal gives `{ case: K, value: T, ok: true }`.
  */
@@ -34,8 +34,9 @@ export type CaseEvent<K extends string, C> =
 export type CaseList = readonly Cases[string][];
 
 /**
- * The result of a select, such as `{ case: "job", value: "resize", ok: true }`. It is the union of the {@link CaseEvent} of
- * each case, so checking `event.case` narrows the type of `event.value`. An index or a numeric name is given as a string.
+ * The result of a select, such as `{ case: "job", value: "resize", ok: true }`. It is the union of
+ * the {@link CaseEvent} of each case, so checking `event.case` narrows the type of `event.value`.
+ * An index or a numeric name is given as a string.
  */
 export type SelectEvent<C extends Cases | CaseList> =
   { [K in keyof C & string]: CaseEvent<K, NonNullable<C[K]>> }[keyof C & string] | NumericEvent<C>;

@@ -1,6 +1,6 @@
 /**
- * Pass 1 of a select with a remote case: one on a shared channel, or on a channel of another library. Such a case cannot
- * tell whether it is ready without completing.
+ * Pass 1 of a select with a remote case: one on a shared channel, or on a channel of another
+ * library. Such a case cannot tell whether it is ready without completing.
  */
 
 import { randomBelow } from "../runtime/scheduler/random.ts";

@@ -11,9 +11,10 @@
  * Invariants:
  * - Anything that one copy must recognise in another is identified by a registered symbol whose name contains
  *   PROTOCOL.
- * - PROTOCOL is incremented when a shared class loses or changes a member: Waiter, WaitQueue, Goroutine, Channel,
- *   Case, Locker (test/runtime/copies.isolated.test.ts lists them). Adding one needs no new protocol. Copies with different
- *   protocols reject each other's objects with an error that names both versions.
+ * - PROTOCOL is incremented when a shared class loses or changes a member: Waiter, WaitQueue,
+ *   Goroutine, Channel, Case, Locker (test/runtime/copies.isolated.test.ts lists them). Adding one
+ *   needs no new protocol. Copies with different protocols reject each other's objects with an
+ *   error that names both versions.
  */
 
 /** The version of the package. */

@@ -1,4 +1,7 @@
-/** Checks of the arguments that several classes take. Where Python has a message for a mistake, ours begins with its words. */
+/**
+ * Checks of the arguments that several classes take. Where Python has a message for a mistake, ours
+ * begins with its words.
+ */
 
 import {
   hasMethod,
@@ -24,7 +27,10 @@ export function checkCount(
   requireInteger(subject, value, min, max, ValueError);
 }
 
-/** Throws a TypeError unless `args` is a list of arguments, or missing. A string would be spread into its characters. */
+/**
+ * Throws a TypeError unless `args` is a list of arguments, or missing. A string would be spread
+ * into its characters.
+ */
 export function checkArgs(subject: string, args: unknown): void {
   const isList = typeof args === "object" && hasMethod(args, Symbol.iterator);
   requireThat(

@@ -1,6 +1,7 @@
 /**
- * The idents of threads. On the main thread, an ident is the thread's id among the goroutines. But every OS thread counts
- * those ids from 0, so each worker of an OsThread or a ProcessPoolExecutor has a range of idents of its own.
+ * The idents of threads. On the main thread, an ident is the thread's id among the goroutines. But
+ * every OS thread counts those ids from 0, so each worker of an OsThread or a ProcessPoolExecutor
+ * has a range of idents of its own.
  */
 
 /** With at most 2 ** 16 OS threads, every ident is a safe integer. */

@@ -39,7 +39,10 @@ export function padToCells(text: string, cells: number): string {
   return text + " ".repeat(Math.max(0, cells - cellsOf(text)));
 }
 
-/** Lays out rows in columns, two spaces apart. Text is aligned left and figures right; by default, only the first column is text. */
+/**
+ * Lays out rows in columns, two spaces apart. Text is aligned left and figures right; by default,
+ * only the first column is text.
+ */
 export function alignColumns(
   rows: readonly (readonly string[])[],
   indent: string = "  ",

@@ -9,8 +9,9 @@
 import { cellsOf, charactersOf } from "./cells.ts";
 
 /**
- * Splits `line` into pieces of at most `cells`: at the last space that fits, or else after an opening bracket, or else
- * at the last character that fits. Pieces after the first are indented by `indent`, but by no more than half of the width.
+ * Splits `line` into pieces of at most `cells`: at the last space that fits, or else after an
+ * opening bracket, or else at the last character that fits. Pieces after the first are indented by
+ * `indent`, but by no more than half of the width.
  */
 export function wrapLine(line: string, cells: number, indent: string): string[] {
   const margin = cellsOf(indent) * 2 <= cells ? indent : "";

@@ -26,8 +26,9 @@ interface Taking {
 }
 
 /**
- * Implements the method `repair`. It looks for the poison only once it holds the lock: the present holder may be a thread
- * that is being terminated, a repair that will fail, or a condition's waiter that repairs nothing.
+ * Implements the method `repair`. It looks for the poison only once it holds the lock: the present
+ * holder may be a thread that is being terminated, a repair that will fail, or a condition's waiter
+ * that repairs nothing.
  */
 export function repairLock(
   lock: SharedObject,

@@ -61,8 +61,8 @@ export class Children<C extends Child> {
   remove(ref: ChildRef<C>): void {
     this.#refs.delete(ref);
     if (++this.#removals < this.#pruneAt) return;
-    // V8 links each hash table that a set has outgrown to the next. Once one is in the old generation, all later ones survive
-    // until a full collection. A new set breaks that chain.
+    // V8 links each hash table that a set has outgrown to the next. Once one is in the old
+    // generation, all later ones survive until a full collection. A new set breaks that chain.
     this.#refs = new Set(this.#refs);
     this.#removals = 0;
   }

@@ -1,4 +1,7 @@
-/** The end of a context as an event: its cause, a function that runs after it, and the OS signals that bring it about. */
+/**
+ * The end of a context as an event: its cause, a function that runs after it, and the OS signals
+ * that bring it about.
+ */
 
 import "../../runtime/platform/dispose.ts";
 import { mustBe } from "../../runtime/errors/arguments.ts";
@@ -66,11 +69,12 @@ export function afterFunc(ctx: Context | Cancel, fn: () => GoroutineBody): StopF
  * Go's `signal.NotifyContext`: returns a context that ends with `Canceled` when the process receives one of `signals`,
  * when `stop` is called, or when `parent` ends. After a signal, `cause(ctx)` is a SignalError that names it.
  *
- * The signals are intercepted until `stop` is called. Call it as soon as shutdown begins, so that a second Ctrl-C kills
- * the process. Launchers such as npm can deliver SIGINT, SIGTERM or SIGHUP twice, so a duplicate from another process is
- * ignored for half a second, even after `stop`. A signal that the program sends itself with `process.kill` is not
- * ignored. To notice that, `process.kill` is wrapped, and under fake timers a named import of `kill` bypasses the
- * wrapper, so write `process.kill` there. Browsers and worker threads receive no signals.
+ * The signals are intercepted until `stop` is called. Call it as soon as shutdown begins, so that a
+ * second Ctrl-C kills the process. Launchers such as npm can deliver SIGINT, SIGTERM or SIGHUP
+ * twice, so a duplicate from another process is ignored for half a second, even after `stop`. A
+ * signal that the program sends itself with `process.kill` is not ignored. To notice that,
+ * `process.kill` is wrapped, and under fake timers a named import of `kill` bypasses the wrapper,
+ * so write `process.kill` there. Browsers and worker threads receive no signals.
  *
  * If shutdown code blocks the event loop during that half second, signals stay ignored until the loop runs again.
  *

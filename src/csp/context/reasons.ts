@@ -1,4 +1,7 @@
-/** The values that work may throw to say that its context has ended. Groups and streams do not take them for failures. */
+/**
+ * The values that work may throw to say that its context has ended. Groups and streams do not take
+ * them for failures.
+ */
 
 import { noteCaught } from "../../runtime/goroutines/errors-in-doubt.ts";
 import { wasTaken } from "../../runtime/goroutines/unreported-errors.ts";
@@ -21,8 +24,9 @@ export function noteCause(error: unknown): void {
 /**
  * Returns the reasons of `ctx` for `isDueToCancel`; none until it has ended.
  *
- * Its cause is one only once the program has read `cause(ctx)`. Otherwise, work that throws the cause cannot have got it
- * from the context: it has failed, and cancelled the context with its own error. That cannot be so for a signal.
+ * Its cause is one only once the program has read `cause(ctx)`. Otherwise, work that throws the
+ * cause cannot have got it from the context: it has failed, and cancelled the context with its own
+ * error. That cannot be so for a signal.
  */
 export function reasonsOf(ctx: Context): unknown[] {
   const ended = ctx.err();

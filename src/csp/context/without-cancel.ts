@@ -1,4 +1,7 @@
-/** The context of `withoutCancel`. It has its own file because bundlers keep an unused class that has a computed key. */
+/**
+ * The context of `withoutCancel`. It has its own file because bundlers keep an unused class that
+ * has a computed key.
+ */
 
 import { type CancelSignal, ownCancelSignal } from "../../runtime/waits/cancel.ts";
 import type { RecvChan } from "../chan-types.ts";

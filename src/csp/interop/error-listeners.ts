@@ -27,7 +27,8 @@ export function isSocketOrFile(origin: unknown): origin is ErrorEmitter {
 }
 
 function isOfProgram(listener: Listener): boolean {
-  // Node's streams listen to themselves, for `pipe`, `for await` and their option `signal`, with functions of this name.
+  // Node's streams listen to themselves, for `pipe`, `for await` and their option `signal`, with
+  // functions of this name.
   return !listenersOfSources.has(listener) && listener.name !== "onerror";
 }
 
@@ -44,7 +45,10 @@ function hasOnceListener(emitter: ErrorEmitter): boolean {
   return Array.isArray(listeners) && listeners.some((each) => hasMethod(each, "listener"));
 }
 
-/** Calls `onError` with each error of `emitter`, and whether the program takes it. Returns a function that undoes this. */
+/**
+ * Calls `onError` with each error of `emitter`, and whether the program takes it. Returns a
+ * function that undoes this.
+ */
 export function listenForErrors(
   emitter: ErrorEmitter,
   onError: (error: unknown, isTaken: boolean) => void,

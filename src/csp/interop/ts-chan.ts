@@ -155,7 +155,8 @@ function addSender<T>(channel: Channel<T>, callback: SenderCallback<T>): boolean
   return true;
 }
 
-// A receiver reads the `value` of a parked sender; here the first read asks the callback for it. Observers read it, too.
+// A receiver reads the `value` of a parked sender; here the first read asks the callback for it.
+// Observers read it, too.
 function lazySender<T>(callback: SenderCallback<T>): Waiter {
   let isKnown = false;
   let value: unknown;

@@ -1,14 +1,16 @@
 /**
  * Decides what keeps the context of a finished call of `map` or `retry` alive.
  *
- * Suppose that a call returns `fetch(url, ctx)`. The body of the Response is read later, and cancelling the caller's context
- * should still abort it. But a long-lived caller cannot keep the context of every finished call, or it would leak.
+ * Suppose that a call returns `fetch(url, ctx)`. The body of the Response is read later, and
+ * cancelling the caller's context should still abort it. But a long-lived caller cannot keep the
+ * context of every finished call, or it would leak.
  *
  * Invariants:
  * - The caller's context keeps a finished call alive only while something waits for it or listens to its signal.
- * - Many clients never remove their listeners, so a caller's context holds only the latest MOST_KEPT finished calls that
- *   have one. Beyond those, the result keeps its call alive, unless it is certain that nobody listens. So a result also
- *   keeps whatever a leftover listener refers to.
+ * - Many clients never remove their listeners, so a caller's context holds only the latest
+ *   MOST_KEPT finished calls that have one. Beyond those, the result keeps its call alive, unless
+ *   it is certain that nobody listens. So a result also keeps whatever a leftover listener refers
+ *   to.
  * - Nothing here keeps a context that has ended.
  */
 
@@ -103,14 +105,18 @@ export class CallKeeper {
   }
 }
 
-/** Reports whether a signal may have listeners that are not counted yet. A stream may begin to listen only when it is read. */
+/**
+ * Reports whether a signal may have listeners that are not counted yet. A stream may begin to
+ * listen only when it is read.
+ */
 export function mayListenUnseen(result: unknown): boolean {
   return hidesListeners() || isAsyncIterable(result);
 }
 
 /**
- * Returns the nearest contexts above `ctx` that have a cancel function, so that nested calls share their bounds; or else
- * the topmost. A call that has both a context and a signal has two, and either may be the one that lives long.
+ * Returns the nearest contexts above `ctx` that have a cancel function, so that nested calls share
+ * their bounds; or else the topmost. A call that has both a context and a signal has two, and
+ * either may be the one that lives long.
  */
 function callersOf(ctx: CancelContext): CancelContext[] {
   const callers: CancelContext[] = [];
@@ -159,7 +165,10 @@ function streamsIn(result: object): object[] {
   return streams as object[];
 }
 
-/** Returns `result`, and its parts that may outlive it: programs often keep only the stream in it, or the body of a Response. */
+/**
+ * Returns `result`, and its parts that may outlive it: programs often keep only the stream in it,
+ * or the body of a Response.
+ */
 function lastingPartsOf(result: object): object[] {
   return [result, ...streamsIn(result)].map((part) =>
     isResponse(part) && isObject(part.body) ? part.body : part,

@@ -1,4 +1,7 @@
-/** The errors of pipelines. All but MapError, IdleTimeoutError and AbandonedError are thrown before anything has started. */
+/**
+ * The errors of pipelines. All but MapError, IdleTimeoutError and AbandonedError are thrown before
+ * anything has started.
+ */
 
 import { mustBe, mustBeInteger } from "../../runtime/errors/arguments.ts";
 import { describe, optionNames, setting } from "../../runtime/errors/describe.ts";

@@ -16,8 +16,9 @@ import { CLOSED, type Input } from "./stream.ts";
 import type { StreamErrors } from "./stream-errors.ts";
 
 /**
- * Opens a source for a `broadcast`. `ctx` ends when the broadcast does. An async function must not return a `Stream`, which
- * it would collect to its end first. Write an async generator, and `yield*` the stream.
+ * Opens a source for a `broadcast`. `ctx` ends when the broadcast does. An async function must not
+ * return a `Stream`, which it would collect to its end first. Write an async generator, and
+ * `yield*` the stream.
  */
 export type SourceFunction<T> = (ctx: Context) => Source<T> | PromiseLike<Source<T>>;
 

@@ -56,7 +56,10 @@ export class Subscription<T> {
     if (!cancel.aborted) cancel.add(this.#onCancel);
   }
 
-  /** The number of values by which it is behind. A replay does not count, so this is negative while it gains on the source. */
+  /**
+   * The number of values by which it is behind. A replay does not count, so this is negative while
+   * it gains on the source.
+   */
   get length(): number {
     return this.#values.length - this.#replayed;
   }

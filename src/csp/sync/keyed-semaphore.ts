@@ -1,8 +1,8 @@
 /**
  * A semaphore for each key.
  *
- * Invariant: a key has its Semaphore exactly while some of it is held. Every request fits the size, so nobody waits for a key
- * that is not held, and a cancelled wait never leaves an idle key behind.
+ * Invariant: a key has its Semaphore exactly while some of it is held. Every request fits the size,
+ * so nobody waits for a key that is not held, and a cancelled wait never leaves an idle key behind.
  */
 
 import { printAs } from "../../runtime/diagnostics/printing.ts";
@@ -19,8 +19,9 @@ import { ACQUIRING, ACQUIRING_ASYNC, type Acquirable, RANKING } from "./operatio
 import { Semaphore } from "./semaphore.ts";
 
 /**
- * Limits each key by itself, such as a host, a tenant or an account. The waiters of a key are served in order, so a size of 1
- * keeps each key's work in order. Keys are compared as in a Map, and one that nobody holds takes no memory.
+ * Limits each key by itself, such as a host, a tenant or an account. The waiters of a key are
+ * served in order, so a size of 1 keeps each key's work in order. Keys are compared as in a Map,
+ * and one that nobody holds takes no memory.
  *
  * Its methods throw a TypeError for an array as a key, or for a weight. docs/pipelines.md shows how to lock two keys.
  *
@@ -98,8 +99,9 @@ export class KeyedSemaphore<K> {
   }
 
   /**
-   * Returns `key` as a semaphore for `withLock(hosts.forKey(host), fn)` and `yield* acquire(hosts.forKey(host))`. These can
-   * also ask for a priority, or for a weight from 1 to `size`.
+   * Returns `key` as a semaphore for `withLock(hosts.forKey(host), fn)` and
+   * `yield* acquire(hosts.forKey(host))`. These can also ask for a priority, or for a weight from 1
+   * to `size`.
    */
   forKey(key: K): Acquirable {
     // `Array.from` and iterators pass an index, which cannot be told from a weight.
@@ -172,7 +174,10 @@ class SemaphoreOfKey<K> extends Semaphore {
   }
 }
 
-/** The result of `forKey`. It looks the key's semaphore up for each request, since that is dropped whenever it is idle. */
+/**
+ * The result of `forKey`. It looks the key's semaphore up for each request, since that is dropped
+ * whenever it is idle.
+ */
 class Key<K> implements Acquirable {
   readonly #size: number;
   readonly #semaphore: () => SemaphoreOfKey<K>;

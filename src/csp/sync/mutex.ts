@@ -43,8 +43,8 @@ export class Mutex extends Locker {
   }
 
   /**
-   * Releases the lock, so that a waiting goroutine can take it. As in Go, any goroutine may unlock a mutex, not only the one
-   * that locked it.
+   * Releases the lock, so that a waiting goroutine can take it. As in Go, any goroutine may unlock
+   * a mutex, not only the one that locked it.
    *
    * @throws {UnlockOfUnlockedMutexError} if the mutex is not locked.
    */

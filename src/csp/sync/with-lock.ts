@@ -1,8 +1,8 @@
 /**
  * `withLock`: runs a function under a lock or a semaphore, for programs that cannot write `using`.
  *
- * Invariant: the lock is released once, when the function has returned or thrown. If the wait is cancelled, the function
- * is not called.
+ * Invariant: the lock is released once, when the function has returned or thrown. If the wait is
+ * cancelled, the function is not called.
  */
 
 import { mustBe } from "../../runtime/errors/arguments.ts";
@@ -34,8 +34,8 @@ export interface LockOptions {
   /** The weight to acquire of a semaphore; 1 by default. */
   readonly weight?: number | undefined;
   /**
-   * The place among the waiters of a Semaphore: higher first, and equals in the order of their arrival. 0 by default, as
-   * for `acquire`. Other locks have no priorities.
+   * The place among the waiters of a Semaphore: higher first, and equals in the order of their
+   * arrival. 0 by default, as for `acquire`. Other locks have no priorities.
    */
   readonly priority?: number | undefined;
   /** Ends the wait for the lock. */
@@ -57,8 +57,9 @@ interface LockOrSemaphore {
 }
 
 /**
- * Calls `fn` while it holds a lock, and returns its result: `await withLock(mutex, () => save(state), ctx)`. Even if the lock
- * is free, `fn` starts asynchronously.
+ * Calls `fn` while it holds a lock, and returns its result:
+ * `await withLock(mutex, () => save(state), ctx)`. Even if the lock is free, `fn` starts
+ * asynchronously.
  *
  * @example
  * ```ts
@@ -67,9 +68,11 @@ interface LockOrSemaphore {
  * await Promise.all([run("first", 0), run("report", 0), run("urgent", 1)]); // => first, urgent, report
  * ```
  *
- * @param locker a Mutex, an RWMutex (for writing), its `rLocker()`, a Semaphore, one of these shared between threads, or the `forKey` of a KeyedSemaphore.
+ * @param locker a Mutex, an RWMutex (for writing), its `rLocker()`, a Semaphore, one of these
+ *   shared between threads, or the `forKey` of a KeyedSemaphore.
  * @param fn async, a generator function or a plain one.
- * @param options an options object, a context or a signal. If the wait is cancelled, the promise rejects with the reason.
+ * @param options an options object, a context or a signal. If the wait is cancelled, the promise
+ *   rejects with the reason.
  * @throws {NotALockerError} (as a rejection) if `locker` is none of these.
  */
 export async function withLock<T>(

@@ -8,7 +8,10 @@ import { mustBe } from "../../runtime/errors/arguments.ts";
 import { setting } from "../../runtime/errors/describe.ts";
 import { type Duration, durationToMs } from "../../runtime/time/temporal.ts";
 
-/** A duration is neither a number of milliseconds nor a `Temporal.Duration`. Zero, negative and infinite durations are valid. */
+/**
+ * A duration is neither a number of milliseconds nor a `Temporal.Duration`. Zero, negative and
+ * infinite durations are valid.
+ */
 export class DurationError extends RangeError {
   override readonly name = "DurationError";
   constructor(caller: string, durationMs: unknown) {

@@ -63,8 +63,9 @@ export function now(): number {
 }
 
 /**
- * Returns the milliseconds since `timeMs`. A number must be an earlier result of `now`, and its age ignores suspends and changes
- * of the system clock. A `Date` or a Temporal value counts by the system clock, so pass a timestamp as `new Date(ms)`.
+ * Returns the milliseconds since `timeMs`. A number must be an earlier result of `now`, and its age
+ * ignores suspends and changes of the system clock. A `Date` or a Temporal value counts by the
+ * system clock, so pass a timestamp as `new Date(ms)`.
  */
 export function since(timeMs: Time): number {
   if (typeof timeMs !== "number") return 0 - untilDate(checkTime("since", timeMs));
@@ -78,7 +79,10 @@ export function since(timeMs: Time): number {
   return elapsedMs;
 }
 
-/** Returns the milliseconds until `timeMs`, which is `-since(timeMs)` for a `Date` or a Temporal value; negative if it has passed. */
+/**
+ * Returns the milliseconds until `timeMs`, which is `-since(timeMs)` for a `Date` or a Temporal
+ * value; negative if it has passed.
+ */
 export function until(timeMs: Time): number {
   if (typeof timeMs !== "number") return untilDate(checkTime("until", timeMs));
   const leftMs = timeMs - currentTime();

@@ -15,11 +15,12 @@ export interface Codec {
 }
 
 /**
- * JSON in UTF-8, the default: readable by clients in every language. `encode` throws a TypeError for a value that holds binary
- * data (a typed array, a Buffer, an ArrayBuffer or a DataView), or a part that JSON would empty, such as a Map, a Set, an Error, NaN,
- * or an instance with private fields or getters and no public field. Otherwise it works like `JSON.stringify`: it calls `toJSON`, so
- * a Date arrives as a string. It leaves out private fields, and properties that are functions or `undefined`; in an array, these
- * become `null`.
+ * JSON in UTF-8, the default: readable by clients in every language. `encode` throws a TypeError
+ * for a value that holds binary data (a typed array, a Buffer, an ArrayBuffer or a DataView), or a
+ * part that JSON would empty, such as a Map, a Set, an Error, NaN, or an instance with private
+ * fields or getters and no public field. Otherwise it works like `JSON.stringify`: it calls
+ * `toJSON`, so a Date arrives as a string. It leaves out private fields, and properties that are
+ * functions or `undefined`; in an array, these become `null`.
  */
 export const json: Codec = {
   encode(value) {

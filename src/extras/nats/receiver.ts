@@ -164,10 +164,11 @@ export class Receiver<T> implements AsyncDisposable {
    * Without `maxAttempts`, it does not wait for values that are on their way. Those are delivered again after
    * `ackWaitMs`.
    *
-   * With `maxAttempts`, the returned values must not lose an attempt, but the server counts every delivery. So `close`
-   * stores them again at the end of the queue, where they keep their `sequence` and `attempt`. It first waits for values
-   * that are on their way: a second at most, or 2.5 seconds if the server is silent. The values do lose an attempt if the
-   * receiver may not publish to `queue.<name>`, or if the queue cannot be reached for five seconds.
+   * With `maxAttempts`, the returned values must not lose an attempt, but the server counts every
+   * delivery. So `close` stores them again at the end of the queue, where they keep their
+   * `sequence` and `attempt`. It first waits for values that are on their way: a second at most, or
+   * 2.5 seconds if the server is silent. The values do lose an attempt if the receiver may not
+   * publish to `queue.<name>`, or if the queue cannot be reached for five seconds.
    *
    * A full server cannot store the values again. `close` then records the deliveries of up to 100,000 values in the
    * stream `<name>~refunds`, in the server's memory. For that, the receiver must be allowed to list streams, to create
@@ -221,7 +222,10 @@ export class Receiver<T> implements AsyncDisposable {
     await this.#giveBack(this.#unseen.splice(0), isReachable);
   }
 
-  /** Returns values to the queue. Without a limit on attempts, a `nack` is enough, and keeps their place. Never rejects. */
+  /**
+   * Returns values to the queue. Without a limit on attempts, a `nack` is enough, and keeps their
+   * place. Never rejects.
+   */
   async #giveBack(deliveries: readonly Delivery<T>[], isReachable = true): Promise<void> {
     const { storeAgain, refunds, connection } = this.#origin;
     let storesAgain = isReachable && this.#limitsAttempts;

@@ -40,7 +40,10 @@ export function clientForAttempt(connection: NatsConnection, attempt: number): J
  */
 const MAX_NO_RESPONDERS = 14;
 
-/** The requests of one queue or lease. They fail with ConnectionClosedError, or with the refusal of server or client. */
+/**
+ * The requests of one queue or lease. They fail with ConnectionClosedError, or with the refusal of
+ * server or client.
+ */
 export class Requests {
   readonly #connection: NatsConnection;
   readonly #subject: string;

@@ -36,7 +36,10 @@ export class Owner<Answer> {
   readonly #pending: PendingWork<Answer>;
   /** The first command of the next batch. */
   #first: Proposal<Answer> | null = null;
-  /** True while the yielder (proposals.ts) lets the callers run. Meanwhile, their commands accumulate in `proposals`. */
+  /**
+   * True while the yielder (proposals.ts) lets the callers run. Meanwhile, their commands
+   * accumulate in `proposals`.
+   */
   #isYielding = false;
 
   constructor(

@@ -1,4 +1,7 @@
-/** Callers that wait for an entry to be applied. The end of each turn answers those whose wait is over, and wakes no other. */
+/**
+ * Callers that wait for an entry to be applied. The end of each turn answers those whose wait is
+ * over, and wakes no other.
+ */
 
 import { setting } from "../../runtime/errors/describe.ts";
 import { warnOfArgument } from "../../runtime/errors/options.ts";

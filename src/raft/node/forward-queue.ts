@@ -48,7 +48,10 @@ export class ForwardQueue<Answer> {
     return (this.#queued.shift() as Queued<Answer>).proposal;
   }
 
-  /** Removes as many commands as fit into an append. Skips cancelled ones, and rejects those over the leader's limit. */
+  /**
+   * Removes as many commands as fit into an append. Skips cancelled ones, and rejects those over
+   * the leader's limit.
+   */
   takeBatch(options: CheckedOptions, maxCommandBytes: number): Proposal<Answer>[] {
     const batch: Proposal<Answer>[] = [];
     let room = Math.min(options.maxAppendBytes, options.maxUncommittedBytes);

@@ -7,7 +7,8 @@
  * - One batch is in flight at a time, so a node's commands enter the log in the order in which they were proposed.
  * - A batch belongs to one term. Its commands are proposed in another term only if this node has seen every committed
  *   entry up to one of a later term, and they were not among them.
- * - A queued command cannot be committed, so it fails with NotLeaderError. One in flight fails with OutcomeUnknownError.
+ * - A queued command cannot be committed, so it fails with NotLeaderError. One in flight fails with
+ *   OutcomeUnknownError.
  */
 
 import {
@@ -125,8 +126,9 @@ export class Forwarding<Answer> {
   }
 
   /**
-   * Sends the next batch, or on the leader, appends the commands that wait. The node calls it right after it has taken its
-   * own callers' commands, so both kinds get their turn whenever the log has room.
+   * Sends the next batch, or on the leader, appends the commands that wait. The node calls it right
+   * after it has taken its own callers' commands, so both kinds get their turn whenever the log has
+   * room.
    */
   flush(): void {
     if (!this.isDue) return;

@@ -30,8 +30,8 @@ function hasLostBytes(message: Message, route: CommandRoute): boolean {
 function isLost({ kind, data }: Entry, route: CommandRoute): boolean {
   if (kind === "configuration") return true;
   if (kind === "command") return serializes(route) || isJsonOfBytes(data);
-  // A transport may neglect the data of a no-op, which only a storage that serializes looks at. But if it has encoded that
-  // data and not decoded it, it does the same to commands.
+  // A transport may neglect the data of a no-op, which only a storage that serializes looks at. But
+  // if it has encoded that data and not decoded it, it does the same to commands.
   return declaresLimit(route.storage) || typeof data === "string" || Array.isArray(data);
 }
 

@@ -5,8 +5,8 @@
  * Invariants:
  * - Each read ends once: it is passed to the applier, rejected, or abandoned after two election timeouts,
  *   since a follower's request to the leader may be lost.
- * - A confirmed read waits for its entries as long as there is a leader to send them. It is abandoned after ten election
- *   timeouts without one.
+ * - A confirmed read waits for its entries as long as there is a leader to send them. It is
+ *   abandoned after ten election timeouts without one.
  * - `#waiting` is in order of arrival, the oldest first.
  */
 

@@ -4,8 +4,9 @@
  */
 
 /**
- * A value, or an error as a rejected promise, which makes the caller's wait throw. A record `{ value, error }` would need a
- * second promise to unwrap it, and a commit would take up to 40 % longer.
+ * A value, or an error as a rejected promise, which makes the caller's wait throw. A record
+ * `{ value, error }` would need a second promise to unwrap it, and a commit would take up to 40 %
+ * longer.
  */
 export type Outcome<T> = T | Promise<never>;
 

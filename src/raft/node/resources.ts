@@ -1,8 +1,9 @@
 /**
  * The transport and the storage of a node, which it closes when it ends.
  *
- * A program may pass the same transport or storage to a second node, whose start is then likely to be refused. That must
- * not disturb the first node. So a node that has never run closes only what no other node uses.
+ * A program may pass the same transport or storage to a second node, whose start is then likely to
+ * be refused. That must not disturb the first node. So a node that has never run closes only what
+ * no other node uses.
  */
 
 import type { Storage } from "../storage/storage.ts";

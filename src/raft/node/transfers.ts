@@ -49,7 +49,10 @@ export class Transfers {
     }
   }
 
-  /** Starts the transfer that was early, or answers the callers if it has ended. Returns true if the turn must go on. */
+  /**
+   * Starts the transfer that was early, or answers the callers if it has ended. Returns true if the
+   * turn must go on.
+   */
   settle(raft: Raft): boolean {
     if (this.#waiting.length === 0) return false;
     if (!this.#waiting.every(hasStarted)) return this.#startEarly(raft);

@@ -1,8 +1,9 @@
 /**
  * Limits the time that a turn spends in the user's commands and queries, during which the node sends no heartbeat.
  *
- * Any step may be slow, so the clock is read after each. But a reading costs as much as a quick step, which matters once
- * there are tens of thousands a second. So only the first EXACT_STEPS of each period get a reading of their own.
+ * Any step may be slow, so the clock is read after each. But a reading costs as much as a quick
+ * step, which matters once there are tens of thousands a second. So only the first EXACT_STEPS of
+ * each period get a reading of their own.
  *
  * Invariant: a slice ends with the step that uses up its time. Only in such a flood can up to seven more follow.
  */

@@ -2,10 +2,11 @@
  * Nodes that answer but do not advance, as with a hung disk. A reply to a heartbeat does not wait for the disk, so
  * check-quorum takes such a node for healthy. The paper has no rule for this, since its nodes fail only by stopping.
  *
- * Suppose that the disk of leader A hangs, and that A reaches B but not C. It cannot commit, and its heartbeats keep B from
- * electing anyone else (thesis 4.2.3). If C is alive, A should make way; if C is down, A should wait for its disk. Only B
- * can tell which. So A starts a *roll call*, by sending pre-votes although it leads. Each follower that gets one sends
- * pre-votes too. Once it has heard from a majority without A, it enters the next term, which deposes A.
+ * Suppose that the disk of leader A hangs, and that A reaches B but not C. It cannot commit, and
+ * its heartbeats keep B from electing anyone else (thesis 4.2.3). If C is alive, A should make way;
+ * if C is down, A should wait for its disk. Only B can tell which. So A starts a *roll call*, by
+ * sending pre-votes although it leads. Each follower that gets one sends pre-votes too. Once it has
+ * heard from a majority without A, it enters the next term, which deposes A.
  *
  * Invariants:
  * - A node stalls only while it lacks entries of the leader's log. Each entry or chunk that it stores ends the stall.

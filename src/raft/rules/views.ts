@@ -1,9 +1,10 @@
 /**
- * Which transports and storages may be given commands that are views of a larger buffer. Code that reads `data.buffer`, or
- * makes a structured clone, would take the neighbouring commands too.
+ * Which transports and storages may be given commands that are views of a larger buffer. Code that
+ * reads `data.buffer`, or makes a structured clone, would take the neighbouring commands too.
  *
- * Invariant: a user's code gets views only if it sets `acceptsViews`. The built-in classes do not have that property, because
- * a subclass, a spread copy or a Proxy would inherit it. They register each instance here instead.
+ * Invariant: a user's code gets views only if it sets `acceptsViews`. The built-in classes do not
+ * have that property, because a subclass, a spread copy or a Proxy would inherit it. They register
+ * each instance here instead.
  */
 
 /** Reports whether a transport or storage accepts views at the moment. */
@@ -11,7 +12,10 @@ export type ViewCheck = () => boolean;
 
 const builtIns = new WeakMap<object, ViewCheck>();
 
-/** Registers a built-in transport or storage. `isUnchanged` reports whether the methods that get entries are still its own. */
+/**
+ * Registers a built-in transport or storage. `isUnchanged` reports whether the methods that get
+ * entries are still its own.
+ */
 export function registerBuiltIn(part: object, isUnchanged: ViewCheck): void {
   builtIns.set(part, isUnchanged);
 }

@@ -1,5 +1,6 @@
 /**
- * The faults that replace disks in a simulated cluster: by an empty one, or by an old copy. For several at once, see empty-disks.ts.
+ * The faults that replace disks in a simulated cluster: by an empty one, or by an old copy. For
+ * several at once, see empty-disks.ts.
  *
  * Invariant: each fault stays within the limits of the rules that protect against it (abstention.ts and damage.ts in
  * rules/election). Beyond those, no node could tell what has happened.

@@ -1,9 +1,11 @@
 /**
- * The fault in which any set of nodes starts with empty disks, as if their volumes were not mounted, while any of the others
- * are down or cut off. It tests the rules of founding (rules/election/founding.ts) and of origins (rules/membership/origin.ts).
+ * The fault in which any set of nodes starts with empty disks, as if their volumes were not
+ * mounted, while any of the others are down or cut off. It tests the rules of founding
+ * (rules/election/founding.ts) and of origins (rules/membership/origin.ts).
  *
- * If the set has all founders, they may found a second cluster, which no rule can prevent. So the empty nodes run as a twin
- * of the cluster, on the same network. The twin has its own safety checker, and no client reaches it.
+ * If the set has all founders, they may found a second cluster, which no rule can prevent. So the
+ * empty nodes run as a twin of the cluster, on the same network. The twin has its own safety
+ * checker, and no client reaches it.
  *
  * Invariant: afterwards, a node has its own disk back, unless a leader has begun to refill the empty one.
  */

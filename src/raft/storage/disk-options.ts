@@ -14,12 +14,16 @@ import type { TornTail } from "./recovery.ts";
 
 /** Options of the log on disk. */
 export interface DiskOptions {
-  /** The id of the node. A directory that belongs to another one is rejected. Default: that of the node which loads it. */
+  /**
+   * The id of the node. A directory that belongs to another one is rejected. Default: that of the
+   * node which loads it.
+   */
   readonly node?: NodeId | undefined;
   /**
-   * The founders of the cluster: its initial voters; empty on a node that joins an existing cluster. They must be the same
-   * at each start until there is a snapshot or a change of members. After that, the node warns if they are neither the
-   * founders nor its current voters. Default: the voters of the node's `bootstrap`.
+   * The founders of the cluster: its initial voters; empty on a node that joins an existing
+   * cluster. They must be the same at each start until there is a snapshot or a change of members.
+   * After that, the node warns if they are neither the founders nor its current voters. Default:
+   * the voters of the node's `bootstrap`.
    */
   readonly founders?: readonly NodeId[] | undefined;
   /** The size at which a new segment is started, in bytes. Default: 64 MiB; at most 1 GiB. */

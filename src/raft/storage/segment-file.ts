@@ -32,7 +32,10 @@ export class SegmentFile {
     });
   }
 
-  /** Opens a segment, and syncs it: a killed process may have left its last write, or its name, only in the system's cache. */
+  /**
+   * Opens a segment, and syncs it: a killed process may have left its last write, or its name, only
+   * in the system's cache.
+   */
   static async open(directory: Directory, number: number): Promise<SegmentFile> {
     const segment = new SegmentFile(await directory.open(segmentName(number)), number);
     return segment.#prepare(directory, (file) => file.sync());
@@ -55,8 +58,8 @@ export class SegmentFile {
   }
 
   /**
-   * Appends the records as one frame, and syncs it. If the sync fails, the frame is cut off. It may never reach the disk,
-   * so the next start must not read it from the cache and append behind it.
+   * Appends the records as one frame, and syncs it. If the sync fails, the frame is cut off. It may
+   * never reach the disk, so the next start must not read it from the cache and append behind it.
    */
   async append(records: readonly LogRecord[]): Promise<void> {
     const frame = frameOf(this.#number, records);

@@ -32,7 +32,10 @@ export class Monitor<Answer> {
   readonly pending: PendingWork<Answer>;
   readonly clock: NodeClock;
   readonly options: CheckedNodeOptions<Answer>;
-  /** The commands of callers. A null is not a command: it only wakes the thread that reads this queue (proposals.ts). */
+  /**
+   * The commands of callers. A null is not a command: it only wakes the thread that reads this
+   * queue (proposals.ts).
+   */
   readonly proposals: Queue<Proposal<Answer> | null> = new Queue();
   readonly #lock: Lock = new Lock();
   /** Work for the disk writer, the applier, and the two threads for snapshots. */

@@ -8,7 +8,10 @@
 const KEPT_FOR_FILES = 48;
 const MIN_FOR_CONNECTIONS = 16;
 
-/** The descriptors that each kind of connection leaves to the kinds below it: a `share` of all, but at `most` so many. */
+/**
+ * The descriptors that each kind of connection leaves to the kinds below it: a `share` of all, but
+ * at `most` so many.
+ */
 const margins = {
   client: { share: 1 / 4, most: 128 },
   forward: { share: 1 / 8, most: 32 },

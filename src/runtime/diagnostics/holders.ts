@@ -1,8 +1,9 @@
 /**
- * Records who holds each lock and where it was taken, while tracing and in a simulation, and finds cycles of waits for locks.
+ * Records who holds each lock and where it was taken, while tracing and in a simulation, and finds
+ * cycles of waits for locks.
  *
- * Invariant: the holder of a lock is whoever has taken it, since a program may pass a held lock on unseen. A lock that was taken
- * before the recording began has none.
+ * Invariant: the holder of a lock is whoever has taken it, since a program may pass a held lock on
+ * unseen. A lock that was taken before the recording began has none.
  */
 
 import { currentCall } from "../goroutines/concurrent-calls.ts";
@@ -72,8 +73,8 @@ class Holders implements LockWatch {
 }
 
 /**
- * Begins to record, with the stacks of the first `stacks` requests. Returns a function that stops it. An earlier recording
- * simply goes on.
+ * Begins to record, with the stacks of the first `stacks` requests. Returns a function that stops
+ * it. An earlier recording simply goes on.
  */
 export function recordHolders(stacks: number): () => void {
   if (locks.watch !== null) return () => {};
@@ -100,7 +101,10 @@ export function actorOf(w: Waiter): Followed | null {
   return (locks.watch as Holders | null)?.requests.get(w)?.actor ?? null;
 }
 
-/** Returns the nodes of a cycle in their order; none if the graph has no cycle. It does not recurse, since paths may be long. */
+/**
+ * Returns the nodes of a cycle in their order; none if the graph has no cycle. It does not recurse,
+ * since paths may be long.
+ */
 export function findCycle<T>(nodes: Iterable<T>, next: (node: T) => readonly T[]): T[] {
   /** True for the nodes of the current path, and false for those that lead to no cycle. */
   const isOnPath = new Map<T, boolean>();

@@ -8,7 +8,10 @@
 
 import { attempt } from "../platform/host.ts";
 
-/** Makes the instances of a class print as `line`. Call it in a static block, which keeps it out of the public types. */
+/**
+ * Makes the instances of a class print as `line`. Call it in a static block, which keeps it out of
+ * the public types.
+ */
 export function printAs<T>(
   type: { prototype: T },
   line: (object: T, show: (value: unknown) => string) => string,
@@ -27,7 +30,10 @@ export function printAs<T>(
   };
 }
 
-/** Like `printAs`, but appends the object's public fields, such as those of a subclass. `shown` names one that `line` has already. */
+/**
+ * Like `printAs`, but appends the object's public fields, such as those of a subclass. `shown`
+ * names one that `line` has already.
+ */
 export function printWithFields<T extends object>(
   type: { prototype: T },
   line: (object: T) => string = String,

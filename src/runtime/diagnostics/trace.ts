@@ -15,12 +15,12 @@ import { recordHolders } from "./holders.ts";
 let waitStacks: WeakMap<Waiter, string> | null = null;
 
 /**
- * Starts recording, for goroutine dumps and deadlock reports, where each goroutine is started and where it
- * waits, which async goroutine each wait belongs to, and who holds each lock. Set the environment variable `GOROUTINE_KIT_TRACE=1`
- * to trace from the start of the program.
+ * Starts recording, for goroutine dumps and deadlock reports, where each goroutine is started and
+ * where it waits, which async goroutine each wait belongs to, and who holds each lock. Set the
+ * environment variable `GOROUTINE_KIT_TRACE=1` to trace from the start of the program.
  *
- * Tracing captures a stack at every wait and lock, which makes a channel round trip many times slower. `stacks` finds most
- * waits without it.
+ * Tracing captures a stack at every wait and lock, which makes a channel round trip many times
+ * slower. `stacks` finds most waits without it.
  */
 export function trace(): void {
   if (waitStacks !== null) return;

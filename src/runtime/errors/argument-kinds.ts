@@ -69,7 +69,10 @@ export function warnOfCancel(caller: string, extra: unknown): void {
     warnOfAnyExtra(caller, extra, "this call cannot be cancelled");
 }
 
-/** Throws a TypeError unless `value` is a number. A number that is still a string works, and so only causes a warning. */
+/**
+ * Throws a TypeError unless `value` is a number. A number that is still a string works, and so only
+ * causes a warning.
+ */
 export function requireNumber(
   subject: string,
   expected: string,

@@ -3,8 +3,8 @@
  *
  * Invariants:
  * - Describing never throws, and the result is short.
- * - A value may be a user's data, and messages end up in logs. So no text and no key is shown, unless the caller marks the
- *   value as a setting.
+ * - A value may be a user's data, and messages end up in logs. So no text and no key is shown,
+ *   unless the caller marks the value as a setting.
  */
 
 import { incompatibleCopyNote } from "../copies.ts";
@@ -30,7 +30,10 @@ export function describe(value: unknown): string {
   }
 }
 
-/** Marks a value as a setting, such as a limit, a name or one of several choices. If it is a string, `describe` quotes it. */
+/**
+ * Marks a value as a setting, such as a limit, a name or one of several choices. If it is a string,
+ * `describe` quotes it.
+ */
 export function setting(value: unknown): unknown {
   if (typeof value !== "string") return value;
   return { [KIND]: `the string ${JSON.stringify(shortened(value))}` };

@@ -1,6 +1,6 @@
 /**
- * The error classes of this package that survive the way to another thread. The sender writes the key of an error's class,
- * and the receiver looks it up here.
+ * The error classes of this package that survive the way to another thread. The sender writes the
+ * key of an error's class, and the receiver looks it up here.
  *
  * Invariants:
  * - A class is recognised by its prototype, never by an error's name, which a user's error may have too.

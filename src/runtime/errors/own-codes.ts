@@ -1,7 +1,8 @@
 /**
- * Codes by which the package recognises some of its own errors. Nothing else would do: an error from another thread or
- * another copy of the package may have another class, other packages use the same names, and a program may reword a message.
- * A program may also set `code`, so the code has a property of its own, which crosses threads like any other.
+ * Codes by which the package recognises some of its own errors. Nothing else would do: an error
+ * from another thread or another copy of the package may have another class, other packages use the
+ * same names, and a program may reword a message. A program may also set `code`, so the code has a
+ * property of its own, which crosses threads like any other.
  */
 
 import { attempt } from "../platform/host.ts";

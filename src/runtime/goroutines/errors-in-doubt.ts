@@ -1,7 +1,7 @@
 /**
- * Errors that were thrown to a `for await` loop as it was left. The loop throws such an error after a `break`, but ignores it
- * if its body has thrown first, and an iterator cannot tell the two apart. So the error is reported as well, unless it turns
- * up again.
+ * Errors that were thrown to a `for await` loop as it was left. The loop throws such an error after
+ * a `break`, but ignores it if its body has thrown first, and an iterator cannot tell the two
+ * apart. So the error is reported as well, unless it turns up again.
  */
 
 import { someCause } from "../errors/cancel-errors.ts";

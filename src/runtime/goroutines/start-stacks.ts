@@ -2,12 +2,11 @@
 
 import type { AnyGoroutine } from "../running.ts";
 
-// Frames of this package do not help its users. They are the ones below the folder that holds `runtime`, which
-// is found from a frame of a function in this file or in its chunk of the build. In a bundle there is no such frame, and all frames are
-// shown.
-// The pattern spells the path of this file, so it must change if the file moves.
-// The folder may contain spaces, parentheses and @, so the pattern describes what precedes it: V8's `at name (`, or
-// the `name@` of other engines.
+// Frames of this package do not help its users. They are the ones below the folder that holds
+// `runtime`, which is found from a frame of a function in this file or in its chunk of the build.
+// In a bundle there is no such frame, and all frames are shown. The pattern spells the path of this
+// file, so it must change if the file moves. The folder may contain spaces, parentheses and @, so
+// the pattern describes what precedes it: V8's `at name (`, or the `name@` of other engines.
 const LOCATION =
   /^(?: +at [^(\n]*\(|[^@\s]*@)(.*[\\/])(?:runtime[\\/]goroutines[\\/]start-stacks|chunks[\\/]goroutine-kit-core)\.[jt]s/m;
 let ownFolder: string | null | undefined;

@@ -1,8 +1,9 @@
 /**
  * Tells whether the async context has changed, as when the program has entered a store of an AsyncLocalStorage.
  *
- * A generator must keep such a store over its waits. Capturing its context at every wait would make a round trip of
- * generators half as slow again. Node makes a new *frame* for each change, so comparing two frames tells when that is needed.
+ * A generator must keep such a store over its waits. Capturing its context at every wait would make
+ * a round trip of generators half as slow again. Node makes a new *frame* for each change, so
+ * comparing two frames tells when that is needed.
  *
  * Invariant: where frames cannot be read, the current one is NaN, which differs from itself.
  */

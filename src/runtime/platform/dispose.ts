@@ -2,8 +2,9 @@
 /// <reference lib="esnext.disposable" preserve="true" />
 
 /**
- * The symbols of `using`, for engines and compiler settings that lack them. Every module that makes something disposable
- * imports this one. The registered symbols are those that code compiled by esbuild, Babel and SWC falls back to.
+ * The symbols of `using`, for engines and compiler settings that lack them. Every module that makes
+ * something disposable imports this one. The registered symbols are those that code compiled by
+ * esbuild, Babel and SWC falls back to.
  */
 
 for (const name of ["dispose", "asyncDispose"]) {

@@ -88,8 +88,9 @@ export function isCatchable(name: string): boolean {
 }
 
 /**
- * Calls `listener` with the name of each of `signals` that the process receives, instead of ending the process. Returns a
- * function that undoes this, except for the copies of a signal just received. Does nothing where there is no process.
+ * Calls `listener` with the name of each of `signals` that the process receives, instead of ending
+ * the process. Returns a function that undoes this, except for the copies of a signal just
+ * received. Does nothing where there is no process.
  */
 export function listenForSignals(
   signals: readonly string[],

@@ -60,10 +60,10 @@ export interface Passage {
 }
 
 /**
- * Receives events about goroutines. All methods are optional. They are called while the event takes place, so
- * they may read and record but must not wait, or start, wake or end goroutines. An error thrown by an
- * observer becomes an uncaught exception and does not affect the goroutines. One thrown by `leaked` is only printed, and
- * sets the exit status.
+ * Receives events about goroutines. All methods are optional. They are called while the event takes
+ * place, so they may read and record but must not wait, or start, wake or end goroutines. An error
+ * thrown by an observer becomes an uncaught exception and does not affect the goroutines. One
+ * thrown by `leaked` is only printed, and sets the exit status.
  *
  * The goroutine of an event is always known for generators and in simulations. For async functions it is
  * known up to their first `await`, and after it only while tracing (`trace()`).

@@ -81,7 +81,10 @@ export function randomBelow(limit: number): number {
   return Math.floor(((randomBits() >>> 0) / 0x1_0000_0000) * limit);
 }
 
-/** 31 random bits. Only a simulation takes them from the stream, which repeats after a restart under `--random-seed`. */
+/**
+ * 31 random bits. Only a simulation takes them from the stream, which repeats after a restart under
+ * `--random-seed`.
+ */
 export function randomId(): number {
   if (sched.simulated) return randomBelow(0x8000_0000);
   const [bits = 0] = crypto.getRandomValues(new Uint32Array(1));

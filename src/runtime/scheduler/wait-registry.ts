@@ -25,8 +25,8 @@ export interface ListedQueue {
 }
 
 /**
- * The current world: the real program, or a simulation. A queue remembers the number of the one that lists it. Every wait
- * compares the two, and V8 compares numbers faster than objects.
+ * The current world: the real program, or a simulation. A queue remembers the number of the one
+ * that lists it. Every wait compares the two, and V8 compares numbers faster than objects.
  */
 export const world = { id: 1 };
 let worlds = 1;
@@ -89,8 +89,9 @@ function weaken(): void {
 }
 
 /**
- * The registry does not keep the waiters of a weakly held queue alive, so whoever reaches that queue only weakly must act. For
- * example, a context must then be held strongly by its parent, which can still wake the waiters of its done channel.
+ * The registry does not keep the waiters of a weakly held queue alive, so whoever reaches that
+ * queue only weakly must act. For example, a context must then be held strongly by its parent,
+ * which can still wake the waiters of its done channel.
  */
 interface WeakQueueWatcher {
   /** Called just before `queue` becomes weakly held. */

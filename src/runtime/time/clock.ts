@@ -95,7 +95,10 @@ function isPerformanceFaked(): boolean {
   return "clock" in performance;
 }
 
-/** True if a test has faked the timers but not `performance`. The time that it advances then shows only when a timer fires. */
+/**
+ * True if a test has faked the timers but not `performance`. The time that it advances then shows
+ * only when a timer fires.
+ */
 export function isTimeHidden(): boolean {
   return clock === realClock && fakeTimers() !== undefined && !isPerformanceFaked();
 }
@@ -190,7 +193,8 @@ class RealTimer implements ClockTimer {
     }
     const own = currentLead();
     if (own !== undefined) own.ms += Math.max(0, untilMs - nowOutsideSimulation());
-    // Removing a fake `performance` has set the clock back. The delay has passed all the same, so only the rest is left.
+    // Removing a fake `performance` has set the clock back. The delay has passed all the same, so
+    // only the rest is left.
     else if (nowOutsideSimulation() < fromMs) this.#dueMs -= untilMs - nowOutsideSimulation();
     if (nowOutsideSimulation() < this.#dueMs) {
       this.#handle = this.#arm();
@@ -209,8 +213,8 @@ const realClock: Clock = {
 
 let clock: Clock = realClock;
 /**
- * Reads the platform's clock, or the installed one. Every wait needs `coarseSecond`, and if that referred to `clock`, every
- * bundle would include the timers.
+ * Reads the platform's clock, or the installed one. Every wait needs `coarseSecond`, and if that
+ * referred to `clock`, every bundle would include the timers.
  */
 let readClock: () => number = platformMs;
 let isClockSwapped = false;
@@ -285,7 +289,10 @@ const UNCACHED_READS = 16;
 /** It starts higher, so that a small test leaves no cached second to the fake timers of the next. */
 let readsUntilCached = 64;
 
-/** Reads the time in whole seconds. It may cache that in `second` for as long as the thread stays busy, and sets no timer. */
+/**
+ * Reads the time in whole seconds. It may cache that in `second` for as long as the thread stays
+ * busy, and sets no timer.
+ */
 export function coarseSecond(): number {
   const current = Math.floor(readClock() / 1000);
   if (isClockSwapped) second = current;

@@ -33,8 +33,9 @@ export interface Expiry {
 }
 
 /**
- * The milliseconds until an expiry of another thread has certainly passed there. So it waits for both clocks, either of which
- * may be the one that counts, and for as long as the clocks of two threads can differ.
+ * The milliseconds until an expiry of another thread has certainly passed there. So it waits for
+ * both clocks, either of which may be the one that counts, and for as long as the clocks of two
+ * threads can differ.
  */
 export function untilExpired({ dueMs, dateMs }: Expiry): number {
   const leftMs = dueMs - wallTime() + SKEW_TOLERANCE_MS;

@@ -1,8 +1,9 @@
 /**
  * Adds up the time that has passed on fake timers which are no longer installed.
  *
- * That time leaves the clock together with its timers (clock.ts). But a rate limiter may have earned tokens in it, the
- * channel of an `after` that a test has made may have become ready, and a thread's `monotonic()` must not go back. So these add it.
+ * That time leaves the clock together with its timers (clock.ts). But a rate limiter may have
+ * earned tokens in it, the channel of an `after` that a test has made may have become ready, and a
+ * thread's `monotonic()` must not go back. So these add it.
  */
 
 import { currentLead, isClockReplaced, nowAsFaked } from "./clock.ts";
@@ -19,7 +20,10 @@ const msOn = ({ source, lead }: FakeTime): number => (source?.now() ?? 0) + (lea
 let last: (FakeTime & { readonly ms: number }) | undefined;
 let totalMs = 0;
 
-/** Returns a whole number, whose sum with `monotonicNow()` never goes back. It counts only the fake timers under which it was called. */
+/**
+ * Returns a whole number, whose sum with `monotonicNow()` never goes back. It counts only the fake
+ * timers under which it was called.
+ */
 export function removedFakeMs(): number {
   const source = "clock" in performance ? performance : undefined;
   const lead = currentLead();

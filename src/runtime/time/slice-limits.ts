@@ -14,8 +14,8 @@ export const CALLS_PER_READING = 16;
 // Starting a goroutine is so cheap that more readings would slow it by over 5 %.
 export const STARTS_PER_READING = 24;
 
-// The size of a batch of the run queue, and of a simulation. Microtasks run between batches, and a batch counts towards the
-// time slice as a whole.
+// The size of a batch of the run queue, and of a simulation. Microtasks run between batches, and a
+// batch counts towards the time slice as a whole.
 export const STEPS_PER_MICROTASK = 64;
 
 // The length from which a run of failures is taken for a loop.

@@ -2,8 +2,8 @@
  * Temporal's durations and times as arguments.
  *
  * Invariants:
- * - Nothing here names the global `Temporal` or its types. A value is known by its tag, so a polyfill works, and a host or a
- *   compiler without Temporal is not affected.
+ * - Nothing here names the global `Temporal` or its types. A value is known by its tag, so a
+ *   polyfill works, and a host or a compiler without Temporal is not affected.
  * - Any other value passes through unchanged, and the caller checks it as it would a number.
  */
 
@@ -36,7 +36,10 @@ export function durationToMs(subject: string, duration?: Duration): number | und
   return typeof duration === "object" ? fromTemporal(subject, duration) : duration;
 }
 
-/** Converts each option whose name ends in "Ms": a duration, or a range of two. If all are numbers, it returns `options` itself. */
+/**
+ * Converts each option whose name ends in "Ms": a duration, or a range of two. If all are numbers,
+ * it returns `options` itself.
+ */
 export function optionsInMs<T>(caller: string, options: T): InMs<T> {
   for (const [name, value] of Object.entries(options ?? {})) {
     if (!name.endsWith("Ms") || typeof value !== "object") continue;

@@ -8,22 +8,23 @@
  *   The credit is the number of operations left until the next reading.
  * - A call is one invocation of a user's function by this package. It may be slow even if the operations before it were
  *   fast, so the clock is also read after every few calls.
- * - A run is the operations that fail or time out without waiting, within one iteration of the event loop or one step of a
- *   simulation.
+ * - A run is the operations that fail or time out without waiting, within one iteration of the
+ *   event loop or one step of a simulation.
  * - The grace is the extra time that a slice gets under fake timers. A fake clock advances with each iteration of the
  *   event loop, so it would overtake goroutines that wait for the next slice.
  *
  * Invariants:
  * - A slice that exceeds SLICE_MS ends: `spend` returns false until a macrotask starts the next slice, and the
  *   refused operations complete in that slice.
- * - Every operation counts, however it ends, since a loop that catches its errors can repeat it forever. But the start of a
- *   run is free, so that a lone failure is never postponed, and gives a simulation no further choice.
+ * - Every operation counts, however it ends, since a loop that catches its errors can repeat it
+ *   forever. But the start of a run is free, so that a lone failure is never postponed, and gives a
+ *   simulation no further choice.
  * - Under fake timers, a slice ends only once the grace is used up. There is no new grace until an iteration of the
  *   event loop has passed without a slice ending, or the timers are faked anew. So a goroutine that never stops delays
  *   the clock only once.
- * - Where requests are isolated (platform/host.ts) there are no slices, because the clock does not advance while
- *   code runs. Instead, `spend` returns false once every OPERATIONS_PER_ISOLATED_SLICE operations, and only that operation
- *   takes a macrotask.
+ * - Where requests are isolated (platform/host.ts) there are no slices, because the clock does not
+ *   advance while code runs. Instead, `spend` returns false once every
+ *   OPERATIONS_PER_ISOLATED_SLICE operations, and only that operation takes a macrotask.
  * - In a simulation that takes steps, `spend` always returns false, because the simulation decides who runs. In one
  *   that keeps the real order, a slice is a fixed number of operations.
  */

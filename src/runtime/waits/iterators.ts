@@ -5,8 +5,9 @@
  * - Leaving the loop early takes no further value and leaves the channel open.
  * - No value is taken once `cancel` has ended.
  *
- * A plain `for await` needs no signal and no second promise for each value. So each kind of channel has a faster iterator
- * for it, built on its own waiters: csp/range.ts and workers/channel/iterator.ts.
+ * A plain `for await` needs no signal and no second promise for each value. So each kind of channel
+ * has a faster iterator for it, built on its own waiters: csp/range.ts and
+ * workers/channel/iterator.ts.
  */
 
 import { returned } from "../scheduler/scheduler.ts";

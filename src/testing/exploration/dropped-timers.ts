@@ -19,8 +19,9 @@
  * clock that has gone back, and could fail a correct test.
  *
  * Terms:
- * - Timers are of the same kind if their callbacks have the same name and source text. The kind is empty if the source
- *   is unknown, as for a promise's `resolve`. Such timers, like those of this package, are only counted, and never fired.
+ * - Timers are of the same kind if their callbacks have the same name and source text. The kind is
+ *   empty if the source is unknown, as for a promise's `resolve`. Such timers, like those of this
+ *   package, are only counted, and never fired.
  * - A run has missed a remembered timeout if it lasted until that was due, or ended in a deadlock while that would have
  *   kept a process alive.
  * - A timeout is reached once a run has missed it, or if its own run has fired one of its kind with at least its delay.
@@ -103,7 +104,10 @@ export class DroppedTimers {
       if (timer.isPending && !droppedAgain.has(timer.kind)) await this.#makeUpFor(name, timer);
   }
 
-  /** Like `check` for the timers without a kind. It repeats one run for each number of them, and notes if that drops fewer. */
+  /**
+   * Like `check` for the timers without a kind. It repeats one run for each number of them, and
+   * notes if that drops fewer.
+   */
   async checkOthers(
     { droppedOthers }: EndedRun<unknown>,
     replay: () => Promise<EndedRun<unknown>>,

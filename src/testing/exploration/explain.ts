@@ -134,9 +134,9 @@ function withRoundedTimes(text: string): string {
 }
 
 /**
- * Returns a function that renumbers channels in the order in which it meets them: first as in `original`, then upwards.
- * A channel gets its number when it is first described, so a run that lists its steps has other numbers than the error's
- * `cause`, which is often printed too.
+ * Returns a function that renumbers channels in the order in which it meets them: first as in
+ * `original`, then upwards. A channel gets its number when it is first described, so a run that
+ * lists its steps has other numbers than the error's `cause`, which is often printed too.
  */
 function renumberingAs(original: string): (text: string) => string {
   const wanted = [...new Set(original.match(CHANNEL_NUMBER))];

@@ -1,9 +1,10 @@
 /**
  * Makes test runners show the failure that came before a leak.
  *
- * A failed assertion often strands a goroutine. With `await using`, the check then throws too, and the language joins both
- * errors in a SuppressedError, which has no message of its own. A disposer can neither see that the block has failed, nor
- * get hold of the joined error. So this file waits for the runner to receive it, and gives it the assertion's text.
+ * A failed assertion often strands a goroutine. With `await using`, the check then throws too, and
+ * the language joins both errors in a SuppressedError, which has no message of its own. A disposer
+ * can neither see that the block has failed, nor get hold of the joined error. So this file waits
+ * for the runner to receive it, and gives it the assertion's text.
  *
  * Invariants:
  * - Nothing is installed until a disposal has failed.

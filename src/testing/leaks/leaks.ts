@@ -92,8 +92,9 @@ export class LeakCheck implements AsyncDisposable {
   }
 
   /**
-   * Waits until everything that began during the check has ended, for up to three seconds. It gives up sooner if all that
-   * is left is blocked or asleep, and no other work is pending; see "Pending work" in docs/api-testing.md.
+   * Waits until everything that began during the check has ended, for up to three seconds. It gives
+   * up sooner if all that is left is blocked or asleep, and no other work is pending; see
+   * "Pending work" in docs/api-testing.md.
    *
    * @throws {LeakError} (as a rejection) if anything is left; its `dump` lists each with its wait and source line; see
    * "Lines of leaks" in docs/api-testing.md.
@@ -129,8 +130,8 @@ export class LeakCheck implements AsyncDisposable {
       const rests = n > QUICK_ITERATIONS;
       await nextLoopIteration(rests);
       const [isBusy, isLast] = [!isIdle(), realMs() >= endMs];
-      // A plain function that is still running may yet block. Finding the goroutine of each wait (wait-stacks.ts) is too slow to do
-      // in every iteration.
+      // A plain function that is still running may yet block. Finding the goroutine of each wait
+      // (wait-stacks.ts) is too slow to do in every iteration.
       const looks = (isPowerOfTwo(n) || rests) && !isBusy;
       if (!isLast && !looks) continue;
       const leaks = await this.#leaks();
@@ -229,7 +230,10 @@ function areAllParked({ goroutines, waits }: Leaks): boolean {
   return snapshotOf(goroutines, waits, false).goroutines.every((g) => g.waits.length > 0);
 }
 
-/** Reports whether only time can end the waits. Other work could cancel one that has a signal, which is then intercepted. */
+/**
+ * Reports whether only time can end the waits. Other work could cancel one that has a signal, which
+ * is then intercepted.
+ */
 function areAllAsleep({ waits, parked }: Leaks): boolean {
   return waits.every(
     ({ waiter }) =>
@@ -250,9 +254,9 @@ function queueLengths(parked: Parked): WeakMap<WaitQueue, number> {
 }
 
 /**
- * Starts a check for leaks. This fails the test at the end of the block if a goroutine that was started in it has not ended,
- * or if a plain async function is left blocked on a channel, a lock or a queue. Daemon threads need not end, nor
- * the idle threads of an older executor.
+ * Starts a check for leaks. This fails the test at the end of the block if a goroutine that was
+ * started in it has not ended, or if a plain async function is left blocked on a channel, a lock or
+ * a queue. Daemon threads need not end, nor the idle threads of an older executor.
  *
  * ```ts
  * await using leaks = leakCheck();

@@ -1,9 +1,10 @@
 /**
  * Describes what a test has left behind, for `leakCheck` and for simulations.
  *
- * A goroutine has leaked if it is alive, whatever it waits for. A plain async function is in no list, so only its waits
- * can be seen. A stray wait, which is one that belongs to no live goroutine, has leaked if it can block forever. Waits for
- * time or for a cancellation do not count, since correct programs leave them behind as the losers of a `Promise.race`.
+ * A goroutine has leaked if it is alive, whatever it waits for. A plain async function is in no
+ * list, so only its waits can be seen. A stray wait, which is one that belongs to no live
+ * goroutine, has leaked if it can block forever. Waits for time or for a cancellation do not count,
+ * since correct programs leave them behind as the losers of a `Promise.race`.
  *
  * Invariant: a daemon Thread and its waits never leak.
  */

@@ -25,7 +25,10 @@ const MARK = 2 ** 30 - 1;
 /** The waits that have been probed. */
 const identified = new WeakMap<Waiter, FoundWait>();
 
-/** An older goroutine with the wait that a run has ended, or the wait in which a run has left an older plain function. */
+/**
+ * An older goroutine with the wait that a run has ended, or the wait in which a run has left an
+ * older plain function.
+ */
 export type Woken = FoundWait;
 
 export function isOutsider(w: Waiter): boolean {

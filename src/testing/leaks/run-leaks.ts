@@ -17,7 +17,10 @@ import { adviceFor, canBlockForever, isDaemon, type Parked, reportOf } from "./l
 import { parkedInRun } from "./outsiders.ts";
 import { WaitSites } from "./wait-sites.ts";
 
-/** The steps that callbacks get after the program has returned. A loop that polls with `setImmediate` has no last one. */
+/**
+ * The steps that callbacks get after the program has returned. A loop that polls with
+ * `setImmediate` has no last one.
+ */
 const STEPS_AFTER_RETURN = 1000;
 /** The steps that they get if plain async functions keep blocking, and so may be at work. */
 const MOST_STEPS_AFTER_RETURN = 100_000;

@@ -1,9 +1,11 @@
 /**
- * Records where waits begin, during a check for leaks. A probe (wait-stacks.ts) finds the line that awaits an operation,
- * but no line awaits the send of `promise.then(() => reply.send(1))`, or the loser of a `Promise.race`.
+ * Records where waits begin, during a check for leaks. A probe (wait-stacks.ts) finds the line that
+ * awaits an operation, but no line awaits the send of `promise.then(() => reply.send(1))`, or the
+ * loser of a `Promise.race`.
  *
- * A stack costs up to ten microseconds, so a long test cannot afford one for every wait. But most of its waits are those
- * of loops, which use a few queues again and again, and which probes do find.
+ * A stack costs up to ten microseconds, so a long test cannot afford one for every wait. But most
+ * of its waits are those of loops, which use a few queues again and again, and which probes do
+ * find.
  *
  * Invariant: a wait that needs a partner is recorded if it is among the first of the check, or the first of its queue.
  */

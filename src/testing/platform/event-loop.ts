@@ -31,7 +31,10 @@ const LAST_GENERATIONS = 8;
 /** The number of a run's first timeout, far from those of real ones. */
 const FIRST_NUMBER = 2 ** 30;
 
-/** The kinds of timers that packages remember, and the delay up to which they fire at the end of a run (dropped-timers.ts). */
+/**
+ * The kinds of timers that packages remember, and the delay up to which they fire at the end of a
+ * run (dropped-timers.ts).
+ */
 export const firedAtEnd: Map<string, number> = new Map();
 
 /** The timers of one kind that have fired in a run. */

@@ -49,13 +49,14 @@ export const flushRejections: () => void = tickRunner() ?? (() => {});
 
 function tickRunner(): (() => void) | undefined {
   const run = isNode ? hostProcess?._tickCallback : undefined;
-  // With --pending-deprecation, the property is a wrapper that warns, and that has Node's own function as its prototype.
+  // With --pending-deprecation, the property is a wrapper that warns, and that has Node's own
+  // function as its prototype.
   return run?.name === "deprecated" ? Object.getPrototypeOf(run) : run;
 }
 
 /**
- * Calls `created` with each asynchronous resource that is made, except promises, ticks and microtasks, and `called` before its
- * callback. Returns a function that stops it.
+ * Calls `created` with each asynchronous resource that is made, except promises, ticks and
+ * microtasks, and `called` before its callback. Returns a function that stops it.
  */
 export function watchResources(
   created: (id: number, type: string, resource: object) => void,
@@ -89,7 +90,10 @@ export function watchPromises(hooks: PromiseHooks): (() => void) | undefined {
   return node?.getBuiltinModule("node:v8").promiseHooks.createHook(hooks) as () => void;
 }
 
-/** Functions that start real work which `realRequests` does not list. One that returns a promise works until that settles. */
+/**
+ * Functions that start real work which `realRequests` does not list. One that returns a promise
+ * works until that settles.
+ */
 export interface Unlisted {
   readonly kind: string;
   readonly on: object | undefined;

@@ -4,9 +4,9 @@
  *
  * Invariants:
  * - Globals and the exports of the timer modules are restored at once.
- * - So are named imports, rare clocks and the detection of real I/O, unless `simulate` is called in a long loop. Replacing
- *   those costs as much as ten short runs, so in such a loop they stay until the next iteration of the event loop.
- *   Between runs, they only call their originals.
+ * - So are named imports, rare clocks and the detection of real I/O, unless `simulate` is called in
+ *   a long loop. Replacing those costs as much as ten short runs, so in such a loop they stay until
+ *   the next iteration of the event loop. Between runs, they only call their originals.
  * - Installations may overlap: the first installs, and the last restores.
  * - Nothing is replaced in a browser. Its event loop keeps running during a run, so the page's timers would be caught
  *   too.

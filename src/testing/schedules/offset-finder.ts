@@ -20,9 +20,9 @@
  * the microtasks between two markers: one (A1), one (A2), and then none. B was ready before both batches, so the finder
  * reports the offsets 0 and 1, and later runs try them.
  *
- * Only visible work counts: a microtask, or the code that a step runs synchronously. The exception is an exit callback
- * (runtime/goroutines/goroutine.ts), which only records that a goroutine has ended. It is visible only if the program can tell
- * whether it has run.
+ * Only visible work counts: a microtask, or the code that a step runs synchronously. The exception
+ * is an exit callback (runtime/goroutines/goroutine.ts), which only records that a goroutine has
+ * ended. It is visible only if the program can tell whether it has run.
  *
  * Invariants:
  * - An offset is reported if another goroutine is ready at that point, and visible work of the step is still to run.

@@ -19,7 +19,10 @@ export interface Strategy {
   readonly offsetFinder?: OffsetFinder | undefined;
   /** True if the goroutine of each step must be known, and a transcript has files and lines. */
   readonly explains?: boolean;
-  /** The number of first waits and locks whose lines are recorded. Without it none are, nor any cancellation or holder, which is much faster. */
+  /**
+   * The number of first waits and locks whose lines are recorded. Without it none are, nor any
+   * cancellation or holder, which is much faster.
+   */
   readonly recordedWaits?: number | undefined;
   /** True to look for real I/O only now and then, and at the end. A check at each jump doubles a short run's cost. */
   readonly defersIOCheck?: boolean;

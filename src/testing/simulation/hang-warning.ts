@@ -1,6 +1,7 @@
 /**
- * The warning about a run that only intervals keep going. Such a run has probably hung, but it may also be counting down
- * a long time. So it goes on until `maxSteps`, which takes longer than a test runner waits.
+ * The warning about a run that only intervals keep going. Such a run has probably hung, but it may
+ * also be counting down a long time. So it goes on until `maxSteps`, which takes longer than a test
+ * runner waits.
  */
 
 import { dump } from "../../runtime/diagnostics/report.ts";

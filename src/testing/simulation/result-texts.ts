@@ -2,8 +2,8 @@
  * Describes the result of a run as text. Each run returns new objects, so results are compared as text. JSON is easy to
  * read but hides differences, such as the contents of a Map, so each result has both a short text and an exact one.
  *
- * Invariant: the exact text shows types, classes, enumerable properties and the contents of the built-in classes, all in
- * their order.
+ * Invariant: the exact text shows types, classes, enumerable properties and the contents of the
+ * built-in classes, all in their order.
  */
 
 export interface Texts {

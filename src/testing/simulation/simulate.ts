@@ -26,19 +26,22 @@ import {
 const RECORDED_WAITS = 2000;
 
 /**
- * Runs `fn` as the main goroutine in virtual time, and returns its result. `seed` determines every choice: which ready
- * goroutine runs next, which ready case a select takes, and which of several due timers fires first. When all goroutines
- * wait, the clock jumps to the next timer.
+ * Runs `fn` as the main goroutine in virtual time, and returns its result. `seed` determines every
+ * choice: which ready goroutine runs next, which ready case a select takes, and which of several
+ * due timers fires first. When all goroutines wait, the clock jumps to the next timer.
  *
- * Create channels and locks inside `fn`, because those made outside keep their state from run to run. The platform's timers,
- * clocks and `Math.random` are virtual too, except in a browser. Real I/O never ends in a simulation, so wrap it in
- * `external`. Concurrent calls run one after another. See also "Virtual time" and "Real I/O" in docs/api-testing.md.
+ * Create channels and locks inside `fn`, because those made outside keep their state from run to
+ * run. The platform's timers, clocks and `Math.random` are virtual too, except in a browser. Real
+ * I/O never ends in a simulation, so wrap it in `external`. Concurrent calls run one after another.
+ * See also "Virtual time" and "Real I/O" in docs/api-testing.md.
  *
  * @param seed an integer from 0 to 4,294,967,295, or a seed that `explore` has reported.
- * @throws {PanicError} (as a rejection, like the others) if an error escapes `fn` or another goroutine. That error is its `cause`.
+ * @throws {PanicError} (as a rejection, like the others) if an error escapes `fn` or another
+ *   goroutine. That error is its `cause`.
  * @throws {DeadlockError} if all goroutines wait and no timer is left.
  * @throws {StepLimitError, TimeLimitError} if the run exceeds `maxSteps` or `maxTimeMs`.
- * @throws {LeakError} if goroutines or blocked operations are left when `fn` has returned, unless the option `leaks` is `"abandon"`.
+ * @throws {LeakError} if goroutines or blocked operations are left when `fn` has returned, unless
+ *   the option `leaks` is `"abandon"`.
  * @throws {OlderGoroutineError} if the run wakes a goroutine that was started before it.
  * @throws {UnhandledRejectionError} if a rejection has no handler in time.
  * @throws {RealIOError} if time would pass during real I/O.

@@ -1,4 +1,7 @@
-/** Sites: the files and lines of the program at which something happened, as the explanation of a failure names them. */
+/**
+ * Sites: the files and lines of the program at which something happened, as the explanation of a
+ * failure names them.
+ */
 
 import { withLongStacks } from "../../runtime/diagnostics/wait-stacks.ts";
 import { endingOf, someCause } from "../../runtime/errors/cancel-errors.ts";

@@ -1,7 +1,8 @@
 /**
  * The outcome of a simulation.
  *
- * Invariant: the first failure wins, also over a value that the program has returned before it, until the verdict is closed.
+ * Invariant: the first failure wins, also over a value that the program has returned before it,
+ * until the verdict is closed.
  */
 
 import { snapshot, withLeaks } from "../../runtime/diagnostics/report.ts";

@@ -1,10 +1,10 @@
 /**
  * Decides which futures have lost a race, so that their failures are not reported.
  *
- * A race and a sliding window make the same call, `wait(futures, { returnWhen: FIRST_COMPLETED })` or a loop over
- * `asCompleted` that is left early. But a race needs one result, and a window needs all. Only the next call tells them
- * apart: after a success, a window waits again for all that were left, together with new futures. A race that replaces a
- * failed or slow future has had no success.
+ * A race and a sliding window make the same call, `wait(futures, { returnWhen: FIRST_COMPLETED })`
+ * or a loop over `asCompleted` that is left early. But a race needs one result, and a window needs
+ * all. Only the next call tells them apart: after a success, a window waits again for all that were
+ * left, together with new futures. A race that replaces a failed or slow future has had no success.
  *
  * Invariants:
  * - A future that `FIRST_COMPLETED` has passed over is a loser only until the program waits for it again.

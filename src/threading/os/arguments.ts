@@ -1,4 +1,7 @@
-/** The arguments of a call on another OS thread. An object that serves only one OS thread is refused with its shared form's name. */
+/**
+ * The arguments of a call on another OS thread. An object that serves only one OS thread is refused
+ * with its shared form's name.
+ */
 
 import { currentAgent, newSlot, putArguments, registerThreadLocal } from "../../workers/index.ts";
 import { Barrier } from "../barrier.ts";

@@ -3,8 +3,8 @@
  * multiprocessing, they must be importable by the other side.
  *
  * Invariants:
- * - A module marks the same functions in the same order on every thread. So it marks them while it is evaluated, and under
- *   no condition that could differ between threads.
+ * - A module marks the same functions in the same order on every thread. So it marks them while it
+ *   is evaluated, and under no condition that could differ between threads.
  * - No thread can be started while a module is being imported to find a function in it. Otherwise each new thread would
  *   start more, without end. Python refuses this too when it spawns processes.
  */
@@ -21,8 +21,9 @@ import { RuntimeError } from "../errors.ts";
  * export const work = portable(import.meta.url, (lock: SharedLock) => { using _ = lock.acquireSync(); });
  * ```
  *
- * Call `portable` at the top level of the module. Each new thread imports that module to find the function, so it runs the
- * top-level code again and has its own copy of the variables. The program itself belongs in `main(...)`.
+ * Call `portable` at the top level of the module. Each new thread imports that module to find the
+ * function, so it runs the top-level code again and has its own copy of the variables. The program
+ * itself belongs in `main(...)`.
  *
  * @param module `import.meta.url`; `__filename` in a CommonJS module; in a bundle, an id `#name` that no
  *   other function has (see `goroutine-kit/worker`).

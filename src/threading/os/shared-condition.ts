@@ -136,8 +136,8 @@ export class SharedCondition extends SharedObject {
    * again, however long that takes. Returns whether it was notified.
    *
    * @throws {RuntimeError} (as a rejection) if the lock is not held.
-   * @throws {PoisonedLockError} (as a rejection) if a thread has died meanwhile while it held the lock. The lock is acquired
-   *   again then too, so release it before you call `repair`.
+   * @throws {PoisonedLockError} (as a rejection) if a thread has died meanwhile while it held the
+   *   lock. The lock is acquired again then too, so release it before you call `repair`.
    */
   async wait(timeoutMs?: Duration): Promise<boolean> {
     try {

@@ -46,8 +46,9 @@ const onTimeout = () => false as const;
 /**
  * A lock that a SharedCondition can use: a SharedLock or a SharedRLock.
  *
- * If an OS thread dies while it holds the lock, the lock is *poisoned*: every way to acquire it throws a PoisonedLockError until
- * `repair` has succeeded. (In Python, the lock of a process that has died stays locked.)
+ * If an OS thread dies while it holds the lock, the lock is *poisoned*: every way to acquire it
+ * throws a PoisonedLockError until `repair` has succeeded. (In Python, the lock of a process that
+ * has died stays locked.)
  */
 export abstract class SharedLockable extends SharedObject {
   /** The number of the OS thread that uses this handle. @internal */
@@ -80,7 +81,10 @@ export abstract class SharedLockable extends SharedObject {
     return this.#acquiring.request(this.thread, depth, this.callerId(isAsync));
   }
 
-  /** Returns the id of the calling Thread, if the lock has an owner. `isAsync` is true for an awaited acquire. @internal */
+  /**
+   * Returns the id of the calling Thread, if the lock has an owner. `isAsync` is true for an
+   * awaited acquire. @internal
+   */
   protected callerId(_isAsync: boolean): number {
     return 0;
   }
@@ -147,9 +151,10 @@ export abstract class SharedLockable extends SharedObject {
   }
 
   /**
-   * Makes a poisoned lock usable again. It waits for the lock, calls and awaits `fix` to restore the guarded state, removes the
-   * poison, releases the lock and returns true. If the lock is not poisoned once it is held, as after another repair, it returns
-   * false without calling `fix`. If `fix` fails, the lock stays poisoned, and the error is passed on. Omit `fix` if the state needs
+   * Makes a poisoned lock usable again. It waits for the lock, calls and awaits `fix` to restore
+   * the guarded state, removes the poison, releases the lock and returns true. If the lock is not
+   * poisoned once it is held, as after another repair, it returns false without calling `fix`. If
+   * `fix` fails, the lock stays poisoned, and the error is passed on. Omit `fix` if the state needs
    * no change. Release the lock first if you hold it.
    */
   repair(fix?: () => unknown): Promise<boolean>;

@@ -1,6 +1,6 @@
 /**
- * All objects that OS threads can share, signals included. The modules in which new threads begin import them, so that a thread
- * can receive any of them.
+ * All objects that OS threads can share, signals included. The modules in which new threads begin
+ * import them, so that a thread can receive any of them.
  */
 
 import { registerSignals } from "../../workers/index.ts";

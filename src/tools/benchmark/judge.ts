@@ -114,8 +114,9 @@ function isUneven(row: Row, program: ProgramResult, comparisons: readonly Compar
 }
 
 /**
- * Reports whether most of a program's time is fixed, or enough to explain a loss. Waits that overlap do not grow either,
- * so a program that waits keeps its wins: without that time, they would only be larger.
+ * Reports whether most of a program's time is fixed, or enough to explain a loss. Waits that
+ * overlap do not grow either, so a program that waits keeps its wins: without that time, they would
+ * only be larger.
  */
 function hasSetUp(row: Row, program: ProgramResult, all: readonly Comparison[]): boolean {
   const own = all.filter((pair) => rivalOf(row, pair, program));

@@ -187,7 +187,10 @@ function keptRounds(row: RowResult): string | undefined {
   return `Kept ${count} finished round${count === 1 ? "" : "s"} of the interrupted row (${row.title}).${warning}`;
 }
 
-/** `stopped` is the row during which the run was stopped. `pauses` says of each paused round whether it was repeated. */
+/**
+ * `stopped` is the row during which the run was stopped. `pauses` says of each paused round whether
+ * it was repeated.
+ */
 async function measureAll(
   plan: readonly SuitePlan[],
   request: SuitesRequest & { readonly machine: Machine },

@@ -36,7 +36,10 @@ export type ProgramResult = MeasuredProgram & {
   readonly isUneven?: true;
   /** Set if too much of its time looks like set-up for it to be compared. */
   readonly hasSetUp?: true;
-  /** Set on the published pages, where the summary is that of several runs and not of the samples. It is never saved. */
+  /**
+   * Set on the published pages, where the summary is that of several runs and not of the samples.
+   * It is never saved.
+   */
   readonly isMeanOfRuns?: true;
 };
 

@@ -33,8 +33,9 @@ export function geometricMean(sample: readonly number[]): number {
 }
 
 /**
- * Returns the figure that stands for a program's samples. It is their geometric mean, so that the quotient of two figures
- * is their ratio. Samples that are not all positive have none, and get their median.
+ * Returns the figure that stands for a program's samples. It is their geometric mean, so that the
+ * quotient of two figures is their ratio. Samples that are not all positive have none, and get
+ * their median.
  */
 export function typical(sample: readonly number[]): number {
   return sample.length > 0 && sample.every((each) => each > 0)
@@ -124,7 +125,10 @@ function fromLogs(mean: number, margin: number, rounds: number): Ratio {
 /** A confidence level in percent. */
 export type Confidence = 95 | 99;
 
-/** Two-sided critical values of Student's t: exact up to 5 degrees of freedom, then a series in 1/degrees within 0.1%. */
+/**
+ * Two-sided critical values of Student's t: exact up to 5 degrees of freedom, then a series in
+ * 1/degrees within 0.1%.
+ */
 const STUDENT = {
   95: { exact: [12.706, 4.303, 3.182, 2.776, 2.571], series: [1.96, 2.372, 2.823, 2.556] },
   99: { exact: [63.657, 9.925, 5.841, 4.604, 4.032], series: [2.576, 4.917, 8.835, 12.14, 12.06] },

@@ -1,4 +1,7 @@
-/** The interface of a benchmark suite. bench/suites.ts lists them all, and docs/benchmark-reference.md explains how to add one. */
+/**
+ * The interface of a benchmark suite. bench/suites.ts lists them all, and
+ * docs/benchmark-reference.md explains how to add one.
+ */
 
 import type { Presentation } from "./report/presentation.ts";
 import {
@@ -52,7 +55,10 @@ export interface Suite extends Presentation {
 
   /** The folders of the measured programs, which the commit of `--against` must have. */
   readonly sources?: readonly string[];
-  /** The path of a file of functions from the clone's root. `--against` measures its committed version, if it has one. */
+  /**
+   * The path of a file of functions from the clone's root. `--against` measures its committed
+   * version, if it has one.
+   */
   readonly file?: string;
   /** Reports whether `--against` measures a second version of a program. Default: if it is ours. */
   readonly hasBaseline?: (program: ProgramPlan) => boolean;

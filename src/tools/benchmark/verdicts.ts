@@ -8,7 +8,10 @@
 
 import type { Ratio } from "./statistics.ts";
 
-/** In text, "noisy" is "undecided". Only a baseline can be "same", which is "no difference", and only a guard "held". */
+/**
+ * In text, "noisy" is "undecided". Only a baseline can be "same", which is "no difference", and
+ * only a guard "held".
+ */
 export type Verdict = "better" | "worse" | "same" | "held" | "close" | "noisy";
 
 /**
@@ -18,15 +21,18 @@ export type Verdict = "better" | "worse" | "same" | "held" | "close" | "noisy";
 export type Rival = "peer" | "library" | "baseline" | "guard";
 
 /**
- * The lead that a winner needs, as a factor: 10% or 20%, once it is rounded for printing. Another day, machine or version
- * can erase a smaller one.
+ * The lead that a winner needs, as a factor: 10% or 20%, once it is rounded for printing. Another
+ * day, machine or version can erase a smaller one.
  */
 const WINNING_LEAD = { peer: 1.095, library: 1.195 };
 /** Without a winner, two programs are close if the whole interval rounds to a lead of at most 20%. */
 const CLOSE = 1.205;
 /** Two builds of identical code can differ by almost this factor. */
 const NOISE = 1.02;
-/** Without a change, an interval shows that there is no difference from a baseline if it lies within this factor of 1. */
+/**
+ * Without a change, an interval shows that there is no difference from a baseline if it lies within
+ * this factor of 1.
+ */
 const SAME = 1.1;
 /** A guard accepts a cost that has grown by this factor. */
 const TOLERATED = 1.05;

@@ -8,7 +8,10 @@ import { type Token, tokenize } from "./sucrase.ts";
  */
 export const HELPERS = "__helpers";
 
-/** Begins the condition of each loop with a call of the guard, and takes `import.meta` from the expression `ownerOfMeta`. */
+/**
+ * Begins the condition of each loop with a call of the guard, and takes `import.meta` from the
+ * expression `ownerOfMeta`.
+ */
 export function addHelpers(source: string, ownerOfMeta: string): string {
   const tokens = tokenize(source);
   const typeAt = (at: number) => tokens[at]?.type;

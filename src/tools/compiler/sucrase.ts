@@ -24,7 +24,10 @@ export function toCommonJs(source: string): string {
     .code;
 }
 
-/** Removes the types, keeping every line in place. Like tsx, it drops the imports that are not used as values, unless told not to. */
+/**
+ * Removes the types, keeping every line in place. Like tsx, it drops the imports that are not used
+ * as values, unless told not to.
+ */
 export function withoutTypes(source: string, keepUnusedImports = false): string {
   return transform(source, {
     transforms: ["typescript"],

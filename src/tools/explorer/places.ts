@@ -78,8 +78,9 @@ export function shortened(text: string): string {
 }
 
 /**
- * Identifies the innermost place of the program in a stack; empty if it has none. The synchronous callers count too, since a
- * program's own `check` fails all its checks at one line. Those that await it come and go with the schedule.
+ * Identifies the innermost place of the program in a stack; empty if it has none. The synchronous
+ * callers count too, since a program's own `check` fails all its checks at one line. Those that
+ * await it come and go with the schedule.
  */
 export function placeKeyOf(stack: string): string {
   const lines = stack.split("\n").flatMap((frame) => {

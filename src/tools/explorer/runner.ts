@@ -1,8 +1,8 @@
 /**
  * Runs a program in a process of its own (child.ts), so that no mistake in it can hang or crash the command.
  *
- * Invariant: the program runs a thousand times, so Node's permission model keeps it and its packages from writing files, starting
- * processes and using the network.
+ * Invariant: the program runs a thousand times, so Node's permission model keeps it and its
+ * packages from writing files, starting processes and using the network.
  */
 
 import { PassThrough } from "node:stream";

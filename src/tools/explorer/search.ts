@@ -1,6 +1,6 @@
 /**
- * Searches for the outcomes of a program, for the command `explore` and for the playground. It tries the seeds that the function
- * `explore` would and a few more, past any failure.
+ * Searches for the outcomes of a program, for the command `explore` and for the playground. It
+ * tries the seeds that the function `explore` would and a few more, past any failure.
  */
 
 import { furtherSeeds } from "../../testing/exploration/explore.ts";
@@ -9,7 +9,10 @@ import { seedIn } from "../../testing/schedules/schedule.ts";
 /** Even in the real order, a `select` or `Math.random` can vary the outcome, so that order is tried this often. */
 const SEEDS_PER_REAL_RUN = 4;
 
-/** Returns the seeds of a search. They are interleaved, so that a search that runs out of time has still tried each strategy. */
+/**
+ * Returns the seeds of a search. They are interleaved, so that a search that runs out of time has
+ * still tried each strategy.
+ */
 export function* seedsOfSearch(seeds: number, preempts = false): Generator<number, void> {
   for (let seed = 0; seed < seeds; seed++) {
     yield seed;
@@ -27,7 +30,10 @@ export type Group<T> = T & {
   readonly count: number;
 };
 
-/** Calls `run` for each of `seeds` until `isLate`, and groups the results, the most frequent first. `late` counts the other seeds. */
+/**
+ * Calls `run` for each of `seeds` until `isLate`, and groups the results, the most frequent first.
+ * `late` counts the other seeds.
+ */
 export async function search<T extends { readonly key: string }>(
   run: (seed: number) => Promise<T>,
   seeds: Iterable<number>,

@@ -1,12 +1,14 @@
 /**
- * Puts switch points into JavaScript: places where a thread of Go or Python could be preempted. They are in async functions, and
- * in the top level of a module that awaits there:
+ * Puts switch points into JavaScript: places where a thread of Go or Python could be preempted.
+ * They are in async functions, and in the top level of a module that awaits there:
  * - before each statement, each loop test, and the right side of `&&`, `||` and `??`;
- * - between the read and the write of `x++`, `x += e`, `x = e` and `map.set(k, map.get(k) + 1)`. Local variables count too, since a closure may share them.
+ * - between the read and the write of `x++`, `x += e`, `x = e` and `map.set(k, map.get(k) + 1)`.
+ *   Local variables count too, since a closure may share them.
  *
  * Invariants:
  * - Every line keeps its number, and `withoutInserted` gives the source back.
- * - A point that is not taken evaluates nothing of the program and awaits nothing, so its effects and microtasks keep their order.
+ * - A point that is not taken evaluates nothing of the program and awaits nothing, so its effects
+ *   and microtasks keep their order.
  */
 
 import { inserted, type Point } from "./switcher.ts";

@@ -1,6 +1,9 @@
 /** The contract between code with switch points (switch-points.ts) and the run that executes it. It needs no parser. */
 
-/** A point before a statement or an operand, before the test of a loop or of a busy wait, or between a read and a write. */
+/**
+ * A point before a statement or an operand, before the test of a loop or of a busy wait, or between
+ * a read and a write.
+ */
 export type Point = "statement" | "loop" | "spin" | "write";
 
 export abstract class Switcher {

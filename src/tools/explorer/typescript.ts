@@ -1,4 +1,7 @@
-/** Removes the types from a program's file, whether that was written for Node or for tsx. Every line keeps its number. */
+/**
+ * Removes the types from a program's file, whether that was written for Node or for tsx. Every line
+ * keeps its number.
+ */
 
 import { statSync } from "node:fs";
 import { stripTypeScriptTypes } from "node:module";
@@ -51,8 +54,8 @@ function uncompilableIn(source: string): string | undefined {
 }
 
 /**
- * Like tsx, Sucrase drops an import whose names are not used as values, but Node evaluates that file. So this repeats each import
- * that names a file exactly, as Node demands, without its names.
+ * Like tsx, Sucrase drops an import whose names are not used as values, but Node evaluates that
+ * file. So this repeats each import that names a file exactly, as Node demands, without its names.
  */
 function keepingImports(source: string, folder: string): string {
   const tokens = tokenize(source);

@@ -101,8 +101,9 @@ function syntaxError(path: string, language: Language, root: Node): SourceSyntax
 }
 
 /**
- * The first place that the grammar could not parse or had to complete. An error often spans everything that was open,
- * so an error inside it is more precise. Without one, an error that runs on to the end of the file is blamed on its last part.
+ * The first place that the grammar could not parse or had to complete. An error often spans
+ * everything that was open, so an error inside it is more precise. Without one, an error that runs
+ * on to the end of the file is blamed on its last part.
  */
 function firstFault(node: Node): Node {
   const inside = node.children.find((child) => child.hasError || child.isError || child.isMissing);

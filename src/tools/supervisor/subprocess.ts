@@ -21,7 +21,10 @@ export interface Supervision<Update> {
   readonly signal?: AbortSignal;
   /** The child's standard input. */
   readonly input?: Readable;
-  /** Receives each line of JSON on the child's file descriptor 3. If it throws, the child is killed and `supervise` rejects. */
+  /**
+   * Receives each line of JSON on the child's file descriptor 3. If it throws, the child is killed
+   * and `supervise` rejects.
+   */
   readonly onUpdate?: (update: Update) => void;
 }
 

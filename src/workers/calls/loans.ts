@@ -1,20 +1,24 @@
 /**
- * Lets a call begin while the main thread computes, although its arguments have objects that only `postMessage` can copy,
- * such as a SharedArrayBuffer or a Blob.
+ * Lets a call begin while the main thread computes, although its arguments have objects that only
+ * `postMessage` can copy, such as a SharedArrayBuffer or a Blob.
  *
- * A thread normally has to ask the main thread for such objects (threads/transfers.ts). But a call has a known receiver, so
- * the main thread posts it a copy, the *loan*, just before the call. Objects that must be moved are never lent, since the
- * call could not be taken back then. Browsers have no loans, because only their event loop can read a port.
+ * A thread normally has to ask the main thread for such objects (threads/transfers.ts). But a call
+ * has a known receiver, so the main thread posts it a copy, the *loan*, just before the call.
+ * Objects that must be moved are never lent, since the call could not be taken back then. Browsers
+ * have no loans, because only their event loop can read a port.
  *
  * Invariants:
- * - Loans have a port of their own, without a listener. So no host can fetch one ahead of time and hide it from its call.
- * - The main thread keeps the original until the thread reports that it has the copy, or the call has ended. So a thread that
- *   finds no loan can still ask for it.
- * - A thread uses or drops a loan when it tries to claim the call's ticket. Nobody else can empty its port, so until then it
- *   also holds the loans of calls that were taken back. The capacity of its channel of calls limits their number.
- * - An engine does not count shared memory, so an idle thread might never collect the loans that it has dropped. It forces a
- *   collection once they are large and calls have stopped arriving. A busy thread seldom does: its loans may all be views of one
- *   live buffer, so that a collection would free nothing.
+ * - Loans have a port of their own, without a listener. So no host can fetch one ahead of time and
+ *   hide it from its call.
+ * - The main thread keeps the original until the thread reports that it has the copy, or the call
+ *   has ended. So a thread that finds no loan can still ask for it.
+ * - A thread uses or drops a loan when it tries to claim the call's ticket. Nobody else can empty
+ *   its port, so until then it also holds the loans of calls that were taken back. The capacity of
+ *   its channel of calls limits their number.
+ * - An engine does not count shared memory, so an idle thread might never collect the loans that it
+ *   has dropped. It forces a collection once they are large and calls have stopped arriving. A busy
+ *   thread seldom does: its loans may all be views of one live buffer, so that a collection would
+ *   free nothing.
  */
 
 import { attempt } from "../../runtime/platform/host.ts";
@@ -31,12 +35,18 @@ type Loan = [id: number, from: number, transfer: number, ...objects: object[]];
 
 type Original = readonly [from: number, transfer: number];
 
-/** The least interval between a thread's reports of the loans that it has used. One for each would slow down short calls. */
+/**
+ * The least interval between a thread's reports of the loans that it has used. One for each would
+ * slow down short calls.
+ */
 const REPORT_MS = 100;
 
 /** A thread collects its garbage once the loans that it has dropped add up to this size. */
 const COLLECT_BYTES = 2 ** 24;
-/** That collection waits for an interval of this length in which no call has arrived, but for at most so many intervals. */
+/**
+ * That collection waits for an interval of this length in which no call has arrived, but for at
+ * most so many intervals.
+ */
 const IDLE_MS = 500;
 const MAX_INTERVALS = 60;
 

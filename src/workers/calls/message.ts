@@ -42,8 +42,8 @@ export const IMPORT = 13;
 /** Answers IMPORT. If the import has failed, it has a body like that of THREW. */
 export const IMPORTED = 14;
 /**
- * From a worker: it has imported the module of a function, whatever caused that. It precedes the answers that depend on the
- * import. The body is the number of milliseconds that the import took.
+ * From a worker: it has imported the module of a function, whatever caused that. It precedes the
+ * answers that depend on the import. The body is the number of milliseconds that the import took.
  */
 export const LOADED = 15;
 /** Like LOADED, for a failed import. The body is like that of THREW. */
@@ -94,9 +94,9 @@ export function isAnswer({ kind }: Message): boolean {
 }
 
 /**
- * Writes a message to the two slots from `at`. The body comes first, so that it is freed like any other value if its channel
- * or its waiter is. But the body of a call with a ticket may still belong to the caller. Its type is negated, which makes
- * `Slots.discard` ignore it.
+ * Writes a message to the two slots from `at`. The body comes first, so that it is freed like any
+ * other value if its channel or its waiter is. But the body of a call with a ticket may still
+ * belong to the caller. Its type is negated, which makes `Slots.discard` ignore it.
  */
 export function putMessage(
   words: Int32Array,

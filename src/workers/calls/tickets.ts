@@ -53,7 +53,10 @@ export class Tickets {
     return this.#last;
   }
 
-  /** Returns a ticket that is never open. It carries no call, but counts as unseen until the thread tries to claim it. */
+  /**
+   * Returns a ticket that is never open. It carries no call, but counts as unseen until the thread
+   * tries to claim it.
+   */
   issueBlank(): number {
     this.#last = (this.#last + 1) | 0 || 1;
     this.#issued = (this.#issued + 1) | 0;
@@ -112,7 +115,10 @@ export class Tickets {
     Atomics.store(this.#words, LOADING, fn);
   }
 
-  /** The total time for which the thread has waited for imports while nothing held up its event loop. It wraps at 32 bits. */
+  /**
+   * The total time for which the thread has waited for imports while nothing held up its event
+   * loop. It wraps at 32 bits.
+   */
   get waitedMs(): number {
     return Atomics.load(this.#words, WAITED);
   }

@@ -29,8 +29,9 @@ interface Sender<T> {
 }
 
 /**
- * Sends `value`, whose packing has failed with `full`. Packing a large value keeps the event loop busy, so it is repeated only
- * when there is room for a block of that size, and once before giving up.
+ * Sends `value`, whose packing has failed with `full`. Packing a large value keeps the event loop
+ * busy, so it is repeated only when there is room for a block of that size, and once before giving
+ * up.
  */
 export async function sendWhenRoom<T>(
   channel: Sender<T>,

@@ -1,9 +1,10 @@
 /**
  * Tells the names that a module gives its functions from those that a wrapper lends them.
  *
- * Suppose that a helper declares `function timed(...args) { return fn(...args); }` for whatever `fn` it is passed. That
- * function has the same name and text for every job, so after a deploy it may stand for another one. A name identifies a job
- * only if the module spells it outside of such helpers, as in `job(function resize() {})` or `job("resize", fn)`.
+ * Suppose that a helper declares `function timed(...args) { return fn(...args); }` for whatever
+ * `fn` it is passed. That function has the same name and text for every job, so after a deploy it
+ * may stand for another one. A name identifies a job only if the module spells it outside of such
+ * helpers, as in `job(function resize() {})` or `job("resize", fn)`.
  */
 
 import { type FoundSite, type Search, withoutComments } from "./variables.ts";

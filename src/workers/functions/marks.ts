@@ -1,13 +1,14 @@
 /**
- * Finds a caller's function in this thread's version of its module, by the function's *marks*: its variable, its own name
- * and its text. Equal texts cannot be required, because a reload is meant to take up edited bodies, and because a test
- * runner compiles the main thread's copy differently.
+ * Finds a caller's function in this thread's version of its module, by the function's *marks*: its
+ * variable, its own name and its text. Equal texts cannot be required, because a reload is meant to
+ * take up edited bodies, and because a test runner compiles the main thread's copy differently.
  *
  * Invariants:
  * - Variables, which come from a search of the source, count only if the file has changed.
  * - A mark identifies a function only if no other has it, in either version.
- * - In a changed file, a position alone identifies nothing. Nor does the text of an anonymous function without a variable, which
- *   may be that of a wrapper around any function. Nor do the name and the text of a wrapper (given-names.ts).
+ * - In a changed file, a position alone identifies nothing. Nor does the text of an anonymous
+ *   function without a variable, which may be that of a wrapper around any function. Nor do the
+ *   name and the text of a wrapper (given-names.ts).
  * - If two marks point to different functions, neither is chosen, unless a named function is unedited and unmoved.
  */
 
@@ -73,8 +74,8 @@ export function positionOf(
   const isSpelt = [wanted, after[index]].every((marks) => spellsOut(marks?.text ?? "", keptName));
   if (keptName && isSpelt && byText === undefined) return index;
 
-  // 3. Its text differs, or looks like another. In an unchanged file, a compiler has done that. In a changed one, its variable
-  // must be the same but for a bundler's number.
+  // 3. Its text differs, or looks like another. In an unchanged file, a compiler has done that. In
+  //    a changed one, its variable must be the same but for a bundler's number.
   const isSame =
     wanted.variable && stemOf(after[index]?.variable ?? "") === stemOf(wanted.variable);
   return (isSame || !hasChanged) && !hasAnyMoved(before, after) ? index : NOWHERE;
@@ -160,7 +161,10 @@ function seriesOf(name: string, names: readonly string[] = []): string {
   return names.flatMap((each, at) => (stemOf(each) === stemOf(name) ? [at, each] : [])).join();
 }
 
-/** Returns the names that must not be followed to another position: repeated ones, and those that a build may have dealt out. */
+/**
+ * Returns the names that must not be followed to another position: repeated ones, and those that a
+ * build may have dealt out.
+ */
 function looseIn(lists: readonly string[][], mayBeMinified: boolean): Set<string> {
   const all = new Set(lists.flat());
   // No bundler writes `step1`, so such a series is the author's own.

@@ -25,7 +25,10 @@ type Findings = Pick<Outline, "sites" | "givenNames"> & { readonly hasWrapper?: 
 /** A larger file is a bundle, whose search would hold up the first call. */
 const MAX_SEARCHED_BYTES = 256 * 1024;
 
-/** Returns the empty outline of a file. It is searched only on demand, which spares a worker that finds it unchanged. */
+/**
+ * Returns the empty outline of a file. It is searched only on demand, which spares a worker that
+ * finds it unchanged.
+ */
 export function outlineOf(content: string): Outline {
   let unread = content.length > MAX_SEARCHED_BYTES ? "" : content;
   let found: Findings | undefined;

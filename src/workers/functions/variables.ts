@@ -1,12 +1,16 @@
 /**
- * Finds the variables to which a module's source assigns its portable functions, so that outline.ts can follow a function
- * that has moved. This is not a parser: it only matches brackets, and looks at the code in front of each call whose first
- * argument is `import.meta.url` or `__filename`, or a constant that holds it.
+ * Finds the variables to which a module's source assigns its portable functions, so that outline.ts
+ * can follow a function that has moved. This is not a parser: it only matches brackets, and looks
+ * at the code in front of each call whose first argument is `import.meta.url` or `__filename`, or a
+ * constant that holds it.
  */
 
 /** A call that may declare a function. */
 export interface CallSite {
-  /** For example `resize`, or `jobs resize` for a property of `jobs`. It is empty if the result is not assigned, or only within a helper. */
+  /**
+   * For example `resize`, or `jobs resize` for a property of `jobs`. It is empty if the result is
+   * not assigned, or only within a helper.
+   */
   readonly variable: string;
   /** True if it calls `parallel` or `portable` by that name. */
   readonly isDirect: boolean;
@@ -161,7 +165,10 @@ function siteOf(outer: readonly Level[], args: Level, source: string): FoundSite
   };
 }
 
-/** Reports whether `scope` makes the function that it declares with `args`, instead of passing on one that it was given. */
+/**
+ * Reports whether `scope` makes the function that it declares with `args`, instead of passing on
+ * one that it was given.
+ */
 function makesFunction(scope: string, args: string): boolean {
   const name = BY_NAME.exec(args)?.[1];
   if (name === undefined) return true;
@@ -179,8 +186,8 @@ function amongOthers(site: FoundSite, sites: readonly FoundSite[]): FoundSite {
 }
 
 /**
- * Returns the site of each of a module's `count` declarations, in order. Returns none unless each site has evidently run
- * once and in turn, which a helper, a loop or a condition rules out.
+ * Returns the site of each of a module's `count` declarations, in order. Returns none unless each
+ * site has evidently run once and in turn, which a helper, a loop or a condition rules out.
  */
 export function matchSites(sites: readonly CallSite[], count: number): readonly CallSite[] {
   const fits = (list: readonly CallSite[]): boolean =>

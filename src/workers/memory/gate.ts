@@ -1,19 +1,21 @@
 /**
  * Lets a thread be terminated only between its operations on shared memory.
  *
- * A thread that stops inside a lock of futex.ts breaks that lock, and one that stops with a value in its hands never frees
- * it. So a thread passes its *gate* before such a stretch of code, and is *inside* until the end of it. Its parent closes the
- * gate, and terminates the thread once that is outside (threads/ending.ts).
+ * A thread that stops inside a lock of futex.ts breaks that lock, and one that stops with a value
+ * in its hands never frees it. So a thread passes its *gate* before such a stretch of code, and
+ * is *inside* until the end of it. Its parent closes the gate, and terminates the thread once that
+ * is outside (threads/ending.ts).
  *
- * Passing the gate costs two atomic operations. So on Node, only the workers of `until` have one, and the threads that they
- * start. Elsewhere all have one: those hosts report a stop only as an event, which a page that spins for the lock of a
- * stopped worker would never get. On a thread without a gate, this file's functions do nothing.
+ * Passing the gate costs two atomic operations. So on Node, only the workers of `until` have one,
+ * and the threads that they start. Elsewhere all have one: those hosts report a stop only as an
+ * event, which a page that spins for the lock of a stopped worker would never get. On a thread
+ * without a gate, this file's functions do nothing.
  *
  * Invariants:
  * - The gate is one word, so the worker and its parent agree on which of them came first.
  * - A thread that finds its gate closed as it enters or leaves *halts*: it blocks until the host stops it.
- * - Outside, a thread holds no lock, and threads/recovery.ts can find the memory that it owns. The exceptions are the values
- *   of a batch or a full outbox, and a value that waits for its transfer.
+ * - Outside, a thread holds no lock, and threads/recovery.ts can find the memory that it owns. The
+ *   exceptions are the values of a batch or a full outbox, and a value that waits for its transfer.
  */
 
 import { GATE, READY, recordOf } from "./thread-records.ts";
@@ -70,8 +72,9 @@ export function withinGate<T>(act: () => T): T {
 }
 
 /**
- * Returns a registry whose callback runs inside the gate, or not at all once that is closed: the parent then frees what the thread
- * has left. V8 runs pending callbacks even after a termination, which is used up by then, so one that halted would never end.
+ * Returns a registry whose callback runs inside the gate, or not at all once that is closed: the
+ * parent then frees what the thread has left. V8 runs pending callbacks even after a termination,
+ * which is used up by then, so one that halted would never end.
  */
 export function gatedRegistry<T>(cleanUp: (held: T) => void): FinalizationRegistry<T> {
   return new FinalizationRegistry((held: T) => {
@@ -80,8 +83,9 @@ export function gatedRegistry<T>(cleanUp: (held: T) => void): FinalizationRegist
 }
 
 /**
- * Keeps the thread inside until `releaseGate`. This is for the time that it has a waiter in hand, which begins and ends in
- * different functions. The calls do not nest, so an exception between them is put right by the next operation.
+ * Keeps the thread inside until `releaseGate`. This is for the time that it has a waiter in hand,
+ * which begins and ends in different functions. The calls do not nest, so an exception between them
+ * is put right by the next operation.
  */
 export function holdGate(): void {
   if (own === null || isHeld) return;

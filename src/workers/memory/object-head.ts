@@ -61,8 +61,8 @@ export function handledObjects(words: Int32Array, record: RecordAddress): Handle
 }
 
 /**
- * Returns the object that `address` is, or is a *part* of. A part has no references of its own. In place of its kind, it has the
- * negative distance to its whole.
+ * Returns the object that `address` is, or is a *part* of. A part has no references of its own. In
+ * place of its kind, it has the negative distance to its whole.
  */
 export function wholeOf(words: Int32Array, address: number): number {
   return address + Math.min(words[address + KIND_WORD] as number, 0);

@@ -1,14 +1,16 @@
 /**
- * Decides when to ask for a garbage collection. A channel is freed, with the values in it, once its handles have been
- * collected on every thread. But a collector sees only a small handle, not the megabytes behind it, so it may not run until
- * shared memory is full.
+ * Decides when to ask for a garbage collection. A channel is freed, with the values in it, once its
+ * handles have been collected on every thread. But a collector sees only a small handle, not the
+ * megabytes behind it, so it may not run until shared memory is full.
  *
- * As in Go's runtime, a collection is due when the memory in use has grown by a step since its lowest point. The step is
- * a quarter of the room that was left then. With 1 GiB, collections are due at 256, 448, 592 MiB and so on, and a program
- * that stays below the first of these never pays for one.
+ * As in Go's runtime, a collection is due when the memory in use has grown by a step since its
+ * lowest point. The step is a quarter of the room that was left then. With 1 GiB, collections are
+ * due at 256, 448, 592 MiB and so on, and a program that stays below the first of these never pays
+ * for one.
  *
- * Invariant: the threads share the lowest point. So each step of growth causes one collection, however many threads see it,
- * and a new thread does not mistake the memory that is already in use for growth.
+ * Invariant: the threads share the lowest point. So each step of growth causes one collection,
+ * however many threads see it, and a new thread does not mistake the memory that is already in use
+ * for growth.
  */
 
 import { nowOutsideSimulation } from "../../runtime/time/clock.ts";
@@ -31,7 +33,8 @@ export class Pacer {
 
   /**
    * @param capacity the size of the memory in bytes, which may be infinite.
-   * @param lowKib one word for the lowest use since the last collection was due. All pacers of a memory get the same word.
+   * @param lowKib one word for the lowest use since the last collection was due. All pacers of a
+   *   memory get the same word.
    */
   constructor(capacity: number, lowKib: Int32Array = new Int32Array(1)) {
     this.#lowKib = lowKib;

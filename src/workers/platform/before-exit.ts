@@ -1,10 +1,11 @@
 /**
- * The `beforeExit` event of a worker thread. The deadlock detector lets the event loop of a waiting worker run empty, so the
- * event also fires while the worker is in use. But programs take it for the end: OpenTelemetry, for one, shuts down then.
+ * The `beforeExit` event of a worker thread. The deadlock detector lets the event loop of a waiting
+ * worker run empty, so the event also fires while the worker is in use. But programs take it for
+ * the end: OpenTelemetry, for one, shuts down then.
  *
- * So on Node, each listener of the program is wrapped in a guard. As with the wrappers of `once`, the guard's `listener`
- * property is the original, by which `off` finds it. Bun's `off` does not, so there a worker with such listeners never lets its
- * loop run empty.
+ * So on Node, each listener of the program is wrapped in a guard. As with the wrappers of `once`,
+ * the guard's `listener` property is the original, by which `off` finds it. Bun's `off` does not,
+ * so there a worker with such listeners never lets its loop run empty.
  *
  * Invariant: the guards keep the order of the listeners, and are in place before the loop can run empty.
  */
@@ -29,7 +30,10 @@ export function programListeners(): Listener[] {
   return (node?.listeners("beforeExit") ?? []).filter((listener) => !own.has(listener));
 }
 
-/** Reports whether this thread may let its loop run empty, and then go on. Deno's workers get no event, and would end. */
+/**
+ * Reports whether this thread may let its loop run empty, and then go on. Deno's workers get no
+ * event, and would end.
+ */
 export function mayRunEmpty(): boolean {
   return isMainThread || isNode || (!("Deno" in globalThis) && programListeners().length === 0);
 }

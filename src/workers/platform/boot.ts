@@ -1,6 +1,7 @@
 /**
- * The code with which a thread of node:worker_threads begins, and the advice for one that dies before it is ready. The code
- * is a string rather than a file, so it also exists in a bundle and needs no loader.
+ * The code with which a thread of node:worker_threads begins, and the advice for one that dies
+ * before it is ready. The code is a string rather than a file, so it also exists in a bundle and
+ * needs no loader.
  *
  * Invariant: the preloads of `--import` and `--require` run before it, as on any other Worker.
  */
@@ -16,7 +17,10 @@ export const NO_SCRIPT = "[worker eval]";
 export const IMPORT_ADVICE: string =
   ' could not be imported on a worker thread (in a bundle, give parallel and portable an id, "#name", and start the workers with serve and workersFrom of goroutine-kit/worker): ';
 
-/** Imports the module of the thread's role. It first lets the loop turn, so that a preload's failed `listen` is blamed on it. */
+/**
+ * Imports the module of the thread's role. It first lets the loop turn, so that a preload's failed
+ * `listen` is blamed on it.
+ */
 export const ROLE_BOOT: string = `
 const { workerData } = ${WORKER_THREADS_SOURCE};
 globalThis[Symbol.for(${JSON.stringify(START_DATA)})] = workerData;
@@ -48,8 +52,9 @@ function hasFlag(pattern: RegExp): boolean {
 }
 
 /**
- * Returns the arguments of a Worker that runs `code`. Node runs the preloads of `--import` only before an ES module. A data: URL
- * always is one, but OpenTelemetry's loader hook fails on it, so it serves only where a flag rules out evaluating a module.
+ * Returns the arguments of a Worker that runs `code`. Node runs the preloads of `--import` only
+ * before an ES module. A data: URL always is one, but OpenTelemetry's loader hook fails on it, so
+ * it serves only where a flag rules out evaluating a module.
  */
 export function workerArguments(code: string, options: object): [string | URL, object] {
   if (!hasFlag(/ --input-type[= ]commonjs| --no-experimental-detect-module/))

@@ -17,7 +17,8 @@ const unreadable = {
 };
 
 /**
- * Returns the platform's reason for refusing `value` with the transfer list `list`, or null if it has none. Moves nothing.
+ * Returns the platform's reason for refusing `value` with the transfer list `list`, or null if it
+ * has none. Moves nothing.
  *
  * @param list must have no ArrayBuffers, because Deno detaches those before it reads the value.
  */
@@ -32,8 +33,9 @@ export function dryRun(value: unknown, list: readonly object[] = []): string | n
 }
 
 /**
- * Copies an object, and returns whether that gives a plain object, or else the reason for refusing it. A dry run would not
- * do, since Node refuses some objects only after it has read the whole value.
+ * Copies an object, and returns whether that gives a plain object, or else the reason for refusing
+ * it. A dry run would not do, since Node refuses some objects only after it has read the whole
+ * value.
  */
 export function tryCloning(object: object): { readonly isPlain: boolean } | string {
   const clone = structuredClone; // its absence is not the fault of the object
@@ -52,7 +54,10 @@ export function reasonOf(error: unknown): string {
   return String(Object(error).message).replace(/\.$/, "");
 }
 
-/** Reports whether the platform is known to transfer `object`. Deno's dry run accepts any object, so it proves nothing. */
+/**
+ * Reports whether the platform is known to transfer `object`. Deno's dry run accepts any object, so
+ * it proves nothing.
+ */
 export function isTransferable(object: object): boolean {
   return dryRun(null, [object]) === null && dryRun(null, [{}]) !== null;
 }

@@ -5,8 +5,9 @@
  * collected. The buffers are never written, so they cost address space but no physical memory.
  *
  * The engines need different amounts:
- * - Node starts to collect at two buffers, and goes on without them, so they are freed at once. More would exhaust a limited
- *   address space, and under a heap limit they would make V8 stop the thread for the whole collection.
+ * - Node starts to collect at two buffers, and goes on without them, so they are freed at once.
+ *   More would exhaust a limited address space, and under a heap limit they would make V8 stop the
+ *   thread for the whole collection.
  * - Browsers and Deno wait for growth in proportion to their heap, so there the buffers pile up.
  */
 
@@ -30,8 +31,8 @@ let registry: FinalizationRegistry<ArrayBuffer[]> | undefined;
 const markers: object[] = [{}, {}, {}];
 
 /**
- * Starts a collection, which ends later, while the event loop runs. One that is already in progress would miss the newest
- * garbage, so another follows it.
+ * Starts a collection, which ends later, while the event loop runs. One that is already in progress
+ * would miss the newest garbage, so another follows it.
  */
 export function collectGarbage(): void {
   const bun = (globalThis as { Bun?: { gc(isFull: boolean): void } }).Bun;
@@ -73,7 +74,8 @@ function free(ballast: ArrayBuffer[]): void {
 function end(ballast: ArrayBuffer[]): void {
   if (ballast !== current) return;
   current = null;
-  // Dropped, not freed: Firefox has raised its threshold by the size of this pile, so it must count towards the next one.
+  // Dropped, not freed: Firefox has raised its threshold by the size of this pile, so it must count
+  // towards the next one.
   ballast.length = 0;
   if (isAnotherDue) collectGarbage();
 }

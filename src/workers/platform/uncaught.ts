@@ -1,9 +1,11 @@
 /**
- * Makes an uncaught exception end this worker thread, even if the program listens for it. Such a listener is usually a logger that
- * was written for the main thread. If the worker lived on, the call that the exception has interrupted would never end.
- * An exception that a domain takes, or a rejection that a listener takes, is handled.
+ * Makes an uncaught exception end this worker thread, even if the program listens for it. Such a
+ * listener is usually a logger that was written for the main thread. If the worker lived on, the
+ * call that the exception has interrupted would never end. An exception that a domain takes, or a
+ * rejection that a listener takes, is handled.
  *
- * Invariant: the program's listeners get the error first. It is then raised again without them, so that the host ends the thread.
+ * Invariant: the program's listeners get the error first. It is then raised again without them, so
+ * that the host ends the thread.
  */
 
 import { afterMicrotasks } from "../../runtime/platform/tasks.ts";

@@ -1,12 +1,14 @@
 /**
- * The poisoning of locks, as in Rust. A thread that dies while it holds a lock may leave the guarded state half changed. So
- * the lock is released for it, but is *poisoned* until the program has repaired that state.
+ * The poisoning of locks, as in Rust. A thread that dies while it holds a lock may leave the
+ * guarded state half changed. So the lock is released for it, but is *poisoned* until the program
+ * has repaired that state.
  *
  * Invariants:
  * - Every kind of lock begins with the word IS_POISONED.
  * - Where an ordinary request would get a poisoned lock, it ends with POISONED instead, and holds nothing.
- * - A request with a negative amount gets the lock despite the poison. A repair needs that, and so does the end of a wait
- *   for a condition, whose caller will release the lock however the wait ends. Releasing it does not remove the poison.
+ * - A request with a negative amount gets the lock despite the poison. A repair needs that, and so
+ *   does the end of a wait for a condition, whose caller will release the lock however the wait
+ *   ends. Releasing it does not remove the poison.
  */
 
 import type { EntryAddress, MonitorAddress, QueueAddress } from "../memory/addresses.ts";

@@ -2,7 +2,8 @@
  * The algorithm of shared reentrant locks: Python's threading.RLock, as steps of a shared monitor.
  *
  * Invariants:
- * - The lock has an owner, one goroutine of one thread, exactly while its depth is above 0. Only the owner can release it.
+ * - The lock has an owner, one goroutine of one thread, exactly while its depth is above 0. Only
+ *   the owner can release it.
  * - Nobody waits while it has no owner: the last release hands it to the goroutine that has waited longest.
  * - The death of the owner's thread poisons it (poison.ts).
  */

@@ -1,6 +1,7 @@
 /**
- * Terminates a thread that has a gate (memory/gate.ts), and finds out when it has really stopped. Until then, its memory and
- * its locks must remain its own. The HTML standard lets a worker run on after `terminate`, and the hosts differ:
+ * Terminates a thread that has a gate (memory/gate.ts), and finds out when it has really stopped.
+ * Until then, its memory and its locks must remain its own. The HTML standard lets a worker run on
+ * after `terminate`, and the hosts differ:
  *
  * | Host                       | A busy worker stops             | The sign of that    |
  * |----------------------------|---------------------------------|---------------------|
@@ -94,7 +95,8 @@ export class Ending {
     return family.every(([number, gate]) => this.#hasStopped(number, gate, sinceMs, getsEvents));
   }
 
-  // While this thread is held up, the other may be too, or may wait for its lock. So one long gap does not use up the time.
+  // While this thread is held up, the other may be too, or may wait for its lock. So one long gap
+  // does not use up the time.
   #hasTimeToLeave(): boolean {
     const nowMs = performance.now();
     this.#insideMs += Math.min(nowMs - this.#checkedMs, LEAVE_MS / 2);

@@ -1,4 +1,7 @@
-/** For each kind of monitor, what a thread can hold or leave there, and how recovery.ts deals with that after its death. */
+/**
+ * For each kind of monitor, what a thread can hold or leave there, and how recovery.ts deals with
+ * that after its death.
+ */
 
 import type { Agent } from "../agent.ts";
 import * as channel from "../channel/channel.ts";
@@ -20,11 +23,17 @@ import { VALUE } from "../waiting/shared-waiter.ts";
 export interface Rule {
   /** The offsets of its queues. */
   readonly queues: readonly number[];
-  /** Called under the lock. Reports whether the thread numbered `thread` holds anything that `recover` would release. */
+  /**
+   * Called under the lock. Reports whether the thread numbered `thread` holds anything that
+   * `recover` would release.
+   */
   readonly isHeld?: (words: Int32Array, monitor: MonitorAddress, thread: number) => boolean;
   /** Called under the lock. Reports whether the thread holds it for writing, so that its death poisons it. */
   readonly poisons?: Rule["isHeld"];
-  /** Called under the lock, after the dead thread's waits were removed from `queues`. `waits` is how many there were. */
+  /**
+   * Called under the lock, after the dead thread's waits were removed from `queues`. `waits` is how
+   * many there were.
+   */
   readonly recover?: (
     words: Int32Array,
     monitor: MonitorAddress,
@@ -32,8 +41,8 @@ export interface Rule {
     waits: number,
   ) => void;
   /**
-   * Frees the value, if any, of an entry that has waited in the queue at `offset`: one that was not sent, or that was received.
-   * `outcome` is undefined unless this entry has ended the wait.
+   * Frees the value, if any, of an entry that has waited in the queue at `offset`: one that was not
+   * sent, or that was received. `outcome` is undefined unless this entry has ended the wait.
    */
   readonly discard?: (agent: Agent, entry: EntryAddress, offset: number, outcome?: Outcome) => void;
 }

@@ -8,8 +8,9 @@
  *   released in one step, and the locks under which it may have written are poisoned (sync/poison.ts).
  *   Every other thread has been sent a notice, so
  *   that it ends its own lost waits.
- * - Its waiters are freed, with the values of those that were parked. One that another thread is about to deliver comes to
- *   this thread instead, which frees it then. Those in the queues of a broken monitor are lost.
+ * - Its waiters are freed, with the values of those that were parked. One that another thread is
+ *   about to deliver comes to this thread instead, which frees it then. Those in the queues of a
+ *   broken monitor are lost.
  * - The threads started by a dead thread have died with it.
  */
 
@@ -105,8 +106,8 @@ function recoverAt(
 }
 
 /**
- * Reports whether the lock at `monitor` was handed to a waiter that its thread never resumed. That is usual for a cancelled
- * call: its worker still waits in the queue until it has really stopped.
+ * Reports whether the lock at `monitor` was handed to a waiter that its thread never resumed. That
+ * is usual for a cancelled call: its worker still waits in the queue until it has really stopped.
  */
 function wasHandedUnseen(
   words: Int32Array,

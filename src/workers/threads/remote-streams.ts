@@ -1,10 +1,12 @@
 /**
- * The source or sink of a transferred stream stays on the thread that sent it, and the chunks travel through a port. If that
- * thread ends, the platform tells the receiver nothing, and a read or a write waits forever. So the main thread, through
- * which every transfer passes, puts a stream of its own in front of each.
+ * The source or sink of a transferred stream stays on the thread that sent it, and the chunks
+ * travel through a port. If that thread ends, the platform tells the receiver nothing, and a read
+ * or a write waits forever. So the main thread, through which every transfer passes, puts a stream
+ * of its own in front of each.
  *
  * Invariants:
- * - Once the thread has ended, every read, write and close finishes or fails. A stream that it had sent in full finishes.
+ * - Once the thread has ended, every read, write and close finishes or fails. A stream that it had
+ *   sent in full finishes.
  * - When the readable side of a TransformStream fails for that reason, so does its writable side, which makes a pipe
  *   cancel its source.
  * - Until then, the stream in front buffers nothing, and passes on every error, cancellation and close.

@@ -8,8 +8,8 @@
  * Invariants:
  * - A thread has its own free list of waiters. Taking one and putting it back does not touch shared words.
  * - A delivered waiter goes to the goroutine that blocks for it or else to `onReady`, once.
- * - A waiter that is neither free nor parked may hold a value that only this thread knows of. So the thread stays inside its
- *   gate (memory/gate.ts) while it has one in hand.
+ * - A waiter that is neither free nor parked may hold a value that only this thread knows of. So
+ *   the thread stays inside its gate (memory/gate.ts) while it has one in hand.
  */
 
 import type { WaitQueue } from "../../runtime/scheduler/waiter.ts";

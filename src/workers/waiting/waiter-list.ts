@@ -1,9 +1,11 @@
 /**
- * The list of all waiters that a thread has allocated. A thread reuses its waiters and never frees them, so the one that
- * cleans up after its death needs this list to find them (threads/recovery.ts).
+ * The list of all waiters that a thread has allocated. A thread reuses its waiters and never frees
+ * them, so the one that cleans up after its death needs this list to find them
+ * (threads/recovery.ts).
  *
- * The list is a chain of parts. A part has the address of the next one, and then pairs of a waiter's address and its number
- * of entries. It takes no room from the reserve for waits, so a waiter that is made while memory is full may not be listed.
+ * The list is a chain of parts. A part has the address of the next one, and then pairs of a
+ * waiter's address and its number of entries. It takes no room from the reserve for waits, so a
+ * waiter that is made while memory is full may not be listed.
  *
  * Invariant: a listed waiter was zeroed first, so its words never are leftovers of another use.
  */

@@ -5,8 +5,8 @@
  * megabyte, that takes most of the call's time. But a view of a whole buffer is fully described by its class, so such a
  * *moved view* fits into a slot, and only its buffer travels, as any other transfer does.
  *
- * It is safe because it accepts only values that the general path would deliver in the same form, and leaves it all others,
- * including every value that must be refused.
+ * It is safe because it accepts only values that the general path would deliver in the same form,
+ * and leaves it all others, including every value that must be refused.
  */
 
 import { copyOf, isNodeBuffer } from "../platform/bytes.ts";
@@ -28,9 +28,10 @@ const LARGE_BYTES = 2 ** 18;
 /**
  * Returns the moved view for the arguments or the result of a call, or null if they need the general path.
  *
- * @param isForMain true for a result that goes to the main thread. A large byte array is then moved even if it was not
- *   transferred, as a copy. Any other receiver would have to wait for the main thread to pass it on. Only Node lets the main
- *   thread read a port at once, even after the sender's end, so that the result arrives just when it would through shared memory.
+ * @param isForMain true for a result that goes to the main thread. A large byte array is then moved
+ *   even if it was not transferred, as a copy. Any other receiver would have to wait for the main
+ *   thread to pass it on. Only Node lets the main thread read a port at once, even after the
+ *   sender's end, so that the result arrives just when it would through shared memory.
  */
 export function movedViewOf(values: unknown, isForMain: boolean): MovedView | null {
   const view: unknown = Array.isArray(values) && values.length === 1 ? values[0] : undefined;

@@ -1,6 +1,7 @@
 /**
- * A slot for a string alone, as the argument or the result of a job often is. It skips the packer, whose warm-up a short program
- * would feel. After the type come the address of a block, its number of bytes, and the number of bytes in a character.
+ * A slot for a string alone, as the argument or the result of a job often is. It skips the packer,
+ * whose warm-up a short program would feel. After the type come the address of a block, its number
+ * of bytes, and the number of bytes in a character.
  */
 
 import type { SharedHeap } from "../memory/heap.ts";

@@ -1,7 +1,7 @@
 /**
- * Decides when an import has taken too long. A set-up that hangs looks just like one that is slow, and loading a model may
- * take minutes. So an import has a limit only if it is a retry, or was requested after another worker had shown how long
- * it should take.
+ * Decides when an import has taken too long. A set-up that hangs looks just like one that is slow,
+ * and loading a model may take minutes. So an import has a limit only if it is a retry, or was
+ * requested after another worker had shown how long it should take.
  *
  * Invariants:
  * - Time does not count while a call or a goroutine computes on the worker, since that delays the import.
@@ -18,7 +18,10 @@ const SLOWDOWN = 4;
 const FIRST_GRACE_MS = 5000;
 
 export class ImportLimits {
-  /** The modules that a worker has imported since their code was last reloaded, with the workers that were then asked to. */
+  /**
+   * The modules that a worker has imported since their code was last reloaded, with the workers
+   * that were then asked to.
+   */
   #proven: Map<string, WeakSet<PoolWorker>> = new Map();
   /** One limit serves all modules, because whichever comes first also loads the dependencies that they share. */
   #limitMs = MIN_LIMIT_MS;

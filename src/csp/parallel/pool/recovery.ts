@@ -8,7 +8,8 @@
  * - Only this file changes the state of an outage, or the `modules` of a worker.
  * - During an outage, the module's calls go only to workers that have imported it. If there is none, they wait for the
  *   retry that is running or due, and otherwise fail with the latest error.
- * - These calls wait apart from the scheduler's queue, so they hold up no others. They are older than all in that queue.
+ * - These calls wait apart from the scheduler's queue, so they hold up no others. They are older
+ *   than all in that queue.
  * - Only a call or a warm-up starts a retry, and a module has one at a time.
  * - A worker that has other modules outlives the outage, with their streams, timers and variables.
  */
@@ -303,7 +304,8 @@ export class Recovery {
   #retrySucceeded(outage: Outage, standby: PoolWorker): void {
     const { fn } = outage;
     const scheduler = this.#scheduler;
-    // A worker that has other work cannot catch up on a warm module, since that module's goroutines would count as work.
+    // A worker that has other work cannot catch up on a warm module, since that module's goroutines
+    // would count as work.
     const isWarm = scheduler.warmer.keepsWarm(fn);
     for (const worker of scheduler.inService) {
       if (isWarm && worker.accepts(fn) && !worker.canRun(fn)) this.#giveUp(worker, fn);

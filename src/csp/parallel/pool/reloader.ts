@@ -3,8 +3,8 @@
  *
  * Invariants:
  * - Either both schedulers change to their standbys, in one step, or neither does.
- * - There is one set of standbys. A later recycling starts it anew, since the code may have changed again or an import may
- *   hang. All waiting requests share the outcome of the latest set.
+ * - There is one set of standbys. A later recycling starts it anew, since the code may have changed
+ *   again or an import may hang. All waiting requests share the outcome of the latest set.
  */
 
 import { addressesIn, type CallEnd } from "../../../workers/index.ts";

@@ -2,8 +2,8 @@
  * The common part of the pool's two schedulers: a queue of calls, and the workers that run them.
  *
  * Invariants:
- * - A call that has not begun is in the queue, held by an outage (recovery.ts), or on offer to one worker, from which it can
- *   be taken back.
+ * - A call that has not begun is in the queue, held by an outage (recovery.ts), or on offer to one
+ *   worker, from which it can be taken back.
  * - Calls leave the queue in order.
  * - A worker is retired only if it has no call and no goroutine.
  * - A *deputy* runs one module in place of a worker that is barred from it. It counts towards GOMAXPROCS only for that
@@ -128,7 +128,10 @@ export abstract class Scheduler {
     return standby;
   }
 
-  /** Puts a standby into service. It comes first, because calls prefer the first worker and a surplus ends from the last. */
+  /**
+   * Puts a standby into service. It comes first, because calls prefer the first worker and a
+   * surplus ends from the last.
+   */
   enlist(standby: PoolWorker, fn?: number): void {
     this.#assign(standby, fn);
     standby.duty = "serving";
@@ -142,9 +145,10 @@ export abstract class Scheduler {
   }
 
   /**
-   * Takes all workers out of service, and enlists `standbys`. Calls that wait behind a running call return to the queue, or
-   * else each recycling would leave more threads with a backlog. Other workers keep theirs, so that calls run even if
-   * workers are recycled faster than they start. If an import holds them up, the recovery moves them later.
+   * Takes all workers out of service, and enlists `standbys`. Calls that wait behind a running call
+   * return to the queue, or else each recycling would leave more threads with a backlog. Other
+   * workers keep theirs, so that calls run even if workers are recycled faster than they start. If
+   * an import holds them up, the recovery moves them later.
    */
   recycle(standbys: readonly PoolWorker[]): void {
     const successors = standbys.filter((standby) => this.owns(standby));

@@ -48,7 +48,10 @@ export function serverOf(fn: Source): Serve {
   return Object.defineProperty(serve, "name", { value: fn.name });
 }
 
-/** Sends a yielded value, and resumes the generator as the caller requests. It counts as done if the caller has gone. */
+/**
+ * Sends a yielded value, and resumes the generator as the caller requests. It counts as done if the
+ * caller has gone.
+ */
 async function resume(
   generator: ReturnType<Source>,
   yielded: unknown,

@@ -1,9 +1,10 @@
 /**
  * The types by which `parallel` tells an async generator function from other functions.
  *
- * Invariant: other functions get the same types and error messages as if generators were not supported. An overload would
- * change the messages, and a condition on the return type would stay unresolved in a generic wrapper. So the condition is on
- * a type parameter of its own, for which nothing is inferred unless the function returns an async iterable.
+ * Invariant: other functions get the same types and error messages as if generators were not
+ * supported. An overload would change the messages, and a condition on the return type would stay
+ * unresolved in a generic wrapper. So the condition is on a type parameter of its own, for which
+ * nothing is inferred unless the function returns an async iterable.
  */
 
 import type { Checked } from "../crossable.ts";

@@ -1,8 +1,9 @@
 /**
  * Async generators on worker threads, as their caller sees them. The worker's side is streaming-server.ts.
  *
- * A generator is one parallel call and one unbuffered shared channel, on which the two sides take turns: the worker sends
- * a yielded value, and the caller answers with its next request. The generator's result or error is that of the call.
+ * A generator is one parallel call and one unbuffered shared channel, on which the two sides take
+ * turns: the worker sends a yielded value, and the caller answers with its next request. The
+ * generator's result or error is that of the call.
  *
  * Invariants:
  * - As on one thread, the generator runs only while its caller waits. No value is ever stored in the channel.
@@ -31,11 +32,13 @@ import {
 } from "./streaming-server.ts";
 
 /**
- * An async generator function that runs on a worker thread. Read its values with `for await (const value of fn(...args))`.
+ * An async generator function that runs on a worker thread. Read its values with
+ * `for await (const value of fn(...args))`.
  *
- * The generator behaves as it would on the caller's thread. It starts at the first `next`, which also copies or transfers
- * its arguments, and it runs only while the caller waits for a value. Leaving the loop runs its `finally` blocks and waits
- * for them. To cancel it while the caller waits, pass it a context that it checks, or use `until`.
+ * The generator behaves as it would on the caller's thread. It starts at the first `next`, which
+ * also copies or transfers its arguments, and it runs only while the caller waits for a value.
+ * Leaving the loop runs its `finally` blocks and waits for them. To cancel it while the caller
+ * waits, pass it a context that it checks, or use `until`.
  *
  * If a yielded value cannot cross, the `yield` throws. If the worker dies or is shut down, the caller's pending or next
  * step throws.
@@ -43,8 +46,9 @@ import {
  * A generator that has started counts as a running call until it ends, so read it to its end or call `return`. If it is
  * garbage-collected first, or its caller's thread dies, it is ended for you, and an error from its `finally` is lost.
  *
- * Pass `parallel` the `async function*` itself: neither a function that returns its generator, nor one that was compiled
- * for a target older than ES2018. If you annotate its return type, use `AsyncGenerator`.
+ * Pass `parallel` the `async function*` itself: neither a function that returns its generator, nor
+ * one that was compiled for a target older than ES2018. If you annotate its return type, use
+ * `AsyncGenerator`.
  *
  * @typeParam A the arguments.
  * @typeParam Y the values that it yields.
@@ -58,10 +62,14 @@ export interface ParallelGeneratorFunction<A extends unknown[], Y, R = void, N =
    * {@link ParallelFunction.until}. This stops even a generator that never pauses, but skips its `finally` blocks. The
    * generator counts as one of the GOMAXPROCS such calls until it ends, also while it is suspended at a `yield`.
    *
-   * @throws (as a rejection of the pending or next step) the reason of `cancel` once that ends. A later `return` succeeds.
+   * @throws (as a rejection of the pending or next step) the reason of `cancel` once that ends. A
+   *   later `return` succeeds.
    */
   until(cancel: Cancel, ...args: A): AsyncGenerator<Y, R, N>;
-  /** Starts the workers, imports the function's module there and keeps them warm; see {@link ParallelFunction.warmUp}. */
+  /**
+   * Starts the workers, imports the function's module there and keeps them warm; see
+   * {@link ParallelFunction.warmUp}.
+   */
   warmUp(options?: WarmUpOptions): Promise<void>;
 }
 

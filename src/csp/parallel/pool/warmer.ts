@@ -2,12 +2,15 @@
  * Keeps the workers of one scheduler warm, which means started, with the modules of certain functions imported.
  *
  * Invariants:
- * - A function is kept warm from the success of its `warmUp` until `shutdown`. While there is none, nothing is replaced.
- * - Each lost worker gets at most one replacement, which inherits its count of false starts. At MAX_FALSE_STARTS it gets
- *   none, and only a call, `warmUp`, `recycleWorkers` or `GOMAXPROCS` fills its place. So restarts cannot form a loop.
+ * - A function is kept warm from the success of its `warmUp` until `shutdown`. While there is none,
+ *   nothing is replaced.
+ * - Each lost worker gets at most one replacement, which inherits its count of false starts. At
+ *   MAX_FALSE_STARTS it gets none, and only a call, `warmUp`, `recycleWorkers` or `GOMAXPROCS`
+ *   fills its place. So restarts cannot form a loop.
  * - Nobody waits for a replacement, so it does not keep the process alive. If it cannot start, the next call meets the
  *   same error and reports it.
- * - A module that has an outage (recovery.ts) is left out until that ends, so a failed import does not recur in a replacement.
+ * - A module that has an outage (recovery.ts) is left out until that ends, so a failed import does
+ *   not recur in a replacement.
  */
 
 import { attempt } from "../../../runtime/platform/host.ts";

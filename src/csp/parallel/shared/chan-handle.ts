@@ -1,4 +1,7 @@
-/** The class of shared channels. Besides their public members (chan.ts), it has those that selects and generators use. */
+/**
+ * The class of shared channels. Besides their public members (chan.ts), it has those that selects
+ * and generators use.
+ */
 
 import { printAs } from "../../../runtime/diagnostics/printing.ts";
 import { warnOfCancel } from "../../../runtime/errors/argument-kinds.ts";

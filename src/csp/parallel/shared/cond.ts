@@ -2,8 +2,8 @@
  * Go's sync.Cond, shared between threads. Its algorithm is in workers/sync/condition.ts.
  *
  * Invariants:
- * - A goroutine holds the locker before it waits and when it goes on, however the wait ended. So it takes even a poisoned
- *   locker again, and only then throws.
+ * - A goroutine holds the locker before it waits and when it goes on, however the wait ended. So it
+ *   takes even a poisoned locker again, and only then throws.
  * - A waiter joins the queue before it unlocks the locker, so it misses no later signal.
  * - `signal` wakes the goroutine that has waited longest; one that begins to wait later never takes its
  *   place.

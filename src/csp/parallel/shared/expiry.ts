@@ -1,8 +1,9 @@
 /**
  * The deadline of a context that is sent to another thread, which then notices it by its own clock.
  *
- * Invariant: from then on, the thread of that deadline reads the clock too. So it does not take a context for live after a
- * worker has reported its end, although its own timer has had no chance to fire.
+ * Invariant: from then on, the thread of that deadline reads the clock too. So it does not take a
+ * context for live after a worker has reported its end, although its own timer has had no chance to
+ * fire.
  */
 
 import { isMainThread } from "../../../runtime/platform/threads.ts";

@@ -52,7 +52,10 @@ export interface SharedLocker extends Lockable {
 
 export const LOCKING_DESPITE_POISON: unique symbol = Symbol("locking despite poison");
 
-/** The operation that takes a locker even if it is poisoned. A repair uses it, and so does a SharedCond after a wait. */
+/**
+ * The operation that takes a locker even if it is poisoned. A repair uses it, and so does a
+ * SharedCond after a wait.
+ */
 export interface Relocking {
   readonly op: BlockingOp<Guard>;
   readonly request: () => number;
@@ -64,8 +67,9 @@ const plan = { kind: KIND.mutex, words: mutex.MUTEX_WORDS };
  * A mutual exclusion lock for goroutines of all threads. Pass it to them as an argument or through a shared
  * channel. It is fair: goroutines get it in the order in which they came, whatever their thread.
  *
- * If a thread dies while it holds the mutex, as when `until` terminates it, the mutex is *poisoned*: every way to lock it throws a
- * PoisonedLockError until {@link SharedMutex.repair} has succeeded.
+ * If a thread dies while it holds the mutex, as when `until` terminates it, the mutex
+ * is *poisoned*: every way to lock it throws a PoisonedLockError until {@link SharedMutex.repair}
+ * has succeeded.
  */
 export class SharedMutex extends SharedObject implements SharedLocker {
   readonly #locking: BlockingOp<Guard>;
@@ -137,9 +141,10 @@ export class SharedMutex extends SharedObject implements SharedLocker {
   }
 
   /**
-   * Makes a poisoned lock usable again. It waits for the lock, calls and awaits `fix` to restore the guarded state, removes the
-   * poison, releases the lock and returns true. If the lock is not poisoned once it is held, as after another repair, it returns
-   * false without calling `fix`. If `fix` fails, the lock stays poisoned, and the error is passed on. Omit `fix` if the state needs
+   * Makes a poisoned lock usable again. It waits for the lock, calls and awaits `fix` to restore
+   * the guarded state, removes the poison, releases the lock and returns true. If the lock is not
+   * poisoned once it is held, as after another repair, it returns false without calling `fix`. If
+   * `fix` fails, the lock stays poisoned, and the error is passed on. Omit `fix` if the state needs
    * no change. Release the lock first if you hold it.
    */
   repair(fix?: () => unknown): Promise<boolean>;

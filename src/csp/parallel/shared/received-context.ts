@@ -27,8 +27,8 @@ export class Siblings implements Whole {
 }
 
 /**
- * A context that was made on another thread. Most are only asked for `err`, which reads the shared end. So its watch starts
- * only when something else may depend on its end.
+ * A context that was made on another thread. Most are only asked for `err`, which reads the shared
+ * end. So its watch starts only when something else may depend on its end.
  */
 export class ReceivedContext extends CancelContext {
   readonly #agent: Agent;
@@ -80,7 +80,8 @@ export class ReceivedContext extends CancelContext {
     if (this.#expiry !== undefined) this.#watch.expireAt(this.#expiry);
   }
 
-  // Every other use of its end begins with one of these three, or with its signal. A new child and a wait ask for `endPoll`.
+  // Every other use of its end begins with one of these three, or with its signal. A new child and
+  // a wait ask for `endPoll`.
   override done(): RecvChan<never> {
     this.catchUp();
     this.#startWatch();

@@ -40,8 +40,8 @@ const plan = { kind: KIND.rwMutex, words: rwMutex.RW_MUTEX_WORDS };
 /**
  * A lock for many readers or one writer, for goroutines of all threads. As a locker it locks for writing.
  *
- * If a thread dies while it holds the lock for writing, the lock is poisoned like a {@link SharedMutex}, for readers too. The
- * death of a reader only releases its share.
+ * If a thread dies while it holds the lock for writing, the lock is poisoned like a
+ * {@link SharedMutex}, for readers too. The death of a reader only releases its share.
  */
 export class SharedRWMutex extends SharedObject implements SharedLocker, ReadLockable {
   readonly #writing: BlockingOp<Guard>;
@@ -149,12 +149,18 @@ export class SharedRWMutex extends SharedObject implements SharedLocker, ReadLoc
     return this.#readSide;
   }
 
-  /** Whether the lock is poisoned: a thread has died while it held it for writing, and no `repair` has succeeded since. */
+  /**
+   * Whether the lock is poisoned: a thread has died while it held it for writing, and no `repair`
+   * has succeeded since.
+   */
   get ownerDied(): boolean {
     return isPoisoned(this);
   }
 
-  /** Makes a poisoned lock usable again, like {@link SharedMutex.repair}. It calls `fix` with the lock held for writing. */
+  /**
+   * Makes a poisoned lock usable again, like {@link SharedMutex.repair}. It calls `fix` with the
+   * lock held for writing.
+   */
   repair(fix?: () => unknown): Promise<boolean>;
   /** Like `repair(fix)`, but blocks the thread while it waits. `fix` must be synchronous. */
   repair(fix: (() => unknown) | undefined, options: { sync: true }): boolean;

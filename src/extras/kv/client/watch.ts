@@ -94,7 +94,10 @@ export function startWatch(
   return feed;
 }
 
-/** Requests the current version of the store, which is null if the request is refused. Returns the id of the request. */
+/**
+ * Requests the current version of the store, which is null if the request is refused. Returns the
+ * id of the request.
+ */
 function readVersion(calls: ClientCalls, onVersion: (version: number | null) => void): number {
   // The answer to any list has the version of the store. This prefix almost never matches a key.
   const list = { prefix: "\0", from: "", limit: 1, consistency: "quorum" } as const;

@@ -47,7 +47,10 @@ export class ClientConnection implements ValueHandler {
   readonly #feeds: Map<number, ChangeFeed | null> = new Map();
   #outstanding = 0;
   #outstandingBytes = 0;
-  /** The size of the answers sent since the stream's buffer was last checked. Watches limit their changes themselves. */
+  /**
+   * The size of the answers sent since the stream's buffer was last checked. Watches limit their
+   * changes themselves.
+   */
   #answerBytes = 0;
   /** Resolves when the client has taken its answers; null while it keeps up. */
   #stall: Promise<void> | null = null;

@@ -58,7 +58,10 @@ export interface HttpOptions {
   readonly tls: TlsCertificates | undefined;
   /** The maximum number of connections. Further ones are closed immediately. */
   readonly maxConnections: number;
-  /** Called when a connection is closed because of that limit or the lack of file descriptors, or cannot be accepted. */
+  /**
+   * Called when a connection is closed because of that limit or the lack of file descriptors, or
+   * cannot be accepted.
+   */
   readonly refused: (remote: string, reason: string) => void;
   /** The time for a request to arrive, and the interval at which Node checks it. Default: 30 seconds. */
   readonly requestMs?: number;

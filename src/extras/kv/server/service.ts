@@ -241,9 +241,9 @@ export class KvService {
   }
 
   /**
-   * Returns a query for `read`: the entries whose keys start with `prefix`, in key order, beginning with the key `from`.
-   * A page has at most `limit` entries, and at most 1 MiB unless its first entry is larger. Throws KvInputError if the
-   * limit is out of range.
+   * Returns a query for `read`: the entries whose keys start with `prefix`, in key order, beginning
+   * with the key `from`. A page has at most `limit` entries, and at most 1 MiB unless its first
+   * entry is larger. Throws KvInputError if the limit is out of range.
    */
   pageQuery(prefix: string, from: string, limit: number): () => KvPage & KvListed {
     if (limit < 1 || limit > MAX_LISTED)

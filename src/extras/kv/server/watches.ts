@@ -121,7 +121,10 @@ export class Watches {
     });
   }
 
-  /** Like `#currentVersion`. Watches that start together share one read, since thousands would exceed the node's limit. */
+  /**
+   * Like `#currentVersion`. Watches that start together share one read, since thousands would
+   * exceed the node's limit.
+   */
   #sharedRead(attempts: "once" | "retry"): Promise<number> {
     return this.#nextReads.getOrInsertComputed(attempts, async () => {
       await delay(0);

@@ -20,7 +20,10 @@ export interface ChangesLimits extends HistoryLimits {
 
 type FeedsByName = Map<string, Set<ChangeFeed>>;
 
-/** The number of changes that all feeds together may queue beyond their limits during a batch (see BATCH_MS in change-feed.ts). */
+/**
+ * The number of changes that all feeds together may queue beyond their limits during a batch (see
+ * BATCH_MS in change-feed.ts).
+ */
 const MAX_BATCH_REFERENCES = 1 << 22;
 
 export class Changes {

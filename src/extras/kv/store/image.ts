@@ -134,7 +134,8 @@ type Entries = Pick<OrderedMap, "load" | "size">;
 type Chunks = AsyncIterable<Uint8Array> | Iterable<Uint8Array>;
 
 /**
- * Decodes an image, and puts its entries into `entries`. Nothing refers to its bytes afterwards. Yields to the event loop now and then.
+ * Decodes an image, and puts its entries into `entries`. Nothing refers to its bytes afterwards.
+ * Yields to the event loop now and then.
  *
  * @throws {SnapshotFormatError} if the image is invalid or truncated.
  */

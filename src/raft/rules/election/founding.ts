@@ -1,17 +1,20 @@
 /**
- * The founding of a cluster, which is its first election. The paper treats it like any other. But a majority of founders
- * that have lost their disks looks exactly like a new cluster, and would elect a leader without the data. So:
+ * The founding of a cluster, which is its first election. The paper treats it like any other. But a
+ * majority of founders that have lost their disks looks exactly like a new cluster, and would elect
+ * a leader without the data. So:
  *
- * - A node with an empty log needs *all* founders, first their pre-votes and then their votes. A node that has a log grants
- *   neither, and nor does one that was started to join. The pre-votes keep wiped nodes blank, so that they can still abstain
- *   (abstention.ts). The votes leave no founder blank, so that none abstains if the first leader crashes before its first
- *   entry is durable.
+ * - A node with an empty log needs *all* founders, first their pre-votes and then their votes. A
+ *   node that has a log grants neither, and nor does one that was started to join. The pre-votes
+ *   keep wiped nodes blank, so that they can still abstain (abstention.ts). The votes leave no
+ *   founder blank, so that none abstains if the first leader crashes before its first entry is
+ *   durable.
  * - A lone founder has nobody to ask. So it adds no member while its options would let it found again.
  *
  * A node in memory promises nothing durable, and may start without some founders. For it, a majority is enough once the
  * others have had an election timeout to show a log.
  *
- * Limit: if all founders are empty, they found a cluster although later members may have the data. See membership/origin.ts.
+ * Limit: if all founders are empty, they found a cluster although later members may have the data.
+ * See membership/origin.ts.
  */
 
 import { ConfigurationError } from "../errors.ts";
@@ -26,7 +29,10 @@ import { currentConfiguration, type Raft } from "../raft.ts";
 import { lastIndex } from "../replication/log.ts";
 import { abstains } from "./abstention.ts";
 
-/** The number of election timeouts of silence after which a founder counts as missing. One that defers asks only after four. */
+/**
+ * The number of election timeouts of silence after which a founder counts as missing. One that
+ * defers asks only after four.
+ */
 const MISSING_TIMEOUTS = 5;
 
 /** Reports whether the node campaigns with an empty log, and needs every founder for that. */
@@ -34,7 +40,10 @@ export function needsAllFounders({ role, log, isVolatile }: Raft): boolean {
   return (role === "preCandidate" || role === "candidate") && lastIndex(log) === 0 && !isVolatile;
 }
 
-/** Reports whether a node in memory has an empty log and the pre-votes of a mere majority, so that it waits for its timer. */
+/**
+ * Reports whether a node in memory has an empty log and the pre-votes of a mere majority, so that
+ * it waits for its timer.
+ */
 export function awaitsFounders(raft: Raft): boolean {
   const { role, log, isVolatile, decisions, votes } = raft;
   if (role !== "preCandidate" || lastIndex(log) > 0 || !isVolatile) return false;

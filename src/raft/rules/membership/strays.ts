@@ -2,14 +2,15 @@
  * The handling of a request from another origin (origin.ts). Both clusters look healthy from inside, so the rules
  * must find out which one is the mistake.
  *
- * The leader of a cluster that has changed its members *claims* its voters: its heartbeats to them name the last round that a
- * majority has answered. One claim proves nothing, since its sender may be a leftover of a cluster that is long gone, and may
- * just have woken up from a pause. So the receiver waits as a read does (clients/reads.ts), until a majority has answered a
- * round that began after the first claim. That needs no clock.
+ * The leader of a cluster that has changed its members *claims* its voters: its heartbeats to them
+ * name the last round that a majority has answered. One claim proves nothing, since its sender may
+ * be a leftover of a cluster that is long gone, and may just have woken up from a pause. So the
+ * receiver waits as a read does (clients/reads.ts), until a majority has answered a round that
+ * began after the first claim. That needs no clock.
  *
  * Invariants:
- * - Only a *stray* stops, and never starts again. That is a founder which has lost its disk and founded a second cluster. A node
- *   that cannot tell ignores the request, and warns.
+ * - Only a *stray* stops, and never starts again. That is a founder which has lost its disk and
+ *   founded a second cluster. A node that cannot tell ignores the request, and warns.
  * - Only a leader that keeps its majority makes a node a stray.
  */
 
@@ -29,8 +30,8 @@ export function receiveForeign(raft: Raft, message: Message): void {
 }
 
 /**
- * A stray is a voter of the sender's cluster, and has founded its own later. Neither fact is enough: a second cluster may
- * grow and claim the first one's founders, and a clock may be wrong.
+ * A stray is a voter of the sender's cluster, and has founded its own later. Neither fact is
+ * enough: a second cluster may grow and claim the first one's founders, and a clock may be wrong.
  */
 function isStray(raft: Raft, { from, origin }: Heartbeat): boolean {
   if (!raft.isFounder || abstains(raft)) return false;

@@ -62,7 +62,10 @@ function acceptsProcess(core: number): boolean {
 
 const CPUS = "/sys/devices/system/cpu";
 
-/** A core is among the fast ones if it has this share of the best one's speed. Equal cores can differ in their boost. */
+/**
+ * A core is among the fast ones if it has this share of the best one's speed. Equal cores can
+ * differ in their boost.
+ */
 const FAST = 0.9;
 
 /**

@@ -12,8 +12,9 @@ const BEAT_MS = 100;
 /** A busy machine delays a beat by much less. */
 const PAUSE_MS = 1_000;
 /**
- * On Linux the monotonic clock stops during a sleep, which only the wall clock shows. That clock needs a longer gap, since
- * some machines, such as those with WSL, keep correcting it by several seconds.
+ * On Linux the monotonic clock stops during a sleep, which only the wall clock shows. That clock
+ * needs a longer gap, since some machines, such as those with WSL, keep correcting it by several
+ * seconds.
  */
 const SLEEP_MS = 30_000;
 
@@ -85,9 +86,10 @@ export function runningTimeout(ms: number): AbortSignal {
 const MAX_ATTEMPTS = 10;
 
 /**
- * Calls `attempt` until no pause interrupts it, or until the run is stopped, and returns its result. An interrupted attempt
- * runs to its end, since a suite may have tied more than one round's processes to the signal. The last attempt counts even if
- * it was interrupted, and `onPause` is then called with false.
+ * Calls `attempt` until no pause interrupts it, or until the run is stopped, and returns its
+ * result. An interrupted attempt runs to its end, since a suite may have tied more than one round's
+ * processes to the signal. The last attempt counts even if it was interrupted, and `onPause` is
+ * then called with false.
  */
 export async function withoutPause<T>(
   signal: AbortSignal,

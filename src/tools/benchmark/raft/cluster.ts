@@ -11,8 +11,8 @@ import type { Instruction, Loadable, Loaded, Traffic } from "./load.ts";
 
 export type Style = "csp" | "threads";
 /**
- * "ports" has worker threads that communicate over MessagePorts. "tcp" has a bare node in each process, and "processes" a
- * server of the key-value store.
+ * "ports" has worker threads that communicate over MessagePorts. "tcp" has a bare node in each
+ * process, and "processes" a server of the key-value store.
  */
 export type Deployment = "event-loop" | "worker-threads" | "ports" | "tcp" | "processes";
 export type StorageKind = "memory" | "disk";
@@ -29,7 +29,10 @@ export interface ClusterSettings {
   readonly commandBytes?: number;
   /** The memory of a command. Default: "slab". */
   readonly allocation?: Allocation;
-  /** "off" sets `sharesCommands`. Default: "off" only in memory, where etcd's harness passes commands by reference too. */
+  /**
+   * "off" sets `sharesCommands`. Default: "off" only in memory, where etcd's harness passes
+   * commands by reference too.
+   */
   readonly copies?: "on" | "off" | undefined;
   /** The time that a message takes, on an event loop. */
   readonly delayMs: number;

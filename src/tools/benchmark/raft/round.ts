@@ -97,9 +97,9 @@ function scheduleOf(
 }
 
 /**
- * Returns the function that measures a round, in alternating slices. A row's processes also measure the rows of `wanted`
- * that share them. If one of them lost its leader or needs its fallback, the round is repeated, but without those that
- * have failed: a second try would hide a rare crash.
+ * Returns the function that measures a round, in alternating slices. A row's processes also measure
+ * the rows of `wanted` that share them. If one of them lost its leader or needs its fallback, the
+ * round is repeated, but without those that have failed: a second try would hide a rare crash.
  */
 export function measureClusters(wanted: readonly RowPlan[], clusters: Clusters): MeasureRound {
   return (row, programs, signal, lane) =>

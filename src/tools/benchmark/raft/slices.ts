@@ -17,7 +17,10 @@ import { type Instruction, lineOf, REPORT } from "./load.ts";
 export interface PhaseLengths {
   /** The commits of the two warm-ups for V8: with many clients, and with one. */
   readonly compileCommits: readonly [many: number, one: number];
-  /** The time after which each of these ends in any case. A busy machine gets more, since V8 compiles by the work done. */
+  /**
+   * The time after which each of these ends in any case. A busy machine gets more, since V8
+   * compiles by the work done.
+   */
   readonly compileMs: number;
   /** The warm-up of each load, on average. */
   readonly warmMs: number;
@@ -80,7 +83,10 @@ const ONE_CLIENT_SHARE = 0.4;
 
 const OPEN_WARM_SLICES = 4;
 
-/** Returns the instructions for these numbers of clients, one after the other. `coreShare` is what other processes leave of a core. */
+/**
+ * Returns the instructions for these numbers of clients, one after the other. `coreShare` is what
+ * other processes leave of a core.
+ */
 export function* slicesOf(
   parts: readonly Part[],
   loads: readonly number[],

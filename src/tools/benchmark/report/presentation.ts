@@ -38,7 +38,10 @@ export interface Presentation {
   /** The first CSV columns, with their values where no parameter supplies one. Default: those of the parameters. */
   readonly leadingColumns?: Setting;
   readonly caveatOf?: (program: ProgramResult) => Caveat | undefined;
-  /** Returns the cores that `measure` gives a program. Default: all if it `hasManyCores` or a disk, and otherwise one. */
+  /**
+   * Returns the cores that `measure` gives a program. Default: all if it `hasManyCores` or a disk,
+   * and otherwise one.
+   */
   readonly coresOf?: (row: Row, program: ProgramPlan) => number | "all" | undefined;
   /** Further tables and charts. They may depend only on the rows, since a saved run is exported without measuring. */
   readonly tables?: (rows: readonly RowResult[]) => readonly Table[];

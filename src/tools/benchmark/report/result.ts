@@ -23,8 +23,9 @@ import {
 const MAX_PAIRS = 3;
 
 /**
- * Returns the suite's own finding. By default, describes the first metric that has a comparison, or else a figure. Metrics
- * that are named after their clocks time the same runs and may disagree, so each of them gets a sentence.
+ * Returns the suite's own finding. By default, describes the first metric that has a comparison, or
+ * else a figure. Metrics that are named after their clocks time the same runs and may disagree, so
+ * each of them gets a sentence.
  */
 export function resultInWords(findings: Findings): string {
   if (findings.results.runLength === "quick")
@@ -72,7 +73,10 @@ function comparisonsInWords(findings: Findings, { title, rows }: Metric): string
   return `By ${metric}, ${clauses.join("; ")}.`;
 }
 
-/** The comma of a title such as "etcd's raft, one core" would split the sentence, so the title is cut short or quoted. */
+/**
+ * The comma of a title such as "etcd's raft, one core" would split the sentence, so the title is
+ * cut short or quoted.
+ */
 function nameIn(findings: Findings, row: RowResult, program: ProgramResult | undefined): string {
   const name = findings.nameOf(program);
   if (program === undefined || !name.includes(",")) return name;

@@ -16,13 +16,22 @@ import { estimateOf } from "./words.ts";
 export const MEAN_LATENCY = "mean latency";
 export const MEDIAN_LATENCY = "median latency";
 
-/** A program's skew is its mean over its median. On an idle machine, pauses of the collector alone raise it to about 3. */
+/**
+ * A program's skew is its mean over its median. On an idle machine, pauses of the collector alone
+ * raise it to about 3.
+ */
 export const MAX_SKEW = 5;
 
-/** If the skews of two programs differ by more than this factor, the verdict on their medians must hold for their means. */
+/**
+ * If the skews of two programs differ by more than this factor, the verdict on their medians must
+ * hold for their means.
+ */
 export const MAX_RELATIVE_SKEW = 1.5;
 
-/** Returns NaN without a mean. The median is an additional figure of a throughput, or else the row's own in milliseconds. */
+/**
+ * Returns NaN without a mean. The median is an additional figure of a throughput, or else the row's
+ * own in milliseconds.
+ */
 export function skewOf(program: ProgramResult | undefined): number {
   const means = samplesBeside(program, MEAN_LATENCY);
   if (program?.outcome.kind !== "measured" || !means) return Number.NaN;

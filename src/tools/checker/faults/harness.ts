@@ -32,7 +32,10 @@ export interface Cluster {
   /** Resolves to the node that reports the command as committed, if any does. */
   propose(id: number, command: string): Promise<number | undefined>;
   update(command: string): Promise<number>;
-  /** Makes goroutines pause for up to these times before some locks and calls of `apply`. With 0, no more pauses begin. */
+  /**
+   * Makes goroutines pause for up to these times before some locks and calls of `apply`. With 0, no
+   * more pauses begin.
+   */
   readonly pauseGoroutines?: ((lockMs: number, applyMs: number) => void) | undefined;
   /** Reports the changes to the disks that have not been reported yet, and lists the program's waits. */
   inspect(): Promise<Blocked[]>;
@@ -65,7 +68,10 @@ export interface Runner {
   readonly needsTracing: boolean;
   /** The longest that a node may take to send its first two vote requests. */
   readonly longestSilenceMs: number;
-  /** The budget for finding a shorter failure. It counts events instead of time, so that the result is deterministic. */
+  /**
+   * The budget for finding a shorter failure. It counts events instead of time, so that the result
+   * is deterministic.
+   */
   readonly shorteningEvents: number;
   /** The cost, within that budget, of starting a new process if the last run's cannot be reused. */
   readonly restartEvents?: number;

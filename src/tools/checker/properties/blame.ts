@@ -2,8 +2,9 @@
  * Decides whether a stall (a missed deadline) is a deadlock, and which wait to blame. "No commit" would not help a
  * student whose node is stuck on a lock, but the line at which it waits does.
  *
- * Invariant: a long wait alone is not a deadlock, since idle and leaked goroutines wait forever too. It must be a wait for
- * a lock, a wait of a node that does not answer or cannot stop, or a send of a node that has stalled.
+ * Invariant: a long wait alone is not a deadlock, since idle and leaked goroutines wait forever
+ * too. It must be a wait for a lock, a wait of a node that does not answer or cannot stop, or a
+ * send of a node that has stalled.
  */
 
 import {

@@ -1,4 +1,7 @@
-/** The properties that a program must satisfy. Sections refer to the extended Raft paper (Ongaro and Ousterhout, 2014). */
+/**
+ * The properties that a program must satisfy. Sections refer to the extended Raft paper (Ongaro and
+ * Ousterhout, 2014).
+ */
 
 interface Rule {
   readonly section: string;

@@ -194,7 +194,10 @@ export class Session implements Harness {
   }
 }
 
-/** Orders a node's simultaneous messages by receiver, so that the random order of a Go map does not change the faults. */
+/**
+ * Orders a node's simultaneous messages by receiver, so that the random order of a Go map does not
+ * change the faults.
+ */
 function sortBroadcasts(reports: Advance["reports"]): Advance["reports"] {
   const sorted = [...reports];
   let broadcast: { at: number; send: Action & { kind: "send" } }[] = [];

@@ -1,4 +1,7 @@
-/** The process in which a TypeScript program runs. It writes synchronously, since a simulation blocks the event loop. */
+/**
+ * The process in which a TypeScript program runs. It writes synchronously, since a simulation
+ * blocks the event loop.
+ */
 
 import { writeFileSync } from "node:fs";
 import process from "node:process";

@@ -3,10 +3,12 @@
  *
  * Invariants:
  * - The examples are in the folder `examples` at the root of the repository or of the installed package.
- * - An example is a folder `NN-name` with a README.md, the four sources `name` + extension, and their output:
- *   `<source>.out` if a source has its own, otherwise `name.out`. A line `(or)` separates the outcomes of a race,
- *   and a whole number followed by ` (varies)` stands for any whole number, as all do above a line `(the numbers vary)`.
- * - The digits are the example's number, and give the reading order. `chapters.json` has the title and the first number of each chapter.
+ * - An example is a folder `NN-name` with a README.md, the four sources `name` + extension, and
+ *   their output: `<source>.out` if a source has its own, otherwise `name.out`. A line `(or)`
+ *   separates the outcomes of a race, and a whole number followed by ` (varies)` stands for any
+ *   whole number, as all do above a line `(the numbers vary)`.
+ * - The digits are the example's number, and give the reading order. `chapters.json` has the title
+ *   and the first number of each chapter.
  */
 
 import { existsSync, readdirSync, readFileSync } from "node:fs";
@@ -79,7 +81,10 @@ export interface Example {
   readonly shows: string;
   /** The section of the student's paper that it mirrors, if any. */
   readonly paper: string | undefined;
-  /** Further notes in Markdown, one paragraph each. The first says how the styles differ. Links are relative to the folder. */
+  /**
+   * Further notes in Markdown, one paragraph each. The first says how the styles differ. Links are
+   * relative to the folder.
+   */
   readonly notes: readonly string[];
   readonly exercise: Exercise | undefined;
   /** In the order of LANGUAGES. */

@@ -28,7 +28,10 @@ export function fitsWhole(code: string, cells: number): boolean {
   return linesOf(code, cells).every((line) => PROSE.test(line) || cellsOf(line) <= cells);
 }
 
-/** Joins the lines of each comment that is too wide, since wrapping them one by one would leave every other line short. */
+/**
+ * Joins the lines of each comment that is too wide, since wrapping them one by one would leave
+ * every other line short.
+ */
 function linesOf(code: string, cells: number): string[] {
   const lines = code.trimEnd().split("\n");
   return lines

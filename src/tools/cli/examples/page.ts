@@ -100,8 +100,9 @@ export interface View {
 }
 
 /**
- * One example: how its styles differ, its programs, its remaining notes, and the way to the next. The output is where the
- * reader looks first: at the end in a terminal, where it stays on the screen, and at the top in a pager or a file.
+ * One example: how its styles differ, its programs, its remaining notes, and the way to the next.
+ * The output is where the reader looks first: at the end in a terminal, where it stays on the
+ * screen, and at the top in a pager or a file.
  */
 export function renderExample(example: Example, view: View, screen: Screen): string {
   const { number, title, shows, paper, folder } = example;
@@ -259,7 +260,10 @@ function renderOutline(steps: readonly Step[], { width, paint }: Screen): string
   return lines.length === 0 ? [] : [paint.label("== Steps"), lines.join("\n")];
 }
 
-/** Shows each distinct output once. A program that did not run gets its recorded output, unless another printed that. */
+/**
+ * Shows each distinct output once. A program that did not run gets its recorded output, unless
+ * another printed that.
+ */
 function renderOutputs(runs: readonly ProgramRun[], { width, paint }: Screen): string[] {
   const printers = new Map<string, Program[]>();
   for (const { program, outcome } of runs)

@@ -1,8 +1,10 @@
 /**
- * Splits the four programs of an example into matching steps, so that the terminal, the README and the site can align them.
+ * Splits the four programs of an example into matching steps, so that the terminal, the README and
+ * the site can align them.
  *
- * `steps.txt` has a paragraph for each step. Its first line is the note for the reader. Then comes, for each language, the
- * text at which the step begins in that program. It ends where the next step begins:
+ * `steps.txt` has a paragraph for each step. Its first line is the note for the reader. Then comes,
+ * for each language, the text at which the step begins in that program. It ends where the next step
+ * begins:
  *
  *     Main waits for the signal.
  *     ts: await operationDone.recv
