@@ -77,7 +77,8 @@ it.each(LOADS)("at %i/s, “either Raft can have the lower median or p99 latency
 
 // biome-ignore format: one claim on each line
 page("docs/results-other-rafts.md", (over, figure) => [
-  ["it needs up to about 15% more on average", over("etcd-raft", "csp", FULL, ...["few", "128-bytes"].map((name) => `${FULL}-${name}`), "raft/throughput-1-clients"), 1, 1.17, "mean"],
+  ["it needed about 20%", over("etcd-raft", "csp-event-loop-sharing", `${FULL}-defaults-16`), 1.15, 1.25, "mean"],
+  ["and 40% more in the same runs", over("etcd-raft", "csp-event-loop-sharing", `${FULL}-defaults-128`), 1.35, 1.45, "mean"],
   ["ours leads in some", Math.max(...inEveryRun((figure) => figure(FULL, "csp") / figure(FULL, "etcd-raft"))), 1.01, ANY],
   ["about twice as much CPU time as etcd's for commands of 16 bytes", over("etcd-raft", "csp", `${FULL}-defaults-16`), 1.75, 2.25, "mean"],
   ["about four times as much for 128 bytes", over("etcd-raft", "csp", `${FULL}-defaults-128`), 3.5, 4.5, "mean"],

@@ -77,7 +77,7 @@ checkClaims(pageData.source(PAPER_SOURCE), (figure) => {
     ["the two also stay close [under other conditions]", [times("disk", TS), times("full-1ms", TS), times("51-nodes", TS), times("workers", ["csp-worker-threads", "threads-worker-threads"])], 0.85, 1.15],
     ["in Python the margin is small", times("small", PYTHON), 0.9, 1],
     ["both full Rafts are close to etcd's", [times("full-256", ETCD), times("tuned-gc", ETCD)], 0.6, 1.6],
-    ["up to about 15% more CPU time", ["full-1", "full-16", "full-256"].map((row) => 1 / times(row, ETCD)), 1, 1.17, "mean"],
+    ["about 20% to 40% more CPU time", [16, 128].map((bytes) => figure(`${DEFAULTS}-${bytes}`, "etcd-raft") / figure(`${DEFAULTS}-${bytes}`, "csp-event-loop-sharing")), 1.15, 1.45, "mean"],
     ["about twice as much as etcd at 16 bytes", figure(`${DEFAULTS}-16`, "etcd-raft") / figure(`${DEFAULTS}-16`, "csp"), 1.75, 2.25, "mean"],
     ["At 128 bytes they need about four times as much", figure(`${DEFAULTS}-128`, "etcd-raft") / figure(`${DEFAULTS}-128`, "csp"), 3.5, 4.5, "mean"],
     ["etcd also needs far less memory", times("memory", ETCD), 3, ANY],
