@@ -253,7 +253,7 @@ it.each<[string, unknown, unknown[]]>([
   ["simulate", testing.simulate, [0, nothing, {}]],
   ["record", testing.record, [0, nothing, {}]],
   ["explore", testing.explore, [1, nothing, {}]],
-  ["exploreAll", testing.exploreAll, [nothing, {}]],
+  ["exploreAll", testing.exploreAll, [() => testing.randomBelow(2), {}]],
   ["sharedChan", parallel.sharedChan, [1]],
 ])("%s of another entry point warns of a signal after its arguments", async (name, fn, args) => {
   await (fn as Callable)(...args, ended.signal);

@@ -28,6 +28,7 @@ import {
 import * as testing from "../../src/testing/index.ts";
 import * as py from "../../src/threading/index.ts";
 import * as os from "../../src/threading/os/index.ts";
+import { identity } from "../csp/parallel/map-parallel-functions.ts";
 import { range } from "../csp/parallel/streaming-functions.ts";
 import { inGenerator } from "../csp/pipeline/consumers.ts";
 
@@ -170,6 +171,7 @@ export const optionsArguments: Record<string, (options: never) => unknown> = {
   KvServer: (o) => new KvServer(o),
   "KvServerOptions.limits": (limits) => server({ limits }),
   map: (o) => pipeline.map([], nothing, o),
+  mapParallel: (o) => pipeline.mapParallel([], identity, o),
   mapUnordered: (o) => pipeline.mapUnordered([], nothing, o),
   MemoryNetwork: (o) => new MemoryNetwork(o),
   "MemoryNetwork.faults": (faults) => Object.assign(new MemoryNetwork(), { faults }),

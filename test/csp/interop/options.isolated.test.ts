@@ -14,6 +14,7 @@ import {
 } from "../../../src/csp/interop/streams.ts";
 import {
   map,
+  mapParallel,
   mapUnordered,
   merge,
   RetryOptionError,
@@ -47,9 +48,10 @@ import {
   nodeDirectory,
 } from "../../../src/raft/storage/index.ts";
 import { MemoryNetwork, TcpTransport } from "../../../src/raft/transport/index.ts";
-import { explore, exploreAll, record, simulate } from "../../../src/testing/index.ts";
+import { explore, exploreAll, randomBelow, record, simulate } from "../../../src/testing/index.ts";
 import { Thread, ThreadPoolExecutor, wait } from "../../../src/threading/index.ts";
 import { spyOnWarnings } from "../../runtime/warnings.ts";
+import { identity } from "../parallel/map-parallel-functions.ts";
 
 const events = { capacity: 1, overflow: "fail" } as const;
 const forever = (_: unknown, ctx: Context) => sleep(Number.POSITIVE_INFINITY, ctx);
@@ -81,6 +83,7 @@ it.each<[string, (options: object) => unknown]>([
   ["retry", (options) => retry(() => {}, options)],
   ["map", (options) => map([], forever, { ...options, limit: 1 })],
   ["mapUnordered", (options) => mapUnordered([], forever, { ...options, limit: 1 })],
+  ["mapParallel", (options) => mapParallel([], identity, options)],
   ["withLock", (options) => withLock(new Semaphore(1), () => {}, options)],
   ["fromAsyncIterable", (options) => fromAsyncIterable(chan(), options).stop()],
   ["fromEmitter", (options) => fromEmitter(new EventEmitter(), "a", { ...options, ...events })],
@@ -100,7 +103,10 @@ it.each<[string, (options: object) => unknown]>([
   ["simulate", (options) => simulate(1, () => {}, { ...options, switches: undefined })],
   ["record", (options) => record(1, () => {}, options)],
   ["explore", (options) => explore(2, () => {}, options)],
-  ["exploreAll", (options) => exploreAll(() => {}, { ...options, maxSchedules: 1, from: [] })],
+  [
+    "exploreAll",
+    (options) => exploreAll(() => randomBelow(2), { ...options, maxSchedules: 2, from: [] }),
+  ],
   ["newNode", (options) => newNode({ ...options, ...node })],
   ["the limits of newNode", (limits) => newNode({ ...node, limits: { ...limits, keptBytes: 0 } })],
   ["DiskStorage", (options) => new DiskStorage(nodeDirectory("unused"), options)],
