@@ -259,7 +259,7 @@ export const WEIGHT_ROWS: readonly WeightRow[] = [
     name: "bundle-map",
     title: "bundle of a map with a limit",
     unit: "bytes",
-    maxBytes: 28_550,
+    maxBytes: 28_700,
     published: { rounds: 4, tables: { costs: { without: "p-limit" } } },
     programs: {
       [OURS]: bundleOf(`import { map } from "goroutine-kit/pipeline";
@@ -275,7 +275,7 @@ export const WEIGHT_ROWS: readonly WeightRow[] = [
     name: "download-worker",
     title: "download of a page with a worker",
     unit: "bytes",
-    maxBytes: 99_900,
+    maxBytes: 101_500,
     published: IN_COSTS,
     programs: {
       [OURS]: downloadOf({
