@@ -39,6 +39,11 @@ it.for([
   ]);
 });
 
+it("explore warns if the fakes have fixed delays", async () => {
+  await explore(100, () => Promise.all([sleep(2), sleep(9)]));
+  expect(warnings).toEqual([expect.stringContaining("only one schedule")]);
+});
+
 it("the advised delay shows the race", async () => {
   const sizes = [await explore(100, delayed), await exploreAll(delayed)].map(
     ({ outcomes }) => outcomes.size,

@@ -34,13 +34,15 @@ export function exitWithDeadlock(
   reportOf: (all: Snapshot) => DeadlockReport,
   isBlocked: boolean,
 ): void {
-  const format = (all: Snapshot): string => {
-    const { heading, details } = reportOf(all);
-    return `${heading}\n\n${details}`;
-  };
+  const textOf = ({ heading, details }: DeadlockReport) => `${heading}\n\n${details}`;
   const all = asDeadlocked(snapshot());
-  if (simulatedProcess !== null) simulatedProcess.deadlocked(format(all), reportOf(all).heading);
-  else inspectDeadlock(isBlocked, reportWriter(format, otherThreads.reports(true), all));
+  if (simulatedProcess === null) {
+    const format = (located: Snapshot) => textOf(reportOf(located));
+    inspectDeadlock(isBlocked, reportWriter(format, otherThreads.reports(true), all));
+  } else {
+    const report = reportOf(all);
+    simulatedProcess.deadlocked(textOf(report), report.heading);
+  }
   exit(STATUS_DEADLOCK);
 }
 

@@ -53,6 +53,12 @@ export class WaitAges implements Observer {
     );
     return (snapshotOf([], waits, false).cycle?.length ?? 0) > 1;
   }
+
+  /** Returns the note for any other cycle of that age, which is no proof of a deadlock. */
+  noteOnCycle(endMs: number): string {
+    const { cycle } = snapshotOf([], this.begunBy("timeMs", endMs / 2), false);
+    return cycle ? "(ended with a cycle of locks, which may be a deadlock)\n" : "";
+  }
 }
 
 export function needsPartner({ waiter }: FoundWait): boolean {

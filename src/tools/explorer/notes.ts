@@ -21,7 +21,7 @@ export function atomicNote(places: readonly string[]): string {
   if (all.length === 0) return "";
   const lines = all.slice(0, MOST_LISTED);
   if (all.length > MOST_LISTED) lines.push(`(and ${all.length - MOST_LISTED} more)`);
-  return `These functions assign or loop, but stayed atomic because they are not async. To find races\nin them, make them async, and await their calls:\n  ${lines.join("\n  ")}`;
+  return `These functions assign or loop, but stayed atomic because they are not async. To find races\nin them, make them async (a generator becomes an async function), and await their calls:\n  ${lines.join("\n  ")}`;
 }
 
 /** Returns the innermost of a file's plain functions that may have the loop at `line`. */
@@ -29,10 +29,12 @@ export function loopingAt<T extends PlainFunction>(
   functions: readonly T[],
   line: number,
 ): T | undefined {
-  return functions.findLast((each) => each.loops && each.line <= line && line <= each.lastLine);
+  return functions
+    .toSorted((a, b) => a.line - b.line)
+    .findLast((each) => each.loops && each.line <= line && line <= each.lastLine);
 }
 
 /** Returns the note for a run that was stopped in the loop of the plain function at `place`. */
 export function stoppedInNote(place: string): string {
-  return `Only async functions are preempted. If this one has a busy wait, make it async, and await\nits calls:\n  ${place}`;
+  return `Only async functions are preempted. If this one has a busy wait, make it async\n(a generator becomes an async function), and await its calls:\n  ${place}`;
 }

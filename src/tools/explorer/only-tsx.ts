@@ -9,12 +9,14 @@
 
 import { createRequire } from "node:module";
 import { basename, dirname, relative, sep } from "node:path";
-import { fileURLToPath } from "node:url";
+import { fileURLToPath, pathToFileURL } from "node:url";
 import { compileFunction } from "node:vm";
+import { someCause } from "../../runtime/errors/cancel-errors.ts";
 import { attempt } from "../../runtime/platform/host.ts";
 import { HELPERS } from "../compiler/helpers.ts";
-import { type Token, toCommonJs, tokenize } from "../compiler/sucrase.ts";
+import { type Token, toCommonJs, tokenize, withoutTypes } from "../compiler/sucrase.ts";
 import { readUserText } from "../root.ts";
+import { childrenOf, has, isScope, type Node, treeOf } from "./syntax.ts";
 import { mappedByTsconfig } from "./tsconfig-paths.ts";
 
 const onlyTsx = (path: string, what: string, edit: string): string =>
@@ -25,6 +27,11 @@ const undeclaredModules = new Set<string>();
 /** For each name in an import, the file that it means to each importer. */
 const importsOfTypeScript = new Map<string, Map<string, string>>();
 
+/** Notes an ES module that its package does not declare as one. */
+export function noteUndeclaredModule(path: string): void {
+  undeclaredModules.add(path);
+}
+
 function isCommonJsUnderTsx(path: string): boolean {
   const compile = () =>
     compileFunction(toCommonJs(readUserText(path)).replaceAll("import.meta", "meta"));
@@ -33,14 +40,15 @@ function isCommonJsUnderTsx(path: string): boolean {
 
 // --------------------------------------------------------------------- the variables of CommonJS
 
-const IS_MAIN = "To test for the main module, write import.meta.main instead.";
+const IS_MAIN =
+  "To test for the main module, write import.meta.main instead, and run the file with node: tsx leaves that undefined in a CommonJS package.";
 const EDITS: ReadonlyMap<string, string> = new Map([
   ["__dirname", "Write import.meta.dirname instead."],
   ["__filename", "Write import.meta.filename instead."],
   ["require.main", IS_MAIN],
   ["require", "Write an import instead."],
   ["module.exports", "Write an export instead."],
-  ["module", IS_MAIN],
+  ["module", `Write an export in place of module.exports. ${IS_MAIN}`],
   ["exports", "Write an export instead."],
 ]);
 
@@ -50,9 +58,9 @@ const EDITS: ReadonlyMap<string, string> = new Map([
  * ReferenceError. It may also never get that far, and then runs as in Node.
  */
 export function guardingCommonJs(code: string, path: string): string {
-  undeclaredModules.add(path);
+  noteUndeclaredModule(path);
   const tokens = tokenize(code);
-  const declared = new Set(tokens.filter(({ role }) => role === "binding").map(({ text }) => text));
+  const declared = namesDeclaredIn(tokens);
   const isUse = ({ text, role }: Token, at: number) =>
     role === "access" &&
     EDITS.has(text) &&
@@ -69,6 +77,26 @@ export function guardingCommonJs(code: string, path: string): string {
   }, code);
 }
 
+function namesDeclaredIn(tokens: readonly Token[]): Set<string> {
+  return new Set(tokens.filter(({ role }) => role === "binding").map(({ text }) => text));
+}
+
+/** Returns the refusal for an unhandled error about a variable that tsx would have defined. */
+export function objectionToReference(thrown: unknown): string | undefined {
+  let reason: string | undefined;
+  someCause(thrown, (error) => {
+    if (!(error instanceof ReferenceError)) return false;
+    const [, name = ""] = /^(\w+) is not defined/.exec(error.message) ?? [];
+    const [frame = ""] = /^ +at .*/m.exec(error.stack ?? "") ?? [];
+    const path = [...undeclaredModules].find((each) =>
+      frame.includes(`${pathToFileURL(each).href}:`),
+    );
+    if (EDITS.has(name) && path && isCommonJsUnderTsx(path)) reason = reasonToUse(name, path);
+    return reason !== undefined;
+  });
+  return reason;
+}
+
 function reasonToUse(variable: string, path: string): string {
   return onlyTsx(path, `uses ${variable} in an ES module`, EDITS.get(variable) as string);
 }
@@ -78,13 +106,52 @@ function reasonToUse(variable: string, path: string): string {
  * `typeof require`, it would pass without having run.
  */
 export function objectionToMain(path: string): string | undefined {
-  if (!undeclaredModules.has(path)) return undefined;
-  const code = tokenize(readUserText(path))
-    .map(({ type, text }) => (type === "string" || type === "template" ? "" : text))
-    .join(" ");
-  const asksCommonJs = /(?<!\. )\b(?:require \??\. main|module \??\. parent)\b/.test(code);
-  if (!asksCommonJs || /\bimport \. meta \. (?:main|url|filename)\b/.test(code)) return undefined;
-  return isCommonJsUnderTsx(path) ? reasonToUse("require.main", path) : undefined;
+  if (!isCommonJsUnderTsx(path)) return undefined;
+  const code = withoutTypes(readUserText(path));
+  const tree = attempt(() => treeOf(code));
+  const declared = namesDeclaredIn(tokenize(code));
+  const asksCommonJs = (node: Node) =>
+    (isMember(node, "require", "main") && !declared.has("require")) ||
+    (isMember(node, "module", "parent") && !declared.has("module"));
+  const expressions = tree === undefined ? [] : expressionsIn(tree);
+  const guards = expressions.filter((each) => has(each, asksCommonJs));
+  const mayStart =
+    guards.length === 0 ||
+    guards.some((each) => has(each, allowsForModules)) ||
+    expressions.some((each) => has(each, (node) => isMember(node, "import.meta", "main")));
+  return mayStart ? undefined : reasonToUse("require.main", path);
+}
+
+/** Returns the outermost expressions of the program and of each function in it. */
+function expressionsIn(parent: Node, isInExpression = false): Node[] {
+  return childrenOf(parent).flatMap(([, node]) => {
+    const isExpression = node.type.endsWith("Expression");
+    const inner = expressionsIn(node, !isScope(node) && (isInExpression || isExpression));
+    return isExpression && !isInExpression ? [node, ...inner] : inner;
+  });
+}
+
+function isMember(node: Node, object: string, property: string): boolean {
+  const nameOf = (part: Node) =>
+    part.type === "MetaProperty"
+      ? `${part.meta.name}.${part.property.name}`
+      : part.type === "Identifier" && part.name;
+  return (
+    node.type === "MemberExpression" &&
+    nameOf(node.object) === object &&
+    nameOf(node.property) === property
+  );
+}
+
+/** Reports whether `node` is `import.meta`, or a test such as `typeof require === "undefined"`. */
+function allowsForModules(node: Node): boolean {
+  if (node.type !== "BinaryExpression") return node.type === "MetaProperty";
+  const sides = [node.left, node.right];
+  const isUndefined = sides.some((each) => each.type === "Literal" && each.value === "undefined");
+  const isTypeOf = sides.some(
+    (each) => each.type === "UnaryExpression" && each.operator === "typeof",
+  );
+  return isTypeOf && node.operator.startsWith(isUndefined ? "==" : "!=");
 }
 
 // --------------------------------------------------------------------------------------- imports

@@ -12,13 +12,13 @@ const isLoop = oneOf(
 );
 
 /**
- * Returns the functions that are not async, and assign or loop, in the order of their beginnings.
- * `source` has no types.
+ * Returns the functions that are not async, and assign or loop. Those that write to outer
+ * variables or to `this` come first, as the likeliest to race. `source` has no types.
  *
  * @throws {SyntaxError} if the source is invalid.
  */
 export function plainFunctionsIn(source: string): PlainFunction[] {
-  const found: PlainFunction[] = [];
+  const [likely, others]: [PlainFunction[], PlainFunction[]] = [[], []];
   function visit(parent: Node): void {
     for (const [, node] of childrenOf(parent)) {
       if (isFunction(node) && !node.async && !isCompiledEnum(parent)) {
@@ -26,6 +26,11 @@ export function plainFunctionsIn(source: string): PlainFunction[] {
         const assigns = (each: Node) => isWrite(each) && !(isConstructor && setsOwnField(each));
         const { start, end } = node.loc as NonNullable<Node["loc"]>;
         const loops = has(node.body, isLoop);
+        const sharesState = has(
+          node.body,
+          (each) => assigns(each) && !declares(node, rootOf(each)),
+        );
+        const found = sharesState ? likely : others;
         if (loops || has(node.body, assigns))
           found.push({ line: start.line, lastLine: end.line, loops });
       }
@@ -33,7 +38,25 @@ export function plainFunctionsIn(source: string): PlainFunction[] {
     }
   }
   visit(treeOf(source));
-  return found;
+  return [...likely, ...others];
+}
+
+/** Returns the start of what a write changes, such as `a` in `a.b[c]++`. */
+function rootOf(node: Node): Node {
+  if (node.type === "AssignmentExpression") return rootOf(node.left);
+  if (node.type === "UpdateExpression") return rootOf(node.argument);
+  if (node.type === "CallExpression") return rootOf(node.callee);
+  return node.type === "MemberExpression" ? rootOf(node.object) : node;
+}
+
+function declares(fn: { params: Node[]; body: Node }, variable: Node): boolean {
+  if (variable.type !== "Identifier") return false;
+  const binds = (pattern: Node) =>
+    has(pattern, (each) => each.type === "Identifier" && each.name === variable.name);
+  return (
+    fn.params.some(binds) ||
+    has(fn.body, (each) => each.type === "VariableDeclarator" && binds(each.id))
+  );
 }
 
 /** A call of `set` is the way to assign to an element of a Map. */

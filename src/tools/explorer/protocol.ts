@@ -32,8 +32,8 @@ export interface Failure {
   readonly text: string;
   /** The same for all failures that have the same error at the same place. */
   readonly key: string;
-  /** The first line of the error, or else the last of the output. Such failures may differ here. */
-  readonly message?: string | undefined;
+  /** The first line of the error and of each cause. Such failures may differ here. */
+  readonly messages?: readonly string[];
   /** True if the program has set its status without an error, so that only its output tells why. */
   readonly isToldByOutput?: boolean;
 }

@@ -1,6 +1,6 @@
 /**
- * The syntax trees that `--preempt` works on. The build bundles acorn into this file, so it is not
- * a dependency of the package.
+ * The syntax trees of a program's files. The build bundles acorn into this file, so it is not a
+ * dependency of the package.
  */
 
 import { type AnyNode, type Program, parse } from "acorn";

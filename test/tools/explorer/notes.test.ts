@@ -41,3 +41,11 @@ it("lists at most five places, each once, and counts the others", () => {
   expect(listed("aabcde")).toEqual("abcde".split(""));
   expect(listed("abcdefg")).toEqual([..."abcde".split(""), "(and 2 more)"]);
 });
+
+it("puts the functions that write to outer variables first", () => {
+  const functions = plainFunctionsIn(`function sum(all) { let n = 0; for (const x of all) n += x; }
+    function pad(text) { text += " "; }
+    wg.go(() => count++);
+    class Account { pay(n) { this.balance -= n; } }`);
+  expect(functions.map(({ line }) => line)).toEqual([3, 4, 1, 2]);
+});

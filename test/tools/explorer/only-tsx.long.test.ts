@@ -39,6 +39,13 @@ it.for<readonly [source: string, edit: string, files?: object]>([
   [`${IMPORT}try { __dirname.length; } catch {}`, "import.meta.dirname"],
   [`${IMPORT}if (typeof require !== "undefined" && require.main === module) word;`, "meta.main"],
   [`${IMPORT}setTimeout(() => require("./legacy"));`, "Write an import"],
+  [
+    `${IMPORT}if (typeof module !== "undefined" && require.main === module) word;\nexport const url = () => import.meta.url;`,
+    "run the file with node",
+  ],
+  [`${IMPORT}setTimeout(() => ({ __dirname }));`, "import.meta.dirname"],
+  [`${IMPORT}[1].map((module) => module); module.exports = {};`, "uses module"],
+  ['import "./old.js";', "old.js uses __dirname", { "old.js": "export const at = __dirname;" }],
 ])("refuses %s", async ([source, edit, files]) => {
   const { status, err, passesUnderTsx } = await run(source, files);
   expect([status, passesUnderTsx]).toEqual([2, true]);
@@ -62,6 +69,8 @@ it.for([
   `${IMPORT}const load = (module?: string) => module ?? { require: 1 }.require; load(); console.log(word);`,
   `${IMPORT}const here = typeof __dirname === "undefined" ? "." : __dirname; console.log(word);`,
   `${IMPORT}if (import.meta.main || require.main === module) console.log(word);`,
+  `${IMPORT}for (const module of [{ parent: word }]) console.log(module.parent);`,
+  `${IMPORT}if (typeof require === "undefined" || require.main === module) console.log(word);`,
   'import { word } from "./tool"; console.log(word);',
 ])("runs %s", async (source) => {
   expect(await run(source)).toMatchObject({ status: 0, out: expect.stringContaining("\n  ok\n") });

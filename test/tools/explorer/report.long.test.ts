@@ -339,3 +339,44 @@ it("replays each seed of a search, in a new process", async () => {
       output,
     );
 });
+
+describe("what a search might hide", () => {
+  const reportOn = async (source: string, ...args: string[]) =>
+    (await explore(fileWith(source), "--runs", "12", ...args)).out;
+
+  it("finds a failure that a subscriber of the first run prevents", async () => {
+    const source = `${KIT}import dc from "node:diagnostics_channel";
+      const jobs = dc.channel("jobs");
+      main(async () => {
+        go(async () => assert(jobs.hasSubscribers));
+        go(async () => dc.subscribe("jobs", () => {}));
+        await sleep(1);
+      });`;
+    const { failed, isolated } = JSON.parse(await reportOn(source, "--json"));
+    expect(failed).toBeGreaterThan(0);
+    expect(isolated).toBe(true);
+  });
+
+  it.for([
+    'console.log(`check ${n} failed`); console.log("done"); process.exitCode = 1;',
+    'throw new Error("job", { cause: new Error(`check ${n} failed`) });',
+  ])("shows each message of %s", async (failing) => {
+    const out = await reportOn(`const n = Math.random() < 0.5 ? 1 : 2;\n${failing}`);
+    expect(out).toContain("check 1 failed");
+    expect(out).toContain("check 2 failed");
+  });
+
+  it("keeps one failure together whatever the order of a line's words", async () => {
+    const source = `console.log(["ann", "bob", "cy"].sort(() => Math.random() - 0.5).join());
+      process.exitCode = 1;`;
+    expect(await failuresOf(source)).toHaveLength(1);
+  });
+
+  it("notes a cycle of locks that a context might still break", async () => {
+    const out = await reportOn(`${KIT}const [a, b] = [new Mutex(), new Mutex()];
+      async function both(x, y) { await x.lock(); await sleep(1); await y.lock(background()); }
+      main(async () => { go(both, a, b); go(both, b, a); await sleep(100); });`);
+    expect(out).toContain("(ended with a cycle of locks, which may be a deadlock)");
+    expect(out).toContain("0 of 12 runs failed");
+  });
+});
