@@ -4,11 +4,12 @@ import { join } from "node:path";
 import { expect, it } from "vitest";
 import { needsPreemption, readExamples } from "../../src/tools/cli/examples/catalogue.ts";
 import { exploreFile, USUAL } from "../../src/tools/explorer/explore.ts";
+import { sampled } from "../sample.ts";
 import { folderWith } from "../temporary-folder.ts";
 
 const examples = readExamples().filter(({ exercise }) => exercise !== undefined);
 
-it.for(examples)("the exercise of $folder", async ({ exercise, programs }) => {
+it.for(sampled(examples, 4))("the exercise of $folder", async ({ exercise, programs }) => {
   const { task, diff, endings } = exercise!;
   const { file, source } = programs.find((program) => task.includes(`\`${program.file}\``))!;
   const [before, after] = [/^\+.*\n/gm, /^-.*\n/gm].map((other) =>

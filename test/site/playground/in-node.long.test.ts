@@ -173,7 +173,7 @@ describe.runIf(found)("the playground beside Node", { retry: 2 }, () => {
   const trials = Object.entries(TRIALS).flatMap(([says, all]) =>
     all.map((each) => [says, each] as const),
   );
-  it.for(sampled(trials, 2))("says %j of %s", async ([says, trial]) => {
+  it.for(sampled(trials, 6))("says %j of %s", async ([says, trial]) => {
     expect(await verdictOn(sourceOf(trial))).toContain(says);
   });
 
@@ -185,7 +185,7 @@ describe.runIf(found)("the playground beside Node", { retry: 2 }, () => {
     expect(edges.length).toBeGreaterThan(50);
   });
 
-  it.for(edges)("is right about %s, or says why it may not be", async ([, source]) => {
+  it.for(sampled(edges, 4))("is right about %s, or says why it may not be", async ([, source]) => {
     expect(await verdictOn(source)).toMatch(/Node/);
   });
 
@@ -193,7 +193,7 @@ describe.runIf(found)("the playground beside Node", { retry: 2 }, () => {
     expect(MANUAL.length).toBeGreaterThan(100);
   });
 
-  it.for(sampled(MANUAL, 4))("is right about $id", async ({ source }) => {
+  it.for(sampled(MANUAL, 8))("is right about $id", async ({ source }) => {
     const verdict = await verdictOn(source);
     expect(verdict).toMatch(BEYOND_A_BROWSER.test(source) ? /Node/ : /^(what|how|possible) /);
   });

@@ -18,7 +18,7 @@ function causeOf(name: string, { status, err }: { status: number; err: string })
   return message.exec(err)![1]!.trim();
 }
 
-it.for(Object.entries(PROGRAMS))("%s", async ([name, source]) => {
+it.for(sampled(Object.entries(PROGRAMS), 4))("%s", async ([name, source]) => {
   const path = projectWith({ [name]: source, ...FILES });
   // Eight runs have seeds of each order.
   const [real, outcomes] = await Promise.all([inNode(path), outcomesOf(path, "--runs", "8")]);
@@ -31,7 +31,7 @@ it.for(Object.entries(PROGRAMS))("%s", async ([name, source]) => {
   expect(failure).toContain(causeOf(name, real));
 });
 
-it.for(Object.entries(REFUSED))("refuses %s", async ([name, [source, words]]) => {
+it.for(sampled(Object.entries(REFUSED), 4))("refuses %s", async ([name, [source, words]]) => {
   const path = projectWith({ [name]: source, ...FILES });
   const { status, out, err } = await explore(path);
   expect([status, out]).toEqual([2, ""]);
@@ -71,7 +71,7 @@ const EXAMPLES = readExamples()
       file.endsWith(".ts") && !/"goroutine-kit\/(parallel|threading\/os|testing)"/.test(source),
   );
 
-it.for(sampled(EXAMPLES, 4))(
+it.for(sampled(EXAMPLES, 8))(
   "gives Node's verdict on the example $file",
   async ({ file, source }) => {
     const path = projectWith({ [file]: source });

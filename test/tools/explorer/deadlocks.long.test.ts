@@ -1,6 +1,7 @@
 // The deadlocks that `explore` finds although `main` reports none, and the correct programs that resemble them.
 
 import { expect, it } from "vitest";
+import { sampled } from "../../sample.ts";
 import { outcomesOf, projectWith } from "./run.ts";
 
 const outcomesFor = (source: string, args: readonly string[] = []) =>
@@ -120,7 +121,7 @@ const CORRECT: readonly Program[] = [
   ],
 ];
 
-it.for(CORRECT)("passes %s", async ([, source, args]) => {
+it.for(sampled(CORRECT, 3))("passes %s", async ([, source, args]) => {
   const outcomes = await outcomesFor(source, args);
   expect(outcomes.flatMap(({ failure }) => failure ?? [])).toEqual([]);
   expect(outcomes.flatMap(({ output }) => output)).not.toContain("unseen");

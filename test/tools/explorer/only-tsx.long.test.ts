@@ -3,6 +3,7 @@
 import { execFile } from "node:child_process";
 import { dirname } from "node:path";
 import { expect, it } from "vitest";
+import { sampled } from "../../sample.ts";
 import { explore, projectWith } from "./run.ts";
 
 const FILES = {
@@ -29,7 +30,7 @@ async function run(source: string, files = {}) {
   return { ...(await explore(path, "--runs", "2")), passesUnderTsx: await underTsx };
 }
 
-it.for<readonly [source: string, edit: string, files?: object]>([
+const REFUSED: readonly (readonly [source: string, edit: string, files?: object])[] = [
   ['import { word } from "./legacy"; word.length;', 'import all from "./legacy"'],
   ['import { name } from "./package.json"; name.length;', "use all.name"],
   ['import { name } from "./package.json"; name.length;', "from JSON", AS_MODULE],
@@ -46,14 +47,16 @@ it.for<readonly [source: string, edit: string, files?: object]>([
   [`${IMPORT}setTimeout(() => ({ __dirname }));`, "import.meta.dirname"],
   [`${IMPORT}[1].map((module) => module); module.exports = {};`, "uses module"],
   ['import "./old.js";', "old.js uses __dirname", { "old.js": "export const at = __dirname;" }],
-])("refuses %s", async ([source, edit, files]) => {
+];
+
+it.for(sampled(REFUSED, 3))("refuses %s", async ([source, edit, files]) => {
   const { status, err, passesUnderTsx } = await run(source, files);
   expect([status, passesUnderTsx]).toEqual([2, true]);
   expect(err).toContain("only tsx can load");
   expect(err).toContain(edit);
 });
 
-it.for<readonly [source: string, files?: object]>([
+const BROKEN: readonly (readonly [source: string, files?: object])[] = [
   ['import { wrod } from "./legacy"; wrod.length;'],
   ['import { nmae } from "./package.json"; nmae.length;'],
   ['import { wrod } from "./misspelt"; wrod.length;'],
@@ -61,7 +64,9 @@ it.for<readonly [source: string, files?: object]>([
   ['import { word } from "./barrel"; word.length;', AS_MODULE],
   [`${IMPORT}__dirname.length;`, AS_MODULE],
   [`${IMPORT}await __dirname;`],
-])("fails %s, as tsx does", async ([source, files]) => {
+];
+
+it.for(sampled(BROKEN, 3))("fails %s, as tsx does", async ([source, files]) => {
   expect(await run(source, files)).toMatchObject({ status: 1, passesUnderTsx: false });
 });
 

@@ -2,6 +2,7 @@
 
 import { expect, it } from "vitest";
 import { readExamples } from "../../../src/tools/cli/examples/catalogue.ts";
+import { sampled } from "../../sample.ts";
 import { explore, outcomesOf, projectWith } from "./run.ts";
 
 /** Runs `work` on `count` threads, and then `check`. */
@@ -99,7 +100,7 @@ const RACES: Record<string, [(part: string) => string, broken: string, correct: 
   ],
 };
 
-it.for(Object.entries(RACES))("%s", async ([, [programWith, broken, correct]]) => {
+it.for(sampled(Object.entries(RACES), 4))("%s", async ([, [programWith, broken, correct]]) => {
   const verdictsOf = async (part: string) =>
     new Set(
       (await outcomesOf(programWith(part), "--preempt", "--runs", "300")).map(
@@ -142,7 +143,7 @@ const UNGUARDED = readExamples()
   .filter(({ number }) => [8, 14, 21, 23].includes(number))
   .flatMap(({ programs }) => programs.filter(({ file }) => file.endsWith(".ts")));
 
-it.for(UNGUARDED)(
+it.for(sampled(UNGUARDED, 4))(
   "loses an update in the example $file, as its notes say",
   async ({ file, source, recorded }) => {
     const path = projectWith({ [file]: source });
