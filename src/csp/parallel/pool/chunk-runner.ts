@@ -69,14 +69,16 @@ const chunks = { begun: 0, ended: 0 };
 
 /** Returns the function that a worker runs for the chunks of `fn`. It has the same name. */
 export function chunkRunner(fn: PortableFunction): PortableFunction {
+  // A result needs no further memory for a shared buffer that this worker has had before.
+  const knownBuffers = new WeakSet<object>();
   async function run(...[alone, ctx, parts]: Chunk): Promise<unknown> {
     const { reports, items: packed, begun } = parts;
     const beganMs = performance.now();
     const endedBefore = chunks.ended;
     chunks.begun++;
     const items = packed && new BundleReader(packed);
-    // A job that returns a shared buffer of its item needs no further memory for it.
-    const results = new Bundle(new WeakSet(packed?.buffers.flatMap((each) => each ?? [])));
+    for (const buffer of packed?.buffers.flat() ?? []) if (buffer) knownBuffers.add(buffer);
+    const results = new Bundle(knownBuffers);
     const claimJob = () => begun === undefined || begun.add(1) > 0;
     let jobs = 0;
     let resultBytes = 0;

@@ -16,6 +16,8 @@
  * Invariants:
  * - An idle worker steals half of the calls that wait at another. A worker whose own calls have all begun steals only
  *   from a stalled worker, so that long-lived goroutines stay spread over workers that are still starting.
+ * - Such a worker must first respond to a ping. Otherwise workers that compute would pass a call
+ *   back and forth, each time behind the job that they have just begun.
  * - A stuck worker loses its waiting calls to any worker that is not stalled, where they run before any newer calls.
  * - Blocked workers do not count towards GOMAXPROCS, just as Go starts another thread when a system call blocks one.
  *   Nor do draining workers, whose calls may be waiting for a later one.
@@ -141,6 +143,7 @@ export class PlainScheduler extends Scheduler {
       if (!thief.isRestricted || this.movable(worker, thief).length > 0) victim = worker;
     }
     if (victim === undefined) return;
+    if (thief.load > 0 && !thief.hasResponded) return thief.ping();
     const calls = this.movable(victim, thief);
     for (const call of calls.slice(0, Math.ceil(calls.length / 2))) this.move(call, thief);
   }
