@@ -8,6 +8,7 @@
  * that the host ends the thread.
  */
 
+import { attempt } from "../../runtime/platform/host.ts";
 import { afterMicrotasks } from "../../runtime/platform/tasks.ts";
 import { isNode, node } from "./node.ts";
 
@@ -23,7 +24,7 @@ export function endOnUncaughtErrors(): void {
     // throws, Node ends the thread with that error before it asks any callback. It then leaves out
     // the event `exit`, at which loggers flush.
     if (wasRaisedAgain && isNode) {
-      process.emit("exit", 1);
+      emitExit(process);
       throw error;
     }
     afterMicrotasks(() => {
@@ -33,4 +34,11 @@ export function endOnUncaughtErrors(): void {
       throw error;
     });
   });
+}
+
+/** Runs each listener once, even if one calls `process.exit`. Their errors must not hide the cause. */
+function emitExit(process: NonNullable<typeof node>): void {
+  const listeners = process.listeners("exit");
+  process.removeAllListeners("exit");
+  for (const listener of listeners) attempt(() => listener.call(process, 1));
 }
