@@ -113,21 +113,21 @@ export function objectionToMain(path: string): string | undefined {
   const asksCommonJs = (node: Node) =>
     (isMember(node, "require", "main") && !declared.has("require")) ||
     (isMember(node, "module", "parent") && !declared.has("module"));
-  const expressions = tree === undefined ? [] : expressionsIn(tree);
-  const guards = expressions.filter((each) => has(each, asksCommonJs));
+  const units = tree === undefined ? [] : unitsIn(tree);
+  // The other half of a guard may be in an `else`, or follow an early return.
+  const guards = units.filter((each) => has(each, asksCommonJs));
   const mayStart =
     guards.length === 0 ||
     guards.some((each) => has(each, allowsForModules)) ||
-    expressions.some((each) => has(each, (node) => isMember(node, "import.meta", "main")));
+    units.some((each) => has(each, (node) => isMember(node, "import.meta", "main")));
   return mayStart ? undefined : reasonToUse("require.main", path);
 }
 
-/** Returns the outermost expressions of the program and of each function in it. */
-function expressionsIn(parent: Node, isInExpression = false): Node[] {
-  return childrenOf(parent).flatMap(([, node]) => {
-    const isExpression = node.type.endsWith("Expression");
-    const inner = expressionsIn(node, !isScope(node) && (isInExpression || isExpression));
-    return isExpression && !isInExpression ? [node, ...inner] : inner;
+/** Returns the statements of the top level, and the body of each function. */
+function unitsIn(parent: Node): Node[] {
+  return childrenOf(parent).flatMap(([key, node]) => {
+    const isUnit = parent.type === "Program" || (isScope(parent) && key === "body");
+    return isUnit ? [node, ...unitsIn(node)] : unitsIn(node);
   });
 }
 

@@ -76,6 +76,8 @@ it.for([
   `${IMPORT}if (import.meta.main || require.main === module) console.log(word);`,
   `${IMPORT}for (const module of [{ parent: word }]) console.log(module.parent);`,
   `${IMPORT}if (typeof require === "undefined" || require.main === module) console.log(word);`,
+  `${IMPORT}if (typeof require !== "undefined" && require.main === module) console.log(word);\nelse if (import.meta.url) console.log(word);`,
+  `${IMPORT}function isMain() { if (typeof require !== "undefined") return require.main === module; return !!import.meta.url; }\nif (isMain()) console.log(word);`,
   'import { word } from "./tool"; console.log(word);',
 ])("runs %s", async (source) => {
   expect(await run(source)).toMatchObject({ status: 0, out: expect.stringContaining("\n  ok\n") });
