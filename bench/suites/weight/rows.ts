@@ -159,6 +159,7 @@ export const WEIGHT_ROWS: readonly WeightRow[] = [
     title: "whole tool that hashes 600 inputs of mixed sizes on 2 workers, with mapParallel",
     unit: "ms",
     roundMs: 16_000,
+    published: inTools("600 of mixed sizes with `mapParallel`"),
     ...chunkedPrograms(MIXED_SIZES),
   },
   { ...tool("tool", 40_000), published: inTools("40,000 with `map`") },
