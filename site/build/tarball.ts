@@ -15,7 +15,7 @@ import { spawn } from "cross-spawn";
 import manifest from "../../package.json" with { type: "json" };
 import { TARBALL } from "../guides/installing.ts";
 
-/** What the build reads, and what npm packs. */
+/** The files that the build reads or that npm packs. */
 const NEEDED = ["src", "scripts", "*.json", "README.md", "LICENSE", ...manifest.files];
 
 /** @throws {Error} if the package at `root` does not build, or is not of the version that the pages name. */

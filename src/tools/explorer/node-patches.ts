@@ -12,7 +12,7 @@ import type { Output } from "./output.ts";
 import type { Settings } from "./protocol.ts";
 import { realIO } from "./refusals.ts";
 
-/** What the replacements ask of the run. */
+/** The functions of the run that the replacements call. */
 export interface Handlers {
   /** The object that the program's inserted code calls. */
   readonly helpers: object;
