@@ -51,7 +51,9 @@ export function noticeOf({ doubts, leftOut }: Search): string {
     return count === 0 ? [] : `${seedsIn(count)} ${reason}.`;
   });
   if (sentences.length > 0)
-    sentences.push("The program may have other outcomes, which the command explore can look for.");
+    sentences.push(
+      "The program may have other outcomes, which the command explore can look for in Node.",
+    );
   const mistake = doubts.find((doubt) => doubt.startsWith(LACKS_IMPORT));
   if (mistake !== undefined) sentences.unshift(`The program ${mistake}.`);
   else if (doubts.length > 0) {
